@@ -391,6 +391,8 @@ tests:
       - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="pending"}', values: '0 3x70' }
       - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="unpriced"}', values: '0 3x70' }
       - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="overdue"}', values: '0 3x70' }
+      - { series: 'metering_export_failing{job="ill", instance="a"}', values: '0 1x70' }
+      - { series: 'metering_export_failing{job="well", instance="b"}', values: '0x59 1x3 0x6' }
       # A subscription follows its first events, and a restart delays a statement.
       - { series: 'kafka_streams_task_problems{job="well", instance="b", problem="pending"}', values: '0x40 3x25 0x5' }
       - { series: 'kafka_streams_task_problems{job="well", instance="b", problem="overdue"}', values: '0x62 1x4 0x4' }
@@ -403,3 +405,4 @@ tests:
           - { labels: '{alertname="KafkaStreamsUsagePending", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsUsageUnpriced", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsStatementsOverdue", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsExportFailing", job="ill"}', value: 1 }

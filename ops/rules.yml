@@ -384,3 +384,12 @@ groups:
           summary: "{{ $value }} or more customers of {{ $labels.job }} have an overdue statement"
           description: "A final statement or a correction was due more than ten minutes ago, but time has not reached it in the application."
           runbook_url: docs/guide/src/runbooks.md#overdue-statements
+
+      - alert: KafkaStreamsExportFailing
+        expr: max by (job) (max_over_time(metering_export_failing[2m])) > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} does not export its statements"
+          description: "PostgreSQL is down or refuses a statement. Billing continues, and the statements wait in their topic."
+          runbook_url: docs/guide/src/runbooks.md#export-failing

@@ -19,3 +19,10 @@ pub fn arrange_events(
 pub fn file_reader(app: &App) -> FileReader {
     app.memory.read.clone()
 }
+
+/// Passes a hidden flag to the application's `streams` commands.
+#[cfg(feature = "kafka")]
+pub fn command_flag(mut app: App, flag: String) -> App {
+    app.service.command_flags.push(flag);
+    app
+}

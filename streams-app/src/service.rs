@@ -88,6 +88,7 @@ impl Hooks {
         is_needed
             .then_some(flag)
             .into_iter()
+            .chain(self.command_flags.iter().map(OsString::from))
             .chain(given.iter().cloned())
             .collect()
     }

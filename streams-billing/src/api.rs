@@ -1,14 +1,20 @@
 //! The HTTP API and the customer page. `api/openapi.json` describes the routes.
 
 mod allowances;
+mod commands;
+mod customers;
+mod events;
 mod parameters;
+mod writes;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Router;
+use axum::routing::{get, post};
 use serde_json::{Value, json};
-use streams_app::http::__private::view_with_standbys;
-use streams_app::http::{StateServer, ViewError};
+use streams_app::http::__private::{routes_with_views, view_with_standbys};
+use streams_app::http::{Scope, StateServer, ViewError};
 use streams_dsl::BoxError;
 use streams_dsl::queries::__private::read_task_or_standby;
 use streams_dsl::queries::LocalStores;
@@ -17,6 +23,7 @@ use streams_metering::{ACCOUNTS_STORE, Schedule, Time, Unit};
 
 use self::allowances::Allowances;
 use self::parameters::{Parameters, cursor, invalid};
+pub(crate) use self::writes::Inputs;
 use crate::service::now;
 
 const SCRIPT: &str = "text/javascript; charset=utf-8";
@@ -32,6 +39,7 @@ const FILES: &[(&str, &str, &str)] = &[
         include_str!("api/page/style.css"),
     ),
     ("/billing/main.js", SCRIPT, include_str!("api/page/main.js")),
+    ("/billing/account.js", SCRIPT, include_str!("api/page/account.js")),
     ("/billing/chart.js", SCRIPT, include_str!("api/page/chart.js")),
     (
         "/billing/openapi.json",
@@ -48,11 +56,14 @@ const USUAL_INTERVALS: i64 = 31;
 type ViewResult<T = Value> = Result<T, ViewError>;
 type Route = fn(&Request<'_>, &mut Parameters) -> ViewResult;
 
-const ROUTES: [(&str, Route); 5] = [
+const ROUTES: [(&str, Route); 8] = [
     ("allowance", allowance),
     ("usage", usage),
     ("bill", bill),
     ("statements", statements),
+    ("lines", lines),
+    ("subscriptions", subscriptions),
+    ("commands", commands::outcome),
     ("rejects", rejects),
 ];
 
@@ -66,29 +77,52 @@ struct Request<'a> {
     is_fallback: bool,
 }
 
-pub(crate) fn add(server: StateServer, pipeline: &Pipeline) -> StateServer {
-    let allowances = Arc::default();
-    ROUTES
-        .into_iter()
-        .fold(server.page("Customers", FILES), |server, (name, route)| {
-            let (pipeline, allowances) = (pipeline.clone(), Arc::clone(&allowances));
-            let path = format!("/billing/customers/{{customer}}/{name}");
-            view_with_standbys(
-                server,
-                &path,
-                ACCOUNTS_STORE,
-                move |stores, customer, query, is_fallback| {
-                    let request = Request {
-                        stores,
-                        pipeline: &pipeline,
-                        allowances: &allowances,
-                        customer,
-                        is_fallback,
-                    };
-                    route(&request, &mut Parameters(query))
-                },
-            )
-        })
+pub(crate) fn add(server: StateServer, pipeline: &Pipeline, inputs: &Inputs) -> StateServer {
+    let (allowances, mut server) = (Arc::default(), server.page("Customers", FILES));
+    for (name, route) in ROUTES {
+        let (pipeline, allowances) = (pipeline.clone(), Arc::clone(&allowances));
+        let path = format!("/billing/customers/{{customer}}/{name}");
+        let scopes: &[_] = match &*path {
+            commands::OUTCOME_PATH => &[Scope::Read, Scope::ManageAccounts],
+            _ => &[Scope::Read],
+        };
+        server = view_with_standbys(
+            server,
+            (&path, scopes),
+            ACCOUNTS_STORE,
+            move |stores, customer, query, is_fallback| {
+                let request = Request {
+                    stores,
+                    pipeline: &pipeline,
+                    allowances: &allowances,
+                    customer,
+                    is_fallback,
+                };
+                route(&request, &mut Parameters(query))
+            },
+        );
+    }
+    server = server.view(customers::PARTITION_PATH, |stores, partition, query| {
+        customers::of_partition(stores, partition, Parameters(query))
+    });
+    server = routes_with_views(server, &[Scope::Read], |views| {
+        Router::new().route(customers::PATH, get(move |query| customers::get(views, query)))
+    });
+    let [for_events, for_commands] = [(); 2].map(|()| (pipeline.clone(), inputs.clone()));
+    server = routes_with_views(server, &[Scope::SendEvents], move |views| {
+        let parts = (for_events.0.clone(), for_events.1.clone(), views);
+        Router::new().route(
+            events::PATH,
+            post(move |headers, body| events::post(parts, headers, body)),
+        )
+    });
+    routes_with_views(server, &[Scope::ManageAccounts], move |views| {
+        let parts = (for_commands.0.clone(), for_commands.1.clone(), views);
+        Router::new().route(
+            commands::PATH,
+            post(move |headers, body| commands::post(parts, headers, body)),
+        )
+    })
 }
 
 impl Request<'_> {
@@ -120,6 +154,10 @@ impl Request<'_> {
 
 fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let name: Option<String> = parameters.take("limit")?;
+    let requires_limit = parameters.take("require_limit")?.unwrap_or(false);
+    if requires_limit && name.is_none() {
+        return Err(invalid("`require_limit` needs `limit`, with the name of a threshold"));
+    }
     let is_prepaid = parameters.take("prepaid")?.unwrap_or(false);
     let max_age = parameters.take("max_staleness_ms")?.map(Duration::from_millis);
     parameters.finish()?;
@@ -128,12 +166,15 @@ fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     allowance
         .limits
         .retain(|limit| name.as_ref().is_none_or(|name| *name == limit.name));
+    let limit_exists = name.map(|_| !allowance.limits.is_empty());
     let is_allowed = allowance.subscribed
+        && (limit_exists == Some(true) || !requires_limit)
         && allowance.limits.iter().all(|limit| limit.remaining.is_positive())
         && (allowance.balance.is_positive() || !is_prepaid);
     let mut answer = json!(allowance);
     if let Some(fields) = answer.as_object_mut() {
         fields.insert("allowed".to_owned(), json!(is_allowed));
+        fields.insert("limit_exists".to_owned(), json!(limit_exists));
         fields.insert("stale".to_owned(), json!(rated.is_stale));
         fields.insert("staleness_ms".to_owned(), json!(age.as_millis()));
     }
@@ -182,7 +223,11 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         let next = series.next.as_ref().map(postcard::to_stdvec).transpose()?;
         Ok((series, next))
     })?;
-    Ok(json!({ "rows": series.rows, "complete_from": series.complete_from, "next": next.map(cursor) }))
+    let [first, last] = [from, Time(to.0 - 1)].map(|time| query.intervals.period_of(time));
+    Ok(json!({
+        "from": first.start, "to": last.end, "rows": series.rows, "levels": series.levels,
+        "complete_from": series.complete_from, "next": next.map(cursor),
+    }))
 }
 
 fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
@@ -211,6 +256,41 @@ fn statements(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult 
     Ok(json!({ "statements": statements, "next": next.map(cursor) }))
 }
 
+fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
+    let id: Option<String> = parameters.take("statement")?;
+    let id = id.ok_or_else(|| invalid("`statement` is missing; pass an id from /statements"))?;
+    let page = parameters.take("page")?.unwrap_or(1);
+    parameters.finish()?;
+    let unknown =
+        || format!("the customer has no final statement or correction {id:.600?}; pass an id from /statements");
+    let statement = request.read(|account| account.statement(&id))?;
+    let statement = statement.ok_or_else(|| ViewError::Status(404, unknown()))?;
+    let pages = statement.detail_pages.max(1);
+    if !(1..=pages).contains(&page) {
+        return Err(invalid(format!("invalid `page`: use a number from 1 to {pages}")));
+    }
+    let lines = if statement.detail_pages == 0 {
+        statement.lines
+    } else {
+        let key = request.customer.as_bytes();
+        let found = read_task_or_standby(request.stores, ACCOUNTS_STORE, key, None, |task| {
+            Pipeline::page(task, &id, page)
+        });
+        let found = found
+            .map_err(ViewError::Query)?
+            .0
+            .map_err(|error| ViewError::Status(500, error.to_string()))?;
+        let expired = "these lines have expired after two horizons; /statements has their summary";
+        found.ok_or_else(|| ViewError::Status(410, expired.to_owned()))?.lines
+    };
+    Ok(json!({ "lines": lines, "page": page, "pages": pages }))
+}
+
+fn subscriptions(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
+    parameters.finish()?;
+    Ok(json!({ "subscriptions": request.read(|account| account.subscriptions(now()))? }))
+}
+
 fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
     let rejects = request.read(|account| account.rejects())?.into_iter().map(|reject| {
@@ -227,7 +307,8 @@ mod tests {
     #[test]
     fn the_openapi_file_has_every_route() -> Result<(), BoxError> {
         let spec: Value = serde_json::from_str(include_str!("api/openapi.json"))?;
-        let mut routes = ROUTES.map(|(name, _)| format!("/billing/customers/{{customer}}/{name}"));
+        let mut routes = Vec::from(ROUTES.map(|(name, _)| format!("/billing/customers/{{customer}}/{name}")));
+        routes.extend([commands::PATH, customers::PATH, customers::PARTITION_PATH, events::PATH].map(str::to_owned));
         routes.sort();
         let mut paths = Vec::from_iter(spec["paths"].as_object().ok_or("no paths")?.keys().cloned());
         paths.sort();

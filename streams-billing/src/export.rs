@@ -1,5 +1,7 @@
 //! Copies statements to PostgreSQL, each exactly once.
 
+mod supervisor;
+
 use std::sync::Arc;
 
 use streams_dsl::prelude::*;
@@ -7,31 +9,25 @@ use streams_metering::Statement;
 use streams_outbox::{BlockingDatabase, Database, OffsetSink};
 use tokio_postgres::Transaction;
 
+pub(crate) use self::supervisor::{SUFFIX, Supervisor};
+
 const SINK: &str = "statements";
-/// Instances that start together take turns.
-const SCHEMA: &str = "select pg_advisory_xact_lock(hashtext('statements schema'));
+/// Instances that start together take turns. PostgreSQL cannot extract any field from JSON that has a NUL character.
+const SCHEMA: &str = r#"select pg_advisory_xact_lock(hashtext('statements schema'));
     create table if not exists statements (
-        id text primary key, customer text not null, kind text not null, due numeric not null, body json not null)";
+        id text primary key, customer text not null, kind text not null, due numeric not null, body json not null);
+    do $$ begin if to_regclass('final_statements') is null then
+        create view final_statements as
+        select id, customer, kind, fields.subscription, fields.start as period_start, fields.end as period_end,
+            fields.currency, fields.total, fields.credits, due
+        from statements, json_to_record(replace(body::text, '\u0000', '\u0020')::json) as fields(
+            subscription text, start timestamptz, "end" timestamptz, currency text, total numeric, credits numeric)
+        where kind in ('final', 'correction');
+    end if; end $$"#;
 const INSERT: &str = "insert into statements (id, customer, kind, due, body)
     values ($1, $2, $3, $4::text::numeric, $5::text::json) on conflict do nothing";
 
-/// Starts the export as an application of its own.
-pub(crate) fn start(billing: &KafkaStreams, database: &str, topic: &str) -> Result<KafkaStreams, BoxError> {
-    let mut config = billing.config().clone();
-    config.application_id.push_str("-export");
-    config.application_server = None;
-    // The export has no clocks, and its input has the statements' own timestamps.
-    (config.processing_order, config.log_time_cutover) = (ProcessingOrder::EventTime, None);
-    // It must not skip a statement, whatever the service does with bad records.
-    let config = config
-        .deserialization_exception_handler(streams_dsl::OnError::Fail)
-        .processing_exception_handler(streams_dsl::OnError::Fail);
-    let streams = KafkaStreams::new(export_statements(database, topic)?, config)?;
-    streams.start()?;
-    Ok(streams)
-}
-
-/// Creates the table `statements` in the PostgreSQL database at `url`, and returns a topology that inserts each statement of
+/// Creates the table `statements` and the view `final_statements` in the PostgreSQL database at `url`, and returns a topology that inserts each statement of
 /// `topic` once. `--database` runs it beside the service. It must be an application of its own, so that it reads only committed
 /// statements.
 ///
@@ -80,8 +76,8 @@ async fn insert(transaction: &Transaction<'_>, statement: &Statement) -> Result<
     }
     let amounts = |it: &Statement| format!("{} {} with {} due", it.total, it.currency.escape_debug(), it.due);
     Err(format!(
-        "the statement {id:?} was exported as {} and now is {}; settle the difference, move the row out of the table \
-         `statements` and restart (docs/guide, \"Export statements\")",
+        "the statement {id:?} was exported as {} and now is {}; settle the difference, and move the row out of the table \
+         `statements` (docs/guide, \"Export statements\")",
         amounts(&stored),
         amounts(statement)
     )

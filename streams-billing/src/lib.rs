@@ -20,7 +20,8 @@
 //! | It adds | Feature |
 //! |---|---|
 //! | the sorting of `--events`, and their summary, with `--close` and `--strict` | none |
-//! | the HTTP API under `/billing/customers`, and the customer page at `/billing` | `kafka` |
+//! | the customer page at `/billing`, and the HTTP API below it | `kafka` |
+//! | `--accept-writes`, with which that API takes events and commands | `kafka` |
 //! | the commands `explain`, `import` and `verify` | `kafka` |
 //! | `--database`, which copies statements to PostgreSQL | `kafka` |
 //!
@@ -36,6 +37,8 @@ mod export;
 #[cfg(feature = "kafka")]
 mod import;
 mod order;
+#[cfg(feature = "kafka")]
+mod replay;
 #[cfg(feature = "kafka")]
 mod service;
 mod summary;

@@ -3,7 +3,8 @@
 use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
 
-use streams_app::__private::file_reader;
+use streams_app::__private::{command_flag, file_reader};
+use streams_app::http::__private::add_finding;
 use streams_app::{App, AppError, Exit};
 use streams_core::topology::{NodeKind, SinkTopic};
 use streams_dsl::inspect::Inspector;
@@ -19,6 +20,10 @@ pub(crate) const TIMEOUT_MS: u64 = 15_000;
 #[derive(Clone, Default, clap::Args)]
 #[group(id = "billing-service")]
 pub(crate) struct Args {
+    /// Take events and commands over HTTP, and write them to the input topics; needs INSTANCE_TOKEN
+    #[arg(long, env = "APP_ACCEPT_WRITES", value_parser = clap::builder::BoolishValueParser::new())]
+    #[allow(clippy::doc_markdown, reason = "the text of --help")]
+    accept_writes: bool,
     /// Copy statements to the table `statements` of this PostgreSQL database
     #[arg(long, value_name = "URL", env = "APP_DATABASE", hide_env_values = true)]
     database: Option<String>,
@@ -67,11 +72,16 @@ impl Args {
             .ok_or("the pipeline's statements are not written to a topic as they are; pass --statements TOPIC");
         let pipeline = pipeline.clone();
         let Some(command) = self.command else {
-            let app = app.http(move |server| api::add(server, &pipeline));
-            return match self.database {
-                Some(database) => app.companion(move |billing| export::start(billing, &database, &statements?)),
-                None => app,
-            };
+            let app = serve(app, pipeline, self.accept_writes);
+            let Some(url) = self.database else { return app };
+            let supervisor = export::Supervisor::default();
+            let watched = supervisor.clone();
+            let app = app.http(move |server| {
+                let watched = watched.clone();
+                add_finding(server, "Export failing", move || watched.fault())
+            });
+            let app = command_flag(app, format!("--also-runs={}", export::SUFFIX));
+            return app.companion(move |billing| supervisor.start(billing, url, statements?));
         };
         let reader = file_reader(&app);
         app.run_instead(move |config, topology| {
@@ -106,6 +116,19 @@ impl Args {
             }
         })
     }
+}
+
+/// Adds the HTTP API.
+fn serve(mut app: App, pipeline: Pipeline, accepts_writes: bool) -> App {
+    let mut inputs = api::Inputs::default();
+    inputs.is_enabled = accepts_writes;
+    if accepts_writes {
+        let flags = pipeline.topics().map(|topic| format!("--also-writes={topic}"));
+        let (inputs, pipeline) = (inputs.clone(), pipeline.clone());
+        app = (flags.into_iter().fold(app, command_flag))
+            .before_start(move |streams| inputs.start(streams.config(), &pipeline));
+    }
+    app.http(move |server| api::add(server, &pipeline, &inputs))
 }
 
 fn statements_topic(topology: &Topology) -> Option<String> {

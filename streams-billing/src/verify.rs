@@ -1,53 +1,24 @@
 //! `verify`: recomputes the statements from the input topics, and compares them with those that were issued.
 
 mod compare;
-mod replay;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io::Write;
 use std::sync::PoisonError;
-use std::time::UNIX_EPOCH;
 
 use streams_core::text::Printable;
-use streams_dsl::{BoxError, ProcessingOrder, partition_for_key};
-use streams_metering::inspect::{LEDGER_INPUT, LEDGER_STORE, migration, split_id};
+use streams_dsl::BoxError;
+use streams_metering::inspect::{LEDGER_STORE, migration, split_id};
 use streams_metering::{Statement, StatementKind, Time};
 
+pub(crate) use self::compare::ALL_TIME;
 use self::compare::{Doubts, Verdict};
-use self::replay::Replay;
+use crate::replay::{Replay, Watermarks};
 use crate::service::Service;
 
 /// The most periods whose statements are in memory at once.
 const BATCH: usize = 50_000;
-
-/// The committed watermark of each of the ledger's tasks.
-struct Watermarks(Vec<Time>);
-
-impl Watermarks {
-    fn read(service: &Service<'_>) -> Result<Self, BoxError> {
-        let (topic, id) = (service.topic(LEDGER_INPUT), &service.config.application_id);
-        let mut inputs = service.inspector.watermarks()?;
-        inputs.retain(|input| input.topic == topic);
-        inputs.sort_by_key(|input| input.partition);
-        if inputs.iter().all(|input| input.watermark_ms.is_none()) {
-            let remedy = "check --application-id, and run the service in log-time or event-time order";
-            return Err(format!("{id} has committed no watermark, so there is nothing to verify; {remedy}").into());
-        }
-        Ok(Watermarks(
-            inputs.iter().map(|it| Time(it.watermark_ms.unwrap_or(0))).collect(),
-        ))
-    }
-
-    fn of(&self, customer: &str) -> Time {
-        let partition = partition_for_key(customer.as_bytes(), self.0.len() as i32);
-        self.0.get(partition as usize).copied().unwrap_or_default()
-    }
-
-    fn highest(&self) -> Time {
-        self.0.iter().copied().max().unwrap_or_default()
-    }
-}
 
 /// Passes the final statements and corrections in a topic to `visit`, with the times at which they became due, which the
 /// replay has in its keys. Returns the records that are no statements.
@@ -130,33 +101,17 @@ fn screen(service: &Service<'_>, replay: &Replay, watermarks: &Watermarks) -> Re
 /// Returns whether there is no difference.
 pub(crate) fn run(service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
     let watermarks = Watermarks::read(service)?;
-    let cutover = service
-        .inspector
-        .stored_cutover()?
-        .map(|time| time.duration_since(UNIX_EPOCH));
-    let cutover = cutover.transpose()?.map(|since| Time(since.as_millis() as i64));
-    let cutover = cutover.filter(|_| service.config.processing_order == ProcessingOrder::LogTime);
-    let replay = Replay::new(service, cutover, watermarks.highest())?;
-    let compared = replay
-        .run()
-        .and_then(|()| report(service, &replay, (&watermarks, cutover), out));
-    if let Err(error) = replay.delete() {
-        let id = &replay.config.application_id;
-        writeln!(
-            std::io::stderr(),
-            "cannot delete the topics and groups of {id}; delete them yourself: {error}"
-        )?;
-    }
-    compared
+    let replay = Replay::new(service, watermarks.highest())?;
+    replay.run(|| report(service, &replay, &watermarks, out))
 }
 
 fn report(
     service: &Service<'_>,
     replay: &Replay,
-    (watermarks, cutover): (&Watermarks, Option<Time>),
+    watermarks: &Watermarks,
     out: &mut dyn Write,
 ) -> Result<bool, BoxError> {
-    let found = screen(service, replay, watermarks)?;
+    let (found, cutover) = (screen(service, replay, watermarks)?, replay.cutover);
     let mut doubts = Doubts {
         pipeline: service.pipeline,
         cutover,

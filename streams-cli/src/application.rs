@@ -57,6 +57,12 @@ pub(crate) struct Target {
     /// The application uses rolling deploys if its group protocol allows them; `App` passes this itself
     #[arg(long, global = true, hide = true)]
     pub(crate) rolling_deploys: bool,
+    /// A topic that the application writes outside its topology.
+    #[arg(long, global = true, hide = true)]
+    pub(crate) also_writes: Vec<String>,
+    /// The suffix of a second application id that runs in the same process, and reads the outputs.
+    #[arg(long, global = true, hide = true)]
+    pub(crate) also_runs: Option<String>,
 }
 
 /// The application id used by commands that inspect topics without an application.
@@ -94,6 +100,8 @@ impl Target {
             application_id: self.application_id.clone(),
             config: self.config.clone(),
             timeout: self.timeout,
+            also_writes: Vec::new(),
+            also_runs: None,
             rolling_deploys: self.rolling_deploys,
         };
         offline.config(application)

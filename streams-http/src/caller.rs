@@ -13,10 +13,10 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use streams_core::query::HostInfo;
 
-use crate::Security;
 use crate::error::ServerError;
 use crate::tls::connector;
 use crate::wire::{Answer, Ask, Problem};
+use crate::{Scope, Security};
 
 /// The header with the number of times a query has been forwarded.
 pub(crate) const HOPS: &str = "x-streams-hops";
@@ -30,17 +30,21 @@ const MAX_BYTES: usize = 64 << 20;
 pub(crate) struct Caller {
     client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
     scheme: &'static str,
-    token: Option<Arc<str>>,
+    /// The tokens that can read. During a rotation, another instance may know only one of them.
+    tokens: Vec<Arc<str>>,
     /// The path prefix, for applications that share a port.
     prefix: String,
 }
 
 impl Caller {
     pub(crate) fn new(security: &Security) -> Result<Self, ServerError> {
+        let all = security.tokens();
+        let readers = all.iter().flat_map(|all| &*all.0);
+        let readers = readers.filter(|(_, scopes)| scopes.has_any(&[Scope::Read, Scope::ManageAccounts]));
         Ok(Caller {
             client: Client::builder(TokioExecutor::new()).build(connector(security)?),
             scheme: if security.tls { "https" } else { "http" },
-            token: security.token.clone(),
+            tokens: readers.map(|(token, _)| Arc::clone(token)).collect(),
             prefix: String::new(),
         })
     }
@@ -79,19 +83,28 @@ impl Caller {
     pub(crate) async fn send(
         &self,
         host: &str,
-        mut request: Builder,
+        request: Builder,
         body: Vec<u8>,
         timeout: Duration,
     ) -> Result<Bytes, Problem> {
         let failed = |reason: String| Problem::new(503, format!("{host} did not answer: {reason}"));
         let exchange = async {
-            if let Some(token) = &self.token {
-                request = request.header(header::AUTHORIZATION, format!("Bearer {token}"));
-            }
             let request = request.body(Full::new(Bytes::from(body)));
-            let request = request.map_err(|error| failed(error.to_string()))?;
-            let response = self.client.request(request).await;
-            let response = response.map_err(|error| failed(causes(&error)))?;
+            let (request, mut tokens) = (request.map_err(|error| failed(error.to_string()))?, self.tokens.iter());
+            let response = loop {
+                let mut request = request.clone();
+                if let Some(token) = tokens.next() {
+                    let value = format!("Bearer {token}").try_into();
+                    let value = value.map_err(|_| failed("the token is not a valid header".to_owned()))?;
+                    request.headers_mut().insert(header::AUTHORIZATION, value);
+                }
+                let response = self.client.request(request).await;
+                let response = response.map_err(|error| failed(causes(&error)))?;
+                if tokens.len() == 0 || ![StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&response.status())
+                {
+                    break response;
+                }
+            };
             let status = response.status();
             let body = Limited::new(response.into_body(), MAX_BYTES).collect().await;
             let body = body.map_err(|error| failed(error.to_string()))?.to_bytes();
@@ -117,7 +130,7 @@ pub(crate) fn problem_of(host: &str, status: StatusCode, body: &[u8]) -> Problem
 }
 
 /// Percent-encodes one byte of a URL path segment.
-fn in_path(byte: u8) -> String {
+pub(crate) fn in_path(byte: u8) -> String {
     match byte {
         b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' => char::from(byte).to_string(),
         _ => format!("%{byte:02X}"),

@@ -159,12 +159,13 @@ impl Checks {
 }
 
 /// Returns the probe routes. The reasons for a failure require the token, because they may include hosts and users.
-pub(crate) fn router(checks: &Checks, token: Option<&Arc<str>>) -> Router {
+pub(crate) fn router(checks: &Checks, tokens: Option<&auth::Tokens>) -> Router {
     let answer = |probe| {
-        let (checks, token) = (checks.clone(), token.cloned());
+        let (checks, tokens) = (checks.clone(), tokens.cloned());
         get(move |headers: HeaderMap| async move {
             let failures = checks.failures(probe).await;
-            match token.is_none_or(|token| auth::has(&headers, &token)) {
+            let may_read = |scopes: auth::Scopes| scopes.has_any(&[crate::Scope::Read, crate::Scope::Operate]);
+            match tokens.is_none_or(|tokens| tokens.scopes(&headers).is_some_and(may_read)) {
                 _ if failures.is_empty() => (StatusCode::OK, "yes\n".to_owned()),
                 true => (
                     StatusCode::SERVICE_UNAVAILABLE,

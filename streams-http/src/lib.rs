@@ -87,7 +87,7 @@ pub use health::HealthSource;
 pub use instance::{dropped_records, expired_outputs, topology_lock};
 pub use prometheus::{PrometheusOptions, PrometheusRecorder};
 pub use remote::{RemoteRows, RemoteStore};
-pub use security::Security;
+pub use security::{Scope, Security};
 pub use server::{RunningServer, StateServer};
 pub use streams_core::query::HostInfo;
 #[doc(hidden)]
@@ -97,5 +97,7 @@ pub use views::ViewError;
 #[doc(hidden)]
 pub mod __private {
     pub use crate::instance::{WarmUpStatus, warm_ups};
-    pub use crate::views::view_with_standbys;
+    #[cfg(feature = "kafka")]
+    pub use crate::status::add_finding;
+    pub use crate::views::{Views, routes_with_views, view_with_standbys};
 }

@@ -52,7 +52,7 @@ pub(crate) fn router(app: Arc<App>) -> Router {
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
         let status = StatusCode::from_u16(self.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-        let retry = (status == StatusCode::SERVICE_UNAVAILABLE).then_some([(header::RETRY_AFTER, "1")]);
+        let retry = matches!(self.status, 429 | 503).then_some([(header::RETRY_AFTER, "1")]);
         match retry {
             Some(retry) => (status, retry, Json(self)).into_response(),
             None => (status, Json(self)).into_response(),

@@ -3,13 +3,35 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use crate::auth::{Scopes, Tokens};
+
+/// What a [token](Security::scoped_token) allows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Scope {
+    /// Queries, metrics, the data of the pages, and `GET` requests to your own routes.
+    Read,
+    /// Sending usage events to a billing service.
+    SendEvents,
+    /// Sending commands to a billing service, and looking up their outcomes.
+    ManageAccounts,
+    /// Runtime changes, and other requests to your own routes.
+    Operate,
+}
+
+impl Scope {
+    /// All scopes.
+    pub const ALL: &[Scope] = &[Scope::Read, Scope::SendEvents, Scope::ManageAccounts, Scope::Operate];
+}
+
 /// Security settings for a server and its requests to other instances. All instances of an application must use the
 /// same settings.
 ///
 /// The default is plaintext HTTP without authentication.
 #[derive(Clone, Default)]
 pub struct Security {
-    pub(crate) token: Option<Arc<str>>,
+    token: Option<Arc<str>>,
+    scoped: Vec<(Arc<str>, Scopes)>,
     pub(crate) identity: Option<(PathBuf, PathBuf)>,
     pub(crate) authorities: Option<PathBuf>,
     pub(crate) tls: bool,
@@ -22,6 +44,23 @@ impl Security {
     pub fn bearer_token(mut self, token: &str) -> Self {
         self.token = Some(token.trim().into());
         self
+    }
+
+    /// Like [`bearer_token`](Self::bearer_token), but adds a token that allows only these scopes. Call it for each token. For a
+    /// rotation, give the old and the new one the same scopes.
+    ///
+    /// An instance forwards queries with its own tokens, so one of them needs [`Scope::Read`].
+    #[must_use]
+    pub fn scoped_token(mut self, token: &str, scopes: &[Scope]) -> Self {
+        self.scoped.push((token.trim().into(), Scopes::of(scopes)));
+        self
+    }
+
+    /// Returns all tokens, or `None` if requests need none.
+    pub(crate) fn tokens(&self) -> Option<Tokens> {
+        let first = self.token.clone().map(|token| (token, Scopes::of(Scope::ALL)));
+        let all: Arc<[_]> = first.into_iter().chain(self.scoped.iter().cloned()).collect();
+        (!all.is_empty()).then_some(Tokens(all))
     }
 
     /// Serves TLS with this PEM certificate chain and private key, and uses TLS for requests to other instances.
@@ -45,7 +84,7 @@ impl std::fmt::Debug for Security {
     /// Omits the token.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Security")
-            .field("token", &self.token.is_some())
+            .field("token", &self.tokens().is_some())
             .field("identity", &self.identity)
             .field("authorities", &self.authorities)
             .finish_non_exhaustive()

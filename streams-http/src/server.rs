@@ -20,14 +20,16 @@ use crate::health::{self, CHECK_LIMIT_MS, Checks, Closures, HealthSource};
 use crate::operations;
 use crate::prometheus::{self, PrometheusRecorder};
 use crate::routes::{self, App};
-use crate::security::Security;
+use crate::security::{Scope, Security};
 #[cfg(feature = "kafka")]
 use crate::status;
 use crate::tls::{TlsListener, acceptor};
-use crate::views::{self, View, ViewError};
+use crate::views::{self, Routes, View, ViewError, Views};
 
 /// How long in-flight requests may take during shutdown.
 const STOP: Duration = Duration::from_secs(5);
+const READ: &[Scope] = &[Scope::Read];
+const OPERATE: &[Scope] = &[Scope::Operate];
 
 /// A builder for an application's HTTP server. Its routes can also be mounted in an existing server.
 ///
@@ -55,6 +57,9 @@ pub struct StateServer {
     operations: Option<Arc<dyn Operations>>,
     others: Router,
     pub(crate) views: Vec<View>,
+    pub(crate) routes: Vec<Routes>,
+    #[cfg(feature = "kafka")]
+    pub(crate) findings: Vec<status::FindingSource>,
     #[cfg(feature = "kafka")]
     pages: status::Pages,
     applications: Vec<(String, StateServer)>,
@@ -157,7 +162,7 @@ impl StateServer {
         self
     }
 
-    /// Adds custom routes, protected by the same token.
+    /// Adds custom routes, protected by the same tokens; see [`Scope`].
     #[must_use]
     pub fn merge(mut self, routes: Router) -> Self {
         self.others = self.others.merge(routes);
@@ -179,6 +184,7 @@ impl StateServer {
         self.views.push(View {
             path: path.to_owned(),
             store: None,
+            scopes: READ,
             read: Arc::new(move |stores, key, query, _| view(stores, key, query)),
         });
         self
@@ -216,7 +222,7 @@ impl StateServer {
         if checks.sources.is_empty() {
             return Ok(routes);
         }
-        Ok(routes.merge(health::router(&checks, self.security.token.as_ref())))
+        Ok(routes.merge(health::router(&checks, self.security.tokens().as_ref())))
     }
 
     /// Returns one application's routes on the port of `server`.
@@ -224,23 +230,27 @@ impl StateServer {
         let routes = self.guarded_routes(&server.security, name)?;
         #[cfg(feature = "kafka")]
         if let Some(instance) = &self.page {
-            let routes = routes.merge(status::router(instance.clone(), server.checks_of(self), &self.pages));
+            let status = status::router(instance.clone(), server.checks_of(self), &self.pages, &self.findings);
+            let routes = routes.merge(auth::require(status, READ, READ));
             return Ok(server.guard(routes).merge(status::files(&self.pages)));
         }
         Ok(server.guard(routes))
     }
 
     fn guard(&self, routes: Router) -> Router {
-        match &self.security.token {
+        match self.security.tokens() {
             // `route_layer` would not protect the application's fallback.
-            Some(token) => routes.layer(middleware::from_fn_with_state(Arc::clone(token), auth::check)),
+            Some(tokens) => routes.layer(middleware::from_fn_with_state(tokens, auth::check)),
             None => routes,
         }
     }
 
     /// Returns the routes that require the token.
     fn guarded_routes(&self, security: &Security, name: Option<&str>) -> Result<Router, ServerError> {
-        let mut routes = self.others.clone();
+        let (mut routes, has_tokens) = (
+            auth::require(self.others.clone(), READ, OPERATE),
+            security.tokens().is_some(),
+        );
         if let Some(stores) = &self.stores {
             let caller = Caller::new(security)?;
             let app = Arc::new(App {
@@ -250,15 +260,25 @@ impl StateServer {
                     None => caller,
                 },
             });
-            routes = routes
-                .merge(views::router(&app, &self.views))
-                .merge(routes::router(app));
+            routes = routes.merge(views::router(&app, &self.views)).merge(auth::require(
+                routes::router(Arc::clone(&app)),
+                READ,
+                READ,
+            ));
+            let views = Views::new(app, &self.views, has_tokens);
+            for (scopes, make) in &self.routes {
+                routes = routes.merge(auth::require(make(views.clone()), scopes, scopes));
+            }
         }
         if let Some(operations) = &self.operations {
-            routes = routes.merge(operations::router(Arc::clone(operations), security.token.is_some()));
+            routes = routes.merge(auth::require(
+                operations::router(Arc::clone(operations), has_tokens),
+                &[Scope::Read, Scope::Operate],
+                OPERATE,
+            ));
         }
         if let Some(recorder) = &self.metrics {
-            routes = routes.merge(prometheus::router(recorder.clone()));
+            routes = routes.merge(auth::require(prometheus::router(recorder.clone()), READ, READ));
         }
         Ok(routes)
     }
@@ -285,7 +305,7 @@ impl StateServer {
     /// # Errors
     /// Fails if the address cannot be bound or TLS cannot be set up.
     pub fn listen(self, address: SocketAddr) -> Result<RunningServer, ServerError> {
-        if !address.ip().is_loopback() && self.security.token.is_none() {
+        if !address.ip().is_loopback() && self.security.tokens().is_none() {
             tracing::warn!(
                 %address,
                 "the HTTP server has no authentication, so anyone who can reach this address can read its data; set a \

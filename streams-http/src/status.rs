@@ -3,6 +3,8 @@
 mod document;
 mod findings;
 
+use std::sync::Arc;
+
 use axum::http::{StatusCode, header};
 use axum::response::Redirect;
 use axum::routing::get;
@@ -10,6 +12,7 @@ use axum::{Json, Router};
 use serde_json::json;
 use streams_core::kafka::Health;
 
+use crate::StateServer;
 use crate::health::{Checks, Probe};
 
 /// The page shows strings from records. It never parses them as HTML; this policy also blocks any script or request in
@@ -25,6 +28,20 @@ const SCRIPT: &str = "text/javascript; charset=utf-8";
 type File = (&'static str, &'static str, &'static str);
 /// An application's own pages by their titles.
 pub(crate) type Pages = Vec<(&'static str, &'static [File])>;
+
+/// The heading of a runbook, and a function that describes a fault while it lasts.
+pub(crate) type FindingSource = (&'static str, Arc<dyn Fn() -> Option<String> + Send + Sync>);
+
+/// Shows a critical finding on the status page while `fault` returns its text.
+#[must_use]
+pub fn add_finding(
+    mut server: StateServer,
+    runbook: &'static str,
+    fault: impl Fn() -> Option<String> + Send + Sync + 'static,
+) -> StateServer {
+    server.findings.push((runbook, Arc::new(fault)));
+    server
+}
 
 /// The files use relative paths, so they work under any prefix.
 const FILES: [File; 6] = [
@@ -60,14 +77,15 @@ pub(crate) fn front_door() -> Router {
 }
 
 /// Returns the `/status.json` route.
-pub(crate) fn router(health: Health, checks: Checks, pages: &Pages) -> Router {
+pub(crate) fn router(health: Health, checks: Checks, pages: &Pages, others: &[FindingSource]) -> Router {
+    let others = others.to_vec();
     let link = |(title, files): &(&str, &[File])| Some(json!({ "title": title, "path": files.first()?.0 }));
     let pages = serde_json::Value::from_iter(pages.iter().filter_map(link));
     let answer = move || async move {
         let ask = |probe| checks.failures(probe);
         let (started, live, ready) = tokio::join!(ask(Probe::Started), ask(Probe::Live), ask(Probe::Ready));
         let failed_checks = json!({ "started": started, "live": live, "ready": ready });
-        let make = move || Some(document::of(&health.overview()?, &failed_checks, &pages));
+        let make = move || Some(document::of(&health.overview()?, &failed_checks, &pages, &others));
         match tokio::task::spawn_blocking(make).await {
             Ok(Some(document)) => Ok(([(header::CACHE_CONTROL, "no-store")], Json(document))),
             Ok(None) => Err((

@@ -22,7 +22,7 @@ use streams_core::topics::Topics;
 use streams_core::{TaskId, Windowed};
 use streams_dsl::prelude::*;
 
-use crate::{RunningServer, Security, StateServer, StoresClient};
+use crate::{RunningServer, Scope, Security, StateServer, StoresClient};
 
 const PARTITIONS: i32 = 3;
 
@@ -64,10 +64,14 @@ fn host(server: &RunningServer) -> HostInfo {
 
 /// Status and body of a plain request.
 fn request(address: SocketAddr, path: &str, headers: &str) -> (u16, String) {
+    send(address, &format!("GET {path}"), headers)
+}
+
+fn send(address: SocketAddr, method_and_path: &str, headers: &str) -> (u16, String) {
     let mut stream = TcpStream::connect(address).unwrap();
     write!(
         stream,
-        "GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{headers}\r\n"
+        "{method_and_path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{headers}\r\n"
     )
     .unwrap();
     let mut text = String::new();
@@ -207,6 +211,59 @@ fn stores_require_the_token_and_probes_do_not() {
     assert_eq!(status("/stores", "Authorization: Bearer secret\r\n"), 200);
     assert_eq!(status("/stores", "Authorization: bearer secret\r\n"), 200);
     assert_eq!((status("/live", ""), status("/ready", "")), (200, 503));
+}
+
+#[test]
+fn a_token_allows_only_its_scopes() {
+    let own = axum::Router::new().route("/own", axum::routing::get(async || "").post(async || ""));
+    let security = Security::default()
+        .bearer_token("all")
+        .scoped_token("read", &[Scope::Read]);
+    let security = security
+        .scoped_token("operate", &[Scope::Operate])
+        .scoped_token("events", &[Scope::SendEvents]);
+    let driver = filled();
+    let server = StateServer::new()
+        .stores(driver.queries())
+        .merge(own)
+        .security(security);
+    let server = server.listen_on_loopback(0).unwrap();
+    for (token, expected) in [
+        ("all", [200; 3]),
+        ("read", [200, 200, 403]),
+        ("operate", [403, 403, 200]),
+        ("events", [403; 3]),
+        ("", [401; 3]),
+    ] {
+        let headers = format!("Authorization: Bearer {token}\r\n");
+        let statuses =
+            ["GET /stores", "GET /own", "POST /own"].map(|target| send(server.address(), target, &headers).0);
+        assert_eq!(statuses, expected, "{token}");
+    }
+}
+
+#[test]
+fn queries_are_forwarded_in_every_step_of_a_rotation() {
+    let (old, new) = (
+        Security::default().bearer_token("old"),
+        Security::default().bearer_token("new"),
+    );
+    let (both, driver) = (old.clone().scoped_token("new", Scope::ALL), filled());
+    for (asked, owner, token) in [
+        (&old, &both, "old"),
+        (&both, &old, "old"),
+        (&both, &new, "new"),
+        (&new, &both, "new"),
+    ] {
+        let owner = serve(driver.queries(), owner);
+        let asked = serve(elsewhere(&host(&owner)), asked);
+        let (status, body) = request(
+            asked.address(),
+            "/stores/sums?key=7",
+            &format!("Authorization: Bearer {token}\r\n"),
+        );
+        assert_eq!(status, 200, "{body}");
+    }
 }
 
 #[test]

@@ -8,17 +8,17 @@ use std::time::Duration;
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{Path, Query};
 use axum::http::{HeaderMap, Request, Uri, header};
-use axum::response::IntoResponse;
+use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Json, Router};
 use serde_json::Value;
 use streams_core::query::{HostInfo, LocalStores, QueryDecision, QueryError};
 use tokio::time::Instant;
 
-use crate::StateServer;
-use crate::caller::{HOPS, TIMEOUT};
+use crate::caller::{HOPS, TIMEOUT, in_path};
 use crate::routes::{App, MAX_HOPS, blocking, bounds};
 use crate::wire::Problem;
+use crate::{Scope, StateServer, auth};
 
 /// The header that asks an instance for its own state, even if that is stale, instead of forwarding the request.
 const STALE: &str = "x-streams-stale";
@@ -44,7 +44,101 @@ pub(crate) struct View {
     pub(crate) path: String,
     /// The store whose standby replicas can answer.
     pub(crate) store: Option<String>,
+    /// A request needs one of these.
+    pub(crate) scopes: &'static [Scope],
     pub(crate) read: Arc<Read>,
+}
+
+/// Routes that use the views, and the scopes of which a request needs one.
+pub(crate) type Routes = (&'static [Scope], Arc<dyn Fn(Views) -> Router + Send + Sync>);
+
+/// The views of a server, for its other routes.
+#[derive(Clone)]
+pub struct Views {
+    app: Arc<App>,
+    views: Arc<[View]>,
+    /// Whether requests need a token.
+    pub has_tokens: bool,
+}
+
+impl Views {
+    pub(crate) fn new(app: Arc<App>, views: &[View], has_tokens: bool) -> Self {
+        let views = views.into();
+        Views { app, views, has_tokens }
+    }
+
+    /// Returns the path and query with which a view is requested.
+    #[must_use]
+    pub fn target(path: &str, key: &str, query: &Parameters) -> String {
+        let encoded = |text: &str| text.bytes().map(in_path).collect::<String>();
+        let (before, after) = (path.split('{').next(), path.rsplit('}').next());
+        let pairs = Vec::from_iter(query.iter().map(|(name, value)| format!("{name}={}", encoded(value))));
+        format!(
+            "{}{}{}?{}",
+            before.unwrap_or(path),
+            encoded(key),
+            after.unwrap_or_default(),
+            pairs.join("&")
+        )
+    }
+
+    /// Returns the result of the view that was added with `path`, from the instance that has the state.
+    ///
+    /// # Errors
+    /// Fails as a request for the view would.
+    pub async fn get(&self, path: &str, key: &str, query: Parameters) -> Result<Value, ViewError> {
+        let view = self.views.iter().find(|view| view.path == path);
+        let (Some(view), Ok(uri)) = (view, Self::target(path, key, &query).parse()) else {
+            return Err(ViewError::Status(
+                400,
+                format!("cannot request {path}; use shorter parameters"),
+            ));
+        };
+        let (app, view, key) = (Arc::clone(&self.app), view.clone(), key.to_owned());
+        let result = Call {
+            app,
+            view,
+            key,
+            query,
+            uri,
+        }
+        .serve(&HeaderMap::new())
+        .await;
+        // The caller has no use for another instance's address.
+        result.map_err(|problem| {
+            ViewError::Status(if problem.status == 421 { 503 } else { problem.status }, problem.error)
+        })
+    }
+
+    /// Returns the partition count of a store.
+    ///
+    /// # Errors
+    /// Fails until the instance has joined its group.
+    pub async fn partitions(&self, store: &'static str) -> Result<i32, ViewError> {
+        let info = blocking(&self.app, move |stores| stores.info(store)).await;
+        let info = info.map_err(|problem| ViewError::Status(problem.status, problem.error))?;
+        (info.partitions).ok_or_else(|| ViewError::Status(503, "the instance is starting; try again".to_owned()))
+    }
+}
+
+impl IntoResponse for ViewError {
+    fn into_response(self) -> Response {
+        match self {
+            ViewError::Query(error) => Problem::from(error).into_response(),
+            ViewError::Status(status, message) => Problem::new(status, message).into_response(),
+        }
+    }
+}
+
+/// Adds routes that need one of these scopes, if the server has stores.
+#[must_use]
+pub fn routes_with_views(
+    mut server: StateServer,
+    scopes: &'static [Scope],
+    routes: impl Fn(Views) -> Router + Send + Sync + 'static,
+) -> StateServer {
+    server.routes.push((scopes, Arc::new(routes)));
+    server
 }
 
 /// Like [`StateServer::view`]. If a request has the parameter `max_staleness_ms` and the owner of its key in `store` does not
@@ -54,13 +148,14 @@ pub(crate) struct View {
 #[must_use]
 pub fn view_with_standbys(
     mut server: StateServer,
-    path: &str,
+    (path, scopes): (&str, &'static [Scope]),
     store: &str,
     read: impl Fn(&Arc<LocalStores>, &str, Parameters, bool) -> Result<Value, ViewError> + Send + Sync + 'static,
 ) -> StateServer {
     server.views.push(View {
         path: path.to_owned(),
         store: Some(store.to_owned()),
+        scopes,
         read: Arc::new(read),
     });
     server
@@ -68,7 +163,7 @@ pub fn view_with_standbys(
 
 pub(crate) fn router(app: &Arc<App>, views: &[View]) -> Router {
     views.iter().fold(Router::new(), |router, view| {
-        let (app, path, view) = (Arc::clone(app), &view.path, view.clone());
+        let (app, path, scopes, view) = (Arc::clone(app), &view.path, view.scopes, view.clone());
         let handler = async move |key: Result<Path<String>, PathRejection>,
                                   query: Result<Query<Parameters>, QueryRejection>,
                                   uri: Uri,
@@ -85,7 +180,7 @@ pub(crate) fn router(app: &Arc<App>, views: &[View]) -> Router {
             let json = call.serve(&headers).await?;
             Ok::<_, Problem>(([(header::CACHE_CONTROL, "no-store")], Json(json)).into_response())
         };
-        router.route(path, get(handler))
+        router.merge(auth::require(Router::new().route(path, get(handler)), scopes, scopes))
     })
 }
 

@@ -224,6 +224,7 @@ pub(crate) struct Problem {
 impl Problem {
     pub(crate) fn new(status: u16, error: impl Into<String>) -> Self {
         let decision = match status {
+            408 | 429 => "retry",
             400..=499 => "give_up",
             _ => "retry",
         };

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::Value;
 use streams_dsl::{DefaultSerde, Json};
 
+use crate::cloud_events::without_bom;
 use crate::error::{check_name, ensure};
 use crate::{Action, Command, Decimal, Error, Meter, Plan, Schedule, Time};
 
@@ -248,8 +250,22 @@ impl AccountCommand {
             bytes <= MAX_BYTES,
             "the command has {bytes} bytes; use at most {MAX_BYTES}"
         );
-        serde_json::from_slice(crate::cloud_events::without_bom(json))
-            .map_err(|error| Error(format!("invalid command: {error}")))
+        let json = without_bom(json);
+        serde_json::from_slice(json).map_err(|error| {
+            let fields = serde_json::from_slice::<serde_json::Map<_, _>>(json).unwrap_or_default();
+            let cause = fields.iter().find_map(|(name, value)| field_error(name, value));
+            Error(format!(
+                "invalid command: {}",
+                cause.unwrap_or_else(|| error.to_string())
+            ))
+        })
+    }
+
+    /// Returns the customer and the id in the JSON of a command that may be invalid.
+    pub(crate) fn names_in(json: &[u8]) -> [Option<String>; 2] {
+        let fields = serde_json::from_slice::<Value>(without_bom(json)).unwrap_or_default();
+        let text = |name| fields.get(name)?.as_str().filter(|text| check_name("", text).is_ok());
+        ["customer", "id"].map(|name| text(name).map(str::to_owned))
     }
 
     /// Checks everything that does not depend on the account.
@@ -291,6 +307,33 @@ impl AccountCommand {
             (AccountAction::Rerate { .. }, _) | (_, None) => written,
             (_, Some(at)) => written.min(at.plus(-1)).max(Time(0)),
         }
+    }
+}
+
+/// Returns what is wrong with a field of a command, with its path. The derived parser loses the names, because it buffers the fields.
+fn field_error(name: &str, value: &Value) -> Option<String> {
+    fn of<T: DeserializeOwned>(name: &str, value: &Value) -> Option<String> {
+        let error = serde_path_to_error::deserialize::<_, T>(value).err()?;
+        let path = error.path().iter().next().map(|_| format!(".{}", error.path()));
+        Some(format!("`{name}{}`: {}", path.unwrap_or_default(), error.inner()))
+    }
+    match name {
+        "customer" | "action" => of::<String>(name, value),
+        "id" | "subscription" | "currency" => of::<Option<String>>(name, value),
+        "at" | "starts" | "expires" => of::<Option<Time>>(name, value),
+        "period" => of::<Time>(name, value),
+        "amount" => of::<Decimal>(name, value),
+        "low_balance" => of::<Option<Decimal>>(name, value),
+        "keep_period" | "apply" | "recurring" => of::<bool>(name, value),
+        "priority" => of::<i32>(name, value),
+        "scope" => of::<GrantScope>(name, value),
+        "schedule" => of::<Schedule>(name, value),
+        "plan" => {
+            let mut plan = value.clone();
+            charges_of(&mut plan).for_each(|(_, charge)| drop(charge.remove("pooled")));
+            of::<Plan>(name, &plan).or_else(|| of::<PricePlan>("pooled", value))
+        }
+        _ => None,
     }
 }
 

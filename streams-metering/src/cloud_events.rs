@@ -148,8 +148,12 @@ impl<'a> Envelope<'a> {
         );
         let (Event { source, id, time, .. }, ..) = self.into_event(Some(timestamp))?;
         // The time that counts is the one that was stored with the id.
-        let (original, ..) = original.into_event(Some(time))?;
-        let (replacement, nanos, doubts) = match replacement.map(|event| event.into_event(None)).transpose()? {
+        let within = |field: &str, error: Error| Error(format!("`data.{field}` must be a whole event: {error}"));
+        let (original, ..) = original
+            .into_event(Some(time))
+            .map_err(|error| within("original", error))?;
+        let replacement = replacement.map(|event| event.into_event(None)).transpose();
+        let (replacement, nanos, doubts) = match replacement.map_err(|error| within("replacement", error))? {
             Some((event, nanos, doubts)) => (Some(event), nanos, doubts),
             None => Default::default(),
         };

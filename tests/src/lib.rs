@@ -20,6 +20,7 @@ pub mod log_time;
 pub mod ops;
 pub mod peers;
 pub mod postgres;
+pub mod programs;
 pub mod prometheus;
 pub mod quotas;
 pub mod registry;

@@ -104,18 +104,25 @@ impl Prometheus {
 /// # Panics
 /// If there is no response.
 pub fn get(address: &str, target: &str) -> (String, String) {
-    let answered = || -> std::io::Result<String> {
-        let mut stream = TcpStream::connect(address)?;
-        stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
-        // With HTTP/1.0 the body is not chunked and ends when the connection closes.
-        write!(stream, "GET {target} HTTP/1.0\r\nHost: localhost\r\n\r\n")?;
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer)?;
-        Ok(answer)
-    };
-    let answer = answered().unwrap_or_else(|error| panic!("{address}{target}: {error}"));
-    let (head, body) = answer.split_once("\r\n\r\n").unwrap_or((&answer, ""));
-    (head.to_owned(), body.to_owned())
+    request(address, &format!("GET {target}"), "", "").unwrap_or_else(|error| panic!("{address}{target}: {error}"))
+}
+
+/// Like [`get`], with a method before the target, further header lines and a body.
+///
+/// # Errors
+/// Fails if there is no response.
+pub fn request(address: &str, method_and_target: &str, headers: &str, body: &str) -> std::io::Result<(String, String)> {
+    let (mut stream, length) = (TcpStream::connect(address)?, body.len());
+    stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
+    // With HTTP/1.0 the body is not chunked and ends when the connection closes.
+    let head = format!("{method_and_target} HTTP/1.0\r\nHost: localhost\r\n{headers}Content-Length: {length}\r\n\r\n");
+    // A server can answer and close the connection before it has read the body.
+    let (written, mut answer) = (stream.write_all((head + body).as_bytes()), Vec::new());
+    let read = stream.read_to_end(&mut answer);
+    match String::from_utf8_lossy(&answer).split_once("\r\n\r\n") {
+        Some((head, body)) => Ok((head.to_owned(), body.to_owned())),
+        None => written.and(read).and(Err(std::io::ErrorKind::UnexpectedEof.into())),
+    }
 }
 
 fn encoded(text: &str) -> String {

@@ -20,6 +20,8 @@ pub(crate) struct Hooks {
     pub(super) before_start: Vec<BeforeStart>,
     pub(super) companions: Vec<StartCompanion>,
     pub(super) until: Option<RunUntil>,
+    /// Further hidden flags for `streams` commands.
+    pub(crate) command_flags: Vec<String>,
     pub(super) has_no_rolling_deploys: bool,
 }
 

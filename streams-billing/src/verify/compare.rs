@@ -6,7 +6,7 @@ use streams_metering::inspect::{Pipeline, split_id};
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
 /// Commands are lost, on which every period can depend.
-pub(super) const ALL_TIME: Time = Time(i64::MAX);
+pub(crate) const ALL_TIME: Time = Time(i64::MAX);
 
 /// The reasons for which a replay may differ from a correct live run.
 pub(super) struct Doubts<'a> {

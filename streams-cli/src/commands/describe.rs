@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use serde_json::json;
+use streams_core::inspect::Resource;
 use streams_dsl::inspect::{Card, Permission};
 use streams_dsl::lock::{LockVerdict, LockedStore};
 
@@ -73,7 +74,22 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         return Ok(stores(&lockfile(file)?.stores_of(&config.application_id)));
     };
     if args.acls {
-        let needed = Permission::all_of(application.topology(), &config).map_err(Failure::of)?;
+        let mut needed = Permission::all_of(application.topology(), &config).map_err(Failure::of)?;
+        for permission in needed
+            .iter_mut()
+            .filter(|it| it.resource == Resource::Topic && !it.is_prefix)
+        {
+            let is_read = target.also_runs.is_some() && permission.operations.contains("Write");
+            permission.operations.extend(is_read.then_some("Read"));
+            (permission.operations).extend(target.also_writes.contains(&permission.name).then_some("Write"));
+        }
+        // The prefixes of its topics and transactional ids cover the second application.
+        needed.extend(target.also_runs.iter().map(|suffix| Permission {
+            resource: Resource::Group,
+            name: format!("{}-{suffix}", config.application_id),
+            is_prefix: false,
+            operations: ["Read"].into(),
+        }));
         let bootstrap = &config.bootstrap_servers;
         let commands = needed
             .iter()

@@ -18,6 +18,7 @@ mod reshard;
 mod restore_offsets;
 mod state;
 mod tasks;
+mod topics;
 mod txn;
 mod upgrade;
 
@@ -42,6 +43,7 @@ pub(crate) struct Cli {
 #[derive(Debug, clap::Subcommand)]
 enum Command {
     New(new::Args),
+    Topics(topics::Args),
     Lag(lag::Args),
     Tasks(tasks::Args),
     Describe(describe::Args),
@@ -72,6 +74,7 @@ impl Cli {
                 Ok((text, json)) => Report::of(&json, text, true),
                 Err(message) => Err(Failure::of(message)),
             },
+            Command::Topics(args) => topics::run(args, target, application),
             Command::Lag(args) => lag::run(args, target, application),
             Command::Tasks(args) => tasks::run(args, target, application),
             Command::Describe(args) => describe::run(args, target, application),

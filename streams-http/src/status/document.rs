@@ -7,9 +7,9 @@ use streams_core::kafka::{Overview, ThreadFailure, ThreadOverview};
 use streams_core::metrics::{DroppedRecords, RecordFailure, TaskActivity};
 use streams_core::runtime::{AbortReason, TaskPhase, TaskStatus};
 
-use super::findings;
+use super::{FindingSource, findings};
 
-pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value) -> Value {
+pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value, others: &[FindingSource]) -> Value {
     let guarantee = match overview.guarantee {
         ProcessingGuarantee::ExactlyOnceV2 => "exactly_once_v2",
         ProcessingGuarantee::AtLeastOnce => "at_least_once",
@@ -30,7 +30,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value) -> V
         "state": overview.state.name(),
         "failed_checks": failed_checks,
         "pages": pages,
-        "findings": findings::of(overview),
+        "findings": findings::of(overview, others),
         "conditions": list(&overview.conditions, |condition| json!({
             "kind": condition.kind.name(), "subject": condition.subject,
             "message": condition.message, "last_ms": condition.last_ms,
@@ -105,6 +105,8 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
     });
     let none = TaskActivity::default();
     let activity = thread.activity.get(&task.id).unwrap_or(&none);
+    // The watermark of an idle task stays at its last record, but the task is not behind.
+    let is_idle = task.buffered == 0 && activity.inputs.iter().all(|input| input.lag == Some(0));
     let nodes = activity.nodes.iter().map(|(name, node)| {
         let numbers = json!({ "records": node.records, "records_per_second": node.records_per_second });
         (&**name, numbers)
@@ -123,7 +125,10 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
         "stream_time_ms": (task.stream_time_ms >= 0).then_some(task.stream_time_ms),
         "watermark": activity.watermark.as_ref().map(|watermark| json!({
             "time_ms": (watermark.time_ms > 0).then_some(watermark.time_ms),
-            "lag_ms": (watermark.time_ms > 0).then(|| (overview.at_ms - watermark.time_ms).max(0)),
+            "lag_ms": (watermark.time_ms > 0).then(|| match watermark.awaited.is_none() && watermark.buffered_bytes == 0 && is_idle {
+                true => 0,
+                false => (overview.at_ms - watermark.time_ms).max(0),
+            }),
             "waits_for": watermark.awaited.as_ref().map(ToString::to_string),
             "buffered_bytes": watermark.buffered_bytes,
             "out_of_order": watermark.out_of_order_records,

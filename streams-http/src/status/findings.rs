@@ -31,7 +31,7 @@ pub(super) struct Finding {
 #[derive(Default)]
 struct Findings(Vec<Finding>);
 
-pub(super) fn of(overview: &Overview) -> Vec<Finding> {
+pub(super) fn of(overview: &Overview, others: &[super::FindingSource]) -> Vec<Finding> {
     let mut found = Findings::default();
     found.of_instance(overview);
     found.of_conditions(overview);
@@ -41,6 +41,11 @@ pub(super) fn of(overview: &Overview) -> Vec<Finding> {
     overview.threads.iter().for_each(|thread| found.of_thread(thread));
     found.of_operations(&overview.operations);
     overview.hand_over.iter().for_each(|status| found.of_hand_over(status));
+    for (runbook, fault) in others {
+        fault()
+            .into_iter()
+            .for_each(|text| found.add(Severity::Critical, Some(runbook), text));
+    }
     found.0.sort_by_key(|finding| finding.severity);
     found.0
 }

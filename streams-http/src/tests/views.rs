@@ -11,10 +11,15 @@ const STALE: &str = "/sum/7?max_staleness_ms=60000";
 /// Serves a view that reports whether it was allowed to read stale state.
 fn serve_view(stores: Arc<LocalStores>) -> RunningServer {
     let server = StateServer::new().stores(stores);
-    let server = view_with_standbys(server, "/sum/{key}", "sums", |stores, key, _, may_be_stale| {
-        let read = stores.read_task("sums", key.as_bytes(), |_| json!({ "stale": may_be_stale }));
-        read.map_err(ViewError::Query)
-    });
+    let server = view_with_standbys(
+        server,
+        ("/sum/{key}", &[crate::Scope::Read]),
+        "sums",
+        |stores, key, _, may_be_stale| {
+            let read = stores.read_task("sums", key.as_bytes(), |_| json!({ "stale": may_be_stale }));
+            read.map_err(ViewError::Query)
+        },
+    );
     server.listen("127.0.0.1:0".parse().unwrap()).unwrap()
 }
 

@@ -5,6 +5,7 @@ use streams_dsl::Direction;
 use super::book::Book;
 use super::command_ids::{CommandId, Use};
 use super::decision::{Decision, Situation, decide};
+use super::outcomes::Outcome;
 use super::rows::{Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
@@ -19,6 +20,7 @@ impl Book<'_> {
     /// Applies a command, or defers it. A customer's commands keep their order.
     pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time, is_history: bool) -> Fallible {
         let (command, now) = (AccountCommand::parse(json)?, self.now());
+        let id = command.id.clone();
         let earliest = self.settings.earliest_change(if self.can_wait { now } else { written });
         let is_limited = !is_history && !matches!(command.action, AccountAction::Rerate { .. });
         if is_limited && earliest > Some(command.action.time().unwrap_or(written)) {
@@ -35,6 +37,7 @@ impl Book<'_> {
         } else {
             now.plus(STEP_INTERVAL_MS)
         };
+        self.keep_outcome(id.as_deref(), origin, (Outcome::Pending, ""))?;
         let position = [&origin.partition.to_be_bytes()[..], &origin.offset.to_be_bytes()].concat();
         let key = self.tables.key(Table::Deferred, &[&time_key(written), &position]);
         self.tables.put(&key, &(json, origin, written))?;
@@ -51,30 +54,50 @@ impl Book<'_> {
         written: Time,
         earliest: Option<Time>,
     ) -> Fallible<bool> {
+        let id = command.id.clone();
+        let (outcome, message) = self.attempt(command, origin, written, earliest)?;
+        if outcome != Outcome::Pending {
+            self.keep_outcome(id.as_deref(), origin, (outcome, &message))?;
+        }
+        Ok(outcome != Outcome::Pending)
+    }
+
+    /// Returns the outcome of a command, with a message that can be empty.
+    fn attempt(
+        &mut self,
+        command: AccountCommand,
+        origin: &Origin,
+        written: Time,
+        earliest: Option<Time>,
+    ) -> Fallible<(Outcome, String)> {
         let id = CommandId::of(&command)?;
         let decision = match id.as_ref().map_or(Ok(Use::First), |id| id.look_up(&mut self.tables))? {
             Use::First => self.decide(command, written, earliest)?,
-            Use::Retry => return Ok(true),
+            Use::Retry => return Ok((Outcome::Repeated, String::new())),
             Use::Conflict => Err(Error(format!(
                 "another command has the id {:?}; send this one with a new id",
                 command.id.unwrap_or_default()
             ))),
         };
-        match decision {
+        let outcome = match decision {
             Err(error) => {
-                self.reject(RejectReason::Refused, error, origin);
-                return Ok(true);
+                self.reject(RejectReason::Refused, &error, origin);
+                return Ok((Outcome::Rejected, error.0));
             }
-            Ok(Decision::NoEffect) => {}
+            Ok(Decision::NoEffect) => (Outcome::Repeated, String::new()),
             Ok(Decision::Preview {
                 contract,
                 start,
                 subscription,
             }) => {
                 if !self.prepare(&contract, start)? {
-                    return Ok(false);
+                    return Ok((Outcome::Pending, String::new()));
                 }
                 self.preview(&contract, (start, &subscription), origin)?;
+                (
+                    Outcome::Applied,
+                    "nothing has changed; the preview is in the topic of statements".to_owned(),
+                )
             }
             Ok(Decision::Change {
                 contract,
@@ -82,16 +105,17 @@ impl Book<'_> {
                 notices,
             }) => {
                 if !self.prepare(&contract, from)? {
-                    return Ok(false);
+                    return Ok((Outcome::Pending, String::new()));
                 }
                 notices
-                    .into_iter()
+                    .iter()
                     .for_each(|text| self.reject(RejectReason::Adjusted, text, origin));
                 self.change_contract(contract, from)?;
+                (Outcome::Applied, notices.join("; "))
             }
-        }
+        };
         id.map_or(Ok(()), |id| id.store(&mut self.tables))?;
-        Ok(true)
+        Ok(outcome)
     }
 
     fn decide(

@@ -86,11 +86,12 @@ impl Book<'_> {
                 .iter()
                 .map(|span| period_key(span.range.start, span.subscription)),
         );
+        let deletes = settings.readers.keeps_facts.get().is_none();
         for row in self.period_rows(Time(0))? {
             let key = row.key();
             if row.start >= kept_from || straddling.contains(&key) {
                 ends.push(row.end);
-            } else {
+            } else if deletes {
                 for table in [Table::Periods, Table::Issued, Table::Extents] {
                     self.tables.delete_all(table, &key)?;
                 }
@@ -99,7 +100,7 @@ impl Book<'_> {
         for slice in slices {
             if slice.range().end > first {
                 ends.push(slice.range().end);
-            } else if deleted < STEP {
+            } else if deletes && deleted < STEP {
                 deleted += self.slices().delete(&slice)?;
                 match slice.is_covered() {
                     true => self.progress()?.expired.add(&slice.outcomes()),

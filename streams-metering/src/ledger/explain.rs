@@ -16,8 +16,8 @@ use crate::pipeline::wire::EventKey;
 use crate::rating::{Extent, Extents, Fact, FactKind, without_voided};
 use crate::{Decimal, Group, Line, Statement, StatementKind, Time};
 
-const EXPIRED: &str = "the period's events have expired from the ledger; run `streams reprocess --as ID --until TIME` with a \
-                       time just after the statement, and repeat this command with --application-id ID";
+const EXPIRED: &str = "the period's events have expired from the ledger; repeat this command with --replay, which recomputes them \
+                       from the input topics";
 
 /// The lines of a statement that have the same meter and group, with their events.
 #[derive(Debug, Default)]
@@ -61,6 +61,17 @@ struct Billed<'f> {
     events: Vec<&'f Fact>,
 }
 
+impl<'f> Billed<'f> {
+    /// Selects the facts that were known before the account's statement with this number.
+    fn of(extent: Extent, facts: &'f [Fact], number: u32) -> Self {
+        let known = facts
+            .iter()
+            .filter(|it| it.statements < number && extent.contains(it.time));
+        let events = without_voided(known);
+        Billed { extent, events }
+    }
+}
+
 fn line_digest((meter, group): &Key) -> LineDigest {
     group_digest(&[meter], group)
 }
@@ -96,10 +107,34 @@ impl Book<'_> {
         Ok(())
     }
 
-    /// Explains the lines of `statement` that `is_wanted`. `earlier` has the statements that it corrects, in order.
+    /// Explains what a period that is not final costs if nothing more is used.
+    pub(super) fn explain_open(
+        &mut self,
+        id: &str,
+        is_wanted: &dyn Fn(&Line) -> bool,
+    ) -> Fallible<(Statement, Vec<ExplainedUsage>)> {
+        let contract = self.contract()?;
+        let window = self.open_window(&contract)?;
+        let rated = self.rate(&contract, &window, true)?.0;
+        let ids = Vec::from_iter(rated.iter().map(|period| PeriodRow::new(period).id(self.customer)));
+        let period = rated.iter().zip(&ids).find(|(_, own)| *own == id);
+        let (period, _) = period.ok_or_else(|| format!("{id:?} is not an open period; the customer has {ids:?}"))?;
+        let mut statement = self.statement_of(
+            &PeriodRow::new(period),
+            (StatementKind::Draft, "open"),
+            &period.lines,
+            &period.drawn.credits(),
+        );
+        statement.lines.clone_from(&period.lines);
+        let usage = self.explain((&statement, Some(&period.extents)), &[], is_wanted)?;
+        Ok((statement, usage))
+    }
+
+    /// Explains the lines of `statement` that `is_wanted`. `earlier` has the statements that it corrects, in order. A statement that
+    /// was not issued comes with its extents.
     pub(super) fn explain(
         &mut self,
-        statement: &Statement,
+        (statement, extents): (&Statement, Option<&Extents>),
         earlier: &[Statement],
         is_wanted: &dyn Fn(&Line) -> bool,
     ) -> Fallible<Vec<ExplainedUsage>> {
@@ -127,7 +162,10 @@ impl Book<'_> {
                 if let Some((last, _)) = earlier.last() {
                     before = self.billed(last, &key, (&slices, facts))?;
                 }
-                after = self.billed(statement, &key, (&slices, facts))?;
+                after = match extents {
+                    Some(extents) => Billed::of(extents.get(&key).cloned().unwrap_or_default(), facts, u32::MAX),
+                    None => self.billed(statement, &key, (&slices, facts))?,
+                };
                 let old: Decimal = earlier
                     .iter()
                     .flat_map(|(_, lines)| *lines)
@@ -203,11 +241,7 @@ impl Book<'_> {
         if !extent.is_empty() && slices.iter().any(is_emptied) {
             return Err(EXPIRED.into());
         }
-        let known = facts
-            .iter()
-            .filter(|it| it.statements < number && extent.contains(it.time));
-        let events = without_voided(known);
-        Ok(Billed { extent, events })
+        Ok(Billed::of(extent, facts, number))
     }
 }
 

@@ -65,6 +65,20 @@ impl Book<'_> {
         Ok((statements, next))
     }
 
+    /// Returns the final statement or correction with this id.
+    pub(super) fn statement(&mut self, id: &str) -> Fallible<Option<Statement>> {
+        let (start, mut found) = (format!("{{\"id\":{},", serde_json::to_string(id)?), None);
+        self.tables
+            .scan(Table::Statements, (&[], &[]), Direction::Reverse, |_, json| {
+                found = json
+                    .starts_with(start.as_bytes())
+                    .then(|| serde_json::from_slice(json))
+                    .transpose()?;
+                Ok(found.is_none())
+            })?;
+        Ok(found)
+    }
+
     pub(super) fn keep_conflict(&mut self, message: &str) -> Fallible {
         self.add_rejects(vec![RecentReject::new(self.now(), message, None)])
     }

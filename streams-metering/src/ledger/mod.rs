@@ -18,12 +18,14 @@ mod explain;
 mod head;
 mod history;
 mod migration;
+mod outcomes;
 mod query;
 mod rows;
 mod series;
 mod settle;
 mod slices;
 mod statements;
+mod subscriptions;
 mod unbilled;
 mod usage;
 mod window;
@@ -43,16 +45,18 @@ pub use self::explain::{ExplainedEvent, ExplainedUsage};
 pub(crate) use self::head::{AccountRow, AccountRowSerde};
 pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
+pub use self::outcomes::{CommandRecord, Outcome};
 pub use self::query::{AccountReader, CopiedRows, Outcomes, migration};
 pub use self::rows::LEDGER_STORE;
 use self::rows::StoreRows;
-pub use self::series::{Series, SeriesPosition, SeriesQuery, SeriesRow};
+pub use self::series::{LevelRow, Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
 pub use self::slices::Memo;
+pub use self::subscriptions::{Change, SubscriptionHistory};
 use self::unbilled::{PENDING_PREFIX, Pending};
 pub use self::usage::CORRECTION_DELAY_MS;
 use crate::meter::Reading;
-use crate::pipeline::wire::{Entry, Usage};
+use crate::pipeline::wire::{COMMAND_HEADER, Entry, Usage};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
 use crate::rating::{Fact, FactKind};
 use crate::{Account, Alert, CountedUsage, Counts, LinePage, Period, Reject, RejectReason, Statement, Time, problems};
@@ -194,6 +198,18 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             usage_clock(cx, record.timestamp_ms);
         }
         match record.value {
+            // An invalid command can be the first that is known of its customer.
+            Entry::Reject(reject, None) if record.headers.last(COMMAND_HEADER).is_some() => {
+                let id = record
+                    .headers
+                    .last(COMMAND_HEADER)
+                    .and_then(|header| header.value.as_deref());
+                self.update(cx, customer, now, |book| {
+                    book.output.push(Output::Reject(reject.clone()));
+                    let id = id.map(str::from_utf8).transpose()?;
+                    book.keep_outcome(id, &reject.origin, (Outcome::Rejected, &reject.message))
+                })
+            }
             Entry::Added(fact) => self.update(cx, customer, now, |book| {
                 let billed = match book.add_plain(fact)? {
                     true => 1,
@@ -396,6 +412,12 @@ impl Ledger {
                 }
                 Output::Counted(time) => self.note_counts(cx, customer, (*time, now))?,
                 Output::Page(key, page, until) => {
+                    let until = self
+                        .settings
+                        .readers
+                        .keeps_facts
+                        .get()
+                        .map_or(*until, |()| Time(i64::MAX / 2));
                     stores.lines.put_until(cx, key, Some(page), until.0, record)?;
                 }
             }

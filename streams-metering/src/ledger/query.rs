@@ -13,9 +13,11 @@ use super::commands::Deferred;
 use super::explain::ExplainedUsage;
 use super::head::{AccountRow, AccountRowSerde};
 use super::history::RecentReject;
+use super::outcomes::CommandRecord;
 use super::rows::{Keys, Rows, Table, Visit};
 use super::series::{Series, SeriesQuery};
 use super::slices::{Memo, Slice};
+use super::subscriptions::SubscriptionHistory;
 use super::window::{PeriodRow, Window, period_id, period_key};
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
 use crate::rating::{Balance, Contract, FactKind, without_voided};
@@ -143,6 +145,7 @@ impl<'a> AccountReader<'a> {
         let old = |account: Account| {
             Ok(Series {
                 rows: Vec::new(),
+                levels: Vec::new(),
                 complete_from: account.as_of,
                 next: None,
             })
@@ -153,6 +156,34 @@ impl<'a> AccountReader<'a> {
     /// Returns the final statements and corrections before a position, newest first, and the position of the next page.
     pub fn statements(&mut self, before: &[u8], limit: usize) -> Fallible<(Vec<Statement>, Option<Vec<u8>>)> {
         self.read(None, |book| book.statements(before, limit), |_| Ok(Default::default()))
+    }
+
+    /// Returns the final statement or correction with this id, if it is still kept.
+    pub fn statement(&mut self, id: &str) -> Fallible<Option<Statement>> {
+        self.read(None, |book| book.statement(id), |_| Ok(None))
+    }
+
+    /// Returns the subscriptions as of `now`.
+    pub fn subscriptions(&mut self, now: Time) -> Fallible<Vec<SubscriptionHistory>> {
+        self.read(None, |book| book.subscriptions(now), |_| Ok(Vec::new()))
+    }
+
+    /// Returns the last records of the commands with this id, newest first.
+    pub fn command(&mut self, id: &str) -> Fallible<Vec<CommandRecord>> {
+        self.read(None, |book| book.command_records(id), |_| Ok(Vec::new()))
+    }
+
+    /// Returns what a period that is not final costs so far, as a statement, and the events of the lines that `is_wanted`.
+    pub fn explain_open(
+        &mut self,
+        period: &str,
+        is_wanted: &dyn Fn(&Line) -> bool,
+    ) -> Fallible<(Statement, Vec<ExplainedUsage>)> {
+        self.read(
+            None,
+            |book| book.explain_open(period, is_wanted),
+            |_| Err(ONLY_TOTALS.into()),
+        )
     }
 
     /// Returns the last rejects and conflicts, newest first.
@@ -168,7 +199,7 @@ impl<'a> AccountReader<'a> {
         is_wanted: &dyn Fn(&Line) -> bool,
     ) -> Fallible<Vec<ExplainedUsage>> {
         let old = |_| Err(ONLY_TOTALS.into());
-        self.read(None, |book| book.explain(statement, earlier, is_wanted), old)
+        self.read(None, |book| book.explain((statement, None), earlier, is_wanted), old)
     }
 
     /// Returns the counts of all events, with the records of at most `pending` pending ones.

@@ -27,6 +27,8 @@ pub(super) enum Table {
     Contract = b'c',
     /// The digest of each command, by the digest of its id. A preview's own digest follows that.
     CommandIds = b'd',
+    /// What has become of the last records of each command, by the digest of its id. Earlier releases do not read them.
+    Outcomes = b'e',
     /// Pages of facts, by slice and number.
     Facts = b'f',
     /// Final statements and corrections, by the end of their period, its key and their number, as JSON.

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Fallible;
 use super::book::Book;
+use crate::meter::Aggregation;
 use crate::rating::{LineKey, Tally};
 use crate::{Decimal, Group, Schedule, Time};
 
@@ -48,10 +49,23 @@ pub struct SeriesRow {
     pub events: i64,
 }
 
+/// The value of a level at some time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct LevelRow {
+    /// The meter.
+    pub meter: String,
+    /// The group.
+    pub group: Group,
+    /// The value.
+    pub level: Decimal,
+}
+
 /// A page of usage.
 pub struct Series {
     /// By start, meter and group. Intervals without events have no row.
     pub rows: Vec<SeriesRow>,
+    /// On the first page: each level at the start of the first interval, including those that are 0 then and change later.
+    pub levels: Vec<LevelRow>,
     /// Earlier usage has expired, or is known only as totals of an earlier release.
     pub complete_from: Time,
     /// Where the next page starts.
@@ -59,6 +73,40 @@ pub struct Series {
 }
 
 impl Book<'_> {
+    /// Subtracts the changes since `time` from the current levels.
+    fn levels_at(&mut self, time: Time, meter: Option<&String>) -> Fallible<Vec<LevelRow>> {
+        if !self
+            .settings
+            .meters
+            .iter()
+            .any(|meter| meter.aggregation() == Aggregation::Level)
+        {
+            return Ok(Vec::new());
+        }
+        let (contract, mut slices) = (self.contract()?, self.slices().after(time)?);
+        let earlier = slices.first().filter(|slice| slice.start() < time).cloned();
+        slices.drain(..usize::from(earlier.is_some()));
+        let mut usage = self.slices().usage(&slices, &contract, None)?;
+        let facts = earlier
+            .map(|slice| self.slices().facts(&slice))
+            .transpose()?
+            .unwrap_or_default();
+        for (line, tally) in Tally::all(facts.iter().filter(|fact| fact.time >= time), |_| None) {
+            usage.entry(line).or_default().tallies.push((time, tally));
+        }
+        usage
+            .retain(|line, _| line.aggregation == Aggregation::Level && meter.is_none_or(|meter| *meter == line.meter));
+        let rows = usage.into_iter().map(|(LineKey { meter, group, .. }, usage)| {
+            let changes = usage
+                .tallies
+                .iter()
+                .map(|(_, tally)| tally.quantity(Aggregation::Level));
+            let level = changes.fold(usage.level, |level, change| &level - &change).normalized();
+            LevelRow { meter, group, level }
+        });
+        Ok(rows.collect())
+    }
+
     pub(super) fn series(&mut self, query: &SeriesQuery) -> Fallible<Series> {
         let (contract, interval) = (self.contract()?, |time| query.intervals.period_of(time));
         let from = query.after.as_ref().map_or(query.range.start, |after| after.0);
@@ -120,6 +168,11 @@ impl Book<'_> {
             });
         Ok(Series {
             rows: rows.collect(),
+            levels: if query.after.is_none() {
+                self.levels_at(range.start, query.meter.as_ref())?
+            } else {
+                Vec::new()
+            },
             complete_from: self.progress()?.kept_from.max(contract.legacy.first_cut()),
             next,
         })

@@ -147,40 +147,53 @@ impl Book<'_> {
         lines: &[Line],
         credits: &Decimal,
     ) -> Fallible {
-        let id = format!("{}/{name}", row.id(self.customer));
+        let mut statement = self.statement_of(row, (kind, name), lines, credits);
         let pages = Some(lines::pages(lines))
             .filter(|pages| pages.len() > 1)
             .unwrap_or_default();
         for (number, page) in (1..).zip(&pages) {
             let (page, until) = (LinePage { lines: page.to_vec() }, self.settings.expiry(self.now()));
-            self.output.push(Output::Page(format!("{id}/{number:06}"), page, until));
+            self.output
+                .push(Output::Page(format!("{}/{number:06}", statement.id), page, until));
         }
+        statement.lines = if pages.is_empty() {
+            lines.to_vec()
+        } else {
+            lines::summary(lines)
+        };
+        statement.detail_pages = pages.len();
+        if matches!(kind, StatementKind::Final | StatementKind::Correction) {
+            self.keep_statement(row, &statement)?;
+        }
+        self.output.push(Output::Statement(statement));
+        Ok(())
+    }
+
+    /// Returns a statement with the amounts of these lines, but without the lines.
+    pub(super) fn statement_of(
+        &self,
+        row: &PeriodRow,
+        (kind, name): (StatementKind, &str),
+        lines: &[Line],
+        credits: &Decimal,
+    ) -> Statement {
         // Adding a rounded zero gives all amounts the plan's decimal places.
         let zero = Decimal::default().round(row.rounding);
         let (total, credits) = (&zero + &lines.iter().map(|line| &line.amount).sum(), &zero + credits);
-        let statement = Statement {
-            id,
+        Statement {
+            id: format!("{}/{name}", row.id(self.customer)),
             kind,
             customer: self.customer.to_owned(),
             subscription: name_of(row),
             start: row.start,
             end: row.end,
             currency: row.currency.clone(),
-            lines: if pages.is_empty() {
-                lines.to_vec()
-            } else {
-                lines::summary(lines)
-            },
-            detail_pages: pages.len(),
+            lines: Vec::new(),
+            detail_pages: 0,
             due: &total - &credits,
             total,
             credits,
-        };
-        if matches!(kind, StatementKind::Final | StatementKind::Correction) {
-            self.keep_statement(row, &statement)?;
         }
-        self.output.push(Output::Statement(statement));
-        Ok(())
     }
 
     /// Returns a period as queries show it.

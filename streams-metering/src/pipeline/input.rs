@@ -7,8 +7,9 @@ use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Bytes, OptionSerde};
 use streams_dsl::{SharedSerde, TaskContext};
 
-use super::wire::{Entry, Received};
+use super::wire::{COMMAND_HEADER, Entry, Received};
 use super::{Metering, counter, dedupe, now, step};
+use crate::error::check_name;
 use crate::event::Details;
 use crate::history::written;
 use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
@@ -46,7 +47,7 @@ pub(super) fn usage<E: UsageEvent>(
     topic: &str,
     settings: &Arc<Metering>,
 ) -> KStream<Vec<u8>, Received> {
-    let (settings, shared) = (Arc::clone(settings), Arc::clone(settings));
+    let (own, settings, shared) = (settings, Arc::clone(settings), Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, E>| {
         let decoded = record
             .value
@@ -63,16 +64,16 @@ pub(super) fn usage<E: UsageEvent>(
         let detailed = || Received::Detailed(Box::new(message), origin, details);
         (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
     };
-    let reject = |reject: Reject| {
+    let reject = |reject: Reject, _: &Record<'_, Raw, Raw>, _: &mut Headers| {
         counter("received").increment(1);
         (reject.origin.partition.to_be_bytes().to_vec(), Received::Reject(reject))
     };
-    read(builder, ("usage", topic), decode, accept, reject)
+    read(builder, ("usage", topic), own, decode, accept, reject)
 }
 
 /// Returns the records of the accounts topic, keyed by customer.
 pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Metering>) -> KStream<String, Entry> {
-    let settings = Arc::clone(settings);
+    let (own, settings) = (settings, Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, Vec<u8>>| {
         let command = AccountCommand::parse(record.value)?;
         let written = written(record.headers, Time(record.timestamp_ms));
@@ -83,16 +84,28 @@ pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Met
         ))
     };
     let accept = |(customer, json, written), origin| (customer, Entry::WrittenCommand(json, origin, written));
-    let reject = |reject| (String::new(), Entry::Reject(reject, None));
-    read(builder, ("accounts", topic), decode, accept, reject)
+    let reject = |mut reject: Reject, record: &Record<'_, Raw, Raw>, headers: &mut Headers| {
+        let [customer, id] = AccountCommand::names_in(record.value.as_deref().unwrap_or_default());
+        if customer.is_some() {
+            headers.add(COMMAND_HEADER, id.as_deref().map(str::as_bytes));
+        }
+        // Commands are keyed by customer.
+        let key = record.key.clone().and_then(|key| String::from_utf8(key).ok());
+        reject.customer = customer
+            .or(key.filter(|key| check_name("", key).is_ok()))
+            .unwrap_or_default();
+        (reject.customer.clone(), Entry::Reject(reject, None))
+    };
+    read(builder, ("accounts", topic), own, decode, accept, reject)
 }
 
 fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     builder: &StreamsBuilder,
     (name, topic): (&str, &str),
+    settings: &Arc<Metering>,
     decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, T), BoxError> + Send + Sync + 'static,
     accept: impl Fn(T, Origin) -> (K2, V2) + Clone + Send + Sync + 'static,
-    reject: impl Fn(Reject) -> (K2, V2) + Copy + Send + Sync + 'static,
+    reject: impl Fn(Reject, &Record<'_, Raw, Raw>, &mut Headers) -> (K2, V2) + Copy + Send + Sync + 'static,
 ) -> KStream<K2, V2> {
     let consumed = Consumed::<Raw, Decoded<V, T>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
         .with_name(&format!("metering-{name}"))
@@ -103,8 +116,11 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
         });
     let source = builder.stream_with(topic, consumed);
     let good = source.process_with(move || Accept(accept.clone()), step(&format!("read-{name}")));
-    let bad = source.bad_records();
-    good.merge(&bad.process_with(move || RejectUnreadable(reject), step(&format!("reject-{name}"))))
+    let (bad, settings) = (source.bad_records(), Arc::clone(settings));
+    good.merge(&bad.process_with(
+        move || RejectUnreadable(reject, Arc::clone(&settings)),
+        step(&format!("reject-{name}")),
+    ))
 }
 
 fn origin(cx: &TaskContext) -> Origin {
@@ -135,18 +151,31 @@ impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decode
     }
 }
 
-struct RejectUnreadable<F>(F);
+struct RejectUnreadable<F>(F, Arc<Metering>);
 
-impl<K2, V2, F: Fn(Reject) -> (K2, V2) + 'static> Processor<Raw, Raw, K2, V2> for RejectUnreadable<F> {
+impl<K2, V2, F> Processor<Raw, Raw, K2, V2> for RejectUnreadable<F>
+where
+    F: Fn(Reject, &Record<'_, Raw, Raw>, &mut Headers) -> (K2, V2) + 'static,
+{
+    fn init(&mut self, cx: &mut ProcessorContext<'_, K2, V2>) -> Result<(), BoxError> {
+        // An unreadable line of a file also sets the exit code, as a dropped record.
+        if self.1.readers.files.get().is_none() {
+            cx.report_own_bad_records();
+        }
+        Ok(())
+    }
+
     fn process(&mut self, cx: &mut ProcessorContext<'_, K2, V2>, record: Record<'_, Raw, Raw>) -> Result<(), BoxError> {
         let excerpt = |bytes: &[u8]| String::from_utf8_lossy(bytes.get(..EXCERPT_BYTES).unwrap_or(bytes)).into_owned();
         let message = record.headers.last("__streams.errors.message");
         let message = message.and_then(|header| header.value.as_deref()).unwrap_or_default();
-        let (key, value) = self.0(Reject {
+        let reject = Reject {
             excerpt: record.value.as_deref().map(excerpt),
             ..Reject::new(RejectReason::Invalid, excerpt(message), "", &origin(cx))
-        });
+        };
+        let mut headers = Headers::default();
+        let (key, value) = self.0(reject, &record, &mut headers);
         // The record's own timestamp may be in the future, where it would expire ids downstream.
-        Ok(cx.forward(Record::new(&key, &value, now(cx).0))?)
+        Ok(cx.forward(Record::new(&key, &value, now(cx).0).with_headers(&headers))?)
     }
 }

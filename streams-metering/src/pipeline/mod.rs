@@ -53,6 +53,8 @@ pub(crate) struct Readers {
     pub(crate) rejects: OnceLock<RejectObserver>,
     /// Set if the input is read from files.
     pub(crate) files: OnceLock<()>,
+    /// Set if expired periods keep their rows, so that a replay can explain them.
+    pub(crate) keeps_facts: OnceLock<()>,
     /// The time at which those files end. Periods that start later are not billed.
     pub(crate) end: OnceLock<Time>,
 }

@@ -12,6 +12,9 @@ use crate::meter::Reading;
 use crate::rating::{Fact, FactKind};
 use crate::{Message, Origin, Reject, Time};
 
+/// The header of an [`Entry::Reject`] whose record is a command that names its customer. Its value is the command's id, if it has one.
+pub(crate) const COMMAND_HEADER: &str = "metering-command";
+
 /// The first 96 bits of the SHA-256 of an event's source and id.
 pub(crate) type EventKey = [u8; 12];
 

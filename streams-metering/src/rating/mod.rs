@@ -72,7 +72,7 @@ pub(crate) struct Rated {
     /// The lines that the period has at its end if nothing changes. Only ended periods and detailed ratings have them.
     pub(crate) lines: Vec<Line>,
     pub(crate) totals: Vec<LineTotal>,
-    /// Only ended periods have them.
+    /// What those lines measure.
     pub(crate) extents: Extents,
 }
 
@@ -162,7 +162,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             drawn: Drawn::default(),
             payments: Payments::new(),
             totals: if has_lines { pricing.totals(&lines) } else { Vec::new() },
-            extents: if has_ended { pricing.extents() } else { Extents::new() },
+            extents: if has_lines { pricing.extents() } else { Extents::new() },
             lines,
         };
         periods.push((index, period));

@@ -50,7 +50,7 @@ fn the_internal_topics_keep_their_format() {
 }
 
 #[test]
-fn command_ids_and_overridden_re_ratings_keep_their_format() {
+fn command_ids_outcomes_and_re_ratings_keep_their_format() {
     let mut service = Service::subscribed(per_unit("1"));
     for apply in [false, true] {
         let rerate = json!({"customer": "acme", "action": "rerate", "id": "fix", "period": time("01-02"), "plan": per_unit("2"),
@@ -68,7 +68,7 @@ fn command_ids_and_overridden_re_ratings_keep_their_format() {
             .unwrap(),
         String::new(),
     );
-    for (key, row) in rows.iter().filter(|(key, _)| b"bd".contains(&key[5])) {
+    for (key, row) in rows.iter().filter(|(key, _)| b"bde".contains(&key[5])) {
         writeln!(text, "{} => {}", key.escape_ascii(), row.value.escape_ascii()).unwrap();
     }
     expect_test::expect_file!["format-2-additions.txt"].assert_eq(&text);

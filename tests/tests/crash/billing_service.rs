@@ -2,35 +2,40 @@
 
 #[path = "billing_service/browser.rs"]
 mod browser;
+#[path = "billing_service/explain.rs"]
+mod explain;
+#[path = "billing_service/export.rs"]
+mod export;
 #[path = "billing_service/failover.rs"]
 mod failover;
 #[path = "billing_service/import.rs"]
 mod import;
+#[path = "billing_service/writes.rs"]
+mod writes;
 
 use std::net::TcpListener;
 
 use saas_billing::sample;
 use serde_json::{Value, json};
-use streams_dsl::StreamsConfig;
-use streams_dsl::reset::Reset;
 use streams_metering::{Schedule, Statement, StatementKind, Time, Unit};
-use streams_testkit::{ChildApp, Exit, NewRecord, RunningApp, wait_until};
+use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, wait_until};
 use streams_tests::log_time::{APPEND_TIME, now_ms};
 use streams_tests::ops::panels;
-use streams_tests::postgres::postgres;
-use streams_tests::prometheus::{Prometheus, get};
+use streams_tests::prometheus::{Prometheus, get, request};
 use streams_tests::{broker, unique};
 use tempfile::TempDir;
 
 use crate::application::LIMIT;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_billing-example");
+const AUTHORIZED: &str = "Authorization: Bearer secret\r\n";
 const DAY_MS: i64 = 86_400_000;
 /// A name that is markup, a formula and a path.
 const ODD: &str = "=<img src=x>/ü";
 const ODD_IN_URL: &str = "%3D%3Cimg%20src%3Dx%3E%2F%C3%BC";
 
-struct Service {
+struct Service<'a> {
+    kafka: &'a Kafka,
     id: String,
     state: TempDir,
     /// The start of last month.
@@ -43,15 +48,9 @@ fn event(customer: &str, id: &str, time_ms: i64, tokens: i64) -> Value {
         "time": Time(time_ms), "data": data})
 }
 
-impl Service {
+impl<'a> Service<'a> {
     fn new() -> Self {
-        let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
-        let service = Service {
-            id: unique("bills"),
-            state: TempDir::new().unwrap(),
-            // Its grace period has ended.
-            last_month: months.boundary(months.index_of(Time(now_ms() - DAY_MS)) - 1),
-        };
+        let service = Service::without_topics(broker());
         for name in ["usage", "accounts", "statements", "alerts", "rejects", "conflicts"] {
             let time = ["usage", "accounts"].contains(&name).then_some(APPEND_TIME);
             let configs = Vec::from_iter(time.into_iter().chain([("retention.ms", "-1")]));
@@ -60,19 +59,30 @@ impl Service {
         service
     }
 
+    fn without_topics(kafka: &'a Kafka) -> Self {
+        let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
+        Service {
+            kafka,
+            id: unique("bills"),
+            state: TempDir::new().unwrap(),
+            // Its grace period has ended.
+            last_month: months.boundary(months.index_of(Time(now_ms() - DAY_MS)) - 1),
+        }
+    }
+
     fn topic(&self, name: &str) -> String {
         format!("{}.{name}", self.id)
     }
 
     fn send(&self, topic: &str, values: impl IntoIterator<Item = Value>) {
         let record = |(key, value): (u32, Value)| NewRecord::new(key.to_string(), value.to_string());
-        broker()
+        self.kafka
             .produce(&self.topic(topic), (0..).zip(values).map(record))
             .unwrap();
     }
 
     fn program(&self) -> ChildApp {
-        let flags = ["--bootstrap", broker().bootstrap(), "--application-id", &self.id];
+        let flags = ["--bootstrap", self.kafka.bootstrap(), "--application-id", &self.id];
         ChildApp::new(PROGRAM).args(flags).args(["--prefix", &self.topic("")])
     }
 
@@ -101,7 +111,9 @@ impl Service {
 
     fn statement(&self, id: &str) -> Statement {
         let is_wanted = |record: &streams_testkit::Record| record.value_json::<Statement>().unwrap().id == id;
-        let found = broker().wait_until(&self.topic("statements"), LIMIT, |all| all.iter().any(is_wanted));
+        let found = self
+            .kafka
+            .wait_until(&self.topic("statements"), LIMIT, |all| all.iter().any(is_wanted));
         let found = found.unwrap_or_else(|error| panic!("{id}: {error}"));
         found.into_iter().find(is_wanted).unwrap().value_json().unwrap()
     }
@@ -111,22 +123,24 @@ impl Service {
 fn wait_for_response(address: &str, route: &str, is_expected: impl Fn(&Value) -> bool) -> Value {
     let mut body = Value::Null;
     let answered = wait_until(route, LIMIT, || {
-        let (head, text) = get(address, &format!("/billing/customers/{route}"));
+        let (head, text) = request(address, &format!("GET /billing/customers/{route}"), AUTHORIZED, "").unwrap();
         body = serde_json::from_str(&text).unwrap();
         Ok(head.contains(" 200 ") && is_expected(&body))
     });
     answered.unwrap_or_else(|error| panic!("{error}: {body}"));
-    assert_documented(&body, route.split(['/', '?']).nth(1).unwrap());
+    let name = route.split(['/', '?']).nth(1).unwrap();
+    assert_documented(&body, (&format!("/billing/customers/{{customer}}/{name}"), "get"), 200);
     body
 }
 
 /// Asserts that an answer has the fields of its schema in the OpenAPI file, and no others.
-fn assert_documented(answer: &Value, route: &str) {
+fn assert_documented(answer: &Value, (path, method): (&str, &str), status: u16) {
     fn check(spec: &Value, schema: &Value, value: &Value) {
         if let Some(target) = schema["$ref"].as_str() {
             return check(spec, spec.pointer(&target[1..]).unwrap(), value);
         }
         let kind = match value {
+            _ if schema["additionalProperties"] == true => return assert!(value.is_object(), "{value}"),
             Value::Null => return assert_eq!(schema["oneOf"][1]["type"], "null", "{schema}"),
             _ if schema["oneOf"].is_array() => return check(spec, &schema["oneOf"][0], value),
             Value::Object(fields) => {
@@ -157,12 +171,12 @@ fn assert_documented(answer: &Value, route: &str) {
         assert_eq!(schema["type"], kind, "{value}");
     }
     let spec: Value = serde_json::from_str(include_str!("../../../streams-billing/src/api/openapi.json")).unwrap();
-    let operation = &spec["paths"][format!("/billing/customers/{{customer}}/{route}")]["get"];
-    check(
-        &spec,
-        &operation["responses"]["200"]["content"]["application/json"]["schema"],
-        answer,
-    );
+    let responses = &spec["paths"][path][method]["responses"];
+    let mut response = responses.get(status.to_string()).unwrap_or(&responses["default"]);
+    if let Some(target) = response["$ref"].as_str() {
+        response = spec.pointer(&target[1..]).unwrap();
+    }
+    check(&spec, &response["content"]["application/json"]["schema"], answer);
 }
 
 #[test]
@@ -288,83 +302,6 @@ fn every_instance_serves_queries_and_unbilled_usage_is_reported() {
     let (exit, findings) = service.command(&["streams", "doctor", "--sample=0"]);
     let has_runbook = |it: &&str| findings.contains(&it.to_lowercase().replace(' ', "-"));
     assert!(exit == Exit::Code(1) && runbooks.iter().all(has_runbook), "{findings}");
-}
-
-#[test]
-fn statements_are_explained_and_an_altered_one_is_found() {
-    let (service, server) = (Service::new(), postgres());
-    let (start, plan) = (service.last_month, sample::pay_as_you_go());
-    let voided = event(ODD, "voided", start.0 + 2, 7_000_000);
-    let void = json!({"specversion": "1.0", "source": "support", "id": "1", "type": "metering.void", "data": {"original": voided}});
-    let first = event(ODD, "first", start.0, 1_000_000);
-    service.send(
-        "usage",
-        [first.clone(), event("secret", "other", start.0 + 1, 5), first, voided],
-    );
-    let (mut running, address) = service.start("a", |app| app.env("DATABASE_URL", server.database("bills")));
-    wait_for_response(&address, &format!("{ODD_IN_URL}/bill"), |it| it["pending"] == 2);
-    service.send(
-        "accounts",
-        [ODD, "secret"].map(|name| sample::subscribe(name, start, "UTC", &plan)),
-    );
-    let [issued, corrected] = ["final", "correction-1"].map(|name| format!("{ODD}/{start}/{name}"));
-    let mut statement = service.statement(&issued);
-    service.send("usage", [void]);
-    assert_eq!(service.statement(&corrected).kind, StatementKind::Correction);
-
-    let (exit, table) = service.command(&["explain", &issued]);
-    let has = |text: &str| table.contains(text);
-    assert!(
-        exit.is_success() && has("8000000 × 0.000003") && has("sum of 2 event(s)"),
-        "{table}"
-    );
-    assert!(has("total 24.00") && !has("secret") && !has("other"), "{table}");
-    let (_, lines) = service.command(&["explain", &corrected, "--meter=input_tokens", "--format=jsonl"]);
-    let records = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
-    let records = Vec::from_iter(records.map(|it| json!([it["record"], it["id"], it["value"], it["amount"]])));
-    assert_eq!(
-        records,
-        [
-            json!(["line", null, null, "-21.00"]),
-            json!(["reversal", "voided", "7000000", null])
-        ]
-    );
-    let (_, csv) = service.command(&["explain", &issued, "--meter=requests", "--format=csv"]);
-    assert!(
-        csv.lines().count() == 4 && csv.contains(&format!(",'{ODD},first,1,")),
-        "{csv}"
-    );
-    let (exit, error) = service.command(&["explain", &issued.replace("final", "finale")]);
-    assert!(exit == Exit::Code(2) && error.contains("its period has"), "{error}");
-
-    let (exit, report) = service.command(&["verify"]);
-    assert!(
-        exit.is_success() && report.contains("2 equal, 0 different, 0 not verified"),
-        "{report}"
-    );
-    let is_temporary = |topic: &String| topic.starts_with(&format!("{}-verify", service.id));
-    assert_eq!(broker().topics().list().unwrap().into_iter().find(is_temporary), None);
-
-    statement.due = "23.00".parse().unwrap();
-    service.send("statements", [json!(statement)]);
-    let (exit, report) = service.command(&["verify"]);
-    assert!(
-        exit == Exit::Code(1) && report.contains("final: due in USD: issued 23.00, recomputed 24.00"),
-        "{report}"
-    );
-    assert!(report.contains("1 equal, 1 different"), "{report}");
-    let (exit, log) = (running.wait(LIMIT).unwrap(), running.lines().join("\n"));
-    assert!(
-        exit == Exit::Code(1) && log.contains("was exported as 24.00 USD with"),
-        "{log}"
-    );
-
-    // A reset needs no lockfile, because the topology history names the internal topics.
-    let reset = Reset::new(StreamsConfig::new(&service.id, broker().bootstrap()));
-    wait_until("an empty group", LIMIT, || Ok(reset.plan().is_ok())).unwrap();
-    let topics = reset.plan().unwrap().deleted_topics;
-    let ledger = format!("{}-metering-ledger-changelog", service.id);
-    assert!(topics.contains(&ledger), "{topics:?}");
 }
 
 #[test]

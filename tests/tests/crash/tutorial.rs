@@ -1,10 +1,12 @@
 //! Runs the steps of the guide's tutorial, with the files, flags and records that it shows.
 
+use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
 
 use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, NewRecord, RunningApp, wait_until};
-use streams_tests::log_time::{APPEND_TIME, now_ms};
+use streams_tests::log_time::now_ms;
+use streams_tests::programs::run;
 use streams_tests::prometheus::get;
 use streams_tests::{broker, project_file, unique};
 
@@ -149,83 +151,78 @@ fn slow_the_project_builds_from_an_empty_directory_without_cpp() {
     bill_the_files(&project, shell);
 }
 
-fn paste(kafka: &Kafka, lines: &str) {
-    for line in lines.lines() {
-        let words: Vec<&str> = line.splitn(3, ' ').collect();
-        kafka.produce(words[0], [NewRecord::new(words[1], words[2])]).unwrap();
-    }
-}
-
-/// Starts the service and waits until it runs. Returns its HTTP address too.
-fn start(app: &ChildApp) -> (RunningApp, String) {
-    let mut running = app.start().unwrap();
-    let line = running.wait_for_line(LIMIT, |line| line.contains("listening for HTTP"));
-    let address = line.unwrap().rsplit_once("address=").unwrap().1.to_owned();
+/// Starts the service with a command of the tutorial, and waits until it runs.
+fn start(command: &str, folder: &Path) -> RunningApp {
+    let app = ChildApp::new("sh").args(["-c", &format!("exec env {command}")]);
+    let mut running = app.current_dir(folder).start().unwrap();
+    let started = running.wait_for_line(LIMIT, |line| line.contains("to=RUNNING"));
+    started.unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
     running
-        .wait_for_line(LIMIT, |line| line.contains("to=RUNNING"))
-        .unwrap();
-    (running, address)
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_the_service_survives_a_kill_and_a_broker_outage() {
-    let ([broker, service, first], [_kill, second], [third, shown]) = (blocks(4), blocks(5), blocks(6));
     let (mut kafka, folder) = (
         Kafka::start(KafkaOptions::own_broker()).unwrap(),
         tempfile::tempdir().unwrap(),
     );
-    let words = Vec::from_iter(broker.split_once("--data").unwrap().1.split_whitespace());
-    for pair in words.windows(2).filter(|pair| pair[1] != "--log-time") {
-        let configs = (pair[0] == "--log-time").then_some(APPEND_TIME);
-        kafka.create_topic(pair[1], 1, configs.as_slice()).unwrap();
-    }
-    let service = service
-        .replace("localhost:9092", kafka.bootstrap())
-        .replace(":8080", ":0");
-    let app = ChildApp::new(PROGRAM).args(flags(&service)).current_dir(folder.path());
-    let wait_for_tokens = |address: &str, tokens: &str| {
-        let account = || get(address, "/stores/metering-accounts?key=acme").1;
-        let counted = wait_until("the tokens", LIMIT, || Ok(account().contains(&format!("\"{tokens}\""))));
-        counted.unwrap_or_else(|error| panic!("{error}: {}", account()));
+    let address = TcpListener::bind("127.0.0.1:0")
+        .unwrap()
+        .local_addr()
+        .unwrap()
+        .to_string();
+    let (bootstrap, folder) = (kafka.bootstrap().to_owned(), folder.path());
+    let local = |text: String| {
+        let text = text
+            .replace("target/debug/billing", PROGRAM)
+            .replace("127.0.0.1:8080", &address);
+        text.replace("localhost:9092", &bootstrap)
+            .replace(" streams ", &format!(" --bootstrap {bootstrap} streams "))
+    };
+    let [accounts, usage, ..] = blocks::<5>(3);
+    std::fs::write(folder.join("accounts.jsonl"), accounts).unwrap();
+    std::fs::write(folder.join("usage.jsonl"), usage).unwrap();
+    let ([_broker, service, first], [second], [refused, third], [live]) =
+        (blocks(4).map(local), blocks(5), blocks(6), blocks(7).map(local));
+    let [_build, topics, service] = Vec::from_iter(service.lines()).try_into().unwrap();
+    let functions = Vec::from_iter(first.lines().take(2)).join("\n");
+    let shell = |line: &str| {
+        run(Command::new("sh")
+            .args(["-ec", &format!("{functions}\n{line}")])
+            .current_dir(folder))
+    };
+    // Only a query may have to be repeated.
+    let check = |block: &str| {
+        for (line, shown) in block.lines().filter_map(|line| line.split_once(" # ")) {
+            let mut answer = String::new();
+            let found = wait_until(line, LIMIT, || {
+                answer = shell(line);
+                Ok(is_shown(&answer, shown) || !line.contains("customers/"))
+            });
+            assert!(found.is_ok() && is_shown(&answer, shown), "{line}: {answer}");
+        }
     };
 
-    let (mut running, address) = start(&app);
-    assert!(get(&address, "/status").0.contains("200"));
-    paste(&kafka, &first);
-    wait_for_tokens(&address, "1000");
+    shell(topics);
+    let mut running = start(service, folder);
+    check(&first);
     assert_eq!(running.kill().unwrap(), Exit::Signal(9));
-    paste(&kafka, &second);
-    let (mut running, address) = start(&app);
-    wait_for_tokens(&address, "3000");
-
-    let warnings = |running: &RunningApp| running.lines().iter().filter(|line| line.contains("WARN")).count();
-    let before = warnings(&running);
+    let mut running = start(service, folder);
+    check(&second);
     kafka.stop().unwrap();
-    wait_until("a warning about the outage", LIMIT, || Ok(warnings(&running) > before)).unwrap();
+    check(&refused);
     kafka.restart().unwrap();
-    paste(&kafka, &third);
-    let collected = kafka.collector().wait_for_count("statements", 2, LIMIT);
-    collected.unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
+    check(&third);
+    for command in ["explain acme/2025-01-01T00:00:00.000Z/final", "verify"] {
+        shell(&format!("{PROGRAM} --bootstrap {bootstrap} {command}"));
+    }
     assert!(running.terminate(LIMIT).unwrap().is_success(), "{:#?}", running.lines());
-    let statements = kafka.collect("statements").unwrap();
-    assert!(
-        statements.len() == 2 && is_shown(&statements[1].value_text(), &shown),
-        "{statements:?}"
-    );
+    assert_eq!(kafka.collect("statements").unwrap().len(), 2);
 
-    let [live, shown] = blocks(7);
-    let live = live.replace("localhost:9092", kafka.bootstrap()).replace(":8080", ":0");
-    let live = live.replace("$(date -u +%FT%TZ)", &now_ms().to_string());
-    let (running, _) = start(&ChildApp::new(PROGRAM).args(flags(&live)).current_dir(folder.path()));
-    let has_closed = || {
-        Ok(kafka
-            .collect("statements")?
-            .iter()
-            .any(|it| is_shown(&it.value_text(), &shown)))
-    };
-    wait_until("February's statement", LIMIT, has_closed)
-        .unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
+    // A cut-over in whole seconds could otherwise be before the last event.
+    let _running = start(&live.replace("$(date -u +%FT%TZ)", &now_ms().to_string()), folder);
+    check(r#"api customers/acme/statements # …"due":"28.00"…"#);
     assert_eq!(kafka.collect("rejects").unwrap().len(), 0);
 }
 

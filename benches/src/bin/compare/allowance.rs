@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::bench::Bench;
 use crate::input::Source;
-use crate::run::Run;
+use crate::run::{Entry, Run};
 use crate::suites::{rust, shape};
 
 /// The names of the rows, with their numbers of customers, of lines per customer, and of earlier events per customer.
@@ -24,19 +24,24 @@ const CONNECTIONS: u64 = 8;
 const WARM_UP_MS: u64 = 5_000;
 const BATCH_MS: u64 = 50;
 
-struct Client(BufReader<TcpStream>);
+pub(crate) const TOKEN: &str = "bench";
+
+pub(crate) struct Client(BufReader<TcpStream>);
 
 impl Client {
-    fn connect(address: &str) -> Result<Self> {
+    pub(crate) fn connect(address: &str) -> Result<Self> {
         let stream = TcpStream::connect(address)?;
         stream.set_nodelay(true)?;
         stream.set_read_timeout(Some(Duration::from_secs(60)))?;
         Ok(Client(BufReader::new(stream)))
     }
 
-    /// Returns how many requests a customer has used.
-    fn used(&mut self, customer: &str) -> Result<u64> {
-        let request = format!("GET /billing/customers/{customer}/allowance HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    pub(crate) fn request(&mut self, target: &str, body: &str) -> Result<Value> {
+        let headers = format!(
+            "Host: localhost\r\nAuthorization: Bearer {TOKEN}\r\nContent-Length: {}",
+            body.len()
+        );
+        let request = format!("{target} HTTP/1.1\r\n{headers}\r\n\r\n{body}");
         self.0.get_mut().write_all(request.as_bytes())?;
         let (mut line, mut body) = (String::new(), Vec::new());
         while self.0.read_line(&mut line)? > 2 {
@@ -45,7 +50,12 @@ impl Client {
             }
         }
         self.0.read_exact(&mut body)?;
-        let answer: Value = serde_json::from_slice(&body)?;
+        Ok(serde_json::from_slice(&body)?)
+    }
+
+    /// Returns how many requests a customer has used.
+    pub(crate) fn used(&mut self, customer: &str) -> Result<u64> {
+        let answer = self.request(&format!("GET /billing/customers/{customer}/allowance"), "")?;
         let used = answer.pointer("/limits/0/used").and_then(Value::as_str);
         Ok(used.with_context(|| answer.to_string())?.parse()?)
     }
@@ -72,7 +82,7 @@ fn send(run: &mut Run<'_>, (name, customers, lines): (&str, u64, u64), numbers: 
     })
 }
 
-fn subscribe(run: &mut Run<'_>, name: &str, customers: u64) -> Result<()> {
+pub(crate) fn subscribe(run: &mut Run<'_>, name: &str, customers: u64) -> Result<()> {
     let since = Timestamp::now() - Duration::from_secs(60);
     let tiers = json!([{"up_to": 10_000, "unit": "0.00002"}, {"unit": "0.00001"}]);
     let charges = ["input_tokens", "output_tokens", "requests"]
@@ -95,13 +105,28 @@ fn subscribe(run: &mut Run<'_>, name: &str, customers: u64) -> Result<()> {
     })
 }
 
-pub(crate) fn measure(bench: &Bench) -> Result<()> {
-    let address = &TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+/// Returns a billing service that listens on `address`.
+pub(crate) fn service(bench: &Bench, address: &str) -> Entry {
     let entry = rust(bench, "billing", shape(Source::Live, 0)).setting("processing.order", "log_time");
-    let entry = entry
+    entry
         .variable("ADAPTIVE", true)
         .variable("GROUP_BY", "model")
-        .variable("APP_HTTP", address);
+        .variable("APP_HTTP", address)
+}
+
+/// Returns the median, the 99th percentile and the maximum.
+pub(crate) fn percentiles(mut times_ms: Vec<f64>) -> Result<[f64; 3]> {
+    times_ms.sort_by(f64::total_cmp);
+    let at = |percent: usize| times_ms.get(times_ms.len().saturating_sub(1) * percent / 100).copied();
+    let [Some(p50), Some(p99), Some(max)] = [50, 99, 100].map(at) else {
+        bail!("no request was measured")
+    };
+    Ok([p50, p99, max])
+}
+
+pub(crate) fn measure(bench: &Bench) -> Result<()> {
+    let address = &TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let entry = service(bench, address);
     let mut run = Run::new(bench, &entry)?;
     run.start()?;
     for (name, customers, lines, events) in ROWS.into_iter().filter(|row| bench.options.includes(row.0)) {
@@ -134,7 +159,7 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
             }
             Ok(times_ms)
         };
-        let mut times_ms = thread::scope(|scope| {
+        let times_ms = thread::scope(|scope| {
             let clients = Vec::from_iter((0..CONNECTIONS).map(|first| scope.spawn(move || query(first))));
             for time_ms in (0..end_ms).step_by(BATCH_MS as usize) {
                 wait_for(time_ms);
@@ -145,11 +170,7 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
                 .map(|client| client.join().ok().context("a client panicked")?);
             anyhow::Ok(times.collect::<Result<Vec<_>>>()?.concat())
         })?;
-        times_ms.sort_by(f64::total_cmp);
-        let at = |percent: usize| times_ms.get(times_ms.len().saturating_sub(1) * percent / 100).copied();
-        let [Some(p50), Some(p99), Some(max)] = [50, 99, 100].map(at) else {
-            bail!("no request was measured")
-        };
+        let [p50, p99, max] = percentiles(times_ms)?;
         let behind = (events + end_ms / customers).saturating_sub(used()?) * customers;
         println!("{name}: p50={p50:.2}ms p99={p99:.2}ms max={max:.0}ms; the last answer lacked {behind} ms of events");
     }

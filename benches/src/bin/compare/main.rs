@@ -8,6 +8,7 @@ mod allowance;
 mod bench;
 mod digest;
 mod handover;
+mod ingest;
 mod input;
 mod latency;
 mod ledger;
@@ -41,6 +42,7 @@ fn main() -> Result<()> {
             Suite::LogTime => suites::log_time(&bench),
             Suite::Alerts => alerts::measure(&bench).map(|()| Vec::new())?,
             Suite::Allowance => allowance::measure(&bench).map(|()| Vec::new())?,
+            Suite::Ingest => ingest::measure(&bench).map(|()| Vec::new())?,
             Suite::Live => alerts::live(&bench).map(|()| Vec::new())?,
             Suite::OffsetCopy => suites::offset_copy(&bench),
             Suite::Metering => suites::metering_alone(&bench),

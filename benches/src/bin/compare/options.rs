@@ -28,6 +28,8 @@ pub(crate) enum Suite {
     Live,
     /// The latency of the billing API's allowance under ingestion
     Allowance,
+    /// The events per second that the billing API acknowledges and bills
+    Ingest,
     /// Exactly-once with the copy of the offsets and the checks of commits, against neither
     OffsetCopy,
     /// The metering rows without a competitor, for a profile or a comparison with --baseline

@@ -24,6 +24,8 @@ pub(crate) struct BadRecords {
     waiting: Vec<(usize, RecordContext, DeadLetter)>,
     /// While set, steps downstream of a bad-record outlet fail as if there were no outlet.
     forwarding: bool,
+    /// Whether the topology reports its bad records itself.
+    are_reported: bool,
 }
 
 impl TaskContext {
@@ -38,6 +40,17 @@ impl TaskContext {
             topics: topics.into_iter().collect(),
             children: Rc::new(children),
         });
+    }
+
+    /// Declares that the task reports its bad records itself, so that they count neither as failures nor as dropped.
+    #[doc(hidden)]
+    pub fn report_own_bad_records(&mut self) {
+        self.bad_records.are_reported = true;
+    }
+
+    /// Like [`note_bad_record`](Self::note_bad_record), if nothing else is to be said of the record.
+    pub(crate) fn note_reported_record(&mut self, class: &str, message: &dyn std::fmt::Display) -> bool {
+        self.bad_records.are_reported && self.note_bad_record(class, &message.to_string())
     }
 
     /// Returns whether a failure can be skipped, by a handler or as a bad record.

@@ -322,6 +322,9 @@ impl<K: 'static, V: 'static> Source<K, V> {
             return Err(stop);
         }
         let source = named(what, error);
+        if cx.note_reported_record("DeserializationException", &source) {
+            return Ok(());
+        }
         cx.note_failure(ErrorStage::Deserialization, Some(&self.name), &source);
         if cx.note_bad_record("DeserializationException", &source.to_string()) {
             cx.drop_record(DropReason::Unreadable);

@@ -56,6 +56,9 @@ impl TaskContext {
         if Error::is_of_a_store(&*error) || crate::external::has_report() {
             return Err(self.failed_for_good(node, &error));
         }
+        if self.note_reported_record("ProcessingException", &error) {
+            return Ok(());
+        }
         self.note_failure(ErrorStage::Processing, Some(node), &error);
         if self.note_bad_record("ProcessingException", &error.to_string()) {
             self.drop_record(DropReason::Failed);

@@ -85,7 +85,28 @@ pub fn read_task_or_standby<R>(
     read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
 ) -> Result<(R, Option<i64>), QueryError> {
     stores.around.check()?;
-    let (place, partition) = (stores.place(store)?, stores.route(store, key)?.expected);
+    read_partition(
+        stores,
+        store,
+        stores.route(store, key)?.expected,
+        max_staleness_ms,
+        read,
+    )
+}
+
+/// Like [`read_task_or_standby`], for the task of a partition.
+///
+/// # Errors
+/// As [`LocalStores::ask`].
+pub fn read_partition<R>(
+    stores: &LocalStores,
+    store: &str,
+    partition: i32,
+    max_staleness_ms: Option<i64>,
+    read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
+) -> Result<(R, Option<i64>), QueryError> {
+    stores.around.check()?;
+    let place = stores.place(store)?;
     let freshness = Freshness {
         max_staleness_ms,
         ..Freshness::default()

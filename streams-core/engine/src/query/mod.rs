@@ -47,7 +47,7 @@ pub use times::first_and_last_ms;
 /// Public only for other crates of this workspace.
 #[doc(hidden)]
 pub mod __private {
-    pub use super::local::{read_task_or_standby, reserve_query_cache};
+    pub use super::local::{read_partition, read_task_or_standby, reserve_query_cache};
 }
 
 // Earlier names.

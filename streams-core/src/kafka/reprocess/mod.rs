@@ -172,12 +172,23 @@ impl Reprocess {
     /// # Errors
     /// As [`streams`](Self::streams) and [`KafkaStreams::run_until`].
     pub fn run(&self) -> Result<RunReport, Arc<Error>> {
+        self.instance()?.run_until(self.until.clone())
+    }
+
+    /// Starts the run, and returns its instance, which can be closed early.
+    #[doc(hidden)]
+    pub fn start(&self) -> ProcessResult<KafkaStreams> {
+        let streams = self.instance()?;
+        streams.start_until(self.until.clone()).map(|()| streams)
+    }
+
+    fn instance(&self) -> ProcessResult<KafkaStreams> {
         let (topology, admin) = (self.checked()?, self.admin()?);
         outputs::make(&admin, &self.renamed())?;
         for warning in self.preview_of(&topology, &admin)?.warnings {
             tracing::warn!("{warning}");
         }
-        KafkaStreams::new(topology, self.run_config()?)?.run_until(self.until.clone())
+        KafkaStreams::new(topology, self.run_config()?)
     }
 
     /// Returns the redirected outputs, as a map from old name to new name.

@@ -10,6 +10,7 @@ pub mod reshard;
 pub mod restore_offsets;
 mod transaction_logs;
 pub mod upgrade;
+mod writer;
 
 use streams_core_client::*;
 
@@ -17,8 +18,10 @@ use streams_core_client::*;
 #[doc(hidden)]
 pub mod __private {
     pub use super::appender::Appender;
+    pub use super::inspect::new_topics::{NewTopics, create_topics};
     pub use super::repair::{RepairError, RepairReport, RepairedCommit, repair};
     pub use super::transaction_logs::ClusterTransactions;
+    pub use super::writer::{NewRecord, Writer};
     use crate::inspect::doctor::{Facts, Finding};
 
     /// Returns a finding for each torn commit, and adds what cannot be checked to `skipped`.

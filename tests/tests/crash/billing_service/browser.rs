@@ -11,6 +11,17 @@ const UNREADABLE: &str = "[...document.querySelectorAll('.box > span:first-child
     it.scrollWidth > it.clientWidth + 1 || it.scrollHeight > it.clientHeight + 2 || it.getBoundingClientRect().right > innerWidth
     ).map((it) => it.innerText)";
 
+/// Lists what must be scrolled sideways.
+const TOO_WIDE: &str = "[document.documentElement, ...document.querySelectorAll('.scroll')]
+    .filter((it) => it.scrollWidth > it.clientWidth + 1).map((it) => it.id || it.innerText)";
+
+/// Draws a level of 5 that rises by 5 and then falls by 8. The example has no such meter.
+const DRAW_SEATS: &str = "void import('./billing/chart.js').then(({ charts }) => {
+    const row = (start, quantity) => ({ meter: 'seats', group: {}, start, quantity });
+    const usage = { rows: [row('2', '5'), row('4', '-8')], levels: [{ meter: 'seats', group: {}, level: '5' }] };
+    document.getElementById('usage').append(...charts(usage, ['1', '2', '3', '4'], (start) => start));
+})";
+
 #[test]
 #[ignore = "run by cargo xtask nightly browser"]
 fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
@@ -33,7 +44,8 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     (renamed["data"], odd["data"]["model"]) = (json!({"tokens": 1}), json!(ODD));
     service.send("usage", [odd, renamed]);
     let grant = json!({"customer": "customer-1", "action": "grant", "id": "top-up", "amount": 50});
-    service.send("accounts", [grant]);
+    let cancel = json!({"customer": "customer-1", "action": "cancel", "at": Time(now + 40 * DAY_MS)});
+    service.send("accounts", [grant, cancel]);
     broker().wait_until(&service.topic("rejects"), LIMIT, |all| all.len() == 3)?;
 
     let browser = Browser::start()?;
@@ -47,24 +59,32 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     assert_eq!(browser.evaluate(UNREADABLE)?, json!([]));
 
     browser.click("#pages a")?;
-    browser.wait_for("#hint", "Enter a customer")?;
+    browser.wait_for("#customers", "=<img src=x>.*customer-0.*customer-1")?;
+    browser.screenshot(420, "light", &folder.join("customers-phone.png"))?;
     browser.type_into("#customer", "customer-1\n")?;
     for (part, text) in [
         ("#usage", "input_tokens.*model=large.*model=small"),
         ("#bill", r"team.*Fee.*input_tokens.*× 0"),
-        ("#statements", "final.*correction-1"),
+        ("#statements", r"-01 to \d+-\d+-01, Asia/Kolkata.*final.*correction-1"),
+        (
+            "#subscriptions",
+            "scheduled.*Cancelled.*current.*team, version 1.*graduated",
+        ),
         ("#credits", r"trial.*top-up|top-up.*trial"),
         ("#rejects", "invalid.*input_tokens"),
     ] {
         browser.wait_for(part, text)?;
     }
-    assert!(!browser.shows("body", "undefined|NaN|object Object")?);
     browser.screenshot(1400, "light", &folder.join("customer.png"))?;
-    browser.screenshot(390, "dark", &folder.join("customer-phone.png"))?;
-    assert_eq!(
-        browser.evaluate("document.documentElement.scrollWidth <= innerWidth")?,
-        true
-    );
+    browser.click("#statements button")?;
+    browser.wait_for("#lines", "/final.*Fee")?;
+    assert!(!browser.shows("body", "undefined|NaN|null|object Object")?);
+    browser.screenshot(420, "dark", &folder.join("customer-phone.png"))?;
+    assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
+    browser.evaluate(DRAW_SEATS)?;
+    browser.wait_for("#usage", "seats.*level")?;
+    let heights = "[...document.querySelectorAll('.level .day div')].map((it) => it.style.height)";
+    assert_eq!(browser.evaluate(heights)?, json!(["50%", "100%", "100%", "20%"]));
 
     browser.open(&format!("http://{address}/billing#customer={ODD_IN_URL}"))?;
     browser.wait_for("#usage", "model==<img src=x>")?;

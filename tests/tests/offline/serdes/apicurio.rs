@@ -11,30 +11,13 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use streams_dsl::Serde;
 use streams_serdes::{Avro, BigDecimal};
-use streams_tests::{cache_folder, project_file};
+use streams_tests::programs::{installed, python_with, run};
+use streams_tests::project_file;
 
 use super::{bad, framed, from_hex, record, unavailable, without_retries};
 
 const APICURIO: &str = "3.3.3";
 const CLIENT: &str = "2.16.2";
-
-fn run(command: &mut Command) -> String {
-    let output = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
-    let [out, errors] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-    assert!(output.status.success(), "{command:?}: {out}{errors}");
-    out.trim().to_owned()
-}
-
-/// Returns a directory of the cache, which `install` fills unless it has completed before.
-fn installed(name: &str, install: impl FnOnce(&Path)) -> PathBuf {
-    let directory = cache_folder().join(name);
-    if !directory.join("complete").exists() {
-        std::fs::create_dir_all(&directory).unwrap();
-        install(&directory);
-        File::create(directory.join("complete")).unwrap();
-    }
-    directory
-}
 
 struct Apicurio {
     process: Child,
@@ -52,10 +35,10 @@ impl Apicurio {
             run(Command::new("tar").arg("xzf").arg(&archive).current_dir(directory));
             std::fs::remove_file(archive).unwrap();
         });
-        let client = installed(&format!("confluent-kafka-python-{CLIENT}"), |directory| {
-            run(Command::new("python3").args(["-m", "venv"]).arg(directory));
-            run(Command::new(directory.join("bin/pip")).args(["install", &format!("confluent-kafka[avro]=={CLIENT}")]));
-        });
+        let python = python_with(
+            &format!("confluent-kafka-python-{CLIENT}"),
+            &format!("confluent-kafka[avro]=={CLIENT}"),
+        );
         let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
         let [port, management] = listeners.map(|listener| listener.local_addr().unwrap().port());
         let (java, log) = (java(), server.join("server.log"));
@@ -81,7 +64,7 @@ impl Apicurio {
         let mut registry = Apicurio {
             process: process.unwrap(),
             url: format!("http://127.0.0.1:{port}/apis/ccompat/v7"),
-            python: client.join("bin/python"),
+            python,
         };
         streams_testkit::wait_until("the registry", Duration::from_secs(300), || {
             assert!(registry.process.try_wait().unwrap().is_none(), "see {}", log.display());

@@ -294,6 +294,9 @@ impl TaskContext {
              timestamp; correct the sender's clock, or raise max.time.ahead.ms",
             self.source.max_time_ahead_ms, self.current.timestamp_ms
         );
+        if self.note_reported_record(CLASS, &message) {
+            return Ok(());
+        }
         self.note_failure(crate::processor::ErrorStage::Deserialization, None, &message);
         if !self.note_bad_record(CLASS, &message) {
             self.send_dead_letters(&HandlerResponse::from(Decision::Resume), CLASS, &message)?;

@@ -7,6 +7,14 @@ use super::{Finding, Severity};
 use crate::topics::alter_command;
 use crate::topology::{Topology, TopologyPlan};
 
+const TYPE: &str = "message.timestamp.type";
+/// The settings with which a topic keeps all records.
+const KEEPING: [(&str, &str); 3] = [
+    ("cleanup.policy", "delete"),
+    ("retention.ms", "-1"),
+    ("retention.bytes", "-1"),
+];
+
 /// What an application needs of an input topic.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[doc(hidden)]
@@ -41,9 +49,15 @@ impl InputNeeds {
         }
     }
 
+    /// Returns the settings of a new topic.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        let time = self.append_time.then_some((TYPE, "LogAppendTime"));
+        KEEPING.into_iter().filter(|_| self.history).chain(time)
+    }
+
     /// Returns the findings for a topic with this configuration. A setting that is unknown causes none.
     pub fn findings<'c>(&self, config: impl Fn(&str) -> Option<&'c str>) -> Vec<Finding> {
-        const TYPE: &str = "message.timestamp.type";
         let (topic, mut found) = (&self.topic, Vec::new());
         if self.append_time && config(TYPE).is_some_and(|kind| kind != "LogAppendTime") {
             let reason = "the senders set the timestamps of this input, so in log-time order their clocks and delays can make a \
@@ -52,14 +66,9 @@ impl InputNeeds {
             let link = "event-time.md#log-time-order";
             found.push(finding("create-time", Severity::Warning, topic, reason, remedy, link));
         }
-        let keeping = [
-            ("cleanup.policy", "delete"),
-            ("retention.ms", "-1"),
-            ("retention.bytes", "-1"),
-        ];
         // An empty policy neither deletes nor compacts.
         let loses = |(key, keeps): &(&str, &str)| config(key).is_some_and(|value| value != *keeps && !value.is_empty());
-        let changes = Vec::from_iter(keeping.into_iter().filter(loses));
+        let changes = Vec::from_iter(KEEPING.into_iter().filter(loses));
         if self.history && !changes.is_empty() && config("cleanup.policy") != Some("") {
             let actual = changes
                 .iter()

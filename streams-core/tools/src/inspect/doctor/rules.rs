@@ -420,7 +420,7 @@ fn missing(facts: &Facts) -> Vec<Finding> {
         .iter()
         .filter(|topic| topic.partitions == 0 && topic.role != Role::Own);
     let found = missing.map(|topic| {
-        let remedy = format!("kafka-topics.sh --create --topic {} --partitions N", topic.name);
+        let remedy = "run `streams topics --apply` with the application's own binary; it creates the topic with the settings that it needs";
         let reason = "the topic does not exist; the application waits for it and then stops";
         finding(
             "missing-topic",

@@ -5,6 +5,7 @@ mod doctor;
 mod drops;
 mod error;
 mod log_time;
+pub(super) mod new_topics;
 mod partitioning;
 mod read;
 mod transactions;

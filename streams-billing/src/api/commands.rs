@@ -1,0 +1,121 @@
+//! Sends a command to the accounts topic, and looks up its outcome.
+
+use std::time::Duration;
+
+use axum::Json;
+use axum::body::Body;
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use serde_json::{Value, json};
+use streams_app::http::__private::Views;
+use streams_app::http::ViewError;
+use streams_core::__private::NewRecord;
+use streams_dsl::Headers;
+use streams_metering::inspect::{Outcome, Pipeline};
+
+use super::parameters::{Parameters, invalid};
+use super::writes::{Inputs, blocking, unconfirmed};
+use super::{Request, ViewResult};
+use crate::service::now;
+
+pub(super) const PATH: &str = "/billing/commands";
+pub(super) const OUTCOME_PATH: &str = "/billing/customers/{customer}/commands";
+/// How long a request waits for the outcome.
+const WAIT: Duration = Duration::from_secs(5);
+const POLL: Duration = Duration::from_millis(50);
+
+fn pending(customer: &str, id: &str, offset: i64) -> Value {
+    json!({ "customer": customer, "id": id, "outcome": Outcome::Pending, "message": null, "offset": offset })
+}
+
+pub(super) async fn post(
+    (pipeline, inputs, views): (Pipeline, Inputs, Views),
+    headers: HeaderMap,
+    body: Body,
+) -> ViewResult<Response> {
+    let input = &inputs.get(&views)?.accounts;
+    let (value, permit) = input.receive(&headers, body).await?;
+    let check = move || {
+        Ok((
+            pipeline
+                .check_command(&value)
+                .map_err(|error| invalid(error.to_string()))?,
+            value,
+        ))
+    };
+    let (command, value) = blocking(check).await?;
+    let id = command
+        .id
+        .ok_or_else(|| invalid("the command has no `id`; give it a unique one, and keep that in retries"))?;
+    let (key, headers, timestamp_ms) = (command.customer.clone(), Headers::default(), now().0);
+    let offset = input
+        .write(
+            vec![NewRecord {
+                key,
+                value,
+                headers,
+                timestamp_ms,
+            }],
+            permit,
+        )
+        .await?;
+    let (customer, offset) = (
+        command.customer,
+        offset.ok_or_else(|| unconfirmed("its offset is unknown"))?,
+    );
+
+    let query = || [("id".to_owned(), id.clone()), ("offset".to_owned(), offset.to_string())].into();
+    let outcome = async {
+        loop {
+            tokio::time::sleep(POLL).await;
+            // The customer may be moving to another instance.
+            let Ok(answer) = views.get(OUTCOME_PATH, &customer, query()).await else {
+                continue;
+            };
+            match answer.get("outcome").and_then(Value::as_str) {
+                Some("pending") => {}
+                Some("rejected") => return (StatusCode::UNPROCESSABLE_ENTITY, Json(answer)).into_response(),
+                _ => return Json(answer).into_response(),
+            }
+        }
+    };
+    Ok(tokio::time::timeout(WAIT, outcome).await.unwrap_or_else(|_| {
+        let location = [(header::LOCATION, Views::target(OUTCOME_PATH, &customer, &query()))];
+        (StatusCode::ACCEPTED, location, Json(pending(&customer, &id, offset))).into_response()
+    }))
+}
+
+/// Returns the outcome of the record at `offset`, or else that of the last record with the id.
+pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
+    let id: String = parameters
+        .take("id")?
+        .ok_or_else(|| invalid("`id` is missing; pass the command's id"))?;
+    let (customer, offset) = (request.customer, parameters.take::<i64>("offset")?);
+    parameters.finish()?;
+    let records = match request.read(|account| account.command(&id)) {
+        Err(ViewError::Status(404, _)) => Vec::new(),
+        records => records?,
+    };
+    let mut wanted = records
+        .iter()
+        .skip_while(|record| offset.is_some_and(|offset| offset != record.offset));
+    match (wanted.next(), offset) {
+        (Some(record), _) => Ok(json!({
+            "customer": customer, "id": id, "outcome": record.outcome, "message": record.message, "time": record.time,
+            "partition": record.partition, "offset": record.offset, "earlier": Vec::from_iter(wanted),
+        })),
+        (None, Some(offset)) if records.iter().all(|record| record.offset < offset) => {
+            Ok(pending(customer, &id, offset))
+        }
+        (None, Some(_)) => Err(ViewError::Status(
+            404,
+            "that record's outcome is no longer kept; leave out `offset`".to_owned(),
+        )),
+        (None, None) => Err(ViewError::Status(
+            404,
+            format!(
+                "no command of {customer:.256?} with the id {id:.256?} has been processed; if it was just sent, ask again"
+            ),
+        )),
+    }
+}

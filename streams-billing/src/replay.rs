@@ -1,0 +1,241 @@
+//! Reprocesses the input of a service's pipeline as a temporary application.
+
+use std::collections::BTreeSet;
+use std::io::Write as _;
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, UNIX_EPOCH};
+
+use signal_hook::consts::{SIGINT, SIGTERM};
+use signal_hook::iterator::Signals;
+use streams_app::ProgressBar;
+use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
+use streams_dsl::lock::TopologyLock;
+use streams_dsl::reset::Reset;
+use streams_dsl::{
+    BoxError, KafkaStreams, ProcessingOrder, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, State,
+    StreamsConfig, TopicPartition, Topology, partition_for_key,
+};
+use streams_metering::__private::UNSORTED;
+use streams_metering::Time;
+use streams_metering::inspect::{LEDGER_INPUT, Pipeline};
+use tempfile::TempDir;
+
+use crate::service::{Service, now};
+use crate::verify::ALL_TIME;
+
+/// The exit code after a signal.
+const INTERRUPTED: i32 = 130;
+
+/// The committed watermark of each of the ledger's tasks.
+pub(crate) struct Watermarks(Vec<Time>);
+
+impl Watermarks {
+    pub(crate) fn read(service: &Service<'_>) -> Result<Self, BoxError> {
+        let (topic, id) = (service.topic(LEDGER_INPUT), &service.config.application_id);
+        let mut inputs = service.inspector.watermarks()?;
+        inputs.retain(|input| input.topic == topic);
+        inputs.sort_by_key(|input| input.partition);
+        if inputs.iter().all(|input| input.watermark_ms.is_none()) {
+            let remedy = "check --application-id, and run the service in log-time or event-time order";
+            return Err(format!("{id} has committed no watermark, so there is nothing to recompute; {remedy}").into());
+        }
+        Ok(Watermarks(
+            inputs.iter().map(|it| Time(it.watermark_ms.unwrap_or(0))).collect(),
+        ))
+    }
+
+    pub(crate) fn of(&self, customer: &str) -> Time {
+        let partition = partition_for_key(customer.as_bytes(), self.0.len() as i32);
+        self.0.get(partition as usize).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn highest(&self) -> Time {
+        self.0.iter().copied().max().unwrap_or_default()
+    }
+}
+
+/// The records that a replay has rejected because history is not sorted, or may not be.
+#[derive(Default)]
+pub(crate) struct TooOld {
+    /// Their partitions and offsets. An abort repeats rejects.
+    pub(crate) records: BTreeSet<(i32, i64)>,
+    /// The position and the message of one of them.
+    pub(crate) first: Option<String>,
+}
+
+pub(crate) struct Replay {
+    /// The temporary application's settings.
+    pub(crate) config: StreamsConfig,
+    /// The topic of its statements.
+    pub(crate) topic: String,
+    /// The inputs that have lost records, each with the latest event time that those can have.
+    pub(crate) lost: Vec<(String, Time)>,
+    pub(crate) too_old: Arc<Mutex<TooOld>>,
+    /// `None` unless the service runs in log-time order.
+    pub(crate) cutover: Option<Time>,
+    /// The temporary application's pipeline.
+    pub(crate) pipeline: Pipeline,
+    topology: Topology,
+    reprocess: Reprocess,
+    preview: ReprocessPreview,
+    state: TempDir,
+}
+
+impl Replay {
+    /// Plans a replay up to `watermark`.
+    pub(crate) fn new(service: &Service<'_>, watermark: Time) -> Result<Self, BoxError> {
+        let cutover = service
+            .inspector
+            .stored_cutover()?
+            .map(|time| time.duration_since(UNIX_EPOCH));
+        let cutover = cutover.transpose()?.map(|since| Time(since.as_millis() as i64));
+        let cutover = cutover.filter(|_| service.config.processing_order == ProcessingOrder::LogTime);
+        let id = service.topic(&format!("verify-{}", now().0));
+        let (topic, inputs) = (format!("{id}-statements"), service.pipeline.topics());
+        let until = match cutover.filter(|cutover| *cutover <= now()) {
+            Some(cutover) => RunUntil::time_ms(watermark.max(cutover).0 + 1),
+            // The watermark is an event time, and says nothing about the records' timestamps.
+            None => {
+                let partitions = service.inspector.lag()?.partitions.into_iter();
+                let ends = partitions.filter(|it| inputs.contains(&&*it.topic)).map(|it| {
+                    let end = it.committed.unwrap_or(0).max(it.ends.start);
+                    (TopicPartition::new(it.topic, it.partition), end)
+                });
+                RunUntil::offsets(ends)
+            }
+        };
+        let state = tempfile::Builder::new().prefix("verify-").tempdir()?;
+        let mut config = service.config.clone().state_dir(state.path()).num_standby_replicas(0);
+        (config.application_server, config.errors_dead_letter_queue_topic_name) = (None, None);
+        let topology = service.pipeline.alone(&service.statements)?;
+        let too_old = Arc::new(Mutex::new(TooOld::default()));
+        let observed = Arc::clone(&too_old);
+        let pipeline = Pipeline::of(&topology).ok_or("the replay has no pipeline")?;
+        pipeline.observe_rejects(Box::new(move |origin, message| {
+            if message.contains(UNSORTED) {
+                let mut found = observed.lock().unwrap_or_else(PoisonError::into_inner);
+                found.records.insert((origin.partition, origin.offset));
+                found.first.get_or_insert_with(|| {
+                    format!("{}-{}@{}: {message}", origin.topic, origin.partition, origin.offset)
+                });
+            }
+        }));
+        let reprocess = Reprocess::new(&topology, &config, &id, until).output(&service.statements, &topic);
+        let (preview, mut lost) = (reprocess.preview()?, Vec::new());
+        for warning in &preview.warnings {
+            let until = match warning {
+                ReprocessWarning::InputGone { partition, .. } if *partition.topic == *inputs[0] => {
+                    let ahead_ms = config.effective_max_time_ahead_ms();
+                    Time(first_time(&service.inspector, partition)?.0.saturating_add(ahead_ms))
+                }
+                ReprocessWarning::InputGone { .. } | ReprocessWarning::InputCompacted { .. } => ALL_TIME,
+                _ => continue,
+            };
+            lost.push((warning.to_string(), until));
+        }
+        config.application_id = id;
+        Ok(Replay {
+            config,
+            topic,
+            lost,
+            too_old,
+            topology,
+            reprocess,
+            preview,
+            cutover,
+            pipeline,
+            state,
+        })
+    }
+
+    /// Runs it, calls `read`, and deletes it. A signal also deletes it, and then ends the process.
+    pub(crate) fn run<T>(&self, read: impl FnOnce() -> Result<T, BoxError>) -> Result<T, BoxError> {
+        let is_interrupted = Arc::new(AtomicBool::new(false));
+        signal_hook::flag::register_conditional_shutdown(SIGINT, INTERRUPTED, Arc::clone(&is_interrupted))?;
+        signal_hook::flag::register(SIGINT, is_interrupted)?;
+        let mut signals = Signals::new([SIGINT, SIGTERM])?;
+        // Whoever creates or deletes topics holds the lock.
+        let (handle, instance) = (signals.handle(), Mutex::new(None));
+        let lock = || instance.lock().unwrap_or_else(PoisonError::into_inner);
+        std::thread::scope(|scope| {
+            scope.spawn(|| {
+                if signals.forever().next().is_some() {
+                    let id = &self.config.application_id;
+                    let _ = writeln!(
+                        std::io::stderr(),
+                        "Interrupted. Deleting the topics and groups of {id}."
+                    );
+                    let mut locked = lock();
+                    self.delete(locked.take());
+                    let _ = std::fs::remove_dir_all(self.state.path());
+                    signal_hook::low_level::exit(INTERRUPTED);
+                }
+            });
+            let start = || -> Result<_, BoxError> {
+                let mut locked = lock();
+                Ok(Arc::clone(locked.insert(Arc::new(self.reprocess.start()?))))
+            };
+            let result = start()
+                .and_then(|streams| self.wait_for(&streams))
+                .and_then(|()| read());
+            let mut locked = lock();
+            self.delete(locked.take());
+            handle.close();
+            result
+        })
+    }
+
+    /// Shows how much of the input is committed, until the run has ended.
+    fn wait_for(&self, streams: &KafkaStreams) -> Result<(), BoxError> {
+        let (id, inputs) = (&self.config.application_id, &self.preview.inputs);
+        let total: i64 = inputs.values().map(|part| part.end - part.begin).sum();
+        writeln!(
+            std::io::stderr(),
+            "Recomputing {total} offsets as the temporary application {id}."
+        )?;
+        let (inspector, mut bar) = (Inspector::new(&self.config)?, ProgressBar::new("recomputing"));
+        let committed = || {
+            let partitions = inspector.lag().ok()?.partitions;
+            let done = partitions.iter().filter_map(|it| {
+                let part = inputs.get(&TopicPartition::new(&*it.topic, it.partition))?;
+                Some(it.committed?.min(part.end) - part.begin)
+            });
+            u64::try_from(done.sum::<i64>()).ok()
+        };
+        while !streams.wait_for(Duration::from_secs(1), State::is_final) {
+            bar.set(committed().unwrap_or(0), total.unsigned_abs());
+        }
+        Ok(streams.run_report().map(drop)?)
+    }
+
+    fn delete(&self, instance: Option<Arc<KafkaStreams>>) {
+        let delete = || -> Result<(), BoxError> {
+            if instance.is_some_and(|streams| !streams.close(Duration::from_secs(30))) {
+                return Err("it has not stopped".into());
+            }
+            let reset = Reset::new(self.config.clone()).lock(TopologyLock::of(&self.topology)?);
+            Ok(reset.own(&self.topic).delete()?)
+        };
+        if let Err(error) = delete() {
+            let id = &self.config.application_id;
+            let _ = writeln!(
+                std::io::stderr(),
+                "cannot delete the topics and groups whose names start with {id}; delete them yourself: {error}"
+            );
+        }
+    }
+}
+
+/// Returns the timestamp of a partition's oldest record, or the current time if it has none.
+fn first_time(inspector: &Inspector, at: &TopicPartition) -> Result<Time, BoxError> {
+    let parts = inspector.read(&ReadPart {
+        topic: at.topic.to_string(),
+        partitions: vec![at.partition],
+        from: ReadFrom::Beginning,
+        limit: 1,
+        uncommitted: false,
+    })?;
+    let first = parts.iter().flat_map(|part| &part.records).next();
+    Ok(first.map_or_else(now, |record| Time(record.timestamp_ms)))
+}

@@ -1,0 +1,87 @@
+//! Creates the input and output topics of an application.
+
+use std::collections::BTreeMap;
+
+use super::Inspector;
+use crate::BoxError;
+use crate::config::ProcessingOrder;
+use crate::inspect::doctor::InputNeeds;
+use crate::kafka::admin::TopicSpec;
+use crate::kafka::errors::ClientErrorKind;
+use crate::kafka::group::cluster_metadata;
+use crate::topology::{InternalTopicDefaults, Topology};
+
+/// The choices for topics that are missing.
+pub struct NewTopics {
+    /// The partition count of a topic that is not joined with an existing one.
+    pub partitions: i32,
+    /// The retention of a topic that need not keep everything; -1 is unlimited.
+    pub retention_ms: i64,
+    /// Whether to create them, instead of only asking the brokers to validate them.
+    pub applies: bool,
+}
+
+/// Returns the topics that are missing, and creates them if `wanted` says so.
+///
+/// # Errors
+/// Fails if the topology is invalid, or the brokers reject a topic. Others may have been created.
+pub fn create_topics(
+    inspector: &Inspector,
+    topology: &Topology,
+    wanted: &NewTopics,
+) -> Result<Vec<TopicSpec>, BoxError> {
+    let (clients, config) = (&inspector.clients, &inspector.clients.config);
+    let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
+    let subs = || plan.subtopologies.iter();
+    let (outputs, inputs) = (topology.outputs(), subs().flat_map(|sub| sub.external_sources()));
+    let names = inputs.chain(&outputs).map(ToString::to_string);
+    let retention = || BTreeMap::from([("retention.ms", wanted.retention_ms.to_string())]);
+    let mut topics = BTreeMap::from_iter(names.map(|name| (name, retention())));
+    let changelogs = subs().flat_map(|sub| &sub.changelogs).filter(|log| log.source_topic);
+    for table in (changelogs.map(|log| &log.topic.name)).chain(plan.global.iter().map(|global| &global.topic)) {
+        topics.insert(table.to_string(), [("cleanup.policy", "compact".to_owned())].into());
+    }
+    // Dead letters keep their original timestamps, so any limit could delete an old record at once.
+    if let Some(letters) = &config.errors_dead_letter_queue_topic_name {
+        topics.insert(letters.clone(), [("retention.ms", "-1".to_owned())].into());
+    }
+    for needs in InputNeeds::of(topology, &plan, config.processing_order == ProcessingOrder::LogTime) {
+        let settings = needs.settings().map(|(key, value)| (key, value.to_owned()));
+        topics.entry(needs.topic.clone()).or_default().extend(settings);
+    }
+
+    let existing = BTreeMap::from_iter(clients.admin.list_topics(clients.timeout_ms)?);
+    let replicas = match config.replication_factor {
+        ..=0 => i32::try_from(cluster_metadata(&clients.target, &[], false)?.brokers.len().min(3))?,
+        stated => stated,
+    };
+    topics.retain(|name, _| !existing.contains_key(name));
+    let specs = Vec::from_iter(topics.into_iter().map(|(name, mut configs)| {
+        let groups = plan.copartition_groups.iter();
+        let mut joined = groups
+            .filter(|group| group.iter().any(|topic| **topic == name))
+            .flatten();
+        configs.extend((replicas >= 3).then(|| ("min.insync.replicas", "2".to_owned())));
+        TopicSpec {
+            partitions: joined
+                .find_map(|topic| existing.get(&**topic).copied())
+                .unwrap_or(wanted.partitions),
+            replication_factor: replicas,
+            configs: configs
+                .into_iter()
+                .map(|(key, value)| (key.to_owned(), value))
+                .collect(),
+            name,
+        }
+    }));
+    let results = match wanted.applies {
+        _ if specs.is_empty() => Vec::new(),
+        true => clients.admin.create_topics(&specs, clients.timeout_ms)?,
+        false => clients.admin.validate_topics(&specs, clients.timeout_ms)?,
+    };
+    let mut errors = results.into_iter().filter_map(|(_, result)| result.err());
+    match errors.find(|error| error.kind != ClientErrorKind::TopicExists) {
+        Some(error) => Err(error.into()),
+        None => Ok(specs),
+    }
+}

@@ -1,0 +1,83 @@
+//! What has become of the commands with an id. Only queries read it.
+
+use serde::{Deserialize, Serialize};
+
+use super::Fallible;
+use super::book::Book;
+use super::rows::Table;
+use crate::pipeline::wire::digest;
+use crate::{Origin, Time};
+
+/// The most records that are kept for one id.
+const MAX_RECORDS: usize = 16;
+const MAX_MESSAGE_CHARS: usize = 1_000;
+
+/// What a command has done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Outcome {
+    /// It waits for an earlier command, or takes several steps.
+    Pending,
+    /// It has changed the account, or emitted its preview.
+    Applied,
+    /// The account already had what it asks for.
+    Repeated,
+    /// It had no effect, and is in the rejects.
+    Rejected,
+}
+
+/// One record of a command.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct CommandRecord {
+    /// What it has done.
+    pub outcome: Outcome,
+    /// Why it was rejected, or what its sender may not expect.
+    pub message: Option<String>,
+    /// When it was processed.
+    pub time: Time,
+    /// Its partition of the accounts topic.
+    pub partition: i32,
+    /// Its offset.
+    pub offset: i64,
+}
+
+impl Book<'_> {
+    fn outcomes_key(&self, id: &str) -> Vec<u8> {
+        self.tables.key(Table::Outcomes, &[&digest::<12>([id])])
+    }
+
+    /// Returns the last records with this id, newest first.
+    pub(super) fn command_records(&mut self, id: &str) -> Fallible<Vec<CommandRecord>> {
+        Ok(self.tables.get(&self.outcomes_key(id))?.unwrap_or_default())
+    }
+
+    pub(super) fn keep_outcome(
+        &mut self,
+        id: Option<&str>,
+        origin: &Origin,
+        (outcome, message): (Outcome, &str),
+    ) -> Fallible {
+        let Some(id) = id else { return Ok(()) };
+        let (mut records, Origin { partition, offset, .. }) = (self.command_records(id)?, origin.clone());
+        let message = (!message.is_empty()).then(|| message.chars().take(MAX_MESSAGE_CHARS).collect());
+        let record = CommandRecord {
+            outcome,
+            message,
+            time: self.now(),
+            partition,
+            offset,
+        };
+        match records
+            .iter_mut()
+            .find(|it| (it.partition, it.offset) == (partition, offset))
+        {
+            Some(pending) => *pending = record,
+            None => records.insert(0, record),
+        }
+        if records.len() > MAX_RECORDS {
+            let oldest = records.iter().rposition(|it| it.outcome != Outcome::Applied);
+            records.remove(oldest.filter(|index| *index > 0).unwrap_or(MAX_RECORDS));
+        }
+        self.tables.put(&self.outcomes_key(id), &records)
+    }
+}
