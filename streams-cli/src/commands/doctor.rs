@@ -8,6 +8,8 @@ use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspec
 use crate::application::{Application, Target, ask_instance};
 use crate::report::{Failure, Report};
 
+const NO_OFFSETS: &str = "the group has no committed offsets";
+
 /// Checks the application, its topics, brokers and settings for current and potential problems
 ///
 /// Each finding includes its cause, a remedy and the relevant section of the guide. Exits with 1 if there is an error
@@ -60,9 +62,12 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     let topics = facts.topics.len();
-    let mut text = match findings.is_empty() {
+    // An application that has not run yet has dropped nothing.
+    let is_irrelevant = |finding: &Finding| facts.group.is_none() && finding.reason.ends_with(NO_OFFSETS);
+    let shown = Vec::from_iter(findings.iter().filter(|finding| !is_irrelevant(finding)).map(describe));
+    let mut text = match shown.is_empty() {
         true => format!("Checked {topics} topics, the group, its transactions and the settings: no problems found."),
-        false => findings.iter().map(describe).collect::<Vec<_>>().join("\n\n"),
+        false => shown.join("\n\n"),
     };
     findings.extend(
         skipped
@@ -86,7 +91,7 @@ fn reported(args: &Args, inspector: &Inspector, application_id: &str, now_ms: i6
     let mut expired = BTreeMap::new();
     let committed = match inspector.dropped_records() {
         Ok(Some(dropped)) => Ok(dropped),
-        Ok(None) => Err((Severity::Note, "the group has no committed offsets".to_owned())),
+        Ok(None) => Err((Severity::Note, NO_OFFSETS.to_owned())),
         Err(error) => Err((Severity::Warning, error.to_string())),
     };
     let of_instances = args.instance.iter().map(|url| {

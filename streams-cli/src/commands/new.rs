@@ -67,7 +67,7 @@ const FILES: Templates = templates! {
 struct Kind {
     files: Templates,
     libraries: &'static [&'static str],
-    values: [(&'static str, &'static str); 4],
+    values: [(&'static str, &'static str); 5],
 }
 
 const TOTALS: Kind = Kind {
@@ -86,6 +86,7 @@ const TOTALS: Kind = Kind {
         ),
         ("EVENTS", "--events usage=usage.jsonl --key-field customer"),
         ("PAGES", "the status page (`/status`) and queries"),
+        ("SENDING", ""),
         (
             "TOPICS",
             "create --topic usage --config message.timestamp.type=LogAppendTime;\n        create --topic totals",
@@ -116,6 +117,7 @@ const METERING: Kind = Kind {
             "PAGES",
             "the status page (`/status`), the customer page (`/billing`) and the API",
         ),
+        ("SENDING", include_str!("../../templates/metering/sending.md.in")),
         (
             "TOPICS",
             "for topic in usage accounts; do\n        create --topic $$topic --config retention.ms=-1 --config \

@@ -222,7 +222,11 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
 
     // A cut-over in whole seconds could otherwise be before the last event.
     let _running = start(&live.replace("$(date -u +%FT%TZ)", &now_ms().to_string()), folder);
-    check(r#"api customers/acme/statements # …"due":"28.00"…"#);
+    let is_february =
+        |it: &streams_testkit::Record| is_shown(&it.value_text(), r#"2025-02-01T00:00:00.000Z/final…"due":"28.00""#);
+    kafka
+        .wait_until("statements", LIMIT, |all| all.iter().any(is_february))
+        .unwrap();
     assert_eq!(kafka.collect("rejects").unwrap().len(), 0);
 }
 

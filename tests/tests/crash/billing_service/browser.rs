@@ -60,7 +60,7 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
 
     browser.click("#pages a")?;
     browser.wait_for("#customers", "=<img src=x>.*customer-0.*customer-1")?;
-    browser.screenshot(420, "light", &folder.join("customers-phone.png"))?;
+    browser.screenshot(1400, "light", &folder.join("customers.png"))?;
     browser.type_into("#customer", "customer-1\n")?;
     for (part, text) in [
         ("#usage", "input_tokens.*model=large.*model=small"),

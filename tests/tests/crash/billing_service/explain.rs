@@ -151,7 +151,8 @@ fn the_advice_for_an_expired_period_works_and_leaves_nothing() {
     )
     .unwrap();
     streams_tests::programs::run(std::process::Command::new("sh").args(["-c", &format!("kill -INT {}", verify.pid())]));
-    assert_eq!(verify.wait(LIMIT).unwrap(), Exit::Code(130), "{:#?}", verify.lines());
+    // The exit code 130 is reported as a signal.
+    assert_eq!(verify.wait(LIMIT).unwrap(), Exit::Signal(2), "{:#?}", verify.lines());
     wait_until("the deletion", LIMIT, || Ok(temporary_topics(&service).is_empty())).unwrap();
     assert_eq!(temporary.path().read_dir().unwrap().count(), 0);
 }

@@ -245,6 +245,8 @@ fn writing_needs_the_flag_a_token_and_permissions() {
         let (exit, text) = service.command(&["streams", "topics", "--partitions=1", "--apply"]);
         assert!(exit.is_success() && text.contains(expected), "{text}");
     }
+    let (exit, findings) = service.command(&["streams", "doctor"]);
+    assert!(exit.is_success() && !findings.contains("fix:"), "{findings}");
     let needs = |flags: &[&str], [resource, operation]: [&str; 2]| {
         let (_, acls) = service.command(&[flags, &["streams", "describe", "--acls"]].concat());
         acls.lines()
