@@ -65,7 +65,7 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     for (part, text) in [
         ("#usage", "input_tokens.*model=large.*model=small"),
         ("#bill", r"team.*Fee.*input_tokens.*× 0"),
-        ("#statements", r"-01 to \d+-\d+-01, Asia/Kolkata.*final.*correction-1"),
+        ("#statements", "-01 to [0-9-]+-01, Asia.Kolkata.*final.*correction-1"),
         (
             "#subscriptions",
             "scheduled.*Cancelled.*current.*team, version 1.*graduated",
@@ -77,7 +77,7 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     }
     browser.screenshot(1400, "light", &folder.join("customer.png"))?;
     browser.click("#statements button")?;
-    browser.wait_for("#lines", "/final.*Fee")?;
+    browser.wait_for("#lines", "final.*Fee")?;
     assert!(!browser.shows("body", "undefined|NaN|null|object Object")?);
     browser.screenshot(420, "dark", &folder.join("customer-phone.png"))?;
     assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
