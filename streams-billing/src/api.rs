@@ -218,14 +218,18 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         after: after.transpose().map_err(|_| invalid(parameters::INVALID_AFTER))?,
     };
     parameters.finish()?;
-    let (series, next) = request.read(|account| {
+    let [first, last] = [from, Time(to.0 - 1)].map(|time| query.intervals.period_of(time));
+    let (series, levels, next) = request.read(|account| {
         let series = account.series(&query)?;
         let next = series.next.as_ref().map(postcard::to_stdvec).transpose()?;
-        Ok((series, next))
+        let levels = query
+            .after
+            .is_none()
+            .then(|| account.levels(first.start, query.meter.as_ref()));
+        Ok((series, levels.transpose()?.unwrap_or_default(), next))
     })?;
-    let [first, last] = [from, Time(to.0 - 1)].map(|time| query.intervals.period_of(time));
     Ok(json!({
-        "from": first.start, "to": last.end, "rows": series.rows, "levels": series.levels,
+        "from": first.start, "to": last.end, "rows": series.rows, "levels": levels,
         "complete_from": series.complete_from, "next": next.map(cursor),
     }))
 }

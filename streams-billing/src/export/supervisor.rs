@@ -117,14 +117,19 @@ impl Supervisor {
 
 /// Returns whether the export's group has committed all statements.
 fn has_caught_up(export: &KafkaStreams) -> bool {
-    let is_done = || match Inspector::new(export.config()).and_then(|inspector| inspector.lag()) {
+    if export.state() != streams_dsl::State::Running {
+        return false;
+    }
+    let Ok(inspector) = Inspector::new(export.config()) else {
+        return false;
+    };
+    match inspector.lag() {
         Ok(lag) => lag
             .partitions
             .iter()
             .all(|partition| partition.oldest_waiting_ms.is_none()),
         Err(error) => matches!(error, InspectError::NoGroup(_)),
-    };
-    export.state() == streams_dsl::State::Running && is_done()
+    }
 }
 
 impl Companion for Supervisor {

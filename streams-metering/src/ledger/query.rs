@@ -15,7 +15,7 @@ use super::head::{AccountRow, AccountRowSerde};
 use super::history::RecentReject;
 use super::outcomes::CommandRecord;
 use super::rows::{Keys, Rows, Table, Visit};
-use super::series::{Series, SeriesQuery};
+use super::series::{LevelRow, Series, SeriesQuery};
 use super::slices::{Memo, Slice};
 use super::subscriptions::SubscriptionHistory;
 use super::window::{PeriodRow, Window, period_id, period_key};
@@ -145,7 +145,6 @@ impl<'a> AccountReader<'a> {
         let old = |account: Account| {
             Ok(Series {
                 rows: Vec::new(),
-                levels: Vec::new(),
                 complete_from: account.as_of,
                 next: None,
             })
@@ -156,6 +155,11 @@ impl<'a> AccountReader<'a> {
     /// Returns the final statements and corrections before a position, newest first, and the position of the next page.
     pub fn statements(&mut self, before: &[u8], limit: usize) -> Fallible<(Vec<Statement>, Option<Vec<u8>>)> {
         self.read(None, |book| book.statements(before, limit), |_| Ok(Default::default()))
+    }
+
+    /// Returns the levels of one meter or of all at `time`, including those that are 0 then and change later.
+    pub fn levels(&mut self, time: Time, meter: Option<&String>) -> Fallible<Vec<LevelRow>> {
+        self.read(None, |book| book.levels_at(time, meter), |_| Ok(Vec::new()))
     }
 
     /// Returns the final statement or correction with this id, if it is still kept.

@@ -64,8 +64,6 @@ pub struct LevelRow {
 pub struct Series {
     /// By start, meter and group. Intervals without events have no row.
     pub rows: Vec<SeriesRow>,
-    /// On the first page: each level at the start of the first interval, including those that are 0 then and change later.
-    pub levels: Vec<LevelRow>,
     /// Earlier usage has expired, or is known only as totals of an earlier release.
     pub complete_from: Time,
     /// Where the next page starts.
@@ -74,7 +72,7 @@ pub struct Series {
 
 impl Book<'_> {
     /// Subtracts the changes since `time` from the current levels.
-    fn levels_at(&mut self, time: Time, meter: Option<&String>) -> Fallible<Vec<LevelRow>> {
+    pub(super) fn levels_at(&mut self, time: Time, meter: Option<&String>) -> Fallible<Vec<LevelRow>> {
         if !self
             .settings
             .meters
@@ -168,11 +166,6 @@ impl Book<'_> {
             });
         Ok(Series {
             rows: rows.collect(),
-            levels: if query.after.is_none() {
-                self.levels_at(range.start, query.meter.as_ref())?
-            } else {
-                Vec::new()
-            },
             complete_from: self.progress()?.kept_from.max(contract.legacy.first_cut()),
             next,
         })

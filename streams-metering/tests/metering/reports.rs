@@ -268,3 +268,31 @@ fn explain_notices_a_wrong_quantity_of_every_kind() {
         assert!(!explain(&february).is_consistent, "{}", usage.aggregation);
     }
 }
+
+#[test]
+fn a_level_at_any_time_is_the_sum_of_earlier_changes() {
+    let mut service = Service::new(Metering::new().horizon(70 * DAY).meter(Meter::level("units", "units")));
+    service.command("01-01", &subscribe("01-01", per_unit("1")));
+    let (changes, voided) = (
+        [("01-05", 10), ("01-20T06:00", -8), ("01-20T18:00", 1), ("02-10", 4)],
+        units("void", "01-21", 100),
+    );
+    for (index, (at, change)) in changes.into_iter().enumerate() {
+        service.send(&units(&index.to_string(), at, change));
+    }
+    service.write("usage", time("02-11"), voided.to_string().as_bytes(), Headers::empty());
+    service.send(&correction("1", time("02-12"), &voided, None));
+    for at in ["01-01", "01-05", "01-20", "01-20T12:00", "01-25", "02-01", "02-20"] {
+        let expected: i64 = changes
+            .iter()
+            .filter(|change| time(change.0) < time(at))
+            .map(|change| change.1)
+            .sum();
+        let levels = service.inspect("acme", |account| account.levels(time(at), None).unwrap());
+        assert_eq!(
+            Vec::from_iter(levels.into_iter().map(|row| row.level)),
+            [expected.into()],
+            "{at}"
+        );
+    }
+}
