@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io::Write as _;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -151,7 +151,10 @@ impl Replay {
 
     /// Runs it, calls `read`, and deletes it. A signal also deletes it, and then ends the process.
     pub(crate) fn run<T>(&self, read: impl FnOnce() -> Result<T, BoxError>) -> Result<T, BoxError> {
-        let is_interrupted = Arc::new(AtomicBool::new(false));
+        let [is_interrupted, is_done] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
+        for signal in [SIGINT, SIGTERM] {
+            signal_hook::flag::register_conditional_default(signal, Arc::clone(&is_done))?;
+        }
         signal_hook::flag::register_conditional_shutdown(SIGINT, INTERRUPTED, Arc::clone(&is_interrupted))?;
         signal_hook::flag::register(SIGINT, is_interrupted)?;
         let mut signals = Signals::new([SIGINT, SIGTERM])?;
@@ -181,6 +184,7 @@ impl Replay {
                 .and_then(|()| read());
             let mut locked = lock();
             self.delete(locked.take());
+            is_done.store(true, Ordering::SeqCst);
             handle.close();
             result
         })

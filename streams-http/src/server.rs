@@ -251,6 +251,7 @@ impl StateServer {
             auth::require(self.others.clone(), READ, OPERATE),
             security.tokens().is_some(),
         );
+        let mut added = Router::new();
         if let Some(stores) = &self.stores {
             let caller = Caller::new(security)?;
             let app = Arc::new(App {
@@ -260,14 +261,16 @@ impl StateServer {
                     None => caller,
                 },
             });
-            routes = routes.merge(views::router(&app, &self.views)).merge(auth::require(
+            let (of_library, own): (Vec<_>, Vec<_>) = self.views.iter().cloned().partition(|view| view.store.is_some());
+            added = views::router(&app, &of_library);
+            routes = routes.merge(views::router(&app, &own)).merge(auth::require(
                 routes::router(Arc::clone(&app)),
                 READ,
                 READ,
             ));
             let views = Views::new(app, &self.views, has_tokens);
             for (scopes, make) in &self.routes {
-                routes = routes.merge(auth::require(make(views.clone()), scopes, scopes));
+                added = added.merge(auth::require(make(views.clone()), scopes, scopes));
             }
         }
         if let Some(operations) = &self.operations {
@@ -280,7 +283,11 @@ impl StateServer {
         if let Some(recorder) = &self.metrics {
             routes = routes.merge(auth::require(prometheus::router(recorder.clone()), READ, READ));
         }
-        Ok(routes)
+        // A later release can add a path that the application already serves. Its routes come first, and its fallback last.
+        Ok(match added.has_routes() {
+            true => routes.clone().fallback_service(added.fallback_service(routes)),
+            false => routes,
+        })
     }
 
     fn checks_of(&self, application: &StateServer) -> Checks {

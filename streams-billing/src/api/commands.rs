@@ -24,8 +24,8 @@ pub(super) const OUTCOME_PATH: &str = "/billing/customers/{customer}/commands";
 const WAIT: Duration = Duration::from_secs(5);
 const POLL: Duration = Duration::from_millis(50);
 
-fn pending(customer: &str, id: &str, offset: i64) -> Value {
-    json!({ "customer": customer, "id": id, "outcome": Outcome::Pending, "message": null, "offset": offset })
+fn pending(customer: &str, id: &str, (partition, offset): (i32, i64)) -> Value {
+    json!({ "customer": customer, "id": id, "outcome": Outcome::Pending, "message": null, "partition": partition, "offset": offset })
 }
 
 pub(super) async fn post(
@@ -48,7 +48,7 @@ pub(super) async fn post(
         .id
         .ok_or_else(|| invalid("the command has no `id`; give it a unique one, and keep that in retries"))?;
     let (key, headers, timestamp_ms) = (command.customer.clone(), Headers::default(), now().0);
-    let offset = input
+    let position = input
         .write(
             vec![NewRecord {
                 key,
@@ -59,12 +59,17 @@ pub(super) async fn post(
             permit,
         )
         .await?;
-    let (customer, offset) = (
+    let (customer, position) = (
         command.customer,
-        offset.ok_or_else(|| unconfirmed("its offset is unknown"))?,
+        position.ok_or_else(|| unconfirmed("its offset is unknown"))?,
     );
 
-    let query = || [("id".to_owned(), id.clone()), ("offset".to_owned(), offset.to_string())].into();
+    let query = [
+        ("id", id.clone()),
+        ("partition", position.0.to_string()),
+        ("offset", position.1.to_string()),
+    ];
+    let query = || query.clone().map(|(name, value)| (name.to_owned(), value)).into();
     let outcome = async {
         loop {
             tokio::time::sleep(POLL).await;
@@ -81,16 +86,20 @@ pub(super) async fn post(
     };
     Ok(tokio::time::timeout(WAIT, outcome).await.unwrap_or_else(|_| {
         let location = [(header::LOCATION, Views::target(OUTCOME_PATH, &customer, &query()))];
-        (StatusCode::ACCEPTED, location, Json(pending(&customer, &id, offset))).into_response()
+        (StatusCode::ACCEPTED, location, Json(pending(&customer, &id, position))).into_response()
     }))
 }
 
-/// Returns the outcome of the record at `offset`, or else that of the last record with the id.
+/// Returns the outcome of the record at `partition` and `offset`, or else that of the last record with the id.
 pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let id: String = parameters
         .take("id")?
         .ok_or_else(|| invalid("`id` is missing; pass the command's id"))?;
-    let (customer, offset) = (request.customer, parameters.take::<i64>("offset")?);
+    let position = match (parameters.take::<i32>("partition")?, parameters.take::<i64>("offset")?) {
+        (Some(_), None) | (None, Some(_)) => return Err(invalid("pass both `partition` and `offset`, or neither")),
+        (partition, offset) => partition.zip(offset),
+    };
+    let customer = request.customer;
     parameters.finish()?;
     let records = match request.read(|account| account.command(&id)) {
         Err(ViewError::Status(404, _)) => Vec::new(),
@@ -98,18 +107,22 @@ pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> Vie
     };
     let mut wanted = records
         .iter()
-        .skip_while(|record| offset.is_some_and(|offset| offset != record.offset));
-    match (wanted.next(), offset) {
+        .skip_while(|record| position.is_some_and(|position| position != (record.partition, record.offset)));
+    match (wanted.next(), position) {
         (Some(record), _) => Ok(json!({
             "customer": customer, "id": id, "outcome": record.outcome, "message": record.message, "time": record.time,
             "partition": record.partition, "offset": record.offset, "earlier": Vec::from_iter(wanted),
         })),
-        (None, Some(offset)) if records.iter().all(|record| record.offset < offset) => {
-            Ok(pending(customer, &id, offset))
+        (None, Some(position))
+            if records
+                .iter()
+                .all(|it| it.partition != position.0 || it.offset < position.1) =>
+        {
+            Ok(pending(customer, &id, position))
         }
         (None, Some(_)) => Err(ViewError::Status(
             404,
-            "that record's outcome is no longer kept; leave out `offset`".to_owned(),
+            "that record's outcome is no longer kept; pass only `id`".to_owned(),
         )),
         (None, None) => Err(ViewError::Status(
             404,

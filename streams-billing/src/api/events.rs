@@ -179,7 +179,7 @@ mod tests {
             .map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
         messages(&headers.collect(), body.into()).map_err(|error| match error {
             ViewError::Status(status, message) => (status, message),
-            _ => unreachable!(),
+            _ => (0, String::new()),
         })
     }
 

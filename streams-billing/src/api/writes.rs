@@ -8,7 +8,7 @@ use axum::http::{HeaderMap, header};
 use http_body_util::BodyExt as _;
 use streams_app::http::__private::Views;
 use streams_app::http::ViewError;
-use streams_core::__private::{NewRecord, Writer};
+use streams_core::__private::{NewRecord, WriteError, Writer};
 use streams_dsl::{BoxError, StreamsConfig};
 use streams_metering::inspect::Pipeline;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
@@ -115,16 +115,28 @@ impl Input {
         tokio::time::timeout(BODY_TIMEOUT, read).await.map_err(slow)?
     }
 
-    /// Returns when the brokers have acknowledged the records, with the highest offset if they have reported one.
-    pub(super) async fn write(&self, records: Vec<NewRecord>, permit: OwnedSemaphorePermit) -> ViewResult<Option<i64>> {
+    /// Returns when the brokers have acknowledged the records, with the partition and offset of one if they have reported that.
+    pub(super) async fn write(
+        &self,
+        records: Vec<NewRecord>,
+        permit: OwnedSemaphorePermit,
+    ) -> ViewResult<Option<(i32, i64)>> {
         let (sender, result) = oneshot::channel();
         // The records count until they are written, even if their sender has disconnected.
         self.writer.write(records, move |result| {
             drop(permit);
-            drop(sender.send(result.map_err(str::to_owned)));
+            drop(sender.send(result));
         });
-        let result = result.await.map_err(|error| error.to_string()).flatten();
-        result.map_err(|cause| unconfirmed(&cause))
+        result
+            .await
+            .map_err(|error| unconfirmed(&error.to_string()))?
+            .map_err(|error| match error {
+                WriteError::TooLarge(cause) => ViewError::Status(
+                    413,
+                    format!("{cause}; send less at a time, or raise the topic's max.message.bytes"),
+                ),
+                WriteError::Unconfirmed(cause) => unconfirmed(&cause),
+            })
     }
 }
 

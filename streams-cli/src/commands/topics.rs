@@ -18,7 +18,7 @@ pub(crate) struct Args {
     /// The partition count, unless a topic is joined with one that exists
     #[arg(long, default_value_t = 6, value_parser = clap::value_parser!(i32).range(1..=10_000))]
     partitions: i32,
-    /// How long topics keep records, unless they must keep all [default: without limit]
+    /// How long input topics keep records, unless they must keep all [default: without limit]
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..))]
     retention_days: Option<u32>,
     /// Create the topics

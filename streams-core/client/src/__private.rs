@@ -57,3 +57,9 @@ pub fn create_short_log(
         _ => Err(error),
     })
 }
+
+/// Returns the partition and the offset of [`Reports::highest`].
+#[must_use]
+pub fn position_of(reports: &Reports, slot: u32) -> Option<(i32, i64)> {
+    reports.position(slot)
+}

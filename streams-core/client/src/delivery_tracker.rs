@@ -40,7 +40,8 @@ pub struct Reports {
     /// The first [`MAX_FAILURES_KEPT`] failures, plus the first of each further kind (topic, code, with or without a
     /// slot).
     pub failed: Vec<DeliveryFailure>,
-    highest: Vec<i64>,
+    /// Each slot's highest offset, with its partition.
+    highest: Vec<(i64, i32)>,
     /// The size of the acknowledged records' keys and values.
     #[doc(hidden)]
     pub acked_bytes: u64,
@@ -153,22 +154,27 @@ impl Reports {
     /// idempotent retry of a record that the broker already has is acknowledged without one.
     #[must_use]
     pub fn highest(&self, slot: u32) -> Option<i64> {
-        self.highest.get(slot as usize).copied().filter(|offset| *offset >= 0)
+        self.position(slot).map(|(_, offset)| offset)
+    }
+
+    pub(crate) fn position(&self, slot: u32) -> Option<(i32, i64)> {
+        let (offset, partition) = *self.highest.get(slot as usize)?;
+        (offset >= 0).then_some((partition, offset))
     }
 
     /// Returns all slots with an acknowledged offset, in ascending order.
     pub fn slots(&self) -> impl Iterator<Item = (u32, i64)> {
         (0u32..)
             .zip(&self.highest)
-            .filter(|(_, offset)| **offset >= 0)
-            .map(|(slot, offset)| (slot, *offset))
+            .filter(|(_, (offset, _))| *offset >= 0)
+            .map(|(slot, (offset, _))| (slot, *offset))
     }
 
     fn count(&mut self, slot: u32, delivery: &Delivery<'_>) {
         match delivery_reaction(delivery.code) {
             RecoveryAction::Ignore if delivery.code != 0 => {}
             RecoveryAction::Ignore => {
-                self.acknowledge(slot, delivery.offset);
+                self.acknowledge(slot, (delivery.offset, delivery.partition));
                 self.acked_bytes += delivery.bytes();
                 let index = match self.last_partition {
                     Some((partition, index)) if partition == delivery.partition_key() => index,
@@ -221,17 +227,17 @@ impl Reports {
         index
     }
 
-    fn acknowledge(&mut self, slot: u32, offset: i64) {
+    fn acknowledge(&mut self, slot: u32, position: (i64, i32)) {
         self.acked += 1;
         if slot == 0 || slot > MAX_SLOT {
             return;
         }
         let index = slot as usize;
         if self.highest.len() <= index {
-            self.highest.resize(index + 1, -1);
+            self.highest.resize(index + 1, (-1, -1));
         }
         if let Some(highest) = self.highest.get_mut(index) {
-            *highest = offset.max(*highest);
+            *highest = position.max(*highest);
         }
     }
 }
@@ -305,7 +311,7 @@ mod tests {
     fn the_highest_offset_per_slot_counts_and_slot_zero_is_only_counted() {
         let mut reports = Reports::default();
         for (slot, offset) in [(2, 10), (2, 12), (2, 11), (0, 99), (5, 0), (3, -1)] {
-            reports.acknowledge(slot, offset);
+            reports.acknowledge(slot, (offset, 0));
         }
         assert_eq!(reports.acked, 6);
         assert_eq!(reports.slots().collect::<Vec<_>>(), [(2, 12), (5, 0)]);
@@ -318,7 +324,7 @@ mod tests {
     #[test]
     fn rule_2_1_delivery_reports_of_aborted_epochs_are_dropped() {
         let mut tally = DeliveryTracker::default();
-        tally.reports(3).unwrap().acknowledge(1, 5);
+        tally.reports(3).unwrap().acknowledge(1, (5, 0));
         tally.drop_through(3);
         assert_eq!(tally.get(3), Reports::default());
         assert!(tally.reports(3).is_none() && tally.reports(2).is_none());
@@ -329,7 +335,7 @@ mod tests {
     fn only_the_latest_epochs_are_kept() {
         let mut tally = DeliveryTracker::default();
         for epoch in 0..100 {
-            tally.reports(epoch).unwrap().acknowledge(0, 1);
+            tally.reports(epoch).unwrap().acknowledge(0, (1, 0));
         }
         assert_eq!(tally.epochs.len(), MAX_EPOCHS);
         assert_eq!((tally.get(99).acked, tally.get(0).acked), (1, 0));

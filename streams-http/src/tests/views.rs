@@ -3,7 +3,7 @@
 use std::net::TcpListener;
 
 use super::*;
-use crate::__private::view_with_standbys;
+use crate::__private::{routes_with_views, view_with_standbys};
 use crate::ViewError;
 
 const STALE: &str = "/sum/7?max_staleness_ms=60000";
@@ -21,6 +21,31 @@ fn serve_view(stores: Arc<LocalStores>) -> RunningServer {
         },
     );
     server.listen("127.0.0.1:0".parse().unwrap()).unwrap()
+}
+
+#[test]
+fn own_routes_come_before_those_of_the_library() {
+    let (text, driver) = (|text: &'static str| axum::routing::get(async move || text), filled());
+    let own = axum::Router::new()
+        .route("/both", text("own"))
+        .fallback(async || "fallback");
+    let server = StateServer::new().stores(driver.queries()).merge(own);
+    let server = routes_with_views(server, &[crate::Scope::Read], move |_| {
+        axum::Router::new()
+            .route("/both", text("library"))
+            .route("/new", text("library"))
+    });
+    let server = server
+        .security(Security::default().bearer_token("secret"))
+        .listen_on_loopback(0)
+        .unwrap();
+    for (path, expected) in [("/both", "own"), ("/new", "library"), ("/other", "fallback")] {
+        assert_eq!(
+            request(server.address(), path, "Authorization: Bearer secret\r\n").1,
+            expected
+        );
+        assert_eq!(request(server.address(), path, "").0, 401);
+    }
 }
 
 #[test]

@@ -228,7 +228,7 @@ fn a_statement_and_its_corrections_each_have_their_own_events() {
         account.explain(&statements[0], &[], &|_| true).unwrap_err()
     });
     assert!(
-        has_january(&mut service) && expired.to_string().contains("streams reprocess"),
+        has_january(&mut service) && expired.to_string().contains("--replay"),
         "{expired}"
     );
     service.pass("2027-03-09T00:00:00Z");

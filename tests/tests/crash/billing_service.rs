@@ -2,6 +2,8 @@
 
 #[path = "billing_service/browser.rs"]
 mod browser;
+#[path = "billing_service/events.rs"]
+mod events;
 #[path = "billing_service/explain.rs"]
 mod explain;
 #[path = "billing_service/export.rs"]

@@ -36,7 +36,7 @@ async function usage(customer, asOf, subscriptions) {
   const range = { from: days[0], to: days.pop(), zone, limit: 10000 };
   const pages = [await get(customer, "usage", range)];
   while (pages.at(-1).next && pages.length < MAX_USAGE_PAGES) pages.push(await get(customer, "usage", { ...range, after: pages.at(-1).next }));
-  const [{ from, complete_from, levels }] = pages;
+  const [{ from, complete_from, levels = [] }] = pages;
   const notes = [
     `In ${zone}.`,
     complete_from > from && `Usage before ${at(complete_from)} is no longer kept.`,
@@ -47,8 +47,9 @@ async function usage(customer, asOf, subscriptions) {
 
 async function showCustomer(own) {
   const { customer } = own;
-  const routes = ["bill", "subscriptions", "allowance", "statements", "rejects"];
-  const [bill, { subscriptions }, allowance, issued, { rejects }] = await Promise.all(routes.map((route) => get(customer, route)));
+  const [bill, allowance, issued, { rejects }] = await Promise.all(["bill", "allowance", "statements", "rejects"].map((route) => get(customer, route)));
+  // In a rolling deploy, the customer's instance can have a version without this route, and without levels.
+  const { subscriptions } = await get(customer, "subscriptions").catch((error) => (error.status === 404 ? { subscriptions: [] } : Promise.reject(error)));
   const daily = await usage(customer, bill.as_of, subscriptions);
   if (own !== shown) return;
   const parts = {
@@ -127,7 +128,7 @@ byId("search").addEventListener("submit", (event) => {
   event.preventDefault();
   const prefix = byId("customer").value;
   attempt(async () => {
-    const { customers } = await request("customers", { prefix, limit: 1 });
+    const { customers } = await request("customers", { prefix, limit: 1 }).catch(() => ({ customers: [prefix] }));
     const before = location.hash;
     location.hash = new URLSearchParams(customers[0] === prefix ? { customer: prefix } : { prefix });
     if (location.hash === before) show();

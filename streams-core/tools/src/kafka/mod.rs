@@ -21,7 +21,7 @@ pub mod __private {
     pub use super::inspect::new_topics::{NewTopics, create_topics};
     pub use super::repair::{RepairError, RepairReport, RepairedCommit, repair};
     pub use super::transaction_logs::ClusterTransactions;
-    pub use super::writer::{NewRecord, Writer};
+    pub use super::writer::{NewRecord, WriteError, Writer, Written};
     use crate::inspect::doctor::{Facts, Finding};
 
     /// Returns a finding for each torn commit, and adds what cannot be checked to `skipped`.

@@ -15,7 +15,7 @@ use crate::topology::{InternalTopicDefaults, Topology};
 pub struct NewTopics {
     /// The partition count of a topic that is not joined with an existing one.
     pub partitions: i32,
-    /// The retention of a topic that need not keep everything; -1 is unlimited.
+    /// The retention of an input that need not keep everything; -1 is unlimited.
     pub retention_ms: i64,
     /// Whether to create them, instead of only asking the brokers to validate them.
     pub applies: bool,
@@ -34,14 +34,17 @@ pub fn create_topics(
     let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
     let subs = || plan.subtopologies.iter();
     let (outputs, inputs) = (topology.outputs(), subs().flat_map(|sub| sub.external_sources()));
-    let names = inputs.chain(&outputs).map(ToString::to_string);
-    let retention = || BTreeMap::from([("retention.ms", wanted.retention_ms.to_string())]);
-    let mut topics = BTreeMap::from_iter(names.map(|name| (name, retention())));
+    // Outputs carry the times of their events, so any limit could delete a late result at once.
+    let names = inputs
+        .map(|name| (name, wanted.retention_ms))
+        .chain(outputs.iter().map(|name| (name, -1)));
+    let mut topics = BTreeMap::from_iter(
+        names.map(|(name, ms)| (name.to_string(), BTreeMap::from([("retention.ms", ms.to_string())]))),
+    );
     let changelogs = subs().flat_map(|sub| &sub.changelogs).filter(|log| log.source_topic);
     for table in (changelogs.map(|log| &log.topic.name)).chain(plan.global.iter().map(|global| &global.topic)) {
         topics.insert(table.to_string(), [("cleanup.policy", "compact".to_owned())].into());
     }
-    // Dead letters keep their original timestamps, so any limit could delete an old record at once.
     if let Some(letters) = &config.errors_dead_letter_queue_topic_name {
         topics.insert(letters.clone(), [("retention.ms", "-1".to_owned())].into());
     }
