@@ -177,8 +177,6 @@ impl SharedMemory {
         options.set_write_buffer_size(usize::try_from(self.memtable_bytes).unwrap_or(usize::MAX));
         options.set_max_write_buffer_number(3);
         options.set_compression_type(DBCompressionType::Lz4);
-        // The files of level 0 are small, and are soon compacted.
-        options.set_compression_per_level(&[DBCompressionType::None, DBCompressionType::Lz4]);
         options.set_level_compaction_dynamic_level_bytes(true);
         if matches!(layout, TableLayout::Default | TableLayout::Buckets) {
             // Each compaction of level 0 rewrites the next level, so that level must not be much larger. RocksDB's
