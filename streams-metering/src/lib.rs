@@ -76,4 +76,5 @@ pub use time::Time;
 #[doc = include_str!("../.docs/guide/src/metering-bills.md")]
 #[doc = include_str!("../.docs/guide/src/metering-changes.md")]
 #[doc = include_str!("../.docs/guide/src/metering-history.md")]
+#[doc = include_str!("../.docs/guide/src/metering-api.md")]
 pub struct Guide;
