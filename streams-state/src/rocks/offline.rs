@@ -111,9 +111,7 @@ impl StoredTask {
             }
         };
         let log = LogDirectory::new();
-        let mut options = Options::default();
-        // RocksDB starts a new info log even in read-only mode. Keep it out of the application's directory.
-        options.set_db_log_dir(&log.0);
+        let options = read_only_options(&log);
         let families = DB::list_cf(&options, path).map_err(failed("list its stores"))?;
         let db = DB::open_cf_for_read_only(&options, path, &families, false).map_err(failed("open it for reading"))?;
         let mut task = StoredTask {
@@ -280,8 +278,18 @@ fn row_of<'a>(kind: &str, key: &'a [u8], value: &'a [u8]) -> Option<StoredRow<'a
     }
 }
 
+/// Returns the options for opening a task's database without writing to it.
+pub(super) fn read_only_options(log: &LogDirectory) -> Options {
+    let mut options = Options::default();
+    // RocksDB starts a new info log even in read-only mode. Keep it out of the application's directory.
+    options.set_db_log_dir(&log.0);
+    // Without this, RocksDB 11.8 tries to clear the logs that the manifest lists, and dereferences a null pointer.
+    options.set_track_and_verify_wals_in_manifest(true);
+    options
+}
+
 /// A temporary directory for RocksDB's info log, removed on drop.
-pub(super) struct LogDirectory(pub(super) PathBuf);
+pub(super) struct LogDirectory(PathBuf);
 
 impl LogDirectory {
     pub(super) fn new() -> Self {
@@ -317,6 +325,30 @@ mod tests {
         };
         task.rows(store, visit).unwrap();
         rows
+    }
+
+    #[test]
+    fn state_with_a_partly_flushed_log_is_read() {
+        let root = tempfile::tempdir().unwrap();
+        let directory = directory(root.path());
+        let specs = ["flushed", "logged"].map(StoreSpec::key_value);
+        TaskState::open(&directory, "0_0", specs.into())
+            .unwrap()
+            .close()
+            .unwrap();
+        // The second store keeps the closed log alive, so the manifest lists it.
+        let (path, families) = (directory.folder().join("0_0"), ["flushed", "logged"].map(family_name));
+        let db = DB::open_cf(&directory.shared().database_options(1), &path, &families).unwrap();
+        for family in &families {
+            db.put_cf(db.cf_handle(family).as_ref().unwrap(), b"key", b"value")
+                .unwrap();
+        }
+        db.flush_cf(db.cf_handle(&families[0]).as_ref().unwrap()).unwrap();
+        drop(db);
+
+        crate::__private::stored_positions(&path).unwrap();
+        let task = StoredTask::open(&path).unwrap();
+        assert_eq!(["flushed", "logged"].map(|store| rows(&task, store).len()), [1, 1]);
     }
 
     #[test]

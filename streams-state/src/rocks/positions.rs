@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use rocksdb::{DB, DEFAULT_COLUMN_FAMILY_NAME, IteratorMode, Options};
+use rocksdb::{DB, DEFAULT_COLUMN_FAMILY_NAME, IteratorMode};
 
-use super::offline::LogDirectory;
+use super::offline::{LogDirectory, read_only_options};
 use crate::__private::next_offset;
 use crate::codec::metadata::MetadataRow;
 use crate::error::BoxError;
@@ -16,8 +16,7 @@ use crate::error::BoxError;
 /// Fails if the directory has no readable database.
 pub fn stored_positions(path: &Path) -> Result<BTreeMap<String, i64>, BoxError> {
     let log = LogDirectory::new();
-    let mut options = Options::default();
-    options.set_db_log_dir(&log.0);
+    let options = read_only_options(&log);
     let db = DB::open_cf_for_read_only(&options, path, [DEFAULT_COLUMN_FAMILY_NAME], false)?;
     let (mut positions, mut restoring) = (BTreeMap::new(), BTreeMap::new());
     for row in db.iterator(IteratorMode::Start) {
