@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use streams_app::__private::arrange_events;
 use streams_app::{App, EventsRun};
 use streams_dsl::{BoxError, Direction, TopicPartition};
-use streams_metering::__private::{CORRECTION_DELAY_MS, end_input, last_time, read_files};
+use streams_metering::__private::{CORRECTION_DELAY_MS, end_input, last_time, max_spread_ms, read_files};
 use streams_metering::inspect::{AccountReader, Outcomes, Pipeline, UNPRICED};
 use streams_metering::{ACCOUNTS_STORE, Origin, Time};
 
@@ -59,14 +59,16 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             .into_iter()
             .find(|problem| problem.name == UNPRICED);
         let mut all = outcomes(run, &pipeline)?;
-        if let Some(time) = all.closed_at.filter(|_| closes) {
+        let spread_ms = max_spread_ms(&pipeline);
+        if closes && (all.closed_at.is_some() || spread_ms > 0) {
             let mut end = Time(0);
             each_account(run, &pipeline, |account| {
                 end = end.max(last_time(account)?);
                 Ok(())
             })?;
             end_input(&pipeline, end);
-            run.driver().pass_time_to(time.0)?;
+            // Another customer's period that ends at the same time may have a longer delay.
+            run.driver().pass_time_to(all.closed_at.unwrap_or(end).0 + spread_ms)?;
             all = outcomes(run, &pipeline)?;
         }
         let rejects = rejects.lock().unwrap_or_else(PoisonError::into_inner);

@@ -26,6 +26,12 @@ pub fn last_time(account: &mut AccountReader<'_>) -> Result<Time, BoxError> {
     account.last_time()
 }
 
+/// Returns the longest delay of a statement by `spread_closing`, in milliseconds.
+#[must_use]
+pub fn max_spread_ms(pipeline: &Pipeline) -> i64 {
+    pipeline.settings().max_spread_ms()
+}
+
 /// Returns the horizon in milliseconds.
 #[must_use]
 pub fn horizon_ms(pipeline: &Pipeline) -> i64 {

@@ -143,6 +143,18 @@ fn closing_bills_no_future_period() {
 }
 
 #[test]
+fn closing_waits_for_a_delayed_statement_without_usage() {
+    // The grace period ends at 06:00, and acme's statement is delayed by almost ten minutes.
+    let mut last = event("stranger", "02-01", 1);
+    last["time"] = "2025-02-01T06:05:00Z".into();
+    let values = [subscribe("acme", "01-01", json!({"fee": 20})), last];
+    assert_eq!(
+        totals(&bill_records(values.iter().map(record), &["--close"])),
+        ["20.00"]
+    );
+}
+
+#[test]
 fn old_hourly_history_is_billed() {
     let mut hourly = subscribe("acme", "01-01", json!({}));
     hourly["schedule"]["unit"] = "hour".into();
