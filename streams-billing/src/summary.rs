@@ -67,8 +67,15 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 Ok(())
             })?;
             end_input(&pipeline, end);
+            // A dump's last records may have reached no account.
+            let reached = if is_log_time.get() {
+                Time(run.driver().now_ms())
+            } else {
+                end
+            };
             // Another customer's period that ends at the same time may have a longer delay.
-            run.driver().pass_time_to(all.closed_at.unwrap_or(end).0 + spread_ms)?;
+            run.driver()
+                .pass_time_to(all.closed_at.unwrap_or(reached).0 + spread_ms)?;
             all = outcomes(run, &pipeline)?;
         }
         let rejects = rejects.lock().unwrap_or_else(PoisonError::into_inner);

@@ -28,7 +28,7 @@ impl Book<'_> {
     }
 
     /// Returns the first time after `now` at which one of these periods gets a statement, or the contract changes. The end of a
-    /// period waits for its draft, unless there is usage after it.
+    /// period waits for its draft, unless there is usage after it, or the contract changes in between.
     pub(super) fn next_due(
         &self,
         contract: &Contract,
@@ -38,7 +38,8 @@ impl Book<'_> {
         let cut = contract.segment(now).0.end;
         let ends = spans.iter().map(|span| span.range.end);
         let has_later_usage = slices.last().is_some_and(|slice| slice.range().start >= cut);
-        let is_delayed = !has_later_usage && ends.clone().any(|end| end == cut);
+        let is_end = ends.clone().any(|end| end == cut);
+        let is_delayed = is_end && !has_later_usage && contract.segment(cut).0.end > self.draft_at(cut);
         let statements = ends.flat_map(|end| [self.draft_at(end), self.final_at(end)]);
         let times = statements.chain((!is_delayed).then_some(cut));
         times.filter(|time| now < *time && *time < Time::MAX).min()

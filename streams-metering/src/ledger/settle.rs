@@ -48,11 +48,9 @@ impl Book<'_> {
         let has_statements = !window.rows.is_empty() || spans.iter().any(|span| span.range.end <= now);
         (self.head.headroom, self.has_old_headroom) = (Headroom::default(), false);
         if is_watched || has_statements {
-            let max_unfolded = match is_watched && self.settings.meters.iter().any(|it| !it.aggregation().adds_up()) {
-                // The headroom of such a meter depends on what the stored tallies have.
-                true => 0,
-                false => MAX_UNFOLDED,
-            };
+            // The headroom of such a meter depends on what the stored tallies have.
+            let folds_all = is_watched && self.settings.meters.iter().any(|it| !it.aggregation().adds_up());
+            let max_unfolded = if folds_all { 0 } else { MAX_UNFOLDED };
             for slice in window.slices.iter_mut().filter(|slice| slice.unfolded() > max_unfolded) {
                 self.slices().fold(slice, stored)?;
             }
@@ -62,6 +60,9 @@ impl Book<'_> {
             let mut contract = Cow::Borrowed(stored);
             let levels = self.emit_due(&mut contract, &window, emit)?;
             self.head.headroom.note_prices(&spans, &self.settings.meters);
+            if folds_all && !self.head.headroom.is_unlimited() {
+                self.head.headroom.mark_folded();
+            }
             self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
             if let Cow::Owned(contract) = contract {
                 self.set_contract(contract)?;

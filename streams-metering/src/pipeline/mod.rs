@@ -133,7 +133,8 @@ impl Metering {
     /// statements do not change.
     ///
     /// It applies to the periods that end after `from`, so that a replay of earlier ones does not change. For a new application,
-    /// pass `Time(0)`. To change the interval, keep this call and add another with a time after the rollout.
+    /// pass `Time(0)`. To change the interval, keep this call and add another. Its `from` must be no earlier than the end of any
+    /// period that is running at the rollout, because those have their timers already.
     #[must_use]
     pub fn spread_closing(mut self, interval: Duration, from: Time) -> Self {
         self.spreads_ms.insert(from, millis(interval));

@@ -12,6 +12,9 @@ use super::measure::MEAN;
 use crate::meter::{Aggregation, Reading};
 use crate::{Decimal, Meter, Price, Rounding, RoundingMode};
 
+/// A key of `prices` that is no meter's name. The headroom of 0.1.2 lacks it.
+const FOLDED: &str = "";
+
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Headroom {
     spend: Option<Decimal>,
@@ -38,6 +41,11 @@ impl Headroom {
     /// Returns whether a meter's usage can reach a limit.
     pub(crate) fn watches(&self, meter: &str) -> bool {
         self.quantities.contains_key(meter) || self.prices.contains_key(meter)
+    }
+
+    /// Notes that the stored tallies had all facts when the room was computed, so that they can bound an event's effect.
+    pub(crate) fn mark_folded(&mut self) {
+        self.prices.insert(FOLDED.to_owned(), None);
     }
 
     /// Limits the growth of a meter's quantity, or of the spend.
@@ -77,6 +85,7 @@ impl Headroom {
             Aggregation::Level => self.accrues,
             Aggregation::Min | Aggregation::Mean | Aggregation::Latest => !self.has_volume_price,
         };
+        let is_bounded = is_bounded && (reading.aggregation.adds_up() || self.prices.contains_key(FOLDED));
         // Less usage can cost more, under a volume price.
         if !is_bounded || (reading.value.is_negative() && self.has_volume_price) {
             return false;

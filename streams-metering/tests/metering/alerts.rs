@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use fastrand::Rng;
 use serde_json::json;
+use streams_dsl::prelude::*;
 use streams_metering::*;
 
 use crate::harness::*;
@@ -60,4 +61,30 @@ fn each_level_is_reported_by_the_event_that_reaches_it() {
             );
         }
     }
+}
+
+#[test]
+fn headroom_from_an_earlier_release_misses_no_alert() {
+    // For a sum, the ledger stores the headroom that 0.1.2 stored for any meter.
+    let mut service = Service::summing();
+    let budget = json!({"thresholds": [{"name": "budget", "at": {"levels": [100]}}]});
+    let price = json!({"percentage": {"percent": 0, "per_event": 1}});
+    service.command("01-01", &subscribe("01-01", plan(price, budget)));
+    service.send(&with(units("other", "01-02", 1), json!({"subject": "globex"})));
+    assert_eq!(
+        service.inspect("acme", |account| account.account().unwrap().periods.len()),
+        1
+    );
+    let config = StreamsConfig::new("billing", "localhost:9092").processing_order(ProcessingOrder::EventTime);
+    let upgraded = topology(Metering::new().meter(Meter::max("units", "units")).slice_facts(160));
+    service
+        .driver
+        .restart_with(upgraded.with_time_settings(&config))
+        .unwrap();
+    for id in 0..100 {
+        service.send(&units(&id.to_string(), "01-02", if id == 0 { 9 } else { 1 }));
+    }
+    service.send(&units("later", "01-03", 1));
+    let values = Vec::from_iter(service.read::<Alert>("alerts").into_iter().map(|alert| alert.value));
+    assert_eq!(values, [number("100")]);
 }

@@ -98,6 +98,23 @@ fn a_waiting_draft_does_not_delay_the_next_periods_alert() {
 }
 
 #[test]
+fn a_grant_that_expires_before_the_draft_still_alerts() {
+    let [plain, delayed] = [metering(), spread("01-01")].map(|metering| {
+        let mut service = live(metering);
+        let grant = json!({"customer": "acme", "action": "grant", "id": "g", "amount": 50, "low_balance": 15,
+            "starts": time("01-01"), "expires": time("02-01T00:05")});
+        service.command("01-01", &grant);
+        service.command(
+            "01-01",
+            &subscribe("01-01", plan(json!({"per_unit": 1}), json!({"fee": 20}))),
+        );
+        wait_until(&mut service, time("02-02"));
+        Vec::from_iter(service.read::<Alert>("alerts").into_iter().map(|alert| alert.value))
+    });
+    assert_eq!([plain, delayed], [[number("10")], [number("10")]]);
+}
+
+#[test]
 fn a_late_event_before_the_delayed_final_needs_no_correction() {
     let mut service = live(spread("01-01"));
     service.command("01-01", &with_quota());

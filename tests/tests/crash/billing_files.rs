@@ -152,6 +152,13 @@ fn closing_waits_for_a_delayed_statement_without_usage() {
         totals(&bill_records(values.iter().map(record), &["--close"])),
         ["20.00"]
     );
+
+    let unreadable = json!({"topic": "usage", "value": {}, "timestamp": "2025-02-01T06:05:00Z"});
+    let dump = [written(&("01-01", values[0].clone())), unreadable];
+    assert_eq!(
+        totals(&bill_records(dump.into_iter(), &["--close", "--log-time"])),
+        ["20.00"]
+    );
 }
 
 #[test]
