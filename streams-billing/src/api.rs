@@ -18,6 +18,7 @@ use streams_app::http::{Scope, StateServer, ViewError};
 use streams_dsl::BoxError;
 use streams_dsl::queries::__private::read_task_or_standby;
 use streams_dsl::queries::LocalStores;
+use streams_metering::__private as metering;
 use streams_metering::inspect::{AccountReader, Pipeline, SeriesQuery};
 use streams_metering::{ACCOUNTS_STORE, Schedule, Time, Unit};
 
@@ -225,7 +226,7 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         let levels = query
             .after
             .is_none()
-            .then(|| account.levels(first.start, query.meter.as_ref()));
+            .then(|| metering::levels_at(account, first.start, query.meter.as_ref()));
         Ok((series, levels.transpose()?.unwrap_or_default(), next))
     })?;
     Ok(json!({
@@ -267,7 +268,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
     let unknown =
         || format!("the customer has no final statement or correction {id:.600?}; pass an id from /statements");
-    let statement = request.read(|account| account.statement(&id))?;
+    let statement = request.read(|account| metering::statement_by_id(account, &id))?;
     let statement = statement.ok_or_else(|| ViewError::Status(404, unknown()))?;
     let pages = statement.detail_pages.max(1);
     if !(1..=pages).contains(&page) {
@@ -278,7 +279,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     } else {
         let key = request.customer.as_bytes();
         let found = read_task_or_standby(request.stores, ACCOUNTS_STORE, key, None, |task| {
-            Pipeline::page(task, &id, page)
+            metering::line_page(task, &id, page)
         });
         let found = found
             .map_err(ViewError::Query)?
@@ -292,7 +293,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
 
 fn subscriptions(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
-    Ok(json!({ "subscriptions": request.read(|account| account.subscriptions(now()))? }))
+    Ok(json!({ "subscriptions": request.read(|account| metering::subscriptions(account, now()))? }))
 }
 
 fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {

@@ -7,6 +7,7 @@ use std::io::Write;
 
 use streams_dsl::inspect::ReadRecord;
 use streams_dsl::{BoxError, Headers, partition_for_key};
+use streams_metering::__private as metering;
 use streams_metering::inspect::{CopiedRows, ExplainedUsage, LEDGER_STORE, split_id};
 use streams_metering::{ACCOUNTS_STORE, LINES_STORE, Line, LinePage, Statement, StatementKind, Time};
 
@@ -81,7 +82,7 @@ fn explain_open(args: &Args, service: &Service<'_>, period: &str) -> Result<Expl
     // The service keeps writing, so later rows of the ledger would not match the account.
     let mut ledger = logs.ledger(changed)?;
     let mut reader = service.pipeline.read_copy(customer, &account, &mut ledger)?;
-    reader.explain_open(period, &|line| args.is_wanted(line))
+    metering::explain_open(&mut reader, period, &|line| args.is_wanted(line))
 }
 
 fn explain_issued(args: &Args, service: &Service<'_>) -> Result<Explained, BoxError> {
@@ -106,7 +107,7 @@ fn explain_issued(args: &Args, service: &Service<'_>) -> Result<Explained, BoxEr
             service,
             Watermarks::read(service)?.highest().min(Time(issued.0 + 60_000)),
         )?;
-        replay.pipeline.keep_facts();
+        metering::keep_facts(&replay.pipeline);
         replay.run(|| read(&replay.config.application_id))?
     } else {
         read(&service.config.application_id)?

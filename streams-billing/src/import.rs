@@ -217,3 +217,12 @@ impl<'a> Import<'a> {
         Ok(Time((end_ms / 1_000 + 1) * 1_000))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    /// A later release must recognize the records of an interrupted import.
+    #[test]
+    fn the_header_keeps_its_name() {
+        assert_eq!(super::HEADER, "metering-import");
+    }
+}

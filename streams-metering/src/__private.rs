@@ -4,12 +4,16 @@
     reason = "every error is a record or a row that cannot be read"
 )]
 
-use streams_dsl::BoxError;
+use streams_dsl::queries::TaskRows;
+use streams_dsl::{BoxError, Direction, Headers};
 
-use crate::Time;
 pub use crate::history::{CommandOrder, FileRecord, Placement, UNSORTED, UsageOrder, UsagePlace, WRITTEN_HEADER};
 use crate::inspect::{AccountReader, Pipeline};
-pub use crate::ledger::CORRECTION_DELAY_MS;
+pub use crate::ledger::{
+    CORRECTION_DELAY_MS, Change, CommandRecord, LevelRow, Outcome, SubscriptionHistory, command_records, explain_open,
+    levels_at, statement_by_id, subscriptions,
+};
+use crate::{AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Message, Meter, Time, UsageEvent};
 
 /// Tells a pipeline that its input comes from files.
 pub fn read_files(pipeline: &Pipeline) {
@@ -36,4 +40,59 @@ pub fn max_spread_ms(pipeline: &Pipeline) -> i64 {
 #[must_use]
 pub fn horizon_ms(pipeline: &Pipeline) -> i64 {
     pipeline.settings().horizon_ms
+}
+
+/// Returns whether the usage topic has `CloudEvents`.
+#[must_use]
+pub fn reads_cloud_events(pipeline: &Pipeline) -> bool {
+    pipeline.reads_cloud_events
+}
+
+/// Returns a command unless it is invalid for any account.
+pub fn check_command(pipeline: &Pipeline, json: &[u8]) -> Result<AccountCommand, Error> {
+    let command = AccountCommand::parse(json)?;
+    command.check(&pipeline.settings().meters).map(|()| command)
+}
+
+/// Checks an event that is written `now` as far as that needs no state. Returns the id of the event that it adds or corrects.
+pub fn check_event(
+    pipeline: &Pipeline,
+    event: &CloudEvent,
+    headers: &Headers,
+    (now, max_ahead_ms): (Time, i64),
+) -> Result<String, BoxError> {
+    let (decoded, meters) = (event.decode(headers, now)?, &pipeline.settings().meters);
+    decoded.check(meters)?;
+    if decoded.message.time().0 - now.0 > max_ahead_ms {
+        return Err(format!("`time` is more than {max_ahead_ms} ms after {now}; correct the sender's clock").into());
+    }
+    let new = match &decoded.message {
+        Message::Usage(event) => Some(event),
+        Message::Correction { replacement, .. } => replacement.as_ref(),
+    };
+    if let Some(event) = new
+        && Meter::read_all(meters, event)?.is_empty()
+    {
+        return Err(format!(
+            "no meter selects this event of the `type` {:?}; add one and resend it",
+            event.kind
+        )
+        .into());
+    }
+    Ok(decoded.message.event().id.clone())
+}
+
+/// Returns a page of a large statement's lines, unless it has expired. The first has the number 1.
+pub fn line_page(task: &mut TaskRows<'_>, statement: &str, number: usize) -> Result<Option<LinePage>, BoxError> {
+    let (key, mut found) = (format!("{statement}/{number:06}").into_bytes(), None);
+    task.scan(LINES_STORE, (key.clone()..=key, Direction::Forward), &mut |_, json| {
+        found = Some(serde_json::from_slice(json)?);
+        Ok(false)
+    })?;
+    Ok(found)
+}
+
+/// Keeps the facts of expired periods, so that they can be explained.
+pub fn keep_facts(pipeline: &Pipeline) {
+    pipeline.settings().readers.keeps_facts.get_or_init(|| ());
 }

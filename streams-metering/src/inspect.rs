@@ -8,16 +8,13 @@ use streams_dsl::prelude::*;
 use streams_dsl::queries::TaskRows;
 
 pub use crate::ledger::{
-    AccountReader, Allowance, Change, CommandRecord, CopiedRows, ExplainedEvent, ExplainedUsage, LEDGER_STORE,
-    LevelRow, Limit, Memo, Outcome, Outcomes, RecentReject, Series, SeriesPosition, SeriesQuery, SeriesRow,
-    SubscriptionHistory, migration,
+    AccountReader, Allowance, CopiedRows, ExplainedEvent, ExplainedUsage, LEDGER_STORE, Limit, Memo, Outcomes,
+    RecentReject, Series, SeriesPosition, SeriesQuery, SeriesRow, migration,
 };
 use crate::meter::Aggregation;
 pub use crate::output::split_id;
 use crate::pipeline::{ACCOUNTS_STORE, Metered, Metering, key_of};
-use crate::{
-    AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Message, Meter, Origin, Statement, Time, UsageEvent,
-};
+use crate::{CloudEvent, Error, Message, Meter, Origin, Statement, Time, UsageEvent};
 
 /// The name of the node whose output is the statements.
 pub const LEDGER_NODE: &str = "metering-ledger";
@@ -35,7 +32,7 @@ pub struct Pipeline {
     settings: Arc<Metering>,
     accounts_topic: String,
     /// Whether the usage topic has `CloudEvents`.
-    pub reads_cloud_events: bool,
+    pub(crate) reads_cloud_events: bool,
     attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
     decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Message, BoxError>,
 }
@@ -108,57 +105,6 @@ impl Pipeline {
         let metered = (self.attach)(Metering::clone(&self.settings), &builder, usage, accounts)?;
         metered.statements.process(|| KeyByTime).to(topic);
         Ok(builder.build()?)
-    }
-
-    /// Returns a command unless it is invalid for any account.
-    pub fn check_command(&self, json: &[u8]) -> Result<AccountCommand, Error> {
-        let command = AccountCommand::parse(json)?;
-        command.check(&self.settings.meters).map(|()| command)
-    }
-
-    /// Checks an event that is written `now` as far as that needs no state. Returns the id of the event that it adds or corrects.
-    pub fn check_event(
-        &self,
-        event: &CloudEvent,
-        headers: &Headers,
-        (now, max_ahead_ms): (Time, i64),
-    ) -> Result<String, BoxError> {
-        let (decoded, meters) = (event.decode(headers, now)?, &self.settings.meters);
-        decoded.check(meters)?;
-        if decoded.message.time().0 - now.0 > max_ahead_ms {
-            return Err(
-                format!("`time` is more than {max_ahead_ms} ms after {now}; correct the sender's clock").into(),
-            );
-        }
-        let new = match &decoded.message {
-            Message::Usage(event) => Some(event),
-            Message::Correction { replacement, .. } => replacement.as_ref(),
-        };
-        if let Some(event) = new
-            && Meter::read_all(meters, event)?.is_empty()
-        {
-            return Err(format!(
-                "no meter selects this event of the `type` {:?}; add one and resend it",
-                event.kind
-            )
-            .into());
-        }
-        Ok(decoded.message.event().id.clone())
-    }
-
-    /// Returns a page of a large statement's lines, unless it has expired. The first has the number 1.
-    pub fn page(task: &mut TaskRows<'_>, statement: &str, number: usize) -> Result<Option<LinePage>, BoxError> {
-        let (key, mut found) = (format!("{statement}/{number:06}").into_bytes(), None);
-        task.scan(LINES_STORE, (key.clone()..=key, Direction::Forward), &mut |_, json| {
-            found = Some(serde_json::from_slice(json)?);
-            Ok(false)
-        })?;
-        Ok(found)
-    }
-
-    /// Keeps the facts of expired periods, so that they can be explained.
-    pub fn keep_facts(&self) {
-        self.settings.readers.keeps_facts.get_or_init(|| ());
     }
 
     /// Sets the observer, unless there is one.

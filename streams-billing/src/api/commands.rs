@@ -11,7 +11,8 @@ use streams_app::http::__private::Views;
 use streams_app::http::ViewError;
 use streams_core::__private::NewRecord;
 use streams_dsl::Headers;
-use streams_metering::inspect::{Outcome, Pipeline};
+use streams_metering::__private::{Outcome, check_command, command_records};
+use streams_metering::inspect::Pipeline;
 
 use super::parameters::{Parameters, invalid};
 use super::writes::{Inputs, blocking, unconfirmed};
@@ -37,9 +38,7 @@ pub(super) async fn post(
     let (value, permit) = input.receive(&headers, body).await?;
     let check = move || {
         Ok((
-            pipeline
-                .check_command(&value)
-                .map_err(|error| invalid(error.to_string()))?,
+            check_command(&pipeline, &value).map_err(|error| invalid(error.to_string()))?,
             value,
         ))
     };
@@ -101,7 +100,7 @@ pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> Vie
     };
     let customer = request.customer;
     parameters.finish()?;
-    let records = match request.read(|account| account.command(&id)) {
+    let records = match request.read(|account| command_records(account, &id)) {
         Err(ViewError::Status(404, _)) => Vec::new(),
         records => records?,
     };

@@ -14,6 +14,7 @@ use streams_app::http::__private::Views;
 use streams_app::http::ViewError;
 use streams_core::__private::NewRecord;
 use streams_dsl::Headers;
+use streams_metering::__private::{check_event, reads_cloud_events};
 use streams_metering::CloudEvent;
 use streams_metering::inspect::Pipeline;
 
@@ -34,7 +35,7 @@ pub(super) async fn post(
     body: Body,
 ) -> ViewResult<Response> {
     let inputs = inputs.get(&views)?;
-    if !pipeline.reads_cloud_events {
+    if !reads_cloud_events(&pipeline) {
         let message = "this service reads events of its own type, not CloudEvents; write them to its usage topic";
         return Err(ViewError::Status(415, message.to_owned()));
     }
@@ -42,7 +43,7 @@ pub(super) async fn post(
     let check = move || {
         let (mut records, mut errors, now) = (Vec::new(), Vec::new(), now());
         for (index, (event, headers)) in messages(&headers, body)?.into_iter().enumerate() {
-            match pipeline.check_event(&event, &headers, (now, max_ahead_ms)) {
+            match check_event(&pipeline, &event, &headers, (now, max_ahead_ms)) {
                 // The key spreads even one customer over all partitions, and keeps an event before its corrections.
                 Ok(key) => records.push(NewRecord {
                     key,

@@ -46,7 +46,10 @@ pub(crate) use self::head::{AccountRow, AccountRowSerde};
 pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
 pub use self::outcomes::{CommandRecord, Outcome};
-pub use self::query::{AccountReader, CopiedRows, Outcomes, migration};
+pub use self::query::{
+    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, statement_by_id,
+    subscriptions,
+};
 pub use self::rows::LEDGER_STORE;
 use self::rows::StoreRows;
 pub use self::series::{LevelRow, Series, SeriesPosition, SeriesQuery, SeriesRow};

@@ -157,39 +157,6 @@ impl<'a> AccountReader<'a> {
         self.read(None, |book| book.statements(before, limit), |_| Ok(Default::default()))
     }
 
-    /// Returns the levels of one meter or of all at `time`, including those that are 0 then and change later.
-    pub fn levels(&mut self, time: Time, meter: Option<&String>) -> Fallible<Vec<LevelRow>> {
-        self.read(None, |book| book.levels_at(time, meter), |_| Ok(Vec::new()))
-    }
-
-    /// Returns the final statement or correction with this id, if it is still kept.
-    pub fn statement(&mut self, id: &str) -> Fallible<Option<Statement>> {
-        self.read(None, |book| book.statement(id), |_| Ok(None))
-    }
-
-    /// Returns the subscriptions as of `now`.
-    pub fn subscriptions(&mut self, now: Time) -> Fallible<Vec<SubscriptionHistory>> {
-        self.read(None, |book| book.subscriptions(now), |_| Ok(Vec::new()))
-    }
-
-    /// Returns the last records of the commands with this id, newest first.
-    pub fn command(&mut self, id: &str) -> Fallible<Vec<CommandRecord>> {
-        self.read(None, |book| book.command_records(id), |_| Ok(Vec::new()))
-    }
-
-    /// Returns what a period that is not final costs so far, as a statement, and the events of the lines that `is_wanted`.
-    pub fn explain_open(
-        &mut self,
-        period: &str,
-        is_wanted: &dyn Fn(&Line) -> bool,
-    ) -> Fallible<(Statement, Vec<ExplainedUsage>)> {
-        self.read(
-            None,
-            |book| book.explain_open(period, is_wanted),
-            |_| Err(ONLY_TOTALS.into()),
-        )
-    }
-
     /// Returns the last rejects and conflicts, newest first.
     pub fn rejects(&mut self) -> Fallible<Vec<RecentReject>> {
         self.read(None, |book| book.rejects(), |_| Ok(Vec::new()))
@@ -210,6 +177,39 @@ impl<'a> AccountReader<'a> {
     pub fn outcomes(&mut self, pending: usize) -> Fallible<Outcomes> {
         self.read(None, |book| book.outcomes(pending), |_| Err(ONLY_TOTALS.into()))
     }
+}
+
+/// Returns the levels of one meter or of all at `time`, including those that are 0 then and change later.
+pub fn levels_at(account: &mut AccountReader<'_>, time: Time, meter: Option<&String>) -> Fallible<Vec<LevelRow>> {
+    account.read(None, |book| book.levels_at(time, meter), |_| Ok(Vec::new()))
+}
+
+/// Returns the final statement or correction with this id, if it is still kept.
+pub fn statement_by_id(account: &mut AccountReader<'_>, id: &str) -> Fallible<Option<Statement>> {
+    account.read(None, |book| book.statement(id), |_| Ok(None))
+}
+
+/// Returns the subscriptions as of `now`.
+pub fn subscriptions(account: &mut AccountReader<'_>, now: Time) -> Fallible<Vec<SubscriptionHistory>> {
+    account.read(None, |book| book.subscriptions(now), |_| Ok(Vec::new()))
+}
+
+/// Returns the last records of the commands with this id, newest first.
+pub fn command_records(account: &mut AccountReader<'_>, id: &str) -> Fallible<Vec<CommandRecord>> {
+    account.read(None, |book| book.command_records(id), |_| Ok(Vec::new()))
+}
+
+/// Returns what a period that is not final costs so far, as a statement, and the events of the lines that `is_wanted`.
+pub fn explain_open(
+    account: &mut AccountReader<'_>,
+    period: &str,
+    is_wanted: &dyn Fn(&Line) -> bool,
+) -> Fallible<(Statement, Vec<ExplainedUsage>)> {
+    account.read(
+        None,
+        |book| book.explain_open(period, is_wanted),
+        |_| Err(ONLY_TOTALS.into()),
+    )
 }
 
 impl Book<'_> {

@@ -74,6 +74,24 @@ fn command_ids_outcomes_and_re_ratings_keep_their_format() {
     expect_test::expect_file!["format-2-additions.txt"].assert_eq(&text);
 }
 
+#[test]
+fn headers_keep_their_names() {
+    let mut service = Service::summing();
+    service.command(
+        "01-01",
+        &json!({"customer": "acme", "action": "upgrade", "id": "first"}),
+    );
+    let records = service
+        .driver
+        .broker()
+        .read_committed("billing-metering-by-customer-repartition");
+    let ids = records
+        .iter()
+        .filter_map(|(_, record)| record.headers.last("metering-command")?.value.as_deref());
+    assert_eq!(Vec::from_iter(ids), [b"first"]);
+    assert_eq!(streams_metering::__private::WRITTEN_HEADER, "metering-written");
+}
+
 /// Starts with the changelogs that commit `cc7ad39a` had written by 20 February, and returns the rest of the fixture. That has
 /// the later input, and what that commit emits for it.
 fn migrated() -> (Service, Vec<Value>) {
