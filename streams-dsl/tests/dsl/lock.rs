@@ -432,7 +432,7 @@ fn a_changelog_switched_on_needs_a_reset() {
 }
 
 #[test]
-fn times_of_rows_and_of_joins_show() {
+fn the_lockfile_reports_changed_ttls_and_join_windows() {
     let ttl = |ttl| {
         move |b: &StreamsBuilder| {
             b.add_state_store(Stores::ttl::<String, bool>("seen", ttl));

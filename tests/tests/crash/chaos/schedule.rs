@@ -219,7 +219,7 @@ fn a_seed_decides_the_schedule_and_a_longer_one_begins_the_same() {
 }
 
 #[test]
-fn within_three_minutes_everything_goes_wrong_that_can() {
+fn a_three_minute_schedule_has_every_kind_of_fault() {
     let schedule = Schedule::of(1, Duration::from_secs(180), 3, super::world::TAKEOVER);
     let lanes = [
         schedule.clients,

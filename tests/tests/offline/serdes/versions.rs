@@ -43,7 +43,7 @@ fn a_version_outside_the_chain_is_no_bad_record_but_garbage_is() {
 }
 
 #[test]
-fn a_null_has_no_mark() {
+fn a_null_is_serialized_without_a_version() {
     let (serde, mut out) = (Versioned::<Option<i64>>::since(1, OptionSerde(Long)), vec![7]);
     assert!(!serde.serialize("t", &None, &mut out).unwrap() && serde.is_null(&None));
     assert_eq!((out, serde.deserialize("t", None).unwrap()), (vec![7], None));
