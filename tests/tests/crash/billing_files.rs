@@ -1,6 +1,6 @@
 //! The tutorial's program on files in any order. Its horizon is 70 days.
 
-use std::process::Command;
+use std::process::{Command, Output};
 
 use serde_json::{Value, json};
 use streams_metering::{Decimal, Statement, StatementKind};
@@ -28,11 +28,19 @@ fn event(customer: &str, day: &str, tokens: i64) -> Value {
 /// Runs the program on whole records, and returns the final statements and corrections.
 #[track_caller]
 fn bill_records(records: impl Iterator<Item = Value>, flags: &[&str]) -> Vec<Statement> {
+    let output = run(records, flags);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    statements_in(&output)
+}
+
+fn run(records: impl Iterator<Item = Value>, flags: &[&str]) -> Output {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, String::from_iter(records.map(|record| format!("{record}\n")))).unwrap();
     let mut program = Command::new(env!("CARGO_BIN_EXE_tutorial"));
-    let output = program.arg("--events").arg(file.path()).args(flags).output().unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    program.arg("--events").arg(file.path()).args(flags).output().unwrap()
+}
+
+fn statements_in(output: &Output) -> Vec<Statement> {
     let records = serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>();
     let records = records
         .map(Result::unwrap)
@@ -155,10 +163,8 @@ fn closing_waits_for_a_delayed_statement_without_usage() {
 
     let unreadable = json!({"topic": "usage", "value": {}, "timestamp": "2025-02-01T06:05:00Z"});
     let dump = [written(&("01-01", values[0].clone())), unreadable];
-    assert_eq!(
-        totals(&bill_records(dump.into_iter(), &["--close", "--log-time"])),
-        ["20.00"]
-    );
+    let output = run(dump.into_iter(), &["--close", "--log-time"]);
+    assert_eq!(totals(&statements_in(&output)), ["20.00"]);
 }
 
 #[test]
