@@ -63,3 +63,9 @@ pub fn create_short_log(
 pub fn position_of(reports: &Reports, slot: u32) -> Option<(i32, i64)> {
     reports.position(slot)
 }
+
+/// Returns whether `config` belongs to an instance that is closing its clients.
+#[must_use]
+pub fn is_closing(config: &crate::config::StreamsConfig) -> bool {
+    crate::client_set::ClientSet::of(config).is_some_and(|clients| clients.is_closing())
+}

@@ -252,7 +252,9 @@ fn commits_of_a_hundred_records() {
         .collect();
     let records: u64 = commits.iter().map(|line| number(line, "records")).sum();
     let topic = streams_core::codec::offset_copy::topic_name(&app.id);
-    let copies = broker().collect(&topic).unwrap();
+    let mut copies = broker().collect(&topic).unwrap();
+    // A manifest lists the records of its commit, and is not counted among them.
+    copies.retain(|record| !record.key.as_ref().unwrap().starts_with(b"manifest "));
     assert_eq!(records, (100 * COMMITS + copies.len()) as u64);
     let mut times: Vec<u64> = commits
         .iter()

@@ -4,10 +4,13 @@
 use std::process::Command;
 use std::time::Duration;
 
+use streams_core::__private::ClientSet;
 use streams_core::config::ProcessingOrder;
+use streams_core::kafka::upgrade::RollingDeploy;
+use streams_core::topology::TopologyLock;
 use streams_dsl::{KafkaStreams, StreamsBuilder, StreamsConfig, Topology};
 use streams_http::StateServer;
-use streams_testkit::{Kafka, KafkaOptions, Link, Listener, NewRecord, Proxy};
+use streams_testkit::{Kafka, KafkaOptions, Link, Listener, NewRecord, Proxy, Transaction, wait_until};
 use streams_tests::local::{LIMIT, wait_running};
 
 use super::{finds, wait_status};
@@ -85,6 +88,28 @@ fn child_without_brokers() {
     assert!(!native_threads().is_empty());
     assert!(streams.close(LIMIT));
     assert_eq!(native_threads(), [""; 0]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn closing_ends_a_stalled_read_of_the_topology_history() {
+    const FETCH: i16 = 1;
+    let options = KafkaOptions::own_broker().listener(Listener::new("NET", "PLAINTEXT").proxied());
+    let kafka = Kafka::start(options).unwrap();
+    kafka.create_topic("stalled-topology-history", 1, &[]).unwrap();
+    let open = Transaction::begin(kafka.bootstrap(), "open").unwrap();
+    open.send("stalled-topology-history", [NewRecord::new("-1", "")])
+        .unwrap();
+    let mut config = StreamsConfig::new("stalled", kafka.listener("NET").unwrap());
+    let clients = ClientSet::attach(&mut config);
+    let deploy = RollingDeploy::new(&config, TopologyLock::of(&counting()).unwrap()).unwrap();
+    let reader = std::thread::spawn(move || deploy.admission(None).err().unwrap().to_string());
+    let has_fetched = || Ok(kafka.proxy("NET").unwrap().take_request_counts().contains_key(&FETCH));
+    wait_until("a fetch", LIMIT, has_fetched).unwrap();
+    clients.close();
+    let error = reader.join().unwrap();
+    assert!(error.contains("the instance is closed"), "{error}");
+    assert!(clients.wait_destroyed(LIMIT));
 }
 
 /// With `LD_DEBUG`, the dynamic loader reports whether the libraries' destructors are run.

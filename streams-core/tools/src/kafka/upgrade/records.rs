@@ -249,6 +249,10 @@ impl Clients {
             UpgradeError::Read { topic, reason }
         };
         while !open.is_empty() {
+            // An instance that closes waits for this consumer.
+            if streams_core_client::__private::is_closing(&self.config) {
+                return Err(stopped(open.keys().next(), "the instance is closed".to_owned()));
+            }
             if deadline.has_passed() {
                 let reason =
                     format!("received no records for {STALLED_MS} ms; another producer may have an open transaction");
