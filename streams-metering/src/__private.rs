@@ -5,7 +5,7 @@
 )]
 
 use streams_dsl::queries::TaskRows;
-use streams_dsl::{BoxError, Direction, Headers};
+use streams_dsl::{BoxError, Headers};
 
 pub use crate::history::{CommandOrder, FileRecord, Placement, UNSORTED, UsageOrder, UsagePlace, WRITTEN_HEADER};
 use crate::inspect::{AccountReader, Pipeline};
@@ -84,12 +84,8 @@ pub fn check_event(
 
 /// Returns a page of a large statement's lines, unless it has expired. The first has the number 1.
 pub fn line_page(task: &mut TaskRows<'_>, statement: &str, number: usize) -> Result<Option<LinePage>, BoxError> {
-    let (key, mut found) = (format!("{statement}/{number:06}").into_bytes(), None);
-    task.scan(LINES_STORE, (key.clone()..=key, Direction::Forward), &mut |_, json| {
-        found = Some(serde_json::from_slice(json)?);
-        Ok(false)
-    })?;
-    Ok(found)
+    let json = crate::inspect::get(task, LINES_STORE, &LinePage::key(statement, number))?;
+    Ok(json.map(|json| serde_json::from_slice(&json)).transpose()?)
 }
 
 /// Keeps the facts of expired periods, so that they can be explained.

@@ -134,16 +134,7 @@ impl Pipeline {
 
     /// Returns a customer's row of [`ACCOUNTS_STORE`]. It changes with every change of the account.
     pub fn row(task: &mut TaskRows<'_>, customer: &str) -> Result<Option<Vec<u8>>, BoxError> {
-        let (key, mut found) = (customer.as_bytes().to_vec(), None);
-        task.scan(
-            ACCOUNTS_STORE,
-            (key.clone()..=key, Direction::Forward),
-            &mut |_, row| {
-                found = Some(row.to_vec());
-                Ok(false)
-            },
-        )?;
-        Ok(found)
+        get(task, ACCOUNTS_STORE, customer)
     }
 
     /// Sets the source and id of `event` from a record of the usage topic, if that is the event's.
@@ -157,4 +148,14 @@ impl Pipeline {
             event.id = Some((own.source.clone(), own.id.clone()));
         }
     }
+}
+
+/// Returns the value of one key in a task's store.
+pub(crate) fn get(task: &mut TaskRows<'_>, store: &str, key: &str) -> Result<Option<Vec<u8>>, BoxError> {
+    let (key, mut found) = (key.as_bytes().to_vec(), None);
+    task.scan(store, (key.clone()..=key, Direction::Forward), &mut |_, value| {
+        found = Some(value.to_vec());
+        Ok(false)
+    })?;
+    Ok(found)
 }

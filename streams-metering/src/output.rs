@@ -51,6 +51,13 @@ pub struct LinePage {
     pub lines: Vec<Line>,
 }
 
+impl LinePage {
+    /// Returns the key of a statement's page. The first has the number 1.
+    pub(crate) fn key(statement: &str, number: usize) -> String {
+        format!("{statement}/{number:06}")
+    }
+}
+
 /// The stage of a [`Statement`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -154,7 +154,7 @@ impl Book<'_> {
         for (number, page) in (1..).zip(&pages) {
             let (page, until) = (LinePage { lines: page.to_vec() }, self.settings.expiry(self.now()));
             self.output
-                .push(Output::Page(format!("{}/{number:06}", statement.id), page, until));
+                .push(Output::Page(LinePage::key(&statement.id, number), page, until));
         }
         statement.lines = if pages.is_empty() {
             lines.to_vec()
