@@ -16,6 +16,7 @@ mod import;
 mod writes;
 
 use std::net::TcpListener;
+use std::sync::LazyLock;
 
 use saas_billing::sample;
 use serde_json::{Value, json};
@@ -36,11 +37,25 @@ const DAY_MS: i64 = 86_400_000;
 const ODD: &str = "=<img src=x>/ü";
 const ODD_IN_URL: &str = "%3D%3Cimg%20src%3Dx%3E%2F%C3%BC";
 
+/// The periods start on the day of the month that was two weeks ago, so no test runs near the end of one.
+static ANCHOR: LazyLock<String> = LazyLock::new(|| {
+    let day = Time(now_ms() - 14 * DAY_MS).to_string()[8..10].to_owned();
+    format!("2025-01-{}", day.min("28".to_owned()))
+});
+static MONTHS: LazyLock<Schedule> = LazyLock::new(|| Schedule::new(&ANCHOR, "UTC", 1, Unit::Month).unwrap());
+
+/// Returns the command that subscribes a customer with the periods of [`MONTHS`].
+fn subscription(customer: &str, at: Time, plan: &Value) -> Value {
+    let mut command = sample::subscribe(customer, at, "UTC", plan);
+    command["schedule"]["anchor"] = json!(*ANCHOR);
+    command
+}
+
 struct Service<'a> {
     kafka: &'a Kafka,
     id: String,
     state: TempDir,
-    /// The start of last month.
+    /// The start of the last period, which is final.
     last_month: Time,
 }
 
@@ -62,13 +77,11 @@ impl<'a> Service<'a> {
     }
 
     fn without_topics(kafka: &'a Kafka) -> Self {
-        let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
         Service {
             kafka,
             id: unique("bills"),
             state: TempDir::new().unwrap(),
-            // Its grace period has ended.
-            last_month: months.boundary(months.index_of(Time(now_ms() - DAY_MS)) - 1),
+            last_month: MONTHS.boundary(MONTHS.index_of(Time(now_ms())) - 1),
         }
     }
 
@@ -193,10 +206,7 @@ fn every_instance_serves_queries_and_unbilled_usage_is_reported() {
         streams_dsl::partition_for_key(b"acme", 2),
         streams_dsl::partition_for_key(ODD.as_bytes(), 2)
     );
-    service.send(
-        "accounts",
-        customers.map(|(name, _)| sample::subscribe(name, start, "UTC", &plan)),
-    );
+    service.send("accounts", customers.map(|(name, _)| subscription(name, start, &plan)));
     let now = now_ms();
     let usage = customers.map(|(name, _)| [event(name, "1", now, 4_000_000), event(name, "2", start.0, 1_000_000)]);
     service.send("usage", usage.concat());

@@ -25,10 +25,7 @@ fn statements_are_explained_and_an_altered_one_is_found() {
     );
     let (mut running, address) = service.start("a", |app| app);
     wait_for_response(&address, &format!("{ODD_IN_URL}/bill"), |it| it["pending"] == 2);
-    service.send(
-        "accounts",
-        [ODD, "secret"].map(|name| sample::subscribe(name, start, "UTC", &plan)),
-    );
+    service.send("accounts", [ODD, "secret"].map(|name| subscription(name, start, &plan)));
     let [issued, corrected] = ["final", "correction-1"].map(|name| format!("{ODD}/{start}/{name}"));
     let mut statement = service.statement(&issued);
     service.send("usage", [void]);
@@ -66,13 +63,12 @@ fn statements_are_explained_and_an_altered_one_is_found() {
     );
     assert_eq!(temporary_topics(&service), [""; 0]);
 
-    let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
     let now = Time(now_ms());
     service.send("usage", [event(ODD, "today", now.0, 2_000_000)]);
     wait_for_response(&address, &format!("{ODD_IN_URL}/allowance"), |it| {
         it["limits"][0]["used"] == "2000000"
     });
-    let (exit, table) = service.command(&["explain", &format!("{ODD}/{}/open", months.period_of(now).start)]);
+    let (exit, table) = service.command(&["explain", &format!("{ODD}/{}/open", MONTHS.period_of(now).start)]);
     assert!(
         exit.is_success() && table.contains("today") && table.contains("total 6.00"),
         "{table}"
@@ -103,11 +99,8 @@ fn statements_are_explained_and_an_altered_one_is_found() {
 
 #[test]
 fn the_advice_for_an_expired_period_works_and_leaves_nothing() {
-    let (service, start) = (Service::new(), "2025-01-01T00:00:00Z".parse::<Time>().unwrap());
-    service.send(
-        "accounts",
-        [sample::subscribe("acme", start, "UTC", &sample::pay_as_you_go())],
-    );
+    let (service, start) = (Service::new(), MONTHS.boundary(0));
+    service.send("accounts", [subscription("acme", start, &sample::pay_as_you_go())]);
     service.send("usage", [event("acme", "long-ago", start.0 + DAY_MS, 1_000_000)]);
     let cutover = format!("--set=log.time.cutover={}", now_ms() + 1);
     let (mut running, address) = service.start("a", |app| app.arg(cutover));

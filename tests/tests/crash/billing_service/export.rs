@@ -30,10 +30,7 @@ fn billing_continues_while_the_export_fails() {
         found.unwrap_or_else(|error| panic!("{error}: {}", status()));
     };
     wait_for_response(&address, "acme/bill", |it| it["pending"] == 1);
-    service.send(
-        "accounts",
-        [sample::subscribe("acme", start, "UTC", &sample::pay_as_you_go())],
-    );
+    service.send("accounts", [subscription("acme", start, &sample::pay_as_you_go())]);
     let mut statement = service.statement(&format!("acme/{start}/final"));
     wait_for_finding("Export failing", true);
     assert!(get(&address, "/metrics").1.contains("metering_export_failing 1"));

@@ -26,10 +26,7 @@ fn standby_serves_queries_while_the_owner_is_dead() {
         wait_until("tasks on both instances", LIMIT, || Ok(has_tasks())).unwrap();
     }
     let plan = sample::pay_as_you_go();
-    service.send(
-        "accounts",
-        [sample::subscribe("acme", service.last_month, "UTC", &plan)],
-    );
+    service.send("accounts", [subscription("acme", service.last_month, &plan)]);
     service.send("usage", [event("acme", "1", now_ms(), 4_000_000)]);
     let is_counted = |allowance: &Value| allowance["limits"][0]["used"] == "4000000";
     wait_for_response(&instances[0].1, ROUTE, is_counted);

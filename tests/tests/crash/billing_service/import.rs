@@ -8,9 +8,8 @@ const CUSTOMERS: [&str; 2] = ["acme", "globex"];
 
 /// Returns the starts of the six months before the last one.
 fn months(service: &Service) -> Vec<Time> {
-    let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
-    let last = months.index_of(service.last_month);
-    Vec::from_iter((last - 6..last).map(|index| months.boundary(index)))
+    let last = MONTHS.index_of(service.last_month);
+    Vec::from_iter((last - 6..last).map(|index| MONTHS.boundary(index)))
 }
 
 /// Returns events of 3.00 in each month, customer by customer.
@@ -31,7 +30,7 @@ fn an_import_is_billed_completely_and_can_be_repeated() {
     dearer["fee"] = 100.into();
     let mut commands = Vec::new();
     for customer in CUSTOMERS {
-        let mut subscribe = sample::subscribe(customer, months[0], "UTC", &plan);
+        let mut subscribe = subscription(customer, months[0], &plan);
         (subscribe["id"], subscribe["at"], subscribe["written"]) = (json!("start"), Value::Null, json!(months[0]));
         let rerate = json!({"customer": customer, "action": "rerate", "period": months[0], "plan": dearer, "apply": true,
             "written": months[1]});
@@ -90,10 +89,7 @@ fn an_import_is_billed_completely_and_can_be_repeated() {
 fn unsorted_history_fails_verify() {
     let service = Service::new();
     let (months, plan) = (months(&service), sample::pay_as_you_go());
-    service.send(
-        "accounts",
-        CUSTOMERS.map(|name| sample::subscribe(name, months[0], "UTC", &plan)),
-    );
+    service.send("accounts", CUSTOMERS.map(|name| subscription(name, months[0], &plan)));
     let records = usage(&months)
         .into_iter()
         .map(|value| NewRecord::new("one partition", value.to_string()));

@@ -60,7 +60,7 @@ pub(super) fn outcome(address: &str, command: &Value) -> Value {
 }
 
 pub(super) fn subscribe(customer: &str, at: Time) -> Value {
-    let mut command = sample::subscribe(customer, at, "UTC", &sample::pay_as_you_go());
+    let mut command = subscription(customer, at, &sample::pay_as_you_go());
     command["id"] = json!("sign-up/1 &");
     command
 }
