@@ -25,6 +25,8 @@ fn valid_events_are_billed_and_invalid_ones_are_named() {
         assert_eq!(post(address, "events", &json!(batch)).1, json!({"accepted": 1_000}));
     }
     wait_for_response(address, "acme/bill", |it| it["pending"] == 3_000);
+    let status = || request(address, "GET /status.json", AUTHORIZED, "").unwrap().1;
+    wait_until("the finding", LIMIT, || Ok(status().contains("Pending usage"))).unwrap();
     assert_eq!(outcome(address, &subscribe("acme", past))["outcome"], "applied");
     let statement = service.statement(&format!("acme/{past}/final"));
     assert!(
@@ -61,8 +63,14 @@ fn valid_events_are_billed_and_invalid_ones_are_named() {
         it["periods"].as_array().unwrap().iter().any(is_counted)
     });
     assert_eq!(post(address, "events", &" ".repeat((4 << 20) + 1)).0, 413);
-    let (exit, findings) = service.command(&["streams", "doctor"]);
-    assert!(exit.is_success(), "{findings}");
+    // Pending events are counted every five seconds, so the finding outlasts them.
+    let mut findings = String::new();
+    let is_fine = wait_until("no findings", LIMIT, || {
+        let exit;
+        (exit, findings) = service.command(&["streams", "doctor"]);
+        Ok(exit.is_success())
+    });
+    is_fine.unwrap_or_else(|error| panic!("{error}: {findings}"));
 }
 
 #[test]
