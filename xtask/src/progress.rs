@@ -124,7 +124,7 @@ pub(crate) fn run_with_background(
         stages.iter().map(one).collect::<Vec<_>>()
     };
     let (first, second) = thread::scope(|scope| {
-        let second = scope.spawn(|| in_order(background, &|call| run_in_background(call, target_dir)));
+        let second = scope.spawn(|| in_order(background, &|call| run_in_background(call, target_dir, &failed)));
         (in_order(stages, &|call| run_call(call, target_dir)), second.join())
     });
     let second = second.unwrap_or_else(|panic| std::panic::resume_unwind(panic));
@@ -177,16 +177,23 @@ pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
 }
 
 /// Runs one call of cargo at the lowest priority, and prints its output when it exits.
-fn run_in_background(call: &Invocation, target_dir: &Path) -> Result<()> {
+///
+/// Long logs are often cut to their end, which should show why a test failed. So a call that passes after another has
+/// failed prints nothing, and the error of a call that fails has the tests' messages.
+fn run_in_background(call: &Invocation, target_dir: &Path, another_has_failed: &AtomicBool) -> Result<()> {
     std::fs::create_dir_all(target_dir).with_context(|| format!("cannot create {}", target_dir.display()))?;
     let log = target_dir.join(format!("background-{}.log", std::process::id()));
     let status = with_ticks(&call.shown(), &RocksDb::new(target_dir), || {
         call.status_in_background(&log)
     })?;
     let output = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
-    eprint!("\n    {}\n{}", call.shown(), String::from_utf8_lossy(&output));
+    let output = String::from_utf8_lossy(&output);
+    if !status.success() || !another_has_failed.load(Ordering::Relaxed) {
+        eprint!("\n    {}\n{output}", call.shown());
+    }
     std::fs::remove_file(&log).with_context(|| format!("cannot remove {}", log.display()))?;
-    anyhow::ensure!(status.success(), "`{}` ended with {status}", call.shown());
+    let failures = &output[output.find("\nfailures:\n").unwrap_or(output.len())..];
+    anyhow::ensure!(status.success(), "`{}` ended with {status}{failures}", call.shown());
     Ok(())
 }
 
