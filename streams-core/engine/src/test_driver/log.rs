@@ -114,10 +114,19 @@ impl Log {
         }
     }
 
-    /// Loses everything from `end` on, as after the election of a replica that was behind. Call it while no transaction is
-    /// open.
+    /// Loses everything from `end` on, as after the election of a replica that was behind. A transaction that loses its
+    /// marker, but not its first record, is open again, as on a broker.
     pub fn truncate(&mut self, end: i64) {
-        self.entries.truncate(usize::try_from(end - self.first).unwrap_or(0));
+        let kept = usize::try_from(end - self.first).unwrap_or(0).min(self.entries.len());
+        for entry in self.entries.drain(kept..) {
+            if let Entry::Marker(transaction, first) = entry
+                && first < end
+            {
+                self.fates.insert(transaction, Fate::Open);
+                self.open.insert(transaction, first);
+            }
+        }
+        self.open.retain(|_, first| *first < end);
         self.start = self.start.min(self.high_watermark());
     }
 
@@ -282,6 +291,21 @@ mod tests {
         log.truncate(1);
         assert_eq!((log.log_start(), log.high_watermark()), (1, 1));
         assert_eq!(log.with_history().read_committed(0, 10).0.len(), 1);
+    }
+
+    #[test]
+    fn a_transaction_whose_marker_is_truncated_is_open() {
+        for commits in [false, true] {
+            let mut log = Log::default();
+            log.append(record("a"), None);
+            log.append(record("b"), Some(1));
+            log.end(1, commits);
+            log.truncate(2);
+            assert_eq!((log.last_stable_offset(), log.read_committed(0, 10).0.len()), (1, 1));
+            log.truncate(1);
+            log.append(record("c"), None);
+            assert_eq!(log.last_stable_offset(), 2);
+        }
     }
 
     #[test]
