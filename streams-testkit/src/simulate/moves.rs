@@ -71,7 +71,9 @@ impl World<'_> {
     pub(super) fn move_instances(&mut self, step: u32) {
         if step == 0 {
             for (_, at) in self.changelog_partitions() {
-                let end = self.broker.log(&at).map_or(0, |log| log.last_stable_offset());
+                // The task that wrote the last record has them all, although its position is before the marker.
+                let records = self.broker.log(&at).map(|log| log.read_committed(0, usize::MAX).0);
+                let end = records.unwrap_or_default().last().map_or(0, |last| last.offset + 1);
                 self.moves.old_ends.insert(at, end);
             }
         }
