@@ -22,7 +22,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         .map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// Returns the call that runs the simulator's own tests, which include 300 seeds.
+/// Returns the call that runs the simulator's own tests, which include about 160 seeds.
 pub(crate) fn tests() -> Invocation {
     testkit("test").args(somewhat_optimized()).args(["--lib"])
 }

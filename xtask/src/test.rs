@@ -101,7 +101,7 @@ pub(crate) fn whole() -> Invocation {
 
 /// Returns the stages that need no broker.
 fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
-    // The simulator runs 300 seeds. Its self-tests need an optimized build, which the nightly run has.
+    // The simulator's self-tests need an optimized build, which the nightly run has.
     let self_tests = ["adapters_", "an_adapter_", "the_same_seed_"];
     let skipped = self_tests.map(|name| format!("--skip=simulate::tests::{name}"));
     let mut stages = vec![

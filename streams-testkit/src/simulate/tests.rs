@@ -301,7 +301,7 @@ fn assert_found(mutations: &[(Mutation, &[&str], u64)]) {
 }
 
 /// Returns the faults injected in these runs, by counter name.
-fn faults_of(seeds: std::ops::Range<u64>) -> super::FaultCounts {
+fn faults_of(seeds: impl IntoIterator<Item = u64>) -> super::FaultCounts {
     let mut report = super::SimulationReport::default();
     for seed in seeds {
         let name = topologies::of_seed(seed).name;
@@ -311,24 +311,21 @@ fn faults_of(seeds: std::ops::Range<u64>) -> super::FaultCounts {
     report.faults
 }
 
+/// Every change runs the seeds below this.
+const SEEDS: u64 = 150;
+
+/// Runs the combinations that those seeds leave out.
 #[test]
-fn ci_runs_every_topology_in_both_kinds_of_group() {
-    for entry in topologies::all() {
-        let seeds = (0..300).filter(|seed| topologies::of_seed(*seed).name == entry.name);
-        let kinds = std::collections::BTreeSet::from_iter(seeds.map(topologies::is_classic));
-        assert_eq!(kinds.len(), 2, "{}", entry.name);
-    }
+fn every_topology_holds_in_both_kinds_of_group() {
+    let combination = |seed| (topologies::of_seed(seed).name, topologies::is_classic(seed));
+    let mut covered = std::collections::BTreeSet::from_iter((0..SEEDS).map(combination));
+    faults_of((SEEDS..2 * SEEDS).filter(|seed| covered.insert(combination(*seed))));
+    assert_eq!(covered.len(), 2 * topologies::all().count());
 }
 
-#[test]
-fn the_second_half_of_the_seeds_of_a_change_holds_under_faults() {
-    assert!(!faults_of(150..300).is_empty());
-}
-
-/// Uses the first half of the seeds that run for every change.
 #[test]
 fn every_kind_of_fault_strikes_somewhere() {
-    let mut faults = faults_of(0..150);
+    let mut faults = faults_of(0..SEEDS);
     // Few topologies have code that fails.
     for seed in 0..20 {
         let report = entry("failing", seed).run(seed..seed + 1);
