@@ -23,6 +23,7 @@ mod cloud_events;
 mod command;
 mod credits;
 mod decimal;
+mod digest;
 mod error;
 mod event;
 #[cfg(feature = "fuzzing")]

@@ -353,6 +353,33 @@ impl Price {
         }
     }
 
+    /// Returns how many units can follow a positive quantity before the next step, if there is one, and what each of them costs.
+    /// Returns `None` for a price that also depends on the events.
+    pub(crate) fn until_next_step(&self, units: &Decimal) -> Option<(Option<Decimal>, Decimal)> {
+        let unused = |units: &Decimal, size| &(&whole_blocks(units, size) * size) - units;
+        let left = match self {
+            Price::PerUnit(price) => return Some((None, price.clone())),
+            Price::Graduated(tiers) | Price::Volume(tiers) => {
+                let tier = Tier::containing(tiers, units)?;
+                return Some((tier.up_to.as_ref().map(|up_to| up_to - units), tier.unit.clone()));
+            }
+            Price::Package { size, free, .. } => unused(&(units - free), size),
+            Price::GraduatedBlocks(tiers) | Price::VolumeBlocks(tiers) => {
+                let (mut left, mut reached) = (-units, None);
+                fill(tiers, units, |tier, blocks| {
+                    left += &(blocks * &tier.size);
+                    reached = Some(tier);
+                });
+                match self {
+                    Price::VolumeBlocks(_) => left.min(unused(units, &reached?.size)),
+                    _ => left,
+                }
+            }
+            Price::Percentage(_) => return None,
+        };
+        Some((Some(left), Decimal::default()))
+    }
+
     /// Checks that the price is valid for `units`, or for any quantity if that is `None`.
     pub(crate) fn check(&self, units: Option<&Decimal>) -> Result<(), Error> {
         match self {

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use streams_dsl::BoxError;
 
 use super::{FileRecord, written};
+use crate::digest::digest;
 use crate::inspect::Pipeline;
-use crate::pipeline::wire::digest;
 use crate::{AccountAction, AccountCommand, Time};
 
 /// The digest of a name.

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::Fallible;
 use super::rows::{Table, Tables};
-use crate::pipeline::wire::digest;
+use crate::digest::digest;
 use crate::{AccountAction, AccountCommand, Decimal};
 
 type Content = [u8; 8];

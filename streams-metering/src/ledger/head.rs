@@ -19,6 +19,7 @@ pub(crate) struct Head {
     pub(super) final_until: Time,
     /// The earliest change that waits for its correction, or `Time::MAX` if only counts have changed.
     pub(super) changed_from: Option<Time>,
+    /// It must come last, because its end is optional.
     pub(super) headroom: Headroom,
 }
 

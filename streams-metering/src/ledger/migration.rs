@@ -12,8 +12,9 @@ use super::book::{Book, Progress};
 use super::settle::Emit;
 use super::window::PeriodRow;
 use crate::account::{Detail, LineTotal, RunningState};
+use crate::digest::digest;
 use crate::meter::{Aggregation, Reading};
-use crate::pipeline::wire::{Usage, binary_by_default, digest};
+use crate::pipeline::wire::{Usage, binary_by_default};
 use crate::rating::{Contract, Credit, Cycle, Fact, FactKind, Legacy, LevelTiers, LineKey, Opening, Terms, Timeline};
 use crate::{Counts, Credits, Decimal, GrantTerms, Group, Period, PeriodState, Subscription, Time};
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Fallible;
 use super::book::Book;
 use super::rows::Table;
-use crate::pipeline::wire::digest;
+use crate::digest::digest;
 use crate::{Origin, Time};
 
 /// The most records that are kept for one id.

@@ -9,7 +9,7 @@ use streams_dsl::prelude::*;
 use streams_dsl::queries::TaskRows;
 
 use super::Fallible;
-use crate::pipeline::wire::digest;
+use crate::digest::digest;
 use crate::{Group, Time};
 
 /// All rows of an account besides its head. A key is the customer, a zero byte, the byte of a table and the rest.

@@ -6,7 +6,7 @@ use super::Fallible;
 use super::book::Book;
 use super::window::{PeriodRow, Window, period_key};
 use crate::Time;
-use crate::rating::{Contract, Headroom, Span};
+use crate::rating::{Contract, Headroom, Rated, Span};
 
 /// While a threshold or a balance is watched, levels accrue at this interval.
 const ACCRUAL_MS: i64 = 3_600_000;
@@ -45,6 +45,7 @@ impl Book<'_> {
         let spans = stored.spans(window.range.start, now);
 
         let is_watched = is_watched(stored, &spans, now);
+        window.needs_segments = is_watched;
         let has_statements = !window.rows.is_empty() || spans.iter().any(|span| span.range.end <= now);
         (self.head.headroom, self.has_old_headroom) = (Headroom::default(), false);
         if is_watched || has_statements {
@@ -58,12 +59,14 @@ impl Book<'_> {
                 window.leave_out_running(&spans, now);
             }
             let mut contract = Cow::Borrowed(stored);
-            let levels = self.emit_due(&mut contract, &window, emit)?;
+            let running = self.emit_due(&mut contract, &window, emit)?;
             self.head.headroom.note_prices(&spans, &self.settings.meters);
             if folds_all && !self.head.headroom.is_unlimited() {
                 self.head.headroom.mark_folded();
             }
-            self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
+            let mut levels = running.iter().flat_map(|period| &period.levels);
+            self.head.headroom.accrues = levels.any(|meter| self.head.headroom.watches(meter));
+            self.head.headroom.note_segments(running);
             if let Cow::Owned(contract) = contract {
                 self.set_contract(contract)?;
             }
@@ -92,9 +95,9 @@ impl Book<'_> {
             .unwrap_or_else(|| delayed(hour.plus(ACCRUAL_MS)))
     }
 
-    /// Rates a window and emits what results. Returns the levels that are accruing.
-    fn emit_due(&mut self, contract: &mut Cow<'_, Contract>, window: &Window, emit: Emit) -> Fallible<Vec<String>> {
-        let (periods, balances) = self.rate(contract, window, false)?;
+    /// Rates a window and emits what results. Returns the periods that are running.
+    fn emit_due(&mut self, contract: &mut Cow<'_, Contract>, window: &Window, emit: Emit) -> Fallible<Vec<Rated>> {
+        let (mut periods, balances) = self.rate(contract, window, false)?;
         let mut removed = window.rows.clone();
         let rows = Vec::from_iter(periods.iter().map(|period| {
             let row = removed.remove(&period_key(period.range.start, &period.subscription));
@@ -118,7 +121,7 @@ impl Book<'_> {
             }
         }
         self.watch_balances(contract, &balances);
-        let running = periods.into_iter().filter(|period| period.range.end > self.now());
-        Ok(running.flat_map(|period| period.levels).collect())
+        periods.retain(|period| period.range.end > self.now());
+        Ok(periods)
     }
 }

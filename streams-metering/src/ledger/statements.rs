@@ -7,7 +7,7 @@ use super::rows::Table;
 use super::window::{PeriodRow, Window, counts_in, period_id};
 use super::{Fallible, Output};
 use crate::account::{Detail, LineTotal};
-use crate::pipeline::wire::digest;
+use crate::digest::digest;
 use crate::rating::{Contract, Extents, Rated};
 use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, Time, lines};
 

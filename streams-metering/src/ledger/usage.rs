@@ -71,7 +71,8 @@ impl Book<'_> {
         for reading in &fact.readings {
             if self.head.headroom.watches(&reading.meter) {
                 let growth = self.slices().max_growth(reading)?;
-                has_room &= fact.kind == FactKind::Added && self.head.headroom.take(reading, growth.as_ref());
+                has_room &=
+                    fact.kind == FactKind::Added && self.head.headroom.take(reading, fact.time, growth.as_ref());
             }
         }
         Ok(has_room && self.head.headroom.has_room())

@@ -43,6 +43,8 @@ pub(super) struct Window {
     pub(super) slices: Vec<Slice>,
     /// The final periods that end by this time keep what was issued for them.
     pub(super) unchanged_until: Time,
+    /// Whether the rating also finds each line's distance to the next step of its price.
+    pub(super) needs_segments: bool,
     /// The start of the first period.
     first: Time,
 }
@@ -135,6 +137,7 @@ impl Book<'_> {
             rows,
             slices: self.slices().after(first)?,
             unchanged_until: Time(0),
+            needs_segments: false,
             first,
         })
     }
@@ -166,6 +169,7 @@ impl Book<'_> {
             used: contract.used_before(window.rows.values().map(|row| &row.drawn)),
             paid: Vec::new(),
             usage: &self.slices().usage(&window.slices, contract, memo)?,
+            needs_segments: window.needs_segments,
         };
         let rated = rating::rate(&facts, self.now(), is_detailed);
         // A statement of a release that priced differently can have drawn another amount, and that is what the grants have lost.

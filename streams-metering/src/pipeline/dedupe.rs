@@ -7,8 +7,9 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
 
 use super::horizon::Horizon;
-use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default, digest, encode, transcode};
+use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default, encode, transcode};
 use super::{Metering, counter, now};
+use crate::digest::digest;
 use crate::event::Details;
 use crate::history::UNSORTED;
 use crate::meter::{Aggregation, ReadingRef};

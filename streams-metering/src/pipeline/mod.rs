@@ -17,6 +17,7 @@ pub(crate) use self::dedupe::key_of;
 #[cfg(feature = "fuzzing")]
 pub(crate) use self::dedupe::measured;
 use self::dedupe::{CONFLICTS, Dedupe, IDS_STORE, Seen};
+use crate::digest::digest;
 use crate::error::ensure;
 use crate::inspect::{Pipeline, RejectObserver};
 use crate::ledger::{self, Ledger};
@@ -239,7 +240,7 @@ impl Metering {
     /// Returns how long the statements of a customer's period that ends at `end` wait.
     pub(crate) fn closing_delay_ms(&self, customer: &str, end: Time) -> i64 {
         self.spreads_ms.range(..end).next_back().map_or(0, |(_, interval_ms)| {
-            let share = u16::from_be_bytes(wire::digest([customer]));
+            let share = u16::from_be_bytes(digest([customer]));
             (interval_ms * i64::from(share)) >> u16::BITS
         })
     }

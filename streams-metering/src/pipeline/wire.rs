@@ -4,7 +4,6 @@ use std::marker::PhantomData;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 use streams_dsl::SerdeError;
 
 use crate::event::Details;
@@ -129,17 +128,6 @@ impl Usage {
             statements: 0,
         }
     }
-}
-
-/// Returns the first `N` bytes of the SHA-256 of a list of texts.
-pub(crate) fn digest<'a, const N: usize>(texts: impl IntoIterator<Item = &'a str>) -> [u8; N] {
-    let mut hasher = Sha256::new();
-    for text in texts {
-        hasher.update((text.len() as u32).to_be_bytes());
-        hasher.update(text);
-    }
-    let mut bytes = hasher.finalize().into_iter();
-    std::array::from_fn(|_| bytes.next().unwrap_or_default())
 }
 
 /// Writes `VERSION`. Each version only appends variants to the one before, so all earlier ones are read too.

@@ -5,15 +5,18 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
-use super::Span;
 use super::measure::MEAN;
+use super::segments::Segments;
+use super::{Rated, Span};
 use crate::meter::{Aggregation, Reading};
-use crate::{Decimal, Meter, Price, Rounding, RoundingMode};
+use crate::{Decimal, Meter, Price, Rounding, RoundingMode, Time};
 
 /// A key of `prices` that is no meter's name. The headroom of 0.1.2 lacks it.
 const FOLDED: &str = "";
+/// Segments are kept only if fewer events than this could use up the room without them.
+const FEW_EVENTS: i64 = 1_000;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Headroom {
@@ -25,6 +28,15 @@ pub(crate) struct Headroom {
     has_volume_price: bool,
     /// A timer rates the account as its levels accrue.
     pub(crate) accrues: bool,
+    /// By meter. 0.1.2 ignores these bytes, and drops them when it changes the account.
+    #[serde(deserialize_with = "if_present", skip_serializing_if = "BTreeMap::is_empty")]
+    segments: BTreeMap<String, Segments>,
+}
+
+/// Without segments, events only cause more ratings.
+#[allow(clippy::unnecessary_wraps, reason = "serde requires the signature")]
+fn if_present<'de, D: Deserializer<'de>>(rest: D) -> Result<BTreeMap<String, Segments>, D::Error> {
+    Ok(BTreeMap::deserialize(rest).unwrap_or_default())
 }
 
 impl Headroom {
@@ -35,7 +47,8 @@ impl Headroom {
     /// Estimates the heap memory, which is mostly the nodes of the maps.
     pub(crate) fn heap_bytes(&self) -> usize {
         let nodes = |entries: usize| entries.div_ceil(8);
-        1_000 * nodes(self.quantities.len()) + 1_500 * nodes(self.prices.len())
+        let segments: usize = self.segments.values().map(Segments::heap_bytes).sum();
+        1_000 * nodes(self.quantities.len() + self.segments.len()) + 1_500 * nodes(self.prices.len()) + segments
     }
 
     /// Returns whether a meter's usage can reach a limit.
@@ -78,8 +91,21 @@ impl Headroom {
         }
     }
 
+    /// Notes the segments of the running periods, after their prices. Any one period's are enough for a meter, because they
+    /// cover only the lines that it owns.
+    pub(crate) fn note_segments(&mut self, running: Vec<Rated>) {
+        let is_near = |meter: &String| match (&self.spend, self.prices.get(meter)) {
+            (Some(room), Some(Some((_, per_event)))) => *room < per_event * &FEW_EVENTS.into(),
+            (_, bounds) => bounds.is_some(),
+        };
+        let all = running.into_iter().flat_map(|period| period.segments);
+        self.segments = all
+            .filter(|(meter, segments)| is_near(meter) && !segments.is_empty())
+            .collect();
+    }
+
     /// Subtracts the most that new usage can add, given the most that it adds to its quantity. Returns `false` if that has no bound.
-    pub(crate) fn take(&mut self, reading: &Reading, growth: Option<&Decimal>) -> bool {
+    pub(crate) fn take(&mut self, reading: &Reading, time: Time, growth: Option<&Decimal>) -> bool {
         let is_bounded = match reading.aggregation {
             Aggregation::Count | Aggregation::Sum | Aggregation::Distinct | Aggregation::Max => true,
             Aggregation::Level => self.accrues,
@@ -92,6 +118,13 @@ impl Headroom {
         }
         if let Some((room, growth)) = self.quantities.get_mut(&reading.meter).zip(growth) {
             *room -= growth;
+        }
+        if let Some((room, segments)) = self.spend.as_mut().zip(self.segments.get_mut(&reading.meter)) {
+            if let Some(cost) = segments.advance(reading, time, growth) {
+                *room -= &cost;
+                return true;
+            }
+            self.segments.remove(&reading.meter);
         }
         match (&mut self.spend, self.prices.get(&reading.meter), growth) {
             (Some(_), Some(None), _) => return false,
@@ -140,4 +173,33 @@ fn bounds(price: &Price) -> Option<(Decimal, Decimal)> {
             )
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::segments::Segment;
+    use super::*;
+
+    #[test]
+    fn segments_only_append_to_the_stored_bytes() -> postcard::Result<()> {
+        let (mut headroom, mut segments) = (Headroom::default(), Segments::new(Time(1)..Time(2)));
+        let without = postcard::to_io(&headroom, Vec::new())?;
+        let (left, per_unit, rounding) = (Some(7.into()), 2.into(), 1.into());
+        segments.add(
+            Segment {
+                left,
+                per_unit,
+                rounding,
+            },
+            [&crate::Group::new()].into_iter(),
+        );
+        headroom.segments.insert("m".to_owned(), segments);
+        let appended =
+            b"\x01\x01m\x02\x04\x01\xe3\xb0\xc4\x42\x98\xfc\x1c\x14\x9a\xfb\xf4\xc8\x00\x01\x01\x017\x012\x011";
+        let with = [&without[..], appended].concat();
+        assert_eq!(postcard::to_io(&headroom, Vec::new())?, with);
+        assert!(postcard::from_bytes::<Headroom>(&with)? == headroom);
+        assert!(postcard::from_bytes::<Headroom>(&without)? == Headroom::default());
+        Ok(())
+    }
 }

@@ -10,6 +10,7 @@ mod legacy;
 mod measure;
 mod pricing;
 mod ratio;
+mod segments;
 mod span;
 mod tally;
 
@@ -25,6 +26,7 @@ pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
 pub(crate) use self::legacy::Legacy;
 use self::pricing::{Cutoff, Pricing};
+use self::segments::Segments;
 pub(crate) use self::span::Span;
 pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, UsageByLine, without_voided};
 use crate::account::LineTotal;
@@ -66,6 +68,8 @@ pub(crate) struct Rated {
     pub(crate) quantities: BTreeMap<String, Decimal>,
     /// The meters that are levels, and so accrue without events.
     pub(crate) levels: Vec<String>,
+    /// By meter, if they were asked for and the period is running.
+    pub(crate) segments: BTreeMap<String, Segments>,
     /// How the accrued amount is paid.
     pub(crate) drawn: Drawn,
     pub(crate) payments: Payments,
@@ -91,6 +95,7 @@ pub(crate) struct Facts<'a> {
     /// The starts and subscriptions of further periods whose draws are in `used`, so that they draw nothing.
     pub(crate) paid: Vec<(Time, &'a str)>,
     pub(crate) usage: &'a UsageByLine,
+    pub(crate) needs_segments: bool,
 }
 
 /// Rates each period as of `now`, and returns what is then left of each grant.
@@ -131,7 +136,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
                 wallet.open(index, opening, opening.changed.unwrap_or(until.plus(-1)), &cost);
             }
         }
-        let (has_ended, mut lines) = (now >= span.range.end, None);
+        let (has_ended, mut lines, mut last_cut) = (now >= span.range.end, None, from);
         while from < span.range.end.min(facts.range.end) && from <= now {
             let next = cuts.get(cuts.partition_point(|cut| *cut <= from));
             let until = next.map_or(span.range.end, |cut| span.range.end.min(*cut));
@@ -145,7 +150,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             if draws {
                 wallet.charge(index, from, &cost, &through);
             }
-            (from, cost) = (until, through);
+            (last_cut, from, cost) = (from, until, through);
         }
         let has_lines = is_detailed || has_ended;
         let lines = lines
@@ -159,6 +164,10 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             spend: cost.total(),
             quantities: pricing.quantities(Cutoff { until: from, now }),
             levels: pricing.levels(),
+            segments: match facts.needs_segments && !has_ended {
+                true => pricing.segments(last_cut..from, now),
+                false => BTreeMap::new(),
+            },
             drawn: Drawn::default(),
             payments: Payments::new(),
             totals: if has_lines { pricing.totals(&lines) } else { Vec::new() },

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use serde_json::json;
+use serde_json::{Value, json};
 use streams_dsl::prelude::*;
+use streams_metering::inspect::Memo;
 use streams_metering::*;
 
 use crate::harness::*;
@@ -33,7 +34,7 @@ fn each_level_is_reported_by_the_event_that_reaches_it() {
         let threshold = json!({"name": "n", "meter": watched, "at": {"levels": [7], "then_every": 7}});
         let more = json!({"thresholds": [threshold], "rounding": {"mode": "half_away", "places": 6}});
         service.command("01-01", &subscribe("01-01", plan(json!({"per_unit": 1}), more)));
-        let (mut billed, mut reached) = (Vec::<(usize, i64, serde_json::Value)>::new(), 0.0);
+        let (mut billed, mut reached) = (Vec::<(usize, i64, Value)>::new(), 0.0);
         for step in 0..60 {
             let now = Time(time("01-02").0 + step);
             if !billed.is_empty() && random.u8(..8) == 0 {
@@ -60,6 +61,111 @@ fn each_level_is_reported_by_the_event_that_reaches_it() {
                 "seed {seed}, step {step}"
             );
         }
+    }
+}
+
+fn price_with_steps(random: &mut Rng) -> Value {
+    let tier = |random: &mut Rng, up_to: Option<u8>| json!({"up_to": up_to, "unit": format!("{}e-3", 333 * random.u16(..3)), "flat": 3 * random.u8(..3)});
+    let block = |random: &mut Rng, max: Option<u8>| json!({"size": random.u8(3..14), "max_blocks": max, "price": random.u8(1..6)});
+    let tiers = [Some(random.u8(..15)), Some(random.u8(15..45)), None].map(|up_to| tier(random, up_to));
+    let blocks = [Some(random.u8(..3)), Some(2), None].map(|max| block(random, max));
+    match random.u8(..5) {
+        0 => json!({"package": {"size": random.u8(3..14), "price": random.u8(1..6), "free": random.u8(..9)}}),
+        1 => json!({"graduated": tiers}),
+        2 => json!({"volume": tiers}),
+        3 => json!({"graduated_blocks": blocks}),
+        _ => json!({"volume_blocks": blocks}),
+    }
+}
+
+/// The expected alerts follow from the amount and the balance that a query finds after each event.
+#[test]
+fn steps_of_a_price_delay_no_alert() {
+    for seed in 0..40 {
+        let mut random = Rng::with_seed(seed);
+        let (is_sum, other) = (random.bool(), random.choice([Meter::max, Meter::distinct]).unwrap());
+        let meter = if is_sum { Meter::sum } else { other };
+        let mut service = Service::new(Metering::new().meter(meter("units", "units").group_by(["model"])));
+        let draw_plan = |random: &mut Rng, version: u8| {
+            let whens = [json!({"model": "0"}), json!({})].into_iter().skip(random.usize(..2));
+            let charge = |when| json!({"meter": "units", "when": when, "pooled": random.bool(), "price": price_with_steps(random)});
+            let budget = json!([{"name": "budget", "at": {"levels": [4], "then_every": 4}}]);
+            with(
+                per_unit("1"),
+                json!({"version": version, "charges": Vec::from_iter(whens.map(charge)), "thresholds": budget}),
+            )
+        };
+        service.command("01-01", &subscribe("01-01", draw_plan(&mut random, 1)));
+        let grant = json!({"customer": "acme", "action": "grant", "id": "g", "amount": 100,
+            "starts": time(random.choice(["01-01", "01-03"]).unwrap()), "low_balance": random.u8(70..95)});
+        service.command("01-01", &grant);
+        if random.u8(..4) == 0 {
+            let change = crate::cases::change("01-03", draw_plan(&mut random, 2));
+            service.command("01-01", &change);
+        }
+        service.pass("01-04");
+        assert_eq!(service.rejects(), []);
+        let (mut next_level, mut low) = (number("4"), Some(number(&grant["low_balance"].to_string())));
+        // Flat fees have raised alerts already.
+        for alert in service.read::<Alert>("alerts") {
+            match &*alert.threshold {
+                "budget" => next_level = &alert.level + &number("4"),
+                _ => low = None,
+            }
+        }
+        let mut reached_levels = |service: &mut Service, now: Time| {
+            let found = service.inspect("acme", |account| account.allowance(now, &mut Memo::default()).unwrap());
+            let mut levels = Vec::new();
+            while next_level <= found.limits[0].used {
+                levels.push(next_level.clone());
+                next_level += &number("4");
+            }
+            levels.extend(low.take_if(|low| found.balance <= *low));
+            levels
+        };
+        for step in 0..80 {
+            let (now, is_rare) = (Time(time("01-04").0 + step), random.u8(..12) == 0);
+            let at = if is_rare && random.bool() { time("01-02") } else { now };
+            let value = match is_sum {
+                true if is_rare => random.i64(-3..3),
+                true => random.i64(0..4),
+                false => random.i64(0..2 + step / 2),
+            };
+            let usage = event(
+                &step.to_string(),
+                &at.to_string(),
+                json!({"units": value, "model": random.u8(..3).to_string()}),
+            );
+            service.write("usage", now, usage.to_string().as_bytes(), Headers::empty());
+            let expected = reached_levels(&mut service, now);
+            let levels = Vec::from_iter(service.read::<Alert>("alerts").into_iter().map(|alert| alert.level));
+            assert_eq!(levels, expected, "seed {seed}, step {step}");
+        }
+    }
+}
+
+#[test]
+fn a_late_event_or_a_refund_can_cross_a_step() {
+    let package = json!({"package": {"size": 10, "price": 4}});
+    let blocks = json!({"volume_blocks": [{"size": 10, "max_blocks": 1, "price": 8}, {"size": 10, "price": 2}]});
+    // January has 4.00 until the last event, which makes it 8.00.
+    for (price, events) in [
+        (package, [("01-20", 10), ("02-01T00:10", 1), ("01-21", 1)]),
+        (blocks, [("01-20", 14), ("01-21", 1), ("01-22", -6)]),
+    ] {
+        let budget = json!({"thresholds": [{"name": "budget", "at": {"levels": [5]}}]});
+        let (mut service, mut now) = (Service::subscribed(plan(price, budget)), Time(0));
+        let alerts = events.map(|(at, value)| {
+            now = now.max(time(at));
+            service.write(
+                "usage",
+                now,
+                units(at, at, value).to_string().as_bytes(),
+                Headers::empty(),
+            );
+            service.read::<Alert>("alerts").len()
+        });
+        assert_eq!(alerts, [0, 0, 1]);
     }
 }
 

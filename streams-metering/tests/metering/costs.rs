@@ -38,6 +38,28 @@ fn events_just_below_a_threshold_cause_no_rating() {
 }
 
 #[test]
+fn events_between_the_steps_of_a_price_cause_no_rating() {
+    let blocks = json!([{"size": 1_000, "max_blocks": 2, "price": 10}, {"size": 500, "price": 10}]);
+    for price in [
+        json!({"package": {"size": 1_000, "price": 10}}),
+        json!({"graduated": [{"up_to": 1_000, "unit": "0.0001", "flat": 10}, {"unit": "0.0001", "flat": 10}]}),
+        json!({"volume": [{"up_to": 1_000, "unit": "0.0001", "flat": 10}, {"unit": 1}]}),
+        json!({"graduated_blocks": blocks}),
+        json!({"volume_blocks": blocks}),
+    ] {
+        // The 100 lines cost 1,000, and the next step of any of them raises the alert.
+        let [watched, far] = [(price.clone(), 1_005), (json!({"per_unit": 1}), 1_000_000)].map(|(price, level)| {
+            let mut service = Service::new(Metering::new().meter(Meter::sum("units", "units").group_by(["model"])));
+            let budget = json!({"thresholds": [{"name": "budget", "at": {"levels": [level]}}]});
+            service.command("01-01", &subscribe("01-01", plan(price, budget)));
+            (0..100).for_each(|id| service.send(&use_of(id, id, 1)));
+            allocations(|| (100..300).for_each(|id| service.send(&use_of(id, id % 100, 3))))
+        });
+        assert!(watched < 2 * far, "{price}: {watched} and {far}");
+    }
+}
+
+#[test]
 fn retries_for_a_final_period_cause_no_rating() {
     let [open, closed] = ["01-20", "02-03"].map(|now| {
         let mut service = with_many_lines(Meter::max, &json!([]));

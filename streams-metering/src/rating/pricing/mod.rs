@@ -20,10 +20,11 @@ use super::credits::Cost;
 use super::extent::{Extent, Extents};
 use super::measure::{MEAN, MeasuredLine};
 use super::ratio::Ratio;
+use super::segments::{Segment, Segments};
 use super::span::Span;
 use crate::account::LineTotal;
 use crate::meter::Aggregation;
-use crate::{Decimal, Line, LineKind, PricePlan, Quantity, Time};
+use crate::{Decimal, Line, LineKind, Price, PricePlan, Quantity, Time};
 
 /// A point in a period.
 #[derive(Clone, Copy)]
@@ -259,6 +260,44 @@ impl Pricing<'_> {
         by_meter(&self.lines)
             .map(|(meter, lines)| (meter.clone(), total(lines)))
             .collect()
+    }
+
+    /// Returns the segments of the meters whose prices have steps, for events in `range`, which ends at the cutoff.
+    ///
+    /// A line is left out if its charge changes during the period, or if another subscription takes it for some of `range`.
+    pub(super) fn segments(&self, range: Range<Time>, now: Time) -> BTreeMap<String, Segments> {
+        let pass = self.pass(Cutoff { until: range.end, now }, false);
+        let has_steps = |(meter, _): &(&String, _)| {
+            let mut charges = self.span.plan_at(now).plan.charges.iter();
+            charges.any(|it| it.meter == **meter && !matches!(it.price, Price::PerUnit(_) | Price::Percentage(_)))
+        };
+        let is_followed = |line: &&MeasuredLine<'_>| {
+            let owned_ms: i64 = line.owned_within(&range).map(|part| length_ms(&part)).sum();
+            Segments::can_follow(line.key.aggregation) && owned_ms == length_ms(&range)
+        };
+        let segment_of = |run: &Run<'_>| {
+            (run.range == self.span.range && run.lines.iter().all(is_followed)).then_some(())?;
+            let units = Some(run.before(range.end).units).filter(Decimal::is_positive)?;
+            let (left, per_unit) = run
+                .price()
+                .map_or(Some(Default::default()), |it| it.until_next_step(&units))?;
+            let rounding = Decimal::unit(run.plan.plan.rounding);
+            Some(Segment {
+                left,
+                per_unit,
+                rounding,
+            })
+        };
+        let of_meter = |(meter, lines): (&String, _)| {
+            let mut segments = Segments::new(range.clone());
+            for run in runs::of(pass, lines, &[]).into_values().flatten() {
+                if let Some(segment) = segment_of(&run) {
+                    segments.add(segment, run.keys().map(|key| &key.group));
+                }
+            }
+            (meter.clone(), segments)
+        };
+        by_meter(&self.lines).filter(has_steps).map(of_meter).collect()
     }
 
     /// Returns the quantity and amount of each meter and group at the period's end, given its `lines`.

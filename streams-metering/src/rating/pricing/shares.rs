@@ -27,7 +27,7 @@ pub(super) fn charge(pass: Pass<'_>, track: &mut Track<'_>) {
 }
 
 impl Run<'_> {
-    fn before(&self, until: Time) -> Quantity {
+    pub(super) fn before(&self, until: Time) -> Quantity {
         Vec::from_iter(self.lines.iter().map(|line| line.before(until)))
             .iter()
             .collect()
