@@ -101,7 +101,7 @@ impl World<'_> {
             let mut other = Log::default();
             if harm.calamity == FatalFault::ChangelogTruncated {
                 other = log.clone();
-                other.truncate(i64::try_from(below).unwrap_or(0));
+                other.truncate_and_reopen(i64::try_from(below).unwrap_or(0));
             } else if more {
                 // The position falls within the new log.
                 for _ in 0..position + 3 {

@@ -114,20 +114,24 @@ impl Log {
         }
     }
 
-    /// Loses everything from `end` on, as after the election of a replica that was behind. A transaction that loses its
-    /// marker, but not its first record, is open again, as on a broker.
+    /// Loses everything from `end` on, as after the election of a replica that was behind. Call it while no transaction is
+    /// open. The remaining records stay committed or aborted.
     pub fn truncate(&mut self, end: i64) {
-        let kept = usize::try_from(end - self.first).unwrap_or(0).min(self.entries.len());
-        for entry in self.entries.drain(kept..) {
-            if let Entry::Marker(transaction, first) = entry
-                && first < end
-            {
+        self.entries.truncate(usize::try_from(end - self.first).unwrap_or(0));
+        self.start = self.start.min(self.high_watermark());
+    }
+
+    /// Like [`truncate`](Self::truncate), but a transaction that loses its marker is open again, as on a broker.
+    #[doc(hidden)]
+    pub fn truncate_and_reopen(&mut self, end: i64) {
+        for entry in self.entries.iter().skip(usize::try_from(end - self.first).unwrap_or(0)) {
+            if let Entry::Marker(transaction, first) = *entry {
                 self.fates.insert(transaction, Fate::Open);
                 self.open.insert(transaction, first);
             }
         }
         self.open.retain(|_, first| *first < end);
-        self.start = self.start.min(self.high_watermark());
+        self.truncate(end);
     }
 
     /// Returns the first offset of the oldest open transaction, or the log end offset.
@@ -300,9 +304,9 @@ mod tests {
             log.append(record("a"), None);
             log.append(record("b"), Some(1));
             log.end(1, commits);
-            log.truncate(2);
+            log.truncate_and_reopen(2);
             assert_eq!((log.last_stable_offset(), log.read_committed(0, 10).0.len()), (1, 1));
-            log.truncate(1);
+            log.truncate_and_reopen(1);
             log.append(record("c"), None);
             assert_eq!(log.last_stable_offset(), 2);
         }
