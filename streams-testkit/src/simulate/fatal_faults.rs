@@ -13,6 +13,7 @@ use streams_core::test_driver::Log;
 use streams_core::{Error, TaskId, TopicPartition};
 
 use super::inject::other_record;
+use super::markers::OPERATOR_MS;
 use super::world::{Event, Undo, World};
 use crate::Seeded;
 
@@ -91,6 +92,8 @@ pub(super) struct Damage {
     pub(super) offsets: BTreeMap<TopicPartition, (i64, String)>,
     /// As they were.
     pub(super) logs: BTreeMap<TopicPartition, Log>,
+    /// The transactions whose markers were truncated, each with whether it was committed. A task waits for such a commit.
+    pub(super) reopened: Vec<(TopicPartition, u64, bool)>,
     /// Committed offsets that must not move.
     pub(super) fixed: BTreeMap<TopicPartition, Option<i64>>,
 }
@@ -199,6 +202,7 @@ impl World<'_> {
             tasks: BTreeSet::new(),
             offsets: BTreeMap::new(),
             logs: BTreeMap::new(),
+            reopened: Vec::new(),
             fixed: BTreeMap::new(),
         };
         self.inject_damage(&mut harm);
@@ -219,6 +223,15 @@ impl World<'_> {
 
     /// Checks whether the damage was detected, and that nothing was committed despite it.
     pub(super) fn watch_damage(&mut self) {
+        let overdue = self
+            .harm
+            .as_mut()
+            .filter(|harm| self.now_ms - harm.since_ms > OPERATOR_MS);
+        for (at, number, commits) in overdue.into_iter().flat_map(|harm| harm.reopened.drain(..)) {
+            if let Some(log) = self.broker.log_mut(&at) {
+                log.end(number, commits);
+            }
+        }
         let Some(harm) = &self.harm else {
             return self.watch_hanging();
         };

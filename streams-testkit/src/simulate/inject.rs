@@ -101,7 +101,11 @@ impl World<'_> {
             let mut other = Log::default();
             if harm.calamity == FatalFault::ChangelogTruncated {
                 other = log.clone();
-                other.truncate_and_reopen(i64::try_from(below).unwrap_or(0));
+                // A new marker takes an offset, and must not fill the log up to the position.
+                let end = i64::try_from(below).unwrap_or(0).min(position - 2).max(0);
+                let reopened = other.truncate_and_reopen(end).into_iter();
+                harm.reopened
+                    .extend(reopened.map(|(number, commits)| (topic_partition.clone(), number, commits)));
             } else if more {
                 // The position falls within the new log.
                 for _ in 0..position + 3 {

@@ -20,7 +20,7 @@ use crate::Seeded;
 /// The id of the topic with the copy of the offsets.
 pub(super) const COPY_ID: [u8; 16] = [1; 16];
 /// How long an operator leaves a lost marker to a producer that is not running, in ms.
-const OPERATOR_MS: i64 = 20_000;
+pub(super) const OPERATOR_MS: i64 = 20_000;
 /// How long a torn commit may go unnoticed after the faults have ended, in ms. Slow user code can take most of that.
 const FOUND_WITHIN_MS: i64 = 240_000;
 

@@ -121,17 +121,23 @@ impl Log {
         self.start = self.start.min(self.high_watermark());
     }
 
-    /// Like [`truncate`](Self::truncate), but a transaction that loses its marker is open again, as on a broker.
+    /// Like [`truncate`](Self::truncate), but a transaction that loses its marker is open again, as on a broker. Returns
+    /// each of those, with whether it was committed.
     #[doc(hidden)]
-    pub fn truncate_and_reopen(&mut self, end: i64) {
+    pub fn truncate_and_reopen(&mut self, end: i64) -> Vec<(u64, bool)> {
+        let mut reopened = Vec::new();
         for entry in self.entries.iter().skip(usize::try_from(end - self.first).unwrap_or(0)) {
-            if let Entry::Marker(transaction, first) = *entry {
-                self.fates.insert(transaction, Fate::Open);
+            if let Entry::Marker(transaction, first) = *entry
+                && first < end
+            {
+                let fate = self.fates.insert(transaction, Fate::Open);
+                reopened.push((transaction, fate == Some(Fate::Committed)));
                 self.open.insert(transaction, first);
             }
         }
         self.open.retain(|_, first| *first < end);
         self.truncate(end);
+        reopened
     }
 
     /// Returns the first offset of the oldest open transaction, or the log end offset.
@@ -304,7 +310,7 @@ mod tests {
             log.append(record("a"), None);
             log.append(record("b"), Some(1));
             log.end(1, commits);
-            log.truncate_and_reopen(2);
+            assert_eq!(log.truncate_and_reopen(2), [(1, commits)]);
             assert_eq!((log.last_stable_offset(), log.read_committed(0, 10).0.len()), (1, 1));
             log.truncate_and_reopen(1);
             log.append(record("c"), None);
