@@ -29,8 +29,8 @@ const USABLE_MS: i64 = DELETE_RETENTION_MS / 4;
 pub(super) struct Moves {
     /// The end of each changelog's old records.
     old_ends: BTreeMap<TopicPartition, i64>,
-    /// When each instance last had a task's state open, with all the old records.
-    complete_ms: BTreeMap<(usize, TaskId), i64>,
+    /// When each instance last had a task's state open, with all the old records, and the sum of its positions then.
+    complete: BTreeMap<(usize, TaskId), (i64, i64)>,
     /// How much longer each task may wait.
     allowance_ms: BTreeMap<TaskId, i64>,
     /// Whether the next revocation of an active task kills an instance.
@@ -104,7 +104,7 @@ impl World<'_> {
     /// Restarts an instance at once, with its identity and an empty disk. It gets its tasks back without a rebalance.
     fn lose_volume(&mut self, instance: usize) {
         self.crash(instance);
-        self.moves.complete_ms.retain(|(of, _), _| *of != instance);
+        self.moves.complete.retain(|(of, _), _| *of != instance);
         if let Some(machine) = self.instances.get_mut(instance) {
             machine.disk = MemoryDisk::default();
         }
@@ -149,34 +149,40 @@ impl World<'_> {
                 let running = status.tasks.iter().filter(|task| task.phase == TaskPhase::Running);
                 // A revocation waits for the thread's commit, which a slow broker can delay.
                 let is_settled = thread.copies.settled_tasks(&thread.core).is_some();
-                let mut complete = Vec::from_iter(running.map(|task| task.id));
+                let mut complete = Vec::from_iter(running.map(|task| (task.id, i64::MAX)));
+                let replays = replays(thread.restorer.reader());
                 for (task, stores) in thread.restorer.reader().stores() {
                     let is_old = |at: &streams_core::restore::StorePosition| {
                         self.read_ms(&at.topic_partition, at.position).is_some()
                     };
+                    let position = replays.get(&task).map_or(0, |replay| replay.positions.all);
                     match (stores.iter().any(is_old), status.standbys.contains(&task)) {
                         (true, false) if is_settled && status.tasks.iter().any(|active| active.id == task) => {
-                            waiting.push((thread.key, task));
+                            waiting.push((thread.key, task, position));
                         }
-                        (false, true) => complete.push(task),
+                        (false, true) => complete.push((task, position)),
                         _ => {}
                     }
                 }
-                for task in complete {
-                    self.moves.complete_ms.insert((machine.number, task), self.now_ms);
+                for (task, position) in complete {
+                    self.moves
+                        .complete
+                        .insert((machine.number, task), (self.now_ms, position));
                 }
             }
         }
         // A rebalance that waits for a dead member cannot move anything.
-        for (key, task) in waiting
+        for (key, task, own) in waiting
             .into_iter()
             .filter(|_| self.group.is_stable())
             .collect::<Vec<_>>()
         {
             let usable_ms = if self.is_on_disk(task) { USABLE_MS } else { 0 };
             let has_state = |machine: &&Instance| {
-                let complete_ms = self.moves.complete_ms.get(&(machine.number, task));
-                machine.number != key.instance && complete_ms.is_some_and(|at_ms| self.now_ms - at_ms <= usable_ms)
+                // Members compare offsets. They cannot know that a copy which lacks fewer of them lacks slower ones.
+                let is_better = |(at_ms, position): &(i64, i64)| self.now_ms - at_ms <= usable_ms && *position > own;
+                machine.number != key.instance
+                    && self.moves.complete.get(&(machine.number, task)).is_some_and(is_better)
             };
             let Some(other) = self
                 .instances
