@@ -7,9 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Fallible;
 use super::book::Book;
-use super::rows::{LineDigest, Table, group_digest};
+use super::rows::Table;
 use super::slices::Slice;
 use super::window::{PeriodRow, period_key};
+use crate::digest::{LineDigest, group_digest};
 use crate::meter::Aggregation;
 use crate::output::split_id;
 use crate::pipeline::wire::EventKey;

@@ -9,8 +9,7 @@ use streams_dsl::prelude::*;
 use streams_dsl::queries::TaskRows;
 
 use super::Fallible;
-use crate::digest::digest;
-use crate::{Group, Time};
+use crate::Time;
 
 /// All rows of an account besides its head. A key is the customer, a zero byte, the byte of a table and the rest.
 pub const LEDGER_STORE: &str = "metering-ledger";
@@ -122,14 +121,6 @@ impl Rows for StoreRows<'_> {
     fn put_uncached(&mut self, key: &Vec<u8>, value: Vec<u8>) -> Fallible {
         Ok(self.store.put_uncached(self.cx, key, value, self.now.0)?)
     }
-}
-
-pub(super) type LineDigest = [u8; 12];
-
-/// Returns the part of a key that stands for a line: some names and its group.
-pub(super) fn group_digest(names: &[&str], group: &Group) -> LineDigest {
-    let group = group.iter().flat_map(|(name, value)| [name.as_str(), value]);
-    digest(names.iter().copied().chain(group))
 }
 
 pub(super) fn time_key(time: Time) -> [u8; 8] {

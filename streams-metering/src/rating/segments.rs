@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use crate::digest::digest;
+use crate::digest::{LineDigest, group_digest};
 use crate::meter::{Aggregation, Reading};
 use crate::{Decimal, Group, Time};
 
@@ -30,7 +30,7 @@ pub(crate) struct Segments {
     /// The times of the events that they apply to.
     range: Range<Time>,
     /// Each line's index in `segments`. The lines of a pool have the same.
-    lines: BTreeMap<[u8; 12], usize>,
+    lines: BTreeMap<LineDigest, usize>,
     segments: Vec<Segment>,
 }
 
@@ -48,7 +48,8 @@ impl Segments {
 
     pub(super) fn add<'g>(&mut self, segment: Segment, lines: impl Iterator<Item = &'g Group>) {
         let (index, room) = (self.segments.len(), MAX_LINES.saturating_sub(self.lines.len()));
-        self.lines.extend(lines.take(room).map(|group| (key(group), index)));
+        self.lines
+            .extend(lines.take(room).map(|group| (group_digest(&[], group), index)));
         self.segments.extend((room > 0).then_some(segment));
     }
 
@@ -56,7 +57,8 @@ impl Segments {
     /// segment or has none. The other segments are then unknown too, because the line may be in a pool.
     pub(super) fn advance(&mut self, reading: &Reading, time: Time, growth: Option<&Decimal>) -> Option<Decimal> {
         (self.range.contains(&time) && !reading.value.is_negative()).then_some(())?;
-        let segment = self.segments.get_mut(*self.lines.get(&key(&reading.group))?)?;
+        let index = self.lines.get(&group_digest(&[], &reading.group))?;
+        let segment = self.segments.get_mut(*index)?;
         let growth = growth.cloned().unwrap_or_default();
         if let Some(left) = &mut segment.left {
             *left -= &growth;
@@ -77,8 +79,4 @@ impl Segments {
     pub(super) fn heap_bytes(&self) -> usize {
         40 * self.lines.len() + size_of::<Segment>() * self.segments.capacity()
     }
-}
-
-fn key(group: &Group) -> [u8; 12] {
-    digest(group.iter().flat_map(|(name, value)| [name.as_str(), value]))
 }

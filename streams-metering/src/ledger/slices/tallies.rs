@@ -3,8 +3,9 @@
 use streams_dsl::Direction;
 
 use super::{Slice, Slices};
+use crate::digest::{LineDigest, group_digest};
 use crate::ledger::Fallible;
-use crate::ledger::rows::{LineDigest, Table, group_digest};
+use crate::ledger::rows::Table;
 use crate::meter::{Aggregation, Reading};
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, UsageByLine};
 use crate::{Decimal, Meter, Percentage};
