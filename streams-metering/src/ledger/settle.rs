@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use super::Fallible;
 use super::book::Book;
 use super::window::{PeriodRow, Window, period_key};
-use crate::Time;
 use crate::rating::{Contract, Headroom, Rated, Span};
+use crate::{Threshold, Time};
 
 /// While a threshold or a balance is watched, levels accrue at this interval.
 const ACCRUAL_MS: i64 = 3_600_000;
@@ -21,11 +21,14 @@ pub(super) enum Emit {
 
 /// Returns whether usage in one of these periods can raise an alert.
 pub(super) fn is_watched(contract: &Contract, spans: &[Span<'_>], now: Time) -> bool {
-    contract
-        .grants
-        .values()
-        .any(|credit| credit.terms.low_balance.is_some())
-        || spans.iter().any(|span| !span.plan_at(now).plan.thresholds.is_empty())
+    has_alert(contract, spans, now, |_| true)
+}
+
+/// Returns whether the account has a low balance, or one of these periods has a threshold that `counts`.
+fn has_alert(contract: &Contract, spans: &[Span<'_>], now: Time, counts: fn(&Threshold) -> bool) -> bool {
+    let mut thresholds = spans.iter().flat_map(|span| &span.plan_at(now).plan.thresholds);
+    let mut grants = contract.grants.values();
+    grants.any(|credit| credit.terms.low_balance.is_some()) || thresholds.any(counts)
 }
 
 impl Book<'_> {
@@ -45,7 +48,8 @@ impl Book<'_> {
         let spans = stored.spans(window.range.start, now);
 
         let is_watched = is_watched(stored, &spans, now);
-        window.needs_segments = is_watched;
+        // Segments bound the spend, which a threshold on a quantity does not watch.
+        window.needs_segments = has_alert(stored, &spans, now, |threshold| threshold.meter.is_none());
         let has_statements = !window.rows.is_empty() || spans.iter().any(|span| span.range.end <= now);
         (self.head.headroom, self.has_old_headroom) = (Headroom::default(), false);
         if is_watched || has_statements {
