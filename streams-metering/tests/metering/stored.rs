@@ -75,6 +75,22 @@ fn command_ids_outcomes_and_re_ratings_keep_their_format() {
 }
 
 #[test]
+fn the_usage_time_keeps_its_metadata_entry() {
+    let entry = [&b"\0\0\0\x06~usage"[..], &time("01-02").0.to_be_bytes()].concat();
+    for (order, expected) in [(ProcessingOrder::Arrival, true), (ProcessingOrder::LogTime, false)] {
+        let mut service = Service::in_order(Metering::new().meter(Meter::sum("units", "units")), order);
+        service.send(&units("a", "01-02", 1));
+        service.pass("01-03");
+        let broker = service.driver.broker();
+        let has_entry = (broker.topic_names())
+            .filter_map(|topic| broker.committed(&streams_dsl::TopicPartition::new(topic, 0)))
+            .map(|(_, metadata)| BASE64_STANDARD.decode(metadata).unwrap())
+            .any(|bytes| bytes.windows(entry.len()).any(|it| it == entry));
+        assert_eq!(has_entry, expected, "{order:?}");
+    }
+}
+
+#[test]
 fn headers_keep_their_names() {
     let mut service = Service::summing();
     service.command(
