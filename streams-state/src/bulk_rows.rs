@@ -265,7 +265,7 @@ mod tests {
 
     /// Uses many rows, because the sort happens to be stable for a few.
     #[test]
-    fn records_without_any_byte_keep_their_order() {
+    fn last_record_wins_for_the_empty_key() {
         let values = [None, Some(&b""[..]), Some(&b"1"[..])];
         for (first, last) in values.iter().flat_map(|first| values.map(|last| (*first, last))) {
             for place in 0..200_u8 {
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_that_is_refused_leaves_nothing_behind() {
+    fn rejected_record_leaves_the_rows_unchanged() {
         let mut rows = BulkRows::default();
         rows.add(b"a", Some(b"1"));
         let refused = |out: &mut Vec<u8>| {

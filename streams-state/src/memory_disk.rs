@@ -217,14 +217,14 @@ mod tests {
     }
 
     #[test]
-    fn rows_and_positions_of_persistent_stores_outlive_the_state() {
+    fn persistent_rows_and_positions_survive_reopening() {
         let disk = MemoryDisk::default();
         epoch(&mut TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap(), b"1", 7).unwrap();
         assert_eq!(seen(&disk), (Some(b"1".to_vec()), Some(7), Some(7)));
     }
 
     #[test]
-    fn a_full_disk_refuses_the_whole_write() {
+    fn full_disk_rejects_the_entire_write() {
         let disk = MemoryDisk::default();
         let mut state = TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap();
         epoch(&mut state, b"1", 7).unwrap();
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn lost_power_takes_back_whole_writes() {
+    fn power_loss_reverts_entire_writes() {
         let disk = MemoryDisk::default();
         let mut state = TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap();
         for (value, position) in [(b"1", 2), (b"2", 4), (b"3", 6)] {
@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn a_task_is_open_once() {
+    fn task_cannot_be_opened_twice() {
         let disk = MemoryDisk::default();
         let state = TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap();
         let again = TaskState::on_memory_disk(&disk, "0_0", specs());

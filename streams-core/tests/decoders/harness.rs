@@ -80,7 +80,7 @@ fn corpus_inputs_neither_panic_break_invariants_nor_overallocate() {
 }
 
 #[test]
-fn no_generated_input_panics_breaks_a_law_or_asks_for_much_memory() {
+fn generated_inputs_neither_panic_break_invariants_nor_overallocate() {
     let seed = std::env::var("DECODERS_SEED").map_or(SEED, |seed| seed.parse().unwrap());
     let (targets, next) = (targets().collect::<Vec<_>>(), AtomicUsize::new(0));
     // Memory is counted by thread, so the decoders can share the processors.

@@ -89,7 +89,7 @@ fn listed(page: &str) -> Vec<(String, u64)> {
 }
 
 #[test]
-fn the_page_has_every_limit_of_the_code_with_its_value() {
+fn limits_page_lists_every_limit_with_its_value() {
     let page = project_file("docs/limits.md");
     let rows = listed(&page);
     for (place, limit) in &rows {
@@ -124,7 +124,7 @@ fn the_page_has_every_limit_of_the_code_with_its_value() {
 }
 
 #[test]
-fn the_settings_of_the_page_have_their_defaults_and_its_metrics_exist() {
+fn limits_page_has_correct_defaults_and_existing_metrics() {
     let (page, settings, metrics) = (
         project_file("docs/limits.md"),
         project_file("docs/configuration.md"),

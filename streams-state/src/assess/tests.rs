@@ -27,7 +27,7 @@ fn log(log_start: i64, high_watermark: i64, cleanup: Cleanup) -> ChangelogFacts 
 }
 
 #[test]
-fn rule_2_1_the_end_at_the_position_is_current() {
+fn rule_2_1_store_at_the_log_end_is_current() {
     assert_eq!(
         assess(Some(&at(10, false)), &log(0, 10, Cleanup::Compact), NOW),
         Verdict::Current
@@ -159,7 +159,7 @@ fn rule_2_4_compacted_log_starting_past_position_forces_full_restore() {
 }
 
 #[test]
-fn rule_2_4c_a_recreated_topic_stops() {
+fn rule_2_4c_recreated_changelog_stops_the_task() {
     let facts = ChangelogFacts {
         topic_id: Some([2; 16]),
         ..log(0, 10, Cleanup::Compact)
@@ -176,7 +176,7 @@ fn rule_2_4c_a_recreated_topic_stops() {
 }
 
 #[test]
-fn rule_2_4d_a_position_beyond_the_end_stops() {
+fn rule_2_4d_position_beyond_log_end_stops_the_task() {
     let stop = Verdict::Stop {
         reason: StopReason::PositionBeyondEnd { position: 11, end: 10 },
     };

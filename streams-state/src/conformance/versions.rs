@@ -233,7 +233,7 @@ mod tests {
     use crate::versioned::VersionLayout;
 
     #[test]
-    fn versions_in_memory_are_those_of_the_model() {
+    fn in_memory_versions_match_the_model() {
         versioned_store(400, || {
             let layout = VersionLayout {
                 history_retention_ms: HISTORY_MS,
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn an_epoch_that_is_dropped_takes_the_time_it_observed_with_it() {
+    fn dropping_an_epoch_rolls_back_observed_stream_time() {
         let mut state = TaskState::in_memory("0_0", vec![spec()]).unwrap();
         state.version_put(ID, b"k", 10, Some(b"a")).unwrap();
         state.freeze().unwrap();

@@ -75,7 +75,7 @@ fn drop_unlocks_the_directory_despite_a_duplicated_lock_file_descriptor() {
 }
 
 #[test]
-fn rule_5_5_a_java_application_directory_is_refused_untouched() {
+fn rule_5_5_java_application_directory_is_rejected_unmodified() {
     let place = Place::new();
     let state_dir = place.root.path().join("state");
     fs::create_dir_all(state_dir.join("0_1/rocksdb/counts")).unwrap();
@@ -103,7 +103,7 @@ fn rule_5_5_java_state_files_are_untouched() {
 }
 
 #[test]
-fn rule_5_5_a_newer_format_is_refused_untouched() {
+fn rule_5_5_newer_format_is_rejected_unmodified() {
     let place = Place::new();
     fs::create_dir_all(place.folder()).unwrap();
     fs::write(
@@ -121,7 +121,7 @@ fn rule_5_5_a_newer_format_is_refused_untouched() {
 }
 
 #[test]
-fn a_foreign_folder_is_refused_untouched() {
+fn foreign_directory_is_rejected_unmodified() {
     for (file, text) in [("notes.txt", "mine"), ("format", "something else")] {
         let place = Place::new();
         fs::create_dir_all(place.folder()).unwrap();
@@ -164,7 +164,7 @@ fn the_remains_of_a_cleaned_directory_are_set_aside() {
 }
 
 #[test]
-fn a_crash_at_the_very_first_start_is_no_foreign_folder() {
+fn directory_opens_after_a_crash_during_first_start() {
     let place = Place::new();
     fs::create_dir_all(place.folder()).unwrap();
     fs::write(place.folder().join("lock"), "").unwrap();
@@ -221,7 +221,7 @@ fn rule_6_5_an_unreadable_identity_is_replaced() {
 }
 
 #[test]
-fn a_given_process_id_overrides_and_fixes_the_members() {
+fn configured_process_id_overrides_identity_and_determines_member_ids() {
     let place = Place::new();
     drop(place.open().unwrap());
     let config = || StateDirectoryConfig {
@@ -340,7 +340,7 @@ fn rule_6_1_renewed_member_gets_new_id_and_old_one_leaves() {
 }
 
 #[test]
-fn a_temporary_folder_is_warned_about() {
+fn temporary_directory_causes_a_warning() {
     let place = Place::new();
     let directory = place.open().unwrap();
     assert!(
@@ -352,7 +352,7 @@ fn a_temporary_folder_is_warned_about() {
 }
 
 #[test]
-fn rule_1_4_a_task_is_open_once_only() {
+fn rule_1_4_task_cannot_be_opened_twice() {
     let place = Place::new();
     let directory = place.open().unwrap();
     let specs = || vec![StoreSpec::key_value("counts").in_memory()];
@@ -411,7 +411,7 @@ fn a_full_disk_names_the_file_and_the_remedy() {
 }
 
 #[test]
-fn an_application_id_that_is_no_folder_name_is_refused() {
+fn application_id_must_be_a_valid_directory_name() {
     let place = Place::new();
     for id in ["", "..", "a/b"] {
         let config = StateDirectoryConfig {

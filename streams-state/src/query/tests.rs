@@ -107,7 +107,7 @@ fn in_pages(ask: impl Fn(&PageOf) -> StorePage, rows: usize) -> Vec<StoreRow> {
 }
 
 #[test]
-fn pages_of_any_size_are_the_whole_answer() {
+fn paged_results_equal_the_full_result_for_any_page_size() {
     let mut state = state();
     commit(&mut state);
     let snapshot = state.snapshot().unwrap();
@@ -122,7 +122,7 @@ fn pages_of_any_size_are_the_whole_answer() {
 }
 
 #[test]
-fn a_page_ends_when_its_bytes_are_reached() {
+fn page_ends_at_its_byte_limit() {
     let mut state = state();
     commit(&mut state);
     let all = StoreQuery::Prefix { prefix: Vec::new() };
@@ -135,7 +135,7 @@ fn a_page_ends_when_its_bytes_are_reached() {
 }
 
 #[test]
-fn only_the_state_itself_shows_what_is_not_committed() {
+fn uncommitted_rows_are_visible_in_state_but_not_in_snapshots() {
     let mut state = state();
     for (store, question, expected) in queries() {
         let of = PageOf::default();
@@ -154,7 +154,7 @@ fn only_the_state_itself_shows_what_is_not_committed() {
 }
 
 #[test]
-fn a_question_for_another_kind_names_both() {
+fn wrong_store_kind_error_has_both_kinds() {
     let state = state();
     let (question, of) = (StoreQuery::Get { key: b"a".to_vec() }, PageOf::default());
     let error = state.snapshot().unwrap().query("windows", &question, &of).unwrap_err();
@@ -174,7 +174,7 @@ fn a_question_for_another_kind_names_both() {
 }
 
 #[test]
-fn a_held_snapshot_stands_still_and_ends_with_its_task() {
+fn held_snapshot_is_stable_until_its_task_closes() {
     let mut state = state();
     commit(&mut state);
     let reader = state.reader();

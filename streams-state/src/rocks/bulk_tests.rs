@@ -173,7 +173,7 @@ fn rule_2_9_cleanly_stopped_restore_keeps_its_progress() {
 }
 
 #[test]
-fn rule_2_9_a_second_begin_forgets_the_files_of_the_first() {
+fn rule_2_9_restarted_full_restore_discards_earlier_files() {
     let root = tempfile::tempdir().unwrap();
     let (mut state, id) = open(root.path(), 1_000);
     state.begin_full_restore(id).unwrap();
@@ -215,7 +215,7 @@ fn rule_2_9_concurrently_written_files_keep_the_latest_values() {
 }
 
 #[test]
-fn rule_2_9_windows_that_are_over_are_not_restored() {
+fn rule_2_9_expired_windows_are_not_restored() {
     let spec = StoreSpec::window("w", 60_000, false).with_buckets_of(1_000);
     let root = tempfile::tempdir().unwrap();
     let mut state = TaskState::open(&directory(root.path()), "0_0", vec![spec]).unwrap();

@@ -84,7 +84,7 @@ fn checkpoint_during_applies_has_all_stores_at_one_epoch() {
 }
 
 #[test]
-fn a_state_that_is_being_restored_is_not_copied() {
+fn state_is_not_checkpointed_during_a_full_restore() {
     let root = tempfile::tempdir().unwrap();
     let here = directory(root.path());
     let mut state = TaskState::open(&here, "0_0", specs()).unwrap();
@@ -103,7 +103,7 @@ fn a_state_that_is_being_restored_is_not_copied() {
 }
 
 #[test]
-fn a_state_is_still_copied_after_a_store_has_left_its_disk() {
+fn checkpoint_omits_stores_that_are_no_longer_persistent() {
     let one = || StoreSpec::key_value("one");
     for now in [vec![one()], vec![one(), StoreSpec::key_value("two").in_memory()]] {
         let root = tempfile::tempdir().unwrap();
@@ -119,7 +119,7 @@ fn a_state_is_still_copied_after_a_store_has_left_its_disk() {
 }
 
 #[test]
-fn state_comes_from_elsewhere_only_where_there_is_none() {
+fn snapshot_is_imported_only_without_local_state() {
     let root = tempfile::tempdir().unwrap();
     let here = directory(root.path());
     // An interrupted attempt leaves its files for the next one, and the task without state.

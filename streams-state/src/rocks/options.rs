@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_8_the_log_of_a_task_ends_at_its_share() {
+    fn rule_2_8_write_ahead_log_is_limited_per_task() {
         const EPOCH_BYTES: u64 = 64 << 10;
         for (tasks, share) in [(4, 8_u64 << 20), (16, 4 << 20)] {
             let root = tempfile::tempdir().unwrap();

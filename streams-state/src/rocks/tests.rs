@@ -162,7 +162,7 @@ fn rule_2_6_in_memory_store_loses_position_with_its_rows() {
 }
 
 #[test]
-fn a_store_left_in_a_restore_from_zero_begins_empty_again() {
+fn interrupted_full_restore_without_files_restarts_empty() {
     let home = Home::new();
     let mut state = home.open();
     let id = state.store_id("counts").unwrap();
@@ -225,7 +225,7 @@ fn a_finished_full_restore_is_kept() {
 }
 
 #[test]
-fn a_half_removed_database_is_put_aside_and_counted() {
+fn half_removed_database_is_set_aside_and_counted() {
     let home = Home::new();
     let mut state = home.open();
     commit(&mut state, b"k", Some(b"1"), 3);
@@ -280,7 +280,7 @@ pub(super) fn flush(state: &TaskState) {
 }
 
 #[test]
-fn corruption_found_while_reading_is_put_aside_at_the_next_start() {
+fn store_found_corrupt_on_read_is_set_aside_at_restart() {
     let home = Home::new();
     let mut state = home.open();
     for n in 0..2_000_u32 {
@@ -361,7 +361,7 @@ fn home_kind_change(home: Home, state: TaskState) -> Result<TaskState, StateErro
 }
 
 #[test]
-fn a_live_snapshot_keeps_its_rows_and_the_task_busy() {
+fn live_snapshot_keeps_its_rows_and_blocks_closing_the_task() {
     let home = Home::new();
     let directory = directory(home.root.path());
     let specs = || vec![StoreSpec::key_value("counts")];
@@ -395,7 +395,7 @@ fn every_property_of_the_list_is_known_to_rocksdb() {
 }
 
 #[test]
-fn errors_are_named_for_what_they_mean() {
+fn rocksdb_errors_are_classified_and_identify_the_task() {
     let scope = super::Scope {
         task: "0_0".to_owned(),
         path: PathBuf::from("/state/app/rust-v1/0_0"),

@@ -30,7 +30,7 @@ fn open(root: &std::path::Path) -> TaskState {
 }
 
 #[test]
-fn versions_over_rocksdb_are_those_of_the_model() {
+fn rocksdb_versions_match_the_model() {
     let families = Families::new();
     let layout = VersionLayout {
         history_retention_ms: HISTORY_MS,
@@ -40,7 +40,7 @@ fn versions_over_rocksdb_are_those_of_the_model() {
 }
 
 #[test]
-fn versions_ends_and_the_observed_time_outlive_the_process() {
+fn versions_expiry_times_and_observed_time_survive_reopening() {
     let root = tempfile::tempdir().unwrap();
     let mut state = open(root.path());
     let (versions, dying) = (state.store_id("versions").unwrap(), state.store_id("dying").unwrap());
@@ -115,7 +115,7 @@ fn interrupted_full_restore_resumes_with_its_versions() {
 }
 
 #[test]
-fn a_store_that_becomes_versioned_under_its_old_name_is_refused() {
+fn reopening_an_unversioned_store_as_versioned_is_rejected() {
     let root = tempfile::tempdir().unwrap();
     let plain = vec![StoreSpec::key_value("versions")];
     TaskState::open(&directory(root.path()), "0_0", plain)

@@ -18,7 +18,7 @@ fn as_of(store: &mut Versioned<MemoryStore>, time: i64) -> Option<(Vec<u8>, i64,
 }
 
 #[test]
-fn updates_out_of_order_find_their_place_among_the_versions() {
+fn out_of_order_updates_are_inserted_by_timestamp() {
     let mut store = store(100);
     assert_eq!(store.put(b"k", 50, Some(b"b")).unwrap(), VersionPut::Latest);
     assert_eq!(store.put(b"k", 20, Some(b"a")).unwrap(), VersionPut::Before(50));
@@ -86,7 +86,7 @@ fn the_newest_version_never_expires_but_a_tombstone_does() {
 }
 
 #[test]
-fn keys_that_begin_alike_do_not_meet() {
+fn keys_with_a_common_prefix_do_not_collide() {
     let mut store = store(1_000);
     let long = [b"k".as_slice(), &15_i64.to_be_bytes()].concat();
     for key in [b"k".as_slice(), &long, b"k\0"] {

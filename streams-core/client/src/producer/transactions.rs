@@ -301,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_has_the_time_that_librdkafka_gives_it() {
+    fn record_timeout_matches_the_librdkafka_delivery_timeout() {
         for (given, record_ms) in [
             (&[][..], 60_000),
             (&[("transaction.timeout.ms", "10000")], 10_000),

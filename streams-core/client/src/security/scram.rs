@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_without_the_right_proof_is_refused() {
+    fn invalid_server_signature_is_rejected() {
         let mut scram = login("pencil");
         assert!(scram.check(SERVER_LAST.as_bytes()).is_err(), "before any exchange");
         scram.last(SERVER_FIRST.as_bytes()).unwrap();

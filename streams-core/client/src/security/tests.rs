@@ -175,7 +175,7 @@ fn plain_login_follows_rfc_4616_and_returns_the_session_lifetime() {
 }
 
 #[test]
-fn a_refused_password_says_what_to_check_and_not_the_password() {
+fn rejected_login_error_has_a_remedy_and_omits_the_password() {
     for mechanism in ["PLAIN", "SCRAM-SHA-512"] {
         let text = refusal(
             &by_password(mechanism),
@@ -211,7 +211,7 @@ fn unsupported_mechanism_and_non_sasl_listener_have_different_errors() {
 
 /// A broker that does not know the password cannot impersonate one that does.
 #[test]
-fn a_broker_without_the_users_verifier_is_refused() {
+fn login_fails_if_the_broker_signature_is_wrong() {
     struct Impostor(usize);
     impl Exchange for Impostor {
         type Error = &'static str;
@@ -237,7 +237,7 @@ fn a_broker_without_the_users_verifier_is_refused() {
 }
 
 #[test]
-fn a_token_is_said_as_rfc_7628_has_it_with_its_extensions() {
+fn token_and_extensions_are_encoded_per_rfc_7628() {
     let mut token = OAuthBearerToken::new("a.b.c", 5, "ann");
     token.extensions.insert("pool".to_owned(), "x".to_owned());
     let mut script = Script::of([sasl_response("", 0)]);
@@ -257,7 +257,7 @@ fn rejected_token_is_acknowledged_and_reported_without_the_token() {
 }
 
 #[test]
-fn a_token_that_cannot_be_got_may_come_later() {
+fn token_provider_failure_is_reported_as_a_missing_token() {
     match log_in(&by_token(Err("the issuer is down")), &mut Script::default()) {
         Err(LoginFailure::NoToken(reason)) => assert_eq!(reason, "the issuer is down"),
         other => panic!("{other:?}"),

@@ -159,7 +159,7 @@ fn properties_and_setters_produce_equal_configs() {
 }
 
 #[test]
-fn an_unknown_key_names_the_nearest_one() {
+fn unknown_key_error_suggests_the_nearest_key() {
     for (wrong, near) in [
         ("comit.interval.ms", "commit.interval.ms"),
         ("consumer.max.pol.records", "consumer.max.poll.records"),
@@ -317,7 +317,7 @@ fn the_new_name_wins_over_the_deprecated_one() {
 }
 
 #[test]
-fn a_temporary_state_directory_is_warned_of() {
+fn temporary_state_directory_causes_a_warning() {
     let warnings = StreamsConfig::new("app", "localhost:9092").validate().unwrap();
     assert_eq!(warnings.len(), 1);
     assert_eq!(warnings[0].key, "state.dir");

@@ -177,7 +177,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_has_no_place_is_no_dead_letter() {
+    fn record_without_valid_origin_headers_is_not_a_dead_letter() {
         assert_eq!(FailedRecord::of(None, None, 0, Headers::empty()), None);
         let mut broken = headers("in", 0, 3, "x");
         broken.add("__streams.errors.offset", Some(b"three"));

@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn wall_clock_fires_one_interval_after_its_making() {
+    fn wall_clock_punctuation_first_fires_after_one_interval() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::WallClockTime, 100, 1_000, callback());
         assert!(queue.take_due(PunctuationType::WallClockTime, 1_099).is_none());

@@ -143,7 +143,7 @@ fn publish(metrics: &mut ThreadMetrics, status: &CoreStatus) {
 }
 
 #[test]
-fn counters_are_told_the_difference_since_the_last_round() {
+fn counters_increase_by_the_delta_since_the_last_round() {
     let seen = published(|metrics| {
         for processed in [30, 30, 50] {
             publish(metrics, &status(processed, 2, TaskPhase::Running));
@@ -162,7 +162,7 @@ fn counters_are_told_the_difference_since_the_last_round() {
 }
 
 #[test]
-fn a_producer_may_be_fenced_before_any_is_made_anew() {
+fn fencing_is_counted_before_the_producer_is_replaced() {
     let mut status = status(0, 0, TaskPhase::Starting);
     status.totals.producers_fenced = 1;
     let seen = published(|metrics| publish(metrics, &status));
@@ -403,7 +403,7 @@ fn meters(level: RecordingLevel) -> std::rc::Rc<TaskMeters> {
 }
 
 #[test]
-fn meters_show_under_javas_labels() {
+fn meters_are_published_with_java_labels() {
     let seen = published(|metrics| {
         let status = status(4, 0, TaskPhase::Running);
         let meters = meters(RecordingLevel::Info);
@@ -447,7 +447,7 @@ fn meters_show_under_javas_labels() {
 }
 
 #[test]
-fn stores_are_timed_from_debug_on_under_their_scope() {
+fn debug_level_publishes_store_latency_with_the_scope_label() {
     let seen = published_at(RecordingLevel::Debug, |metrics| {
         publish(metrics, &status(4, 0, TaskPhase::Running));
         metrics.publish_meters(
@@ -462,7 +462,7 @@ fn stores_are_timed_from_debug_on_under_their_scope() {
 }
 
 #[test]
-fn an_in_memory_store_shows_its_rows_and_what_is_not_committed() {
+fn in_memory_store_reports_keys_and_uncommitted_bytes() {
     let specs = vec![streams_state::StoreSpec::key_value("rows").in_memory()];
     let mut state = streams_state::TaskState::in_memory("0_1", specs).unwrap();
     let id = state.store_id("rows").unwrap();

@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_version_stops_the_task_and_says_where() {
+    fn unknown_version_error_has_the_topic_and_offset() {
         let refused = replay(&mut state(), 0, &[(b"a", Some(b"?"), Some(&[9]))]).unwrap_err();
         let text = refused.to_string();
         assert!(

@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn an_input_without_a_commit_is_left_even_if_it_is_empty() {
+    fn empty_input_without_a_commit_counts_as_remaining() {
         let at = |partition| TopicPartition::new("in", partition);
         let ends = [(at(0), 0), (at(1), 7), (at(2), 3)];
         let committed = BTreeMap::from([(at(1), 5), (at(2), 9)]);

@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_told_that_the_global_thread_is_replaced() {
+    fn replacing_the_global_thread_shuts_down_the_client_instead() {
         let reaction = FailureLog::default().react(0, failure_at(1), ReplaceThread, 0);
         assert!(
             matches!(reaction, ThreadFailureAction::ShutdownClient(_)),
@@ -385,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn the_other_answers_are_followed_at_once() {
+    fn shutdown_responses_take_effect_immediately() {
         let mut log = FailureLog::default();
         assert!(matches!(
             log.react(1, failure_at(1), ShutdownClient, 0),

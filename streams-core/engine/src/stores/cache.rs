@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn forgetting_takes_clean_entries_alone_and_their_slots_are_used_again() {
+    fn forget_removes_only_clean_entries_and_frees_their_slots() {
         let mut cache = Cache::default();
         let slots = [b"a", b"b", b"c"].map(|key| cache.insert(key, Held::Value(1, 0), 8));
         cache.mark_dirty(slots[0], &RecordContext::of_punctuation(5), 5, Headers::empty());
@@ -349,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn slots_are_used_again_and_dirty_entries_stay() {
+    fn slots_are_reused_and_dirty_entries_are_not_evicted() {
         let mut cache = Cache::default();
         let first = cache.insert(b"a", Held::Value(1, 0), 8);
         let second = cache.insert(b"b", Held::Value(2, 0), 8);

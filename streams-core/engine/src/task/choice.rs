@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_seed_changes_the_choice_among_equal_event_times_and_no_other() {
+    fn seed_affects_only_ties_between_equal_timestamps() {
         let mut ties = Ties::of(7);
         let equal: Vec<_> = (0..64)
             .map(|_| smallest_head(&queues([&[5], &[5]]), &mut ties))

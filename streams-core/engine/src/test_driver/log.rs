@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_deleted_is_still_history_and_what_was_truncated_is_not() {
+    fn history_keeps_deleted_records_but_not_truncated_ones() {
         let mut log = Log::default();
         for value in ["a", "b", "c"] {
             log.append(record(value), None);
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn aborted_records_are_passed_over_and_the_position_moves_past_their_marker() {
+    fn read_committed_skips_aborted_records_and_their_marker() {
         let mut log = Log::default();
         log.append(record("a"), Some(1));
         log.end(1, false);

@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_empty_topology_is_its_header() {
+    fn empty_topology_description_is_only_the_header() {
         assert_eq!(Topology::new().describe(), "Topologies:\n ");
     }
 
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_connection_to_a_global_store_does_not_show() {
+    fn description_omits_connections_to_global_stores() {
         let topology = topology(&["global g: tg gs gp", "source s: t", "proc p < s [g own]"]);
         let text = topology.describe();
         assert!(text.contains("Processor: gp (stores: [g])"), "{text}");
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ladder_of_diamonds_is_described_at_once() {
+    fn describing_chained_diamonds_does_not_take_exponential_time() {
         // 2^60 ways from top to bottom: walking them all would not end.
         let mut lines = vec!["source n0: t".to_owned()];
         for rung in 0..60 {

@@ -59,7 +59,7 @@ fn plan_prefixes_internal_topics_and_separates_global_stores() {
 }
 
 #[test]
-fn a_source_topic_as_changelog_is_not_made() {
+fn source_topic_changelog_needs_no_internal_topic() {
     let mut topology = topology(&["source s: t", "proc p < s [unlogged]"]);
     topology.stores.get_mut("unlogged").unwrap().changelog = None;
     let mut table = store("table");
@@ -75,7 +75,7 @@ fn a_source_topic_as_changelog_is_not_made() {
 }
 
 #[test]
-fn a_name_that_is_too_long_with_the_application_id_is_refused() {
+fn prefixed_topic_name_that_is_too_long_is_rejected() {
     let store_name = "s".repeat(236);
     let topology = topology(&["source s: t", &format!("proc p < s [{store_name}]")]);
     assert!(topology.plan("ap", &InternalTopicDefaults::default()).is_ok());

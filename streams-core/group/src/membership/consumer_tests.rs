@@ -72,7 +72,7 @@ fn tasks_follow_the_topic_with_the_most_partitions() {
 }
 
 #[test]
-fn a_partition_counts_as_given_up_when_its_task_is() {
+fn partition_stays_owned_until_its_task_is_released() {
     let mut group = group();
     group.on_topics(ready(), 0);
     group.response(assigned(1, Some(vec![of(ORDERS, &[0, 1, 2, 3]), of(RATES, &[0, 1])])));
@@ -86,7 +86,7 @@ fn a_partition_counts_as_given_up_when_its_task_is() {
 }
 
 #[test]
-fn tasks_wait_for_missing_topics_and_come_without_a_new_assignment() {
+fn tasks_start_without_reassignment_once_missing_topics_exist() {
     let missing = Status {
         code: StatusCode::MissingSourceTopics,
         detail: "Source topics rates are missing.".to_owned(),

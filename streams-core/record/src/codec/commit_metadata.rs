@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn too_long_and_unreadable_metadata_is_refused() {
+    fn oversized_or_malformed_metadata_is_rejected() {
         let mut metadata = CommitMetadata::default();
         metadata.raise(&"n".repeat(4000), 1);
         assert!(metadata.encode().is_err());

@@ -51,13 +51,13 @@ proptest! {
     }
 
     #[test]
-    fn random_text_is_no_panic_as_commit_metadata(text in ".{0,60}") {
+    fn commit_metadata_decoder_never_panics_on_random_text(text in ".{0,60}") {
         let _ = CommitMetadata::decode(&text);
     }
 
     /// A decoder that trusted the count would allocate gigabytes here.
     #[test]
-    fn a_huge_count_is_refused_without_room_being_made(count in 1_000_000i32.., first in 0u8..2) {
+    fn huge_element_count_is_rejected(count in 1_000_000i32.., first in 0u8..2) {
         let mut bytes = vec![first];
         bytes.extend_from_slice(&0i32.to_be_bytes());
         bytes.extend_from_slice(&count.to_be_bytes());

@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn a_format_names_the_bytes_and_not_the_type() {
+    fn format_identifies_the_encoding_not_the_rust_type() {
         assert_eq!(of::<String>().format, "string");
         assert_eq!(of::<Arc<str>>().format, "string");
         assert_eq!(of::<Option<i64>>().format, "long");

@@ -17,19 +17,19 @@ fn round_trip<T: DefaultSerde + PartialEq + Debug>(value: T) {
 }
 
 #[test]
-fn a_null_for_a_plain_type_proposes_the_option() {
+fn null_for_a_non_optional_type_suggests_option() {
     let error = i64::shared().deserialize("t", None).unwrap_err();
     assert!(error.to_string().contains("read it as `Option<i64>`"), "{error}");
 }
 
 #[test]
-fn a_wrong_length_says_both_lengths() {
+fn length_error_has_expected_and_actual_lengths() {
     let error = i64::shared().deserialize("t", Some(&[0; 4])).unwrap_err();
     assert_eq!(error.to_string(), "i64 requires 8 bytes, got 4");
 }
 
 #[test]
-fn bytes_that_are_not_the_type_are_refused() {
+fn malformed_bytes_are_rejected() {
     assert!(bool::shared().deserialize("t", Some(&[2])).is_err());
     assert!(String::shared().deserialize("t", Some(&[0xff])).is_err());
     assert!(<()>::shared().deserialize("t", Some(&[])).is_err());
@@ -44,7 +44,7 @@ fn bytes_that_are_not_the_type_are_refused() {
 }
 
 #[test]
-fn json_that_cannot_be_written_leaves_nothing_behind() {
+fn failed_json_serialization_leaves_the_buffer_unchanged() {
     let mut out = b"before".to_vec();
     let map = std::collections::BTreeMap::from([(vec![1u8], 1)]);
     assert!(Json::new().serialize("t", &map, &mut out).is_err());
@@ -52,7 +52,7 @@ fn json_that_cannot_be_written_leaves_nothing_behind() {
 }
 
 #[test]
-fn a_window_that_would_end_after_the_end_of_time_ends_there() {
+fn window_end_saturates_at_the_maximum_timestamp() {
     let mut bytes = b"k".to_vec();
     bytes.extend_from_slice(&(i64::MAX - 5).to_be_bytes());
     let read = TimeWindowed::of_size(Utf8, 10).deserialize("t", Some(&bytes)).unwrap();
@@ -94,7 +94,7 @@ fn a_windowed_null_is_a_null() {
 }
 
 #[test]
-fn a_null_in_a_list_of_plain_elements_is_refused() {
+fn null_in_a_list_of_non_optional_elements_is_rejected() {
     let mut bytes = Vec::new();
     List(OptionSerde(Long))
         .serialize("t", &vec![None, Some(1)], &mut bytes)
@@ -144,7 +144,7 @@ proptest! {
 
 /// A source deserializes successive records into the same value, so nothing from the previous one may remain.
 #[test]
-fn reading_into_a_value_gives_what_reading_anew_gives() {
+fn deserialize_into_matches_deserialize() {
     fn same<T: PartialEq + std::fmt::Debug + 'static>(serde: &dyn Serde<T>, inputs: &[Option<&[u8]>]) {
         for first in inputs {
             let Ok(mut held) = serde.deserialize("t", *first) else {

@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn the_parts_of_all_threads_are_the_whole_whatever_their_number() {
+    fn thread_quotas_sum_to_the_budget_for_any_thread_count() {
         let memory = MemoryBudget::of(1 << 30).with_caches(100 << 20);
         let shares = MemoryQuotas::new(1);
         for threads in [1, 2, 4, 5] {

@@ -115,7 +115,7 @@ fn versions_keep_task_time_order_and_exclude_late_records() {
 }
 
 #[test]
-fn what_can_not_be_known_is_in_the_way() {
+fn ambiguous_or_incomplete_facts_block_resharding() {
     let known = with_store(StoreSpec::key_value("s"));
     let in_the_way = |topology: &Topology, facts: &Facts| plan(topology, facts).obstacles;
     let misplaced = take(&mut plan(&known, &facts(4)).moves[0].rows(), 0, &key_of(1), 0);

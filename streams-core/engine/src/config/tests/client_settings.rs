@@ -18,7 +18,7 @@ fn most_specific_client_prefix_wins() {
 }
 
 #[test]
-fn what_the_library_depends_on_wins_with_a_warning() {
+fn required_client_settings_override_user_values_with_a_warning() {
     let pairs = [
         ("consumer.enable.auto.commit", "true"),
         ("producer.transactional.id", "mine"),
@@ -41,7 +41,7 @@ fn what_the_library_depends_on_wins_with_a_warning() {
 }
 
 #[test]
-fn a_main_consumer_is_as_the_shell_needs_it() {
+fn main_consumer_has_the_required_properties() {
     let expected = [
         ("allow.auto.create.topics", "false"),
         ("auto.offset.reset", "error"),
@@ -107,7 +107,7 @@ fn a_request_times_out_before_its_transaction() {
 }
 
 #[test]
-fn a_producers_times_stay_within_its_transactions() {
+fn producer_timeouts_are_capped_by_the_transaction_timeout() {
     let pairs = [
         ("request.timeout.ms", "40000"),
         ("producer.delivery.timeout.ms", "2147483647"),
@@ -129,7 +129,7 @@ fn a_producers_times_stay_within_its_transactions() {
 }
 
 #[test]
-fn logins_that_cannot_work_are_told_before_anything_starts() {
+fn invalid_sasl_settings_fail_validation() {
     let sasl = ("security.protocol", "SASL_SSL");
     let problems = |pairs: &[(&str, &str)]| parsed(pairs).map_err(|error| error.to_string());
     for (pairs, word) in [

@@ -12,7 +12,7 @@ fn bytes_are_counted_as_javas_clients_count_them() {
 }
 
 #[test]
-fn a_task_made_anew_goes_on_with_the_same_meters() {
+fn repeated_lookups_return_the_same_meters() {
     let meters = TaskMeters::default();
     meters.node("a").records.set(5);
     assert_eq!(meters.node("a").records.get(), 5);
@@ -22,7 +22,7 @@ fn a_task_made_anew_goes_on_with_the_same_meters() {
 }
 
 #[test]
-fn at_info_no_record_reads_the_clock() {
+fn clock_is_read_at_debug_level_but_not_at_info() {
     thread_local!(static READS: Cell<u64> = const { Cell::new(0) });
     for (level, reads) in [(RecordingLevel::Info, 0), (RecordingLevel::Debug, 2)] {
         READS.set(0);

@@ -67,7 +67,7 @@ fn task_reports_lag_per_input_until_revoked() {
 }
 
 #[test]
-fn requests_without_an_answer_add_up_over_producers() {
+fn request_timeouts_accumulate_across_producers() {
     let seen = published(|metrics| {
         for (client, timeouts) in [("first", 3), ("first", 5), ("first", 4), ("second", 1)] {
             let client = client.to_owned();
@@ -108,7 +108,7 @@ fn rebalances_are_counted_and_their_age_grows() {
 }
 
 #[test]
-fn the_open_transaction_has_an_age_and_none_has_not() {
+fn transaction_age_is_zero_unless_a_transaction_is_open() {
     let seen = Seen::default();
     let age = || seen.gauge("kafka_streams_thread_transaction_open_age{thread_id=t-1}");
     ::metrics::with_local_recorder(&seen, || {

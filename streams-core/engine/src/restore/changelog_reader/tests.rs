@@ -130,7 +130,7 @@ fn rule_5_3_restore_ends_at_target_offset_not_at_eof() {
 }
 
 #[test]
-fn a_restore_that_nobody_waits_for_ends_and_gives_its_state_back() {
+fn unwanted_restore_is_cancelled_and_releases_its_partition() {
     let (mut restores, ids) = started(&[3, 3]);
     restores.take(rows(ids[0], 0..1));
     let ended = restores.round(0, |task, _| task.partition == 1, || {});
@@ -140,7 +140,7 @@ fn a_restore_that_nobody_waits_for_ends_and_gives_its_state_back() {
 }
 
 #[test]
-fn a_fetch_that_fails_ends_the_restores_that_it_concerns() {
+fn fetch_error_ends_only_the_affected_restores() {
     let (mut restores, ids) = started(&[3, 3, 3]);
     restores.take(failed(None, FetchErrorKind::Transport));
     assert_eq!(round(&mut restores), []);
@@ -157,7 +157,7 @@ fn a_fetch_that_fails_ends_the_restores_that_it_concerns() {
 }
 
 #[test]
-fn a_lost_consumer_ends_all_restores_behind_what_was_applied() {
+fn consumer_failure_ends_all_restores_at_their_applied_offsets() {
     let (mut restores, ids) = started(&[3, 3]);
     restores.take(rows(ids[0], 0..2));
     assert_eq!(round(&mut restores), []);
@@ -176,7 +176,7 @@ fn a_lost_consumer_ends_all_restores_behind_what_was_applied() {
 }
 
 #[test]
-fn a_restore_whose_assignment_fails_ends_alone() {
+fn failed_assignment_ends_only_its_own_restore() {
     let (mut restores, _) = started(&[3, 3]);
     let failure = CallFailure {
         class: FailureClass::Stop,
@@ -190,7 +190,7 @@ fn a_restore_whose_assignment_fails_ends_alone() {
 }
 
 #[test]
-fn each_step_of_a_restore_is_told_to_who_wants_to_know() {
+fn restore_events_are_recorded_only_when_enabled() {
     let steps = |wanted: bool| {
         let (mut restores, ids) = {
             let mut restores = ChangelogReader::default();
@@ -221,7 +221,7 @@ fn each_step_of_a_restore_is_told_to_who_wants_to_know() {
 }
 
 #[test]
-fn the_time_that_is_left_follows_from_the_speed() {
+fn remaining_time_is_estimated_from_the_restore_rate() {
     let (mut restores, ids) = started(&[1_000]);
     assert_eq!(restores.progress().next().unwrap().1.left_ms, None);
     restores.take(rows(ids[0], 0..200));

@@ -326,7 +326,7 @@ fn a_deleted_repartition_topic_stops_the_instance_that_has_read_it() {
 }
 
 #[test]
-fn each_sub_topology_is_judged_by_its_own_marks() {
+fn each_subtopology_is_audited_against_its_own_marks() {
     let with = |first, second| ["source s: in", first, "source t: other", second];
     let cluster = || {
         Cluster::new()
@@ -347,7 +347,7 @@ fn each_sub_topology_is_judged_by_its_own_marks() {
 }
 
 #[test]
-fn the_copy_judges_offsets_that_were_set_manually() {
+fn manual_offsets_are_checked_against_the_offset_copy() {
     let set = |input, id| {
         let cluster = Cluster::new().processed().by_hand("in", 0, input).by_hand(R, 0, 0);
         cluster.copy("in", 3, None).copy(R, 0, Some(id))

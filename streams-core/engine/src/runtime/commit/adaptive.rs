@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn news_of_an_earlier_commit_is_not_taken_for_the_last() {
+    fn marker_report_for_an_earlier_commit_is_ignored() {
         let mut pace = after(30, 30);
         pace.watched();
         pace.committed(30);

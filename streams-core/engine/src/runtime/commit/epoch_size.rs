@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_11_epochs_that_are_not_full_prove_nothing() {
+    fn rule_1_11_partial_epochs_do_not_raise_the_size_limit() {
         let mut size = EpochSize::default();
         size.processed(80);
         size.timed_out();

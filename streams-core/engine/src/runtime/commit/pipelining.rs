@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_that_is_told_without_a_record_says_nothing() {
+    fn time_update_without_a_record_does_not_suspend_pipelining() {
         let mut pipelining = Pipelining::default();
         pipelining.on_time_update(1_000_000);
         assert!(pipelining.may(TIMEOUT_MS));

@@ -118,7 +118,7 @@ fn a_torn_commit_is_found_between_whole_and_aborted_ones() {
 }
 
 #[test]
-fn compacted_aborted_records_are_not_taken_for_committed() {
+fn compacted_aborted_records_are_not_reported_as_a_torn_commit() {
     let mut writer = Writer::new();
     writer.run(true, MarkerFate::Written);
     writer.run(false, MarkerFate::Written);

@@ -77,7 +77,7 @@ fn missing_marker_report_delays_a_commit_only_briefly() {
 }
 
 #[test]
-fn nobody_is_asked_about_markers_that_nothing_waits_for() {
+fn markers_are_not_polled_unless_a_commit_waits_for_them() {
     let changes: [(usize, fn(&mut World)); 3] = [
         (0, |_| {}),
         (1, |world| world.core().settings.commit_adaptive = false),

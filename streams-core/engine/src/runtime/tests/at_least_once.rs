@@ -88,7 +88,7 @@ fn a_run_without_a_crash_is_exact_and_has_no_transactions() {
 
 /// All delivery reports arrive before the epoch is applied to the stores, and its offsets are committed last.
 #[test]
-fn rule_2_7_the_offsets_follow_the_state_which_follows_the_changelog() {
+fn rule_2_7_commit_order_is_changelog_then_state_then_offsets() {
     let mut world = started(true);
     let mut order = Vec::new();
     world
@@ -143,7 +143,7 @@ fn kill_at_any_effect_repeats_only_uncommitted_records() {
 }
 
 #[test]
-fn counts_killed_after_any_effect_are_never_too_low_with_any_cache() {
+fn kill_at_any_effect_never_undercounts_with_any_cache_size() {
     for cache_bytes in [0, 1, 1 << 20] {
         let mut whole = world(&counting(), cache_bytes);
         whole.start();
@@ -301,7 +301,7 @@ fn stale_member_epoch_is_refreshed_and_the_commit_retried() {
 }
 
 #[test]
-fn a_member_that_stays_unknown_rewinds_asks_the_group_and_loses_nothing() {
+fn repeated_stale_member_error_heartbeats_once_and_loses_nothing() {
     for counts in [false, true] {
         let mut world = started(counts);
         world
@@ -326,7 +326,7 @@ fn a_member_that_stays_unknown_rewinds_asks_the_group_and_loses_nothing() {
 }
 
 #[test]
-fn a_refusal_that_nothing_mends_stops_the_thread() {
+fn fatal_offset_commit_error_stops_the_thread() {
     let mut world = started(false);
     assert!(world.run(|_, effect| is_offsets(effect)).unwrap());
     let error = world.respond(failure(FailureClass::Stop)).unwrap_err();
@@ -358,7 +358,7 @@ fn failures_of_the_producer_rewind_and_lose_nothing() {
 /// Sent records cannot be recalled. They must be delivered or abandoned before the log end offset is requested, or a
 /// late changelog record would be missing from the store.
 #[test]
-fn what_was_sent_has_settled_before_the_changelogs_are_read_again() {
+fn rewind_flushes_the_producer_before_reading_changelogs() {
     let mut world = started(true);
     world.respond_at(is_flush, failure(FailureClass::Abortable)).unwrap();
     let mut order = Vec::new();
@@ -400,7 +400,7 @@ fn task_loss_during_an_offset_commit_loses_no_records() {
 }
 
 #[test]
-fn a_revoked_task_is_committed_before_the_rest_is_acknowledged() {
+fn revoked_task_is_committed_before_acknowledgement() {
     let mut world = started(true);
     assert!(world.run(|_, effect| matches!(effect, Effect::Send { .. })).unwrap());
     world.respond(Outcome::Done).unwrap();

@@ -242,7 +242,7 @@ fn rule_7_uncommitted_claim_in_doubt_forces_a_rejoin() {
 
 /// Another member's claim of the same offsets does not confirm this one; the number in the metadata distinguishes them.
 #[test]
-fn rule_7_the_same_offsets_by_another_member_are_not_our_claim() {
+fn rule_7_offsets_of_another_member_do_not_confirm_a_claim() {
     let mut world = started(false);
     let claim = run_to_claim(&mut world, 1);
     let before = world.all("out").len();
@@ -288,7 +288,7 @@ fn no_two_claims_have_the_same_metadata() {
 }
 
 #[test]
-fn a_claim_that_was_refused_for_now_is_made_again() {
+fn claim_is_retried_after_a_retriable_error() {
     for nth in 0..3 {
         let mut world = started(false);
         run_to_claim(&mut world, nth);
@@ -302,7 +302,7 @@ fn a_claim_that_was_refused_for_now_is_made_again() {
 }
 
 #[test]
-fn a_stale_member_asks_the_group_and_processes_nothing_meanwhile() {
+fn stale_member_heartbeats_and_pauses_processing_until_the_next_epoch() {
     let mut world = started(false);
     run_to_claim(&mut world, 1);
     let before = copies(&world);
@@ -326,7 +326,7 @@ fn a_stale_member_asks_the_group_and_processes_nothing_meanwhile() {
 }
 
 #[test]
-fn a_claim_that_nothing_mends_stops_the_thread() {
+fn fatal_or_persistent_claim_failure_stops_the_thread() {
     let mut world = started(false);
     run_to_claim(&mut world, 0);
     assert!(world.respond(failure(FailureClass::Stop)).is_err());

@@ -99,7 +99,7 @@ fn claimed_records_are_processed_during_a_pause() {
 }
 
 #[test]
-fn a_rate_is_kept_over_time_and_every_task_gets_its_share() {
+fn rate_limit_holds_and_every_task_finishes() {
     const PER_SECOND: u32 = 100;
     let mut world = World::new(copy(), 0);
     world.feed((0..400).map(|time| (["a", "b"][time as usize % 2], time)));

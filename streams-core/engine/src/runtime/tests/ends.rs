@@ -26,7 +26,7 @@ fn committed(world: &World) -> [Option<i64>; 2] {
 }
 
 #[test]
-fn what_lies_beyond_the_ends_is_neither_processed_nor_committed() {
+fn records_past_end_offsets_are_neither_processed_nor_committed() {
     let mut world = world(Some(ENDS));
     world.start();
     world.run_to_end();

@@ -300,7 +300,7 @@ fn nested_recovery_still_discards_fetched_records() {
 }
 
 #[test]
-fn tasks_lost_in_the_middle_of_a_recovery_can_be_given_back() {
+fn tasks_lost_during_recovery_can_be_reassigned() {
     let mut world = world(true);
     fail_at(&mut world, FailureClass::StaleMember, |effect| {
         matches!(effect, Effect::SendOffsets { .. })

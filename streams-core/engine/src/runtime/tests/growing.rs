@@ -98,7 +98,7 @@ fn new_partition_of_existing_task_is_read_without_loss() {
 }
 
 #[test]
-fn counts_that_are_told_again_disturb_no_task() {
+fn unchanged_partition_counts_recreate_no_task() {
     let mut world = merging(ProcessingGuarantee::ExactlyOnceV2);
     world.run_to_end();
     report_partitions(&mut world, 1);

@@ -56,7 +56,7 @@ fn in_memory_standby_store_is_reused_on_prompt_reassignment() {
 }
 
 #[test]
-fn another_thread_of_the_process_goes_on_with_it_too() {
+fn retained_store_is_reused_by_another_thread() {
     let mut pair = behind_by_one();
     pair.with_warm(|warm| {
         assign(warm, 2, &[], &[]);
@@ -69,7 +69,7 @@ fn another_thread_of_the_process_goes_on_with_it_too() {
 }
 
 #[test]
-fn what_nobody_asks_for_in_time_is_let_go_and_read_again() {
+fn unclaimed_retained_store_expires_and_is_fully_restored() {
     let mut pair = behind_by_one();
     let logged = pair.active.all("app-counts-changelog").len() as u64;
     pair.with_warm(|warm| {

@@ -36,7 +36,7 @@ fn an_abort_of_the_first_transaction_skips_nothing() {
 }
 
 #[test]
-fn the_start_is_committed_before_any_record_comes() {
+fn start_offset_is_committed_before_the_first_record() {
     for guarantee in [ProcessingGuarantee::ExactlyOnceV2, ProcessingGuarantee::AtLeastOnce] {
         let mut world = world(guarantee);
         world.run_to_end();

@@ -83,7 +83,7 @@ fn sources_meter_records_bytes_and_latency_by_topic() {
 }
 
 #[test]
-fn from_debug_on_records_and_stores_are_timed_and_lateness_is_measured() {
+fn debug_level_measures_record_latency_store_latency_and_lateness() {
     let mut world = world(RecordingLevel::Debug);
     world.run_to_end();
     let (mut timed, mut late) = (0, Vec::new());
@@ -106,7 +106,7 @@ fn from_debug_on_records_and_stores_are_timed_and_lateness_is_measured() {
 }
 
 #[test]
-fn what_was_measured_before_an_abort_stays_and_counts_go_on() {
+fn meters_keep_their_counts_across_an_abort() {
     let mut world = world(RecordingLevel::Info);
     let stopped = world.run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }));
     assert!(stopped.unwrap());
@@ -137,7 +137,7 @@ fn what_was_measured_before_an_abort_stays_and_counts_go_on() {
 }
 
 #[test]
-fn a_commit_tells_how_long_its_transaction_was_open() {
+fn commit_reports_how_long_its_transaction_was_open() {
     let mut world = World::new(copy(), 0);
     world.feed((0..30).map(|at| ("a", at)));
     world.start();

@@ -90,7 +90,7 @@ fn assert_exact(world: &World, counts: bool, what: &str) {
 }
 
 #[test]
-fn records_are_processed_while_a_commit_is_on_its_way() {
+fn records_are_processed_while_a_commit_is_in_flight() {
     for (topology, counts) in [(copy(), false), (counting(), true)] {
         let mut world = world(&topology);
         let (_, ahead) = run_late(&mut world, 3, |_| false);
@@ -382,7 +382,7 @@ fn rule_1_11_slow_records_do_not_time_out_pipelined_commits() {
 }
 
 #[test]
-fn rule_1_11_after_one_time_out_slow_records_meet_no_other() {
+fn rule_1_11_consistently_slow_records_cause_at_most_one_timeout() {
     let slow_from_the_tenth = |number, timeout_ms| if number < 10 { 1 } else { 2 * timeout_ms };
     let timeouts = run_slow(100, slow_from_the_tenth);
     assert!(timeouts <= 1, "{timeouts} transactions ran out of their time");

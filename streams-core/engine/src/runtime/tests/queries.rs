@@ -92,7 +92,7 @@ fn query_of_an_unassigned_or_starting_task_reports_why() {
 }
 
 #[test]
-fn a_task_that_was_given_away_or_lost_answers_no_more() {
+fn revoked_or_lost_task_rejects_queries() {
     let mut world = World::new(counting(), 1 << 20);
     world.start();
     world.feed([("a", 1), ("b", 1)]);
@@ -112,7 +112,7 @@ fn a_task_that_was_given_away_or_lost_answers_no_more() {
 }
 
 #[test]
-fn a_copy_answers_within_the_staleness_that_is_allowed() {
+fn standby_serves_queries_within_the_allowed_staleness() {
     let mut world = World::new(counting(), 1 << 20);
     world.start();
     world.feed([("a", 1), ("a", 2), ("b", 1)]);

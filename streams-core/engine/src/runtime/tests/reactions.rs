@@ -195,7 +195,7 @@ fn deleted_input_is_reported_at_task_start() {
 }
 
 #[test]
-fn connection_trouble_while_fetching_is_the_clients_own_business() {
+fn transient_fetch_errors_cause_no_abort() {
     let mut world = world();
     world.run_to(is_flush);
     for kind in [FetchErrorKind::Transport, FetchErrorKind::Other(-1)] {
@@ -381,7 +381,7 @@ fn startup_requests_are_retried_until_task_timeout() {
 }
 
 #[test]
-fn a_question_that_is_answered_in_between_has_not_failed_for_long() {
+fn successful_request_resets_the_task_timeout() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::FetchCommitted { .. });
     for _ in 0..10 {
@@ -430,7 +430,7 @@ fn timed_out_abort_is_resolved_by_a_new_producer() {
 }
 
 #[test]
-fn a_begin_that_wants_an_abort_is_settled_by_a_new_producer() {
+fn abortable_begin_failure_replaces_the_producer() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::BeginTransaction);
     world.respond_at(is, failure(FailureClass::Abortable)).unwrap();

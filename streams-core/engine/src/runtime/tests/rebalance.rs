@@ -192,7 +192,7 @@ fn a_short_transaction_timeout_shortens_the_hold() {
 }
 
 #[test]
-fn the_next_epoch_lets_commits_go_on_and_is_what_they_carry() {
+fn commits_resume_with_the_new_member_epoch() {
     for guarantee in GUARANTEES {
         let (mut world, logged_ms) = rebalancing(guarantee);
         world.core().on_epoch(GroupIdentity {

@@ -114,7 +114,7 @@ fn rule_2_1_fully_applied_store_needs_no_restore_after_crash() {
 }
 
 #[test]
-fn rule_2_1_a_crash_before_the_apply_costs_that_epochs_rows() {
+fn rule_2_1_crash_before_apply_replays_only_that_epoch() {
     let mut world = counted();
     world.feed([("a", 100), ("c", 101)]);
     world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
@@ -356,7 +356,7 @@ fn rule_2_5_truncated_input_is_not_counted_twice_after_repartition() {
 }
 
 #[test]
-fn without_state_a_truncated_input_is_read_again_as_the_policy_says() {
+fn stateless_task_rereads_truncated_input_under_the_reset_policy() {
     let mut world = World::new(copy(), 0);
     world.feed([("a", 1), ("a", 2)]);
     world.start();

@@ -111,7 +111,7 @@ fn rule_1_6_startup_initializes_producer_then_reads_offsets_then_changelogs() {
 }
 
 #[test]
-fn rule_1_6_offsets_that_another_transaction_still_holds_are_waited_for() {
+fn rule_1_6_startup_waits_for_pending_transactional_offsets() {
     let mut world = World::new(copy(), 0);
     world.feed([("a", 1), ("a", 2), ("a", 3)]);
     let other = world.broker.init_producer("another");
@@ -372,7 +372,7 @@ fn rule_1_14_purges_only_confirmed_commits() {
 }
 
 #[test]
-fn rule_1_13_a_duel_under_replaced_threads_ends_too() {
+fn rule_1_13_repeated_fencing_of_replaced_threads_stops_the_client() {
     use crate::runtime::{FailureLog, StreamThreadExceptionResponse::ReplaceThread, ThreadFailureAction};
     let mut log = FailureLog::default();
     let duel = || {
@@ -454,7 +454,7 @@ fn rule_10_transaction_markers_alone_begin_no_transaction() {
 }
 
 #[test]
-fn rule_10_commits_of_a_trickle_keep_a_distance() {
+fn rule_10_commits_of_sparse_input_keep_a_minimum_spacing() {
     // The second round of each record finds the input drained. A commit takes 7 ms: with a pause of 28 ms, or of 4.
     for (pipelined, range) in [(false, 6..=8), (true, 45..=50)] {
         let commits = commits_of_a_trickle(2, pipelined);

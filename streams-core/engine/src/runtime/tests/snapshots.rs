@@ -121,7 +121,7 @@ fn task_resumes_from_a_snapshot_without_blocking_others() {
 }
 
 #[test]
-fn only_the_end_of_the_changelog_is_read_behind_a_snapshot() {
+fn restore_from_a_snapshot_replays_only_the_changelog_tail() {
     let (mut world, _) = lost(|_, _| {});
     let restored = restores(&mut world);
     assert!(

@@ -86,7 +86,7 @@ fn recorded(work: impl FnOnce()) -> Recorded {
 }
 
 #[test]
-fn tasks_and_commits_have_spans_with_their_names_and_nothing_of_records() {
+fn task_and_commit_spans_have_ids_but_no_record_data() {
     let recorded = recorded(|| {
         let mut world = World::new(counting(), 1 << 20);
         world.feed((0..30).map(|at| (["a-secret", "b-secret"][at as usize % 2], at)));
@@ -119,7 +119,7 @@ fn tasks_and_commits_have_spans_with_their_names_and_nothing_of_records() {
 }
 
 #[test]
-fn a_span_ends_with_what_it_is_named_after() {
+fn all_spans_are_closed_when_the_process_ends() {
     let recorded = recorded(|| {
         let mut world = World::new(counting(), 1 << 20);
         world.feed((0..30).map(|at| ("a", at)));

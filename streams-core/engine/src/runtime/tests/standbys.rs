@@ -146,7 +146,7 @@ fn values(rows: &Rows) -> Rows {
 }
 
 #[test]
-fn a_standby_has_what_is_committed_and_says_how_far_it_is() {
+fn standby_holds_committed_rows_and_reports_its_position() {
     let mut pair = Pair::counted();
     let copies = pair.with_warm(|warm| copies(warm, "counts"));
     for partition in [0, 1] {
@@ -295,7 +295,7 @@ fn rule_1_4_state_has_one_owner_during_a_handover() {
 }
 
 #[test]
-fn an_active_task_becomes_a_standby_with_its_open_state_and_back() {
+fn active_standby_transitions_keep_the_state_open() {
     let mut pair = Pair::counted();
     assign(&mut pair.active, 2, &[], &TASKS);
     pair.active.feed([("a", 100)]);
@@ -377,7 +377,7 @@ fn random_reassignments_open_state_once_and_keep_counts_exact() {
 }
 
 #[test]
-fn the_group_hears_of_active_and_standby_tasks_apart() {
+fn acknowledgement_lists_active_and_standby_tasks_separately() {
     let mut pair = Pair::counted();
     let said = pair.with_warm(|warm| {
         assign(warm, 2, &TASKS[..1], &TASKS[1..]);
@@ -395,7 +395,7 @@ fn the_group_hears_of_active_and_standby_tasks_apart() {
 }
 
 #[test]
-fn who_loses_the_membership_closes_its_standbys() {
+fn losing_membership_closes_the_standbys() {
     let mut pair = Pair::counted();
     pair.with_warm(|warm| {
         warm.core().on_lost().unwrap();
@@ -419,7 +419,7 @@ fn who_loses_the_membership_closes_its_standbys() {
 }
 
 #[test]
-fn a_killed_standby_leaves_what_an_active_task_starts_with() {
+fn active_task_resumes_from_the_state_of_a_killed_standby() {
     let mut pair = Pair::counted();
     pair.active.feed([("a", 100)]);
     pair.process();
@@ -445,7 +445,7 @@ fn a_killed_standby_leaves_what_an_active_task_starts_with() {
 }
 
 #[test]
-fn a_standby_that_was_killed_in_the_middle_goes_on() {
+fn standby_catches_up_despite_repeated_kills() {
     let mut pair = Pair::new(counting);
     pair.active
         .feed((0..60).map(|at| (["a", "b", "c"][at as usize % 3], i64::from(at))));

@@ -121,7 +121,7 @@ fn rule_1_11_single_slow_record_commits() {
 }
 
 #[test]
-fn a_failure_in_time_leaves_the_size_of_transactions_alone() {
+fn abort_without_a_timeout_does_not_limit_transaction_size() {
     let mut world = slow_world(copy());
     assert!(
         world

@@ -142,7 +142,7 @@ fn rule_1_15_continuous_commits_block_neither_task_startup_nor_purging() {
 
 /// A thread that counted them as work would poll again immediately and keep a CPU busy.
 #[test]
-fn records_that_wait_for_another_input_let_the_thread_wait_too() {
+fn thread_sleeps_while_records_await_another_input() {
     let mut world = World::new(merge(), 0);
     world.broker.create_topic("other", 2);
     world.settings.max_task_idle_ms = 5_000;

@@ -116,7 +116,7 @@ fn rule_7_only_records_that_are_due_are_claimed() {
 }
 
 #[test]
-fn compacted_gaps_are_skipped_by_naming_the_head() {
+fn position_skips_compacted_gaps_to_the_next_record() {
     let mut queue = queue(0);
     queue.push_records(batch(3..5));
     assert_eq!(queue.position(), 3);

@@ -83,7 +83,7 @@ fn a_late_record_never_opens_a_transaction() {
 }
 
 #[test]
-fn of_two_transactions_the_later_request_names_the_offset() {
+fn later_offset_request_wins_regardless_of_commit_order() {
     let (mut broker, out) = broker();
     let (first, second) = (broker.init_producer("a"), broker.init_producer("b"));
     broker.send_offsets(&first, offset(&out, 3), 0).unwrap();

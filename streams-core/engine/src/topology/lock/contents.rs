@@ -274,7 +274,7 @@ partitions = as many as the largest of orders
 ";
 
     #[test]
-    fn changelogs_and_repartitions_come_with_the_topics_that_size_them() {
+    fn internal_topics_list_the_inputs_that_determine_their_partition_count() {
         let lock = lock(OLD);
         let changelogs = lock.changelogs();
         assert_eq!(changelogs.len(), 1, "a source topic is no changelog of its own");
@@ -295,7 +295,7 @@ partitions = as many as the largest of orders
     }
 
     #[test]
-    fn the_outline_is_that_of_the_topology_that_a_group_gets() {
+    fn lockfile_outline_matches_the_group_topology_outline() {
         let topology = topology(&[
             "repartition r",
             "repartition n 4",

@@ -23,7 +23,7 @@ const ODD: [&str; 9] = [
 ];
 
 #[test]
-fn odd_names_leave_the_shape_of_a_mermaid_chart_alone() {
+fn special_characters_are_escaped_in_mermaid() {
     let plain = odd("").to_mermaid();
     for text in ODD {
         let chart = odd(text).to_mermaid();
@@ -40,7 +40,7 @@ fn odd_names_leave_the_shape_of_a_mermaid_chart_alone() {
 }
 
 #[test]
-fn odd_names_leave_the_shape_of_a_graph_alone() {
+fn special_characters_are_escaped_in_dot() {
     let plain = without_texts(&odd("").to_dot());
     for text in ODD {
         let graph = odd(text).to_dot();

@@ -133,7 +133,7 @@ fn released_tasks_cause_no_more_revocations() {
 
 proptest! {
     #[test]
-    fn every_task_has_one_owner_and_members_have_equally_many(
+    fn every_task_has_one_owner_and_assignment_is_balanced(
         tasks in prop::collection::vec(0i32..9, 1..4),
         processes in prop::collection::vec(0u8..4, 1..8),
         replicas in 0usize..3,
@@ -252,7 +252,7 @@ fn task_of_a_departed_member_goes_to_its_standby() {
 }
 
 #[test]
-fn topics_of_different_counts_stay_with_their_task() {
+fn inputs_of_unequal_partition_counts_are_assigned_with_their_task() {
     let sources = BTreeMap::from([("orders".to_owned(), 4), ("rates".to_owned(), 2)]);
     let layout = TaskLayout {
         subtopologies: BTreeMap::from([(

@@ -441,7 +441,7 @@ fn leader(report: TopicsReport) -> (ClassicMember, Assignment) {
 }
 
 #[test]
-fn an_assignment_shows_kafkas_tools_the_partitions_of_its_tasks() {
+fn assignment_lists_task_partitions_for_kafka_tools() {
     let (_, assignment) = leader(TopicsReport::Ready(layout(3)));
     assert_eq!(assignment.partitions[0].topic, "in");
     assert_eq!(assignment.partitions[0].partitions, [0, 1, 2]);
@@ -525,7 +525,7 @@ fn returning_leader_does_not_reassign_tasks() {
 }
 
 #[test]
-fn a_short_session_yields_to_the_brokers_minimum() {
+fn rejected_session_timeout_falls_back_to_a_longer_one() {
     let mut member = ClassicMember::new(config("p"), 0);
     member.prefer_session_timeout(7_000);
     assert_eq!(join(&mut member, 0).0.session_timeout_ms, 7_000);

@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restore_under_an_inherited_assignment_asks_for_the_standby() {
+    fn cold_task_under_an_inherited_assignment_triggers_a_rejoin() {
         for (advised, is_warm, expected) in [("m1", false, false), ("m0", true, false), ("m0", false, true)] {
             let (mut member, inventory) = member(advised);
             inventory.update([(task(0), copy(is_warm, false))].into());
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_task_that_loses_its_state_asks_for_the_standby() {
+    fn task_that_loses_its_state_triggers_a_rejoin() {
         let (mut member, inventory) = member("m1");
         inventory.update([(task(0), copy(true, false))].into());
         assert!(!rejoins(&mut member));

@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn heads_tell_records_of_transactions_from_plain_ones_and_from_markers() -> Result<(), WireError> {
+    fn batch_heads_distinguish_plain_transactional_and_marker_batches() -> Result<(), WireError> {
         // Length, attributes, deltas of time and offset, length of the key, version, commit.
         let commit = [30, 0, 0, 0, 8, 0, 0, 0, 1, 12, 0, 0, 0, 0, 0, 0, 0];
         let log = [

@@ -173,7 +173,7 @@ fn an_acknowledgement_lists_the_tasks() {
 }
 
 #[test]
-fn a_leave_is_an_epoch_of_minus_one() {
+fn leave_request_has_member_epoch_minus_one() {
     let expected = hex(
         "04 763061 | 03 6d31 | ffffffff | 00000000 | 00 | 00 | ffffffff | ff | 00 00 00 | 00 | ff | 00 | 00 00 | 00 | 00",
     );
@@ -242,7 +242,7 @@ fn transaction_coordinator_lookup_uses_its_own_key_type() {
 }
 
 #[test]
-fn api_versions_tell_features_and_fall_back_to_version_0() {
+fn api_versions_response_has_features_and_version_0_fallback() {
     let mut out = Writer::new();
     out.i16(0);
     out.list(&[
@@ -386,7 +386,7 @@ fn group_admin_requests_match_the_protocol_definitions() {
 }
 
 #[test]
-fn an_answer_to_another_request_or_with_bytes_left_is_refused() {
+fn wrong_correlation_id_or_trailing_bytes_are_rejected() {
     let frame = response_frame(1, false, &hex("0000 00000000 00"));
     assert_eq!(
         decode_response::<ApiVersionsRequest>(0, 2, &frame),
@@ -481,7 +481,7 @@ fn a_description_is_read_in_both_versions() {
 }
 
 #[test]
-fn every_cut_of_a_message_is_an_error() {
+fn every_truncated_message_is_an_error() {
     let join = body(&join(), 1);
     for len in 0..join.len() {
         assert!(
@@ -548,7 +548,7 @@ prop_compose! {
 
 proptest! {
     #[test]
-    fn heartbeat_answers_survive_a_round_trip(response in response(), version in 0i16..2) {
+    fn heartbeat_responses_survive_a_round_trip(response in response(), version in 0i16..2) {
         let mut out = Writer::new();
         response.write(version, &mut out);
         let frame = response_frame(3, true, &out.into_bytes());

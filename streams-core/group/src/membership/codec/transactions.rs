@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_marker_is_asked_for_as_an_abort_of_one_partition() {
+    fn write_txn_markers_request_encodes_a_single_partition_abort() {
         let request = WriteTxnMarkersRequest {
             producer_id: 7,
             producer_epoch: 3,

@@ -192,14 +192,14 @@ mod tests {
     }
 
     #[test]
-    fn a_spare_member_becomes_slower_and_never_silent() {
+    fn unassigned_member_heartbeats_less_often_after_30_seconds() {
         let mut cadence = Cadence::new(None, "m", 0);
         assert_eq!(pause(&mut cadence, 29_999, true, false), WAITING_MS);
         assert_eq!(pause(&mut cadence, 30_000, true, false), WAITING_LONG_MS);
     }
 
     #[test]
-    fn the_users_maximum_bounds_the_steady_pause() {
+    fn configured_maximum_bounds_the_heartbeat_interval() {
         let mut cadence = Cadence::new(Some(150), "m", 0);
         assert_eq!(pause(&mut cadence, 0, false, false), 150);
         assert_eq!(pause(&mut cadence, 0, false, true), 150);
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn failures_back_off_within_bounds_and_nothing_jumps_the_queue() {
+    fn failure_backoff_is_bounded_and_cannot_be_shortened() {
         let mut cadence = Cadence::new(None, "m", 0);
         let mut now = 0;
         let mut pauses = Vec::new();

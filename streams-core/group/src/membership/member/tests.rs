@@ -160,7 +160,7 @@ fn later(member: &mut Member, now_ms: &mut i64) -> HeartbeatRequest {
 }
 
 #[test]
-fn a_join_says_everything_and_later_heartbeats_only_what_is_new() {
+fn join_sends_all_fields_and_later_heartbeats_only_changes() {
     let mut member = member();
     let join = heartbeat(&mut member, 0);
     assert_eq!(
@@ -190,7 +190,7 @@ fn a_join_says_everything_and_later_heartbeats_only_what_is_new() {
 }
 
 #[test]
-fn an_acknowledgement_is_sent_at_once_and_once() {
+fn acknowledgement_is_sent_immediately_and_only_once() {
     let mut member = settled(&[0, 1]);
     assert_eq!(heartbeat(&mut member, 10_000).tasks, None);
 }
@@ -227,7 +227,7 @@ fn rule_1_5_revocation_keeps_the_old_epoch_until_acknowledged() {
 }
 
 #[test]
-fn the_answer_to_an_older_assignment_releases_nothing() {
+fn acknowledging_an_older_assignment_releases_no_task() {
     let mut member = settled(&[]);
     let mut now = 10_000;
     for tasks in [&[0][..], &[0, 1], &[0]] {
@@ -248,7 +248,7 @@ fn the_answer_to_an_older_assignment_releases_nothing() {
 }
 
 #[test]
-fn a_revocation_is_acknowledged_even_by_lists_that_were_said_before() {
+fn revocation_is_acknowledged_even_if_task_lists_are_unchanged() {
     let mut member = member();
     heartbeat(&mut member, 0);
     member.on_answer(response_with(3, Some(&[0])), 0);
@@ -261,7 +261,7 @@ fn a_revocation_is_acknowledged_even_by_lists_that_were_said_before() {
 }
 
 #[test]
-fn after_an_error_the_lists_name_whatever_the_thread_may_hold() {
+fn heartbeat_after_an_error_lists_all_possibly_owned_tasks() {
     let mut member = member();
     heartbeat(&mut member, 0);
     member.on_answer(response_with(3, Some(&[0, 1])), 0);
@@ -304,7 +304,7 @@ fn fenced_member_loses_tasks_and_rejoins_with_its_id() {
 }
 
 #[test]
-fn a_member_that_is_fenced_again_and_again_backs_off() {
+fn repeatedly_fenced_member_backs_off() {
     let mut member = settled(&[0]);
     let mut now = 10_000;
     let mut pauses = Vec::new();
@@ -362,7 +362,7 @@ fn in_doubt(epoch: i32) -> (Member, i64) {
 }
 
 #[test]
-fn a_lost_answer_loses_no_assignment() {
+fn assignment_is_recovered_after_a_lost_response() {
     let (mut member, now) = in_doubt(4);
     member.on_described(&entry(4, &[0, 1]), now);
     assert_eq!(assigned(&event(&mut member)), (2, 4, vec![0, 1]));
@@ -370,7 +370,7 @@ fn a_lost_answer_loses_no_assignment() {
 }
 
 #[test]
-fn a_lost_answer_that_said_nothing_new_changes_nothing() {
+fn lost_response_without_changes_emits_no_event() {
     let (mut member, now) = in_doubt(3);
     member.on_described(&entry(3, &[0]), now);
     assert!(events(&mut member).is_empty());
@@ -387,7 +387,7 @@ fn rule_1_1_uncertain_epoch_is_reported_once_tasks_are_known() {
 /// Tasks that are waiting for their topics must not start based on the state before the lost response, which may have
 /// revoked them.
 #[test]
-fn readiness_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
+fn readiness_after_a_lost_response_is_reported_once_tasks_are_known() {
     let mut member = member();
     let mut now = 0;
     heartbeat(&mut member, now);
@@ -411,7 +411,7 @@ fn readiness_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
 }
 
 #[test]
-fn an_entry_that_is_gone_or_moved_on_means_joining_anew() {
+fn member_rejoins_if_described_as_missing_or_at_another_epoch() {
     for group in [DescribedGroup::default(), entry(9, &[0])] {
         let (mut member, now) = in_doubt(3);
         member.on_described(&group, now);
@@ -427,7 +427,7 @@ fn an_entry_that_is_gone_or_moved_on_means_joining_anew() {
 }
 
 #[test]
-fn an_answer_with_tasks_settles_the_doubt_without_a_description() {
+fn response_with_tasks_makes_a_describe_request_unnecessary() {
     let mut member = settled(&[0]);
     let mut now = 10_000;
     heartbeat(&mut member, now);
@@ -439,7 +439,7 @@ fn an_answer_with_tasks_settles_the_doubt_without_a_description() {
 }
 
 #[test]
-fn a_join_whose_answer_is_lost_is_a_join_again() {
+fn join_is_repeated_after_a_lost_response() {
     let mut member = member();
     let mut now = 0;
     heartbeat(&mut member, now);
@@ -546,7 +546,7 @@ fn a_leave_is_sent_at_once_and_ends_the_member() {
 }
 
 #[test]
-fn a_leave_without_answer_is_tried_twice_and_no_more() {
+fn unanswered_leave_is_sent_only_twice() {
     let mut member = settled(&[0]);
     member.on_command(
         MembershipCommand::Leave {
@@ -563,7 +563,7 @@ fn a_leave_without_answer_is_tried_twice_and_no_more() {
 }
 
 #[test]
-fn statuses_are_told_when_they_change_and_only_some_stop_tasks() {
+fn status_changes_are_reported_and_only_some_block_tasks() {
     let mut member = member();
     heartbeat(&mut member, 0);
     member.on_answer(
@@ -648,7 +648,7 @@ fn warm_ups_run_as_standbys_and_are_acknowledged_as_warm_ups() {
 }
 
 #[test]
-fn a_refused_commit_asks_at_once() {
+fn requested_heartbeat_is_sent_immediately() {
     let mut member = settled(&[0]);
     heartbeat(&mut member, 20_000);
     member.on_answer(response_with(3, None), 20_000);
@@ -660,7 +660,7 @@ fn a_refused_commit_asks_at_once() {
 }
 
 #[test]
-fn a_broker_that_wants_silence_gets_it() {
+fn broker_throttle_time_delays_the_next_heartbeat() {
     let mut member = settled(&[0]);
     heartbeat(&mut member, 10_000);
     member.on_answer(

@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn of_several_refusals_the_one_that_forces_the_most_counts() {
+    fn most_severe_partition_error_determines_the_failure_class() {
         let class = |codes: &[i16]| result_of(response_with(codes)).unwrap_err().class;
         assert!(result_of(response_with(&[0, 0])).is_ok());
         assert_eq!(class(&[0, 14]), FailureClass::Retriable);
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_not_sent_is_known_not_to_be_carried_out() {
+    fn unsent_commit_is_retriable_but_unknown_outcome_is_not() {
         let class = |failure| result_of(Err(failure)).unwrap_err().class;
         assert_eq!(
             class(OffsetCommitFailure::NotSent(String::new())),

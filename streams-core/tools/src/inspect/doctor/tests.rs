@@ -78,12 +78,12 @@ fn transaction(id: &str, age_ms: i64) -> TransactionReport {
 }
 
 #[test]
-fn mistake_1_the_guarantee_is_another_one() {
+fn mistake_1_guarantee_is_not_exactly_once() {
     finds("guarantee", |facts| facts.is_exactly_once = false);
 }
 
 #[test]
-fn mistake_2_who_reads_the_results_reads_uncommitted_ones() {
+fn mistake_2_consumer_reads_uncommitted_results() {
     let found = finds("uncommitted-reader", |facts| {
         facts.readers = vec![ReaderFacts {
             group: "reports".to_owned(),
@@ -138,7 +138,7 @@ fn mistake_5_transactions_are_tiny_and_many() {
 }
 
 #[test]
-fn mistake_6_event_ids_are_made_at_random_when_they_are_sent() {
+fn mistake_6_event_ids_are_random() {
     finds("random-ids", |facts| input(facts).sample.random_ids = 99);
 }
 
@@ -177,7 +177,7 @@ fn mistake_9_results_of_old_events_are_deleted_by_their_age() {
 }
 
 #[test]
-fn mistake_10_one_business_object_lies_in_several_partitions() {
+fn mistake_10_one_key_is_in_several_partitions() {
     finds("split-keys", |facts| {
         input(facts).sample.split_keys.push("web".to_owned())
     });
@@ -213,7 +213,7 @@ fn hanging_transaction_is_reported_with_the_abort_command() {
 }
 
 #[test]
-fn topics_that_lose_acknowledged_records_are_told() {
+fn insufficient_replication_is_reported() {
     finds("replicas", |facts| output(facts).in_sync = 2);
     finds("replicas", |facts| {
         output(facts)
@@ -226,7 +226,7 @@ fn topics_that_lose_acknowledged_records_are_told() {
 }
 
 #[test]
-fn missing_topics_and_permissions_come_with_what_to_type() {
+fn missing_topics_and_permissions_are_reported() {
     let found = finds("permission", |facts| output(facts).lacking.push("Write"));
     assert!(
         found.remedy.contains("kafka-acls.sh") && found.remedy.contains("--operation Write --topic invoices"),
@@ -236,7 +236,7 @@ fn missing_topics_and_permissions_come_with_what_to_type() {
 }
 
 #[test]
-fn brokers_that_are_silent_too_old_or_of_mixed_releases_are_told() {
+fn unreachable_outdated_or_mixed_version_brokers_are_reported() {
     let classic = BrokerFacts {
         is_supported: true,
         ..BrokerFacts::default()
@@ -262,7 +262,7 @@ fn brokers_that_are_silent_too_old_or_of_mixed_releases_are_told() {
 }
 
 #[test]
-fn an_event_of_the_future_is_told() {
+fn future_event_timestamp_is_reported() {
     finds("clock", |facts| {
         input(facts).sample.newest_ms = Some(NOW_MS + 3_600_000)
     });
@@ -270,7 +270,7 @@ fn an_event_of_the_future_is_told() {
 
 /// Every rule links to a heading of the guide.
 #[test]
-fn links_lead_somewhere() {
+fn guide_links_resolve() {
     let source = concat!(include_str!("rules.rs"), include_str!("cluster.rs"));
     let links: Vec<&str> = source
         .split('"')

@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_lasts_until_the_next_version() {
+    fn drain_request_lasts_until_the_next_version() {
         const STORED: &str = "1 stop 1800000000000 app-a-repartition app-b-repartition";
         let mut history = History::default();
         let mut append = |key: &str, value: &str| {

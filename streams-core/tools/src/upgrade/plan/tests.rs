@@ -49,7 +49,7 @@ fn plan(old: Option<&str>, new: Option<&str>, facts: &ClusterFacts) -> Plan {
 }
 
 #[test]
-fn what_has_kept_its_name_stands_in_no_ones_way() {
+fn unchanged_names_do_not_block_an_upgrade() {
     let longer = format!("{OLD}[store more]\nchangelog = more-changelog\nkind = session\n");
     for old in [Some(OLD), None] {
         let plan = plan(old, Some(&longer), &facts(TOPICS, UNREAD));
@@ -67,7 +67,7 @@ fn what_has_kept_its_name_stands_in_no_ones_way() {
 }
 
 #[test]
-fn a_renamed_store_is_copied_unless_somebody_has_its_place() {
+fn renamed_store_is_copied_unless_the_target_has_records() {
     let renamed = OLD.replace("counts", "totals");
     let mut facts = facts(TOPICS, UNREAD);
     let carry = ChangelogCopy {
@@ -89,7 +89,7 @@ fn a_renamed_store_is_copied_unless_somebody_has_its_place() {
 }
 
 #[test]
-fn a_store_whose_new_name_was_anothers_is_never_written_over_it() {
+fn renamed_store_never_overwrites_another_changelog() {
     let store = |number: u32, kind: &str| {
         let name = format!("KSTREAM-AGGREGATE-STATE-STORE-{number:010}");
         format!("[store {name}]\nchangelog = {name}-changelog\nkind = {kind}\n")
@@ -109,7 +109,7 @@ fn a_store_whose_new_name_was_anothers_is_never_written_over_it() {
 }
 
 #[test]
-fn records_that_nobody_would_process_stand_in_the_way() {
+fn orphaned_repartition_records_block_the_upgrade() {
     // Another step writes there.
     let other = OLD
         .replace("by-name", "by-mail")
@@ -141,7 +141,7 @@ fn records_that_nobody_would_process_stand_in_the_way() {
 }
 
 #[test]
-fn records_between_tasks_go_on_under_the_new_name_of_their_topic() {
+fn pending_records_move_to_the_renamed_repartition_topic() {
     let renamed = OLD.replace("by-name", "by-mail").replace("counts", "totals");
     let mut facts = facts(TOPICS, UNREAD);
     let pending = Pending {
@@ -165,7 +165,7 @@ fn records_between_tasks_go_on_under_the_new_name_of_their_topic() {
 }
 
 #[test]
-fn a_repartition_topic_that_is_new_begins_where_nothing_is() {
+fn only_new_repartition_topics_are_initialized() {
     let other = OLD.replace("by-name", "by-mail");
     let mut facts = facts(TOPICS, &[]);
     facts.committed.insert("app-by-name-repartition".into());
@@ -196,7 +196,7 @@ fn a_grown_input_of_a_repartition_blocks_only_a_streams_group() {
 }
 
 #[test]
-fn rows_of_another_form_stand_in_the_way() {
+fn changed_store_kind_blocks_the_upgrade() {
     let other = OLD.replace("key-value", "window");
     let plan = plan(Some(OLD), Some(&other), &facts(TOPICS, &[]));
     assert!(matches!(&plan.obstacles[..], [UpgradeBlocker::Unusable(_)]), "{plan}");

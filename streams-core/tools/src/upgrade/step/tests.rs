@@ -99,7 +99,7 @@ fn upgrade_interrupted_at_any_step_resumes_to_the_same_result() {
 }
 
 #[test]
-fn a_version_that_went_on_before_the_deletion_is_saved_again() {
+fn offsets_committed_before_group_deletion_are_saved_again() {
     let mut world = World::with(streams("old"), vec![offset(0, 7)]);
     world.step();
     world.group.offsets = vec![offset(0, 50), offset(1, 3)];
@@ -109,7 +109,7 @@ fn a_version_that_went_on_before_the_deletion_is_saved_again() {
 }
 
 #[test]
-fn a_new_version_that_has_taken_over_is_left_alone() {
+fn upgrade_changes_nothing_after_the_new_version_takes_over() {
     let mut world = World::with(streams("old"), vec![offset(0, 7)]);
     while world.step().is_none() {}
     world.group.kind = streams("new");
@@ -121,7 +121,7 @@ fn a_new_version_that_has_taken_over_is_left_alone() {
 }
 
 #[test]
-fn an_instance_that_ran_without_the_offsets_needs_a_person() {
+fn offsets_that_conflict_with_the_saved_ones_fail_the_upgrade() {
     let saved = SavedGroup::new("app", vec!["old".into()], vec![offset(0, 7), offset(1, 9)]);
     for (kind, offsets) in [
         (streams("new"), vec![offset(0, 3), offset(1, 9)]),
@@ -161,7 +161,7 @@ fn groups_without_topology_need_no_upgrade() {
 }
 
 #[test]
-fn a_group_with_the_wanted_topology_is_left_as_it_is() {
+fn group_with_the_target_topology_is_unchanged() {
     let group = World::with(streams("new"), vec![offset(0, 7)]).group;
     let same = Step::Done(Outcome::SameTopology);
     let wanted = ["new".to_owned()];

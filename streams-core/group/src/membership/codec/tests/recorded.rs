@@ -72,7 +72,7 @@ fn recorded_java_heartbeats_round_trip_byte_for_byte() {
 }
 
 #[test]
-fn what_we_sent_is_written_byte_for_byte() {
+fn recorded_requests_are_reencoded_byte_for_byte() {
     for name in ["join", "acknowledge-nothing", "release", "after-lost-answer", "leave"] {
         let sent = frame(name);
         let correlation_id = i32::from_be_bytes(sent[4..8].try_into().unwrap());
@@ -87,7 +87,7 @@ fn what_we_sent_is_written_byte_for_byte() {
 }
 
 #[test]
-fn heartbeat_answers_are_read_and_written_back() {
+fn recorded_heartbeat_responses_round_trip_byte_for_byte() {
     for name in [
         "joined",
         "assigned",
@@ -123,7 +123,7 @@ fn heartbeat_answers_are_read_and_written_back() {
 }
 
 #[test]
-fn a_broker_tells_versions_feature_and_coordinator() {
+fn recorded_api_versions_and_coordinator_responses_decode() {
     let offers = recorded_response::<ApiVersionsRequest>("api-versions", 3);
     assert_eq!(offers.streams_version(), Some(1));
     assert_eq!(
@@ -147,7 +147,7 @@ fn a_broker_tells_versions_feature_and_coordinator() {
 }
 
 #[test]
-fn a_description_shows_the_assignment_that_the_lost_answer_had() {
+fn group_description_has_the_assignment_of_the_lost_response() {
     let group = recorded_response::<DescribeRequest>("described", 1).remove(0);
     assert_eq!(
         (group.state.as_str(), group.assignor_name.as_deref()),

@@ -21,7 +21,7 @@ fn refused_join(code: i16, message: &str) -> String {
 }
 
 #[test]
-fn refusals_say_what_to_do() {
+fn join_errors_include_a_remedy() {
     for (code, message, words) in [
         (35, "The version of API is not supported.", "streams.version=1"),
         (69, "Group app is not a streams group.", "has a different type"),
@@ -107,7 +107,7 @@ fn a_changed_topology_is_explained_without_a_description_too() {
 }
 
 #[test]
-fn an_unreachable_coordinator_is_reported_and_tried_on() {
+fn unreachable_coordinator_is_reported_and_retried() {
     let mut member = member();
     let mut now = 0;
     let mut reports = Vec::new();
@@ -130,7 +130,7 @@ fn an_unreachable_coordinator_is_reported_and_tried_on() {
 }
 
 #[test]
-fn empty_ids_and_impossible_topologies_are_refused_before_anything_is_sent() {
+fn empty_id_or_invalid_topology_is_rejected_at_construction() {
     let error = Member::new(
         MemberConfig {
             group_id: String::new(),
