@@ -279,7 +279,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_that_waits_for_a_retry_is_noticed() -> Result<(), BoxError> {
+    fn record_awaiting_a_retry_is_detected() -> Result<(), BoxError> {
         let builder = StreamsBuilder::new();
         let orders = builder.stream::<String, String>("orders");
         let pay = |_: &String, order: &String, _: &streams_dsl::Attempt| order.parse::<i64>();

@@ -267,7 +267,7 @@ fn frequent_saves_keep_an_hour_of_snapshots() {
 }
 
 #[test]
-fn a_paused_instance_that_saves_an_older_state_takes_nobody_back() {
+fn saving_an_older_snapshot_does_not_displace_a_newer_one() {
     let root = TempDir::new().unwrap();
     let mut snapshots = ObjectSnapshots::in_folder(root.path()).unwrap().retain(1);
     snapshots.age = Duration::ZERO;
@@ -331,7 +331,7 @@ fn two_instances_that_save_the_same_task_at_once_lose_nothing() {
 }
 
 #[test]
-fn what_is_shown_of_a_store_has_no_credentials() {
+fn debug_output_and_errors_omit_location_and_credentials() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     assert!(!format!("{snapshots:?}").contains(root.path().to_str().unwrap()));

@@ -57,7 +57,7 @@ fn only_a_login_elsewhere_in_the_ten_minutes_before_counts() {
 }
 
 #[test]
-fn the_sample_gives_what_a_batch_computes() {
+fn sample_decisions_match_the_batch_computation() {
     let sent = sample::records(300, 0);
     let expected = sample::batch(&sent).unwrap();
     assert!((30..150).contains(&expected.len()), "{}", expected.len());

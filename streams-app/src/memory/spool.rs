@@ -187,7 +187,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn records_return_from_memory_and_from_the_file() -> Result<(), BoxError> {
+    fn spooled_records_read_back_from_memory_and_file() -> Result<(), BoxError> {
         let record = |offset: i64| {
             let mut headers = Headers::default();
             headers.add("trace", (offset % 2 == 0).then_some(&b"on"[..]));

@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_known_doubt_excuses_a_difference() {
+    fn differences_are_excused_only_by_cutover_lost_input_or_migration() {
         let (builder, metering) = (StreamsBuilder::new(), Metering::new().meter(Meter::sum("tokens", "n")));
         metering
             .attach::<CloudEvent>(&builder, "usage", "accounts")

@@ -171,7 +171,7 @@ mod tests {
     const DAY_MS: i64 = 86_400_000;
 
     #[test]
-    fn the_windows_that_end_between_two_times_are_found_by_their_starts() {
+    fn range_of_window_ends_maps_to_range_of_starts() {
         let windows = CalendarWindows::of(Calendar::days("UTC"));
         assert_eq!(windows.starts_of(0, DAY_MS - 1), None);
         assert_eq!(windows.starts_of(0, DAY_MS), Some((0, 0)));
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn two_calendars_are_both_waited_for() {
+    fn combined_closing_waits_for_both_calendars() {
         let closing = |zone| {
             CalendarWindows::of(Calendar::days("UTC"))
                 .close_with(Calendar::months(zone))

@@ -79,7 +79,7 @@ fn a_backlog_behind_a_repartition_loses_records_only_in_arrival_order() {
 }
 
 #[test]
-fn a_sender_with_a_fast_clock_costs_other_customers_nothing() {
+fn fast_sender_clock_makes_no_other_records_late() {
     let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
         let usage = b.stream::<String, i64>("in");
         final_sums(&usage, TimeWindows::of(MINUTE));

@@ -31,7 +31,7 @@ fn windowed(b: &StreamsBuilder, windows: TimeWindows, how: Materialized<String, 
 }
 
 #[test]
-fn the_text_is_stable_and_reads_back() {
+fn lockfile_text_is_stable_and_round_trips() {
     let topology = built(|b| {
         let by_tenant = b
             .stream::<String, i64>("usage")
@@ -205,7 +205,7 @@ fn a_store_of_another_kind_needs_a_reset() {
 }
 
 #[test]
-fn a_store_that_is_gone_leaves_its_changelog_and_is_told() {
+fn removed_store_is_compatible_and_its_changelog_is_reported() {
     let two = |b: &StreamsBuilder| {
         let usage = b.stream::<String, i64>("usage").group_by_key();
         usage.count("counts");
@@ -259,7 +259,7 @@ fn an_operator_inserted_before_generated_names_is_a_rename_of_each() {
 }
 
 #[test]
-fn the_name_that_the_advice_gives_makes_it_compatible() {
+fn suggested_names_make_the_topology_compatible() {
     let named = |b: &StreamsBuilder| {
         let clicks = b.stream::<String, i64>("clicks").filter(|_, _| true);
         clicks.group_by_key().count("KSTREAM-AGGREGATE-STATE-STORE-0000000001");
@@ -273,7 +273,7 @@ fn the_name_that_the_advice_gives_makes_it_compatible() {
 }
 
 #[test]
-fn a_generated_name_that_went_over_to_other_rows_is_found() {
+fn generated_name_reused_by_another_store_is_detected() {
     // Three operators are inserted, and the first store's new name is the second one's old name.
     let counts = |filters: usize| {
         move |b: &StreamsBuilder| {
@@ -339,7 +339,7 @@ fn shifted_generated_names_among_similar_stores_are_ambiguous() {
 }
 
 #[test]
-fn an_operator_after_everything_else_changes_nothing() {
+fn appended_operator_is_compatible() {
     let after = |b: &StreamsBuilder| {
         unnamed_counts(0)(b);
         b.stream::<String, i64>("other").filter(|_, _| true).to("out");
@@ -351,7 +351,7 @@ fn an_operator_after_everything_else_changes_nothing() {
 }
 
 #[test]
-fn sub_topologies_that_move_are_restored_under_other_task_ids() {
+fn renumbered_subtopology_is_compatible_and_reported() {
     let counts = |topics: &'static [&'static str]| {
         move |b: &StreamsBuilder| {
             for topic in topics {
@@ -475,7 +475,7 @@ impl streams_dsl::Processor<String, i64, String, i64> for Unused {
 }
 
 #[test]
-fn a_serde_of_ones_own_is_known_by_name() {
+fn custom_serde_is_recorded_by_type_name() {
     struct Cents;
     impl streams_dsl::Serde<i64> for Cents {
         fn serialize(&self, topic: &str, value: &i64, out: &mut Vec<u8>) -> Result<bool, streams_dsl::SerdeError> {
@@ -496,7 +496,7 @@ fn a_serde_of_ones_own_is_known_by_name() {
 }
 
 #[test]
-fn a_file_is_missing_then_written_then_compared() {
+fn lockfile_is_reported_missing_then_written_and_compared() {
     let path = std::env::temp_dir().join(format!("topology-{}.lock", std::process::id()));
     let error = lock::compare(&built(hourly), &path).unwrap_err();
     assert!(matches!(error, CheckError::Missing { .. }), "{error}");
@@ -519,7 +519,7 @@ fn a_file_is_missing_then_written_then_compared() {
 }
 
 #[test]
-fn what_is_no_lockfile_is_refused_with_its_line() {
+fn malformed_lockfile_error_has_the_line_number() {
     let parse = |text: &str| TopologyLock::parse(text).unwrap_err();
     assert_eq!(parse(""), LockError::Version { found: String::new() });
     assert_eq!(parse("version = 2\n"), LockError::Version { found: "2".to_owned() });

@@ -70,7 +70,7 @@ fn failing_function_keeps_the_row_and_stops_the_record() {
 }
 
 #[test]
-fn null_values_count_in_windows_and_are_dropped_without() {
+fn only_windowed_counts_include_null_values() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<Option<String>, Option<i64>>("in").group_by_key();
     grouped.count("plain").to_stream().to("plain-out");
@@ -129,7 +129,7 @@ fn materialized_table_filter_emits_no_tombstone_for_absent_rows() {
 }
 
 #[test]
-fn aggregates_may_vanish() {
+fn aggregator_returning_none_deletes_the_row() {
     let builder = StreamsBuilder::new();
     let open = builder.stream::<String, i64>("in").group_by_key();
     let open = open.aggregate_opt(

@@ -90,7 +90,7 @@ fn process_values_needs_no_repartition_and_process_does() {
 }
 
 #[test]
-fn a_named_process_values_draws_no_number() {
+fn named_process_values_consumes_no_name_index() {
     let builder = StreamsBuilder::new();
     builder.add_state_store(Stores::key_value::<String, i64>("counts"));
     let stream = builder.stream::<String, String>("in");
@@ -179,7 +179,7 @@ impl Processor<String, i64, String, String> for Spell {
 }
 
 #[test]
-fn repartitions_are_not_moved_above_what_makes_other_values() {
+fn repartition_is_not_moved_above_value_changing_operators() {
     let optimization = Optimization::parse("merge.repartition.topics").unwrap();
     type Make = fn(&StreamsBuilder, &KStream<String, i64>) -> KStream<String, String>;
     let makers: [Make; 3] = [
@@ -231,7 +231,7 @@ impl Processor<String, String, String, String> for CommitRequester {
 }
 
 #[test]
-fn a_commit_that_is_asked_for_comes_behind_its_record() {
+fn requested_commit_follows_the_current_record() {
     let builder = StreamsBuilder::new();
     builder
         .stream::<String, String>("in")

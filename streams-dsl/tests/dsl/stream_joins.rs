@@ -141,7 +141,7 @@ fn row_stays_visible_while_an_on_time_match_can_arrive() {
 }
 
 #[test]
-fn records_without_partner_wait_for_the_close_of_their_own_side() {
+fn unmatched_records_wait_until_their_own_side_closes() {
     let mut run = Run::outer(windows(10, 100, 0));
     assert_eq!(run.pipe("L", Some("a"), "1", 0), NONE);
     assert_eq!(run.pipe("R", Some("b"), "y", 1), NONE);
@@ -259,7 +259,7 @@ fn the_changelogs_hold_javas_bytes() {
 }
 
 #[test]
-fn a_self_join_on_one_store_gives_what_it_gives_on_two() {
+fn self_join_results_match_on_one_store_and_two() {
     let records = [
         ("a", 10),
         ("b", 12),
@@ -331,7 +331,7 @@ fn outer_self_joins_agree_on_one_store_and_two() {
 /// As in `InternalStreamsBuilder.rewriteSingleStoreSelfJoin` of Kafka 4.3, a single parent is enough, whatever else
 /// reads it and wherever it comes from, even if the two sides' repartitions have only just been merged.
 #[test]
-fn every_join_of_a_stream_with_itself_is_on_one_store() {
+fn every_optimized_self_join_uses_one_store() {
     type Program = fn(&StreamsBuilder) -> KStream<String, String>;
     let programs: [(&str, Program); 3] = [
         ("read by an earlier step", |b| {
@@ -405,7 +405,7 @@ fn self_join_with_a_minimum_delay_skips_the_same_record() {
 }
 
 #[test]
-fn join_windows_that_hold_nothing_are_found_when_the_topology_is_built() {
+fn empty_join_window_fails_the_build() {
     let builder = StreamsBuilder::new();
     let (left, right) = (builder.stream::<Text, String>("L"), builder.stream::<Text, String>("R"));
     let windows = windows(0, 10, 0).later_by_at_least(Duration::from_millis(11));

@@ -130,7 +130,7 @@ fn a_table_can_be_joined_with_itself() {
 }
 
 #[test]
-fn cached_and_uncached_groups_end_equal() {
+fn cached_and_uncached_regrouping_have_equal_final_rows() {
     for options in [DriverOptions::default(), cached()] {
         let builder = StreamsBuilder::new();
         let table = builder.table_with("t", Consumed::<String, i64>::default(), "rows");
@@ -212,7 +212,7 @@ fn unnamed_materialized_with_serdes_stores_the_join_result() {
 /// The stored row is used as the old value. Recomputing it would cost a call per update, and fail again wherever the
 /// code failed before.
 #[test]
-fn a_stored_result_does_not_make_the_old_row_again() {
+fn materialized_result_does_not_recompute_the_old_value() {
     use std::sync::atomic::{AtomicUsize, Ordering};
     use streams_dsl::testing::{at, run};
     type Program = fn(&KTable<String, i64>) -> KTable<String, i64>;

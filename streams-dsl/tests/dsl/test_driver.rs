@@ -18,7 +18,7 @@ fn sums(builder: &StreamsBuilder) {
 }
 
 #[test]
-fn every_record_is_read_once_in_the_form_that_is_asked_for() {
+fn every_read_method_consumes_each_record_once() {
     let mut driver = driver(sums);
     let (input, output) = (TestInput::<String, i64>::of("in"), TestOutput::<String, i64>::of("out"));
     for (key, value) in [("a", 1), ("b", 2), ("a", 3), ("a", 4), ("b", 5)] {
@@ -35,7 +35,7 @@ fn every_record_is_read_once_in_the_form_that_is_asked_for() {
 }
 
 #[test]
-fn headers_and_nulls_go_in_and_come_out() {
+fn headers_and_nulls_round_trip() {
     let mut driver = driver(|b| drop(b.stream::<Option<String>, Option<i64>>("in").to("out")));
     let input = TestInput::<Option<String>, Option<i64>>::of("in");
     let output = TestOutput::<Option<String>, Option<i64>>::of("out");
@@ -99,7 +99,7 @@ fn windowed_key_end_requires_a_serde_with_the_window_size() {
 }
 
 #[test]
-fn rows_of_all_tasks_are_seen() {
+fn store_reads_cover_all_tasks() {
     let builder = StreamsBuilder::new();
     sums(&builder);
     let options = DriverOptions {
@@ -131,7 +131,7 @@ fn rows_of_all_tasks_are_seen() {
 }
 
 #[test]
-fn a_wrong_name_or_type_is_told_with_what_there_is() {
+fn wrong_name_or_type_error_lists_available_names() {
     let mut driver = driver(sums);
     let input = TestInput::<String, i64>::of("inn").pipe(&mut driver, "a", 1, 0);
     let output = TestOutput::<String, i64>::of("outt").read_value(&mut driver);
@@ -195,7 +195,7 @@ impl FixedKeyProcessor<String, i64, i64> for Ticks {
 }
 
 #[test]
-fn the_wall_clock_moves_only_by_hand() {
+fn wall_clock_advances_only_explicitly() {
     let mut driver = driver(|builder| {
         builder.add_state_store(streams_dsl::Stores::key_value::<String, i64>("seen"));
         let ticks = builder.stream::<String, i64>("in");

@@ -53,7 +53,7 @@ fn log(driver: &TopologyTestDriver) -> Vec<LogRecord> {
 }
 
 #[test]
-fn rows_die_by_stream_time_and_leave_a_tombstone_in_the_changelog() {
+fn rows_expire_by_stream_time_and_log_a_tombstone() {
     let mut driver = driver();
     assert_eq!(pipe(&mut driver, "a", 1, 0), 1);
     assert_eq!(pipe(&mut driver, "b", 1, 5), 2);
@@ -98,7 +98,7 @@ fn only_rows_with_a_custom_expiry_have_the_header() {
 }
 
 #[test]
-fn the_changelog_gives_the_ends_back() {
+fn restore_recovers_expiry_times() {
     let mut driver = driver();
     pipe(&mut driver, "short", -2, 0);
     pipe(&mut driver, "usual", 7, 1);

@@ -85,7 +85,7 @@ fn groups_are_made_of_the_newest_versions() {
 }
 
 #[test]
-fn a_filtered_version_that_never_was_is_deleted_all_the_same() {
+fn versioned_filter_emits_a_tombstone_for_an_absent_row() {
     // A non-versioned table with known old values does not forward the delete of a missing row (`KTableFilter`).
     let run = |versioned: bool| {
         let builder = StreamsBuilder::new();
@@ -129,7 +129,7 @@ fn versioned_aggregate_builds_on_the_newest_version_and_keeps_history() {
 }
 
 #[test]
-fn a_join_result_with_versions_of_its_own_is_versioned() {
+fn join_result_can_be_materialized_as_versioned() {
     let builder = StreamsBuilder::new();
     let (left, right) = (table(&builder, "L", HOUR), table(&builder, "R", HOUR));
     let joined = left.join_with(
@@ -150,7 +150,7 @@ fn a_join_result_with_versions_of_its_own_is_versioned() {
 }
 
 #[test]
-fn a_global_table_with_versions_is_refused() {
+fn versioned_global_table_is_rejected() {
     let builder = StreamsBuilder::new();
     builder.global_table_with::<String, String>("G", Consumed::default(), Materialized::named("g").versioned(HOUR));
     let error = builder.build().err().unwrap().to_string();
@@ -207,7 +207,7 @@ fn processors_read_and_write_versions() {
 }
 
 #[test]
-fn the_changelog_gives_every_version_back() {
+fn restore_recovers_every_version() {
     let builder = StreamsBuilder::new();
     table(&builder, "T", 1_000 * MILLISECOND);
     let mut driver = start(&builder);

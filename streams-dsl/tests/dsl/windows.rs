@@ -123,7 +123,7 @@ fn sliding_by_definition(records: &[(&str, i64, i64)], d: i64) -> BTreeMap<(Stri
 }
 
 #[test]
-fn sliding_windows_are_those_of_the_definition_in_whatever_order_records_come() {
+fn sliding_windows_match_the_model_in_any_arrival_order() {
     for seed in 0..8 {
         let records = random_records(seed, 60);
         let mut run = sliding(10, 1_000_000, EmitStrategy::OnWindowUpdate, "s".into());
@@ -136,7 +136,7 @@ fn sliding_windows_are_those_of_the_definition_in_whatever_order_records_come() 
 }
 
 #[test]
-fn sliding_windows_drop_what_is_closed() {
+fn sliding_windows_drop_updates_to_closed_windows() {
     let mut run = sliding(10, 0, EmitStrategy::OnWindowUpdate, "s".into());
     run.pipe("a", 1, 100);
     // The left window of 99 is closed, its right one [100, 110] holds the record at 100.
@@ -199,7 +199,7 @@ fn sessions_by_definition(records: &[(&str, i64, i64)], gap: i64) -> BTreeMap<(S
 }
 
 #[test]
-fn sessions_are_those_of_the_definition_in_whatever_order_records_come() {
+fn sessions_match_the_model_in_any_arrival_order() {
     for seed in 0..8 {
         let records = random_records(seed, 60);
         let mut run = sessions(7, 1_000_000, EmitStrategy::OnWindowUpdate, "s".into());
@@ -269,7 +269,7 @@ fn growing_session_emits_a_tombstone_and_logs_java_bytes() {
 }
 
 #[test]
-fn a_session_that_joins_two_takes_the_earlier_one_first() {
+fn sessions_merge_in_time_order() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, String>("in").group_by_key();
     grouped
@@ -358,7 +358,7 @@ fn on_close_each_session_is_emitted_once_with_its_final_value() {
 }
 
 #[test]
-fn suppressed_windows_give_what_emission_on_close_gives() {
+fn suppressed_results_match_emit_on_close_results() {
     for seed in 0..4 {
         let records = random_records(seed, 80);
         let of = |suppressed: bool| {
@@ -467,7 +467,7 @@ mod suppress {
     }
 
     #[test]
-    fn the_changelog_holds_javas_bytes_and_a_delete_without_headers() {
+    fn suppress_changelog_has_java_bytes_and_tombstones_without_headers() {
         let mut driver = table_of(Suppressed::until_time_limit(ms(10)).with_name("sup"));
         pipe(&mut driver, "k", "v", 60_000);
         pipe(&mut driver, "l", "w", 60_010);

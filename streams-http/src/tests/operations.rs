@@ -57,7 +57,7 @@ fn post(server: &RunningServer, headers: &str, body: &Value) -> (u16, Value) {
 }
 
 #[test]
-fn without_a_token_operations_are_shown_and_never_changed() {
+fn operations_are_read_only_without_a_token() {
     let told = Recorder::default();
     let open = serve(&told, Security::default());
     let (status, answer) = super::get(&open, "/operations");
@@ -73,7 +73,7 @@ fn without_a_token_operations_are_shown_and_never_changed() {
 }
 
 #[test]
-fn every_change_is_made_for_who_asks_until_one_is_refused() {
+fn changes_apply_as_the_operator_until_one_is_rejected() {
     let told = Recorder::default();
     let server = serve(&told, Security::default().bearer_token("secret"));
     let headers = "Authorization: Bearer secret\r\nx-operator: ann\r\n";

@@ -11,7 +11,7 @@ fn of_task(task: usize) -> metrics::Counter {
 }
 
 #[test]
-fn awkward_names_and_values_become_valid_text_for_who_has_the_token() {
+fn metrics_are_escaped_and_require_the_token() {
     let recorder = PrometheusRecorder::new(PrometheusOptions::default().buckets("size", &[5.0, 1.0, f64::INFINITY]));
     with_local_recorder(&recorder, || {
         describe_gauge!("1st.gauge", "two\nlines");

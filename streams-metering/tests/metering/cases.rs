@@ -84,7 +84,7 @@ pub(crate) fn check(meter: Meter, steps: &[Step<'_>], until: &str, due: &str) ->
 }
 
 #[test]
-fn late_cancellation() {
+fn late_cancellation_prorates_the_fee() {
     let (call, written) = ("2026-04-16T00:00:01Z", "2026-04-16T00:00:02Z");
     check(
         sum(),
@@ -95,7 +95,7 @@ fn late_cancellation() {
 }
 
 #[test]
-fn backdated_cancellation() {
+fn backdated_cancellation_corrects_the_fee() {
     check(
         sum(),
         &[april(json!({"fee": 30})), ("05-03", cancel("04-16"))],
@@ -105,7 +105,7 @@ fn backdated_cancellation() {
 }
 
 #[test]
-fn cancellation_while_paused() {
+fn cancellation_while_paused_withdraws_the_scheduled_resumption() {
     let resume = subscribe("06-01", plan(json!({"per_unit": 1}), json!({"fee": 30})));
     let mut steps = [
         april(json!({"fee": 30})),
@@ -242,7 +242,7 @@ fn command_at_the_start_of_retained_history_bills_nothing_twice() {
 }
 
 #[test]
-fn seats_meet_their_tiers_before_they_are_prorated() {
+fn seats_are_tiered_before_proration() {
     let plan = plan(included(5, 10), json!({}));
     check(
         Meter::level("units", "units"),
@@ -263,7 +263,7 @@ fn credits_pay_for_what_a_minimum_would_have_covered() {
 }
 
 #[test]
-fn late_grant() {
+fn late_grant_pays_for_usage_since_its_start() {
     let (call, written) = ("2026-04-10T00:00:01Z", "2026-04-10T00:00:02Z");
     check(
         sum(),

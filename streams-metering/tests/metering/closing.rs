@@ -43,7 +43,7 @@ fn with_quota() -> Value {
 }
 
 #[test]
-fn each_customer_waits_its_own_share_after_the_stated_time() {
+fn each_customer_has_a_constant_closing_delay_within_the_spread() {
     let mut service = live(spread("02-01"));
     for number in 0..50 {
         let customer = json!({"customer": format!("c{number}")});
@@ -133,7 +133,7 @@ fn a_late_event_before_the_delayed_final_needs_no_correction() {
 }
 
 #[test]
-fn a_timer_from_before_the_spread_divides_no_correction() {
+fn timer_set_before_the_spread_does_not_split_a_correction() {
     let [upgraded, replayed] = [metering(), spread("02-15")].map(|first| {
         let mut service = live(first);
         service.command("01-01", &subscribe("01-01", per_unit("1")));
@@ -161,7 +161,7 @@ fn a_spread_must_fit_in_the_horizon() {
 }
 
 #[test]
-fn a_recorded_spread_can_only_be_followed_by_another() {
+fn recorded_spread_can_be_superseded_but_not_changed_or_removed() {
     let lock = |metering| TopologyLock::of(&topology(metering)).unwrap();
     let is_compatible = |new| lock(new).compare(&lock(spread("02-01"))).verdict() == Some(LockVerdict::Compatible);
     assert!(is_compatible(spread("02-01").spread_closing(HOUR, time("03-01"))));

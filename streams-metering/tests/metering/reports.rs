@@ -65,7 +65,7 @@ fn unbilled_usage_is_reported_until_it_ends() {
 }
 
 #[test]
-fn a_statement_is_overdue_while_time_stands_still() {
+fn statement_is_overdue_while_stream_time_stalls() {
     let mut service = Service::counting(metering(), ProcessingOrder::EventTime, 1, |options| {
         options.now_ms = time("01-31").0;
     });
@@ -101,7 +101,7 @@ fn counted_usage_follows_voids_and_backdated_commands() {
 }
 
 #[test]
-fn an_allowance_has_the_limit_and_a_new_grant() {
+fn allowance_reports_remaining_quota_and_grant_balance() {
     let thresholds = json!([{"name": "quota", "meter": "units", "at": {"levels": [50, 100]}}]);
     let (mut service, mut memo) = (Service::summing(), Memo::default());
     service.command(

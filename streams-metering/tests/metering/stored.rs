@@ -151,7 +151,7 @@ fn migrated() -> (Service, Vec<Value>) {
 }
 
 #[test]
-fn format_1_continues_as_its_release_does() {
+fn migrated_format_1_state_gives_the_original_statements_and_alerts() {
     let (mut service, rest) = migrated();
     let before = service.account();
     service.send(&event("unread", "02-20", json!({})));

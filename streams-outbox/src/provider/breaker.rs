@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn one_call_tries_and_the_others_wait() {
+    fn half_open_breaker_admits_one_trial_call() {
         let mut breaker = Breaker::new(SETTINGS);
         for _ in 0..3 {
             breaker.failed(0);

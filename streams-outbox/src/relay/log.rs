@@ -398,7 +398,7 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_is_no_refusal_and_a_refusal_finds_its_event() {
+    fn only_record_rejections_are_attributed_to_an_event() {
         let event = |seq| ClaimedEvent {
             seq,
             event_id: String::new(),

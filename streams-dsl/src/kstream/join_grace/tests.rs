@@ -49,7 +49,7 @@ fn row(key: &str, value: &str, time: i64) -> (String, String, i64) {
 }
 
 #[test]
-fn waiting_records_join_by_time_and_at_one_time_by_key() {
+fn buffered_records_join_in_timestamp_then_key_order() {
     let mut driver = driver(true);
     for (key, value, time) in [
         ("b", "1", 7),
@@ -121,7 +121,7 @@ fn the_buffer_is_logged_as_java_logs_it() {
 }
 
 #[test]
-fn a_table_without_versions_is_refused_when_it_is_built() {
+fn join_grace_on_an_unversioned_table_fails_the_build() {
     let builder = StreamsBuilder::new();
     let table = builder.table::<String, String>("T");
     let joined = Joined::named("j").grace(10 * MILLISECOND);

@@ -99,7 +99,7 @@ fn messages_and_subscriptions_are_written_as_java_writes_them() {
 }
 
 #[test]
-fn the_end_of_a_subscription_deletes_it_from_store_and_changelog() {
+fn unsubscribing_logs_a_tombstone_and_stops_updates() {
     let mut driver = driver(false);
     pipe(&mut driver, "L", "k", Some("x|a"), 1);
     pipe(&mut driver, "L", "k", None, 2);
@@ -165,7 +165,7 @@ fn left_join_emits_every_left_change_except_absent_row_deletes() {
 }
 
 #[test]
-fn answers_to_a_row_that_has_changed_meanwhile_are_dropped_and_counted() {
+fn stale_responses_are_dropped_and_counted() {
     let mut driver = driver(false);
     pipe(&mut driver, "R", "x", Some("1"), 0);
     let changes: [(Option<&[u8]>, Option<&[u8]>, i64); 3] = [
@@ -196,7 +196,7 @@ fn answers_to_a_row_that_has_changed_meanwhile_are_dropped_and_counted() {
 }
 
 #[test]
-fn tables_of_different_partition_counts_join_and_answers_come_home() {
+fn responses_reach_the_left_partition_despite_different_partition_counts() {
     let options = DriverOptions {
         partitions: BTreeMap::from([("L".to_owned(), 3), ("R".to_owned(), 2)]),
         ..DriverOptions::default()
@@ -219,7 +219,7 @@ fn tables_of_different_partition_counts_join_and_answers_come_home() {
 }
 
 #[test]
-fn own_partitioners_place_subscriptions_and_answers() {
+fn custom_partitioners_route_subscriptions_and_responses() {
     let builder = StreamsBuilder::new();
     let (left, right) = (
         builder.table::<String, String>("L"),
@@ -259,7 +259,7 @@ fn own_partitioners_place_subscriptions_and_answers() {
 }
 
 #[test]
-fn a_result_that_is_asked_for_old_values_is_stored() {
+fn result_is_materialized_when_old_values_are_required() {
     let builder = StreamsBuilder::new();
     let (left, right) = (
         builder.table::<String, String>("L"),

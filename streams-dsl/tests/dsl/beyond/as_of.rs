@@ -40,7 +40,7 @@ fn value_applies_until_the_next_version_in_any_arrival_order() {
 }
 
 #[test]
-fn a_restart_finds_the_history() {
+fn history_survives_a_restart() {
     run(|b| worth(b, AsOf::stored_in("values", HOUR).at_most(15 * MILLISECOND)))
         .pipe("right", [("a", 1, at(10)), ("a", 2, at(20))])
         .restart()
@@ -67,7 +67,7 @@ fn history_expires_except_for_the_newest_value() {
 }
 
 #[test]
-fn a_null_ends_the_last_value_and_a_left_join_is_told() {
+fn left_join_sees_no_value_after_a_tombstone() {
     run(|b| {
         let (left, right) = (
             b.stream::<String, i64>("left"),
@@ -84,7 +84,7 @@ fn a_null_ends_the_last_value_and_a_left_join_is_told() {
 }
 
 #[test]
-fn changed_keys_are_brought_together_and_names_follow_the_store() {
+fn changed_keys_are_repartitioned_under_the_store_name() {
     let builder = StreamsBuilder::new();
     let left = builder
         .stream::<String, i64>("left")
@@ -114,7 +114,7 @@ fn changed_keys_are_brought_together_and_names_follow_the_store() {
 }
 
 #[test]
-fn a_grace_beyond_the_history_is_found_by_the_build() {
+fn grace_longer_than_history_retention_fails_the_build() {
     let builder = StreamsBuilder::new();
     worth(&builder, AsOf::stored_in("values", SECOND).grace(MINUTE));
     let error = builder.build().err().unwrap().to_string();
@@ -125,7 +125,7 @@ fn a_grace_beyond_the_history_is_found_by_the_build() {
 }
 
 #[test]
-fn random_values_are_found_as_a_model_finds_them() {
+fn random_as_of_joins_match_the_model() {
     let builder = StreamsBuilder::new();
     worth(&builder, AsOf::stored_in("values", HOUR));
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();

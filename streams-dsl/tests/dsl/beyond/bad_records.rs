@@ -156,7 +156,7 @@ fn flush_failure_is_routed_without_payload_in_the_same_commit() {
 }
 
 #[test]
-fn a_failure_behind_the_bad_records_goes_to_the_handlers() {
+fn failure_downstream_of_bad_records_goes_to_the_handlers() {
     let builder = StreamsBuilder::new();
     let stream = builder.stream::<String, i64>("in");
     let bad = stream.bad_records();

@@ -109,7 +109,7 @@ fn suppress_waits_for_the_day_end_across_a_restart() {
 }
 
 #[test]
-fn a_table_of_days_knows_their_ends_with_and_without_cache() {
+fn day_windows_have_exact_ends_with_and_without_cache() {
     for cache_bytes in [0, 1 << 20] {
         let builder = StreamsBuilder::new();
         let counts = builder
@@ -182,7 +182,7 @@ fn months_that_close_with_the_year_take_late_records_until_then() {
 }
 
 #[test]
-fn hours_that_close_with_the_month_are_kept_until_it_is_over() {
+fn hours_closing_with_the_month_stay_open_until_month_end() {
     let hours = TimeWindows::of(HOUR).close_with(Calendar::months("UTC"));
     run(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key().windowed_by(hours);
@@ -205,7 +205,7 @@ fn hours_that_close_with_the_month_are_kept_until_it_is_over() {
 }
 
 #[test]
-fn late_records_of_days_are_told_with_their_day() {
+fn late_record_is_emitted_with_its_day_window() {
     run(|b| {
         let daily = b.stream::<String, i64>("in").group_by_key().windowed_by(days());
         let counts = daily.count("counts");
@@ -219,7 +219,7 @@ fn late_records_of_days_are_told_with_their_day() {
 }
 
 #[test]
-fn days_of_another_zone_need_a_reset_says_the_lockfile() {
+fn lockfile_requires_a_reset_after_a_time_zone_change() {
     let lock = |zone| {
         let builder = StreamsBuilder::new();
         let windows = CalendarWindows::of(Calendar::days(zone));
@@ -237,7 +237,7 @@ fn days_of_another_zone_need_a_reset_says_the_lockfile() {
 }
 
 #[test]
-fn an_unknown_zone_is_found_by_the_build() {
+fn unknown_time_zone_fails_the_build() {
     let builder = StreamsBuilder::new();
     sums(
         &builder,

@@ -262,7 +262,7 @@ fn heartbeats_in_every_partition_of_a_stream_are_no_mismatch() {
 }
 
 #[test]
-fn a_table_is_loaded_first_also_by_the_task_that_feeds_it() {
+fn repartitioned_table_loads_first_even_in_the_task_that_feeds_it() {
     let topology = built(|b| {
         // Both sides use the taxes, which puts the table's source and its reader in one sub-topology.
         let (prices, taxes): (Table, Table) = (b.table("prices"), b.table("taxes"));

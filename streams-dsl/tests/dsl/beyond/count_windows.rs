@@ -13,7 +13,7 @@ fn sums(builder: &StreamsBuilder, caching: bool) {
 }
 
 #[test]
-fn a_window_gives_one_result_when_it_is_full_over_a_restart() {
+fn full_window_emits_once_across_restarts() {
     for caching in [true, false] {
         run(|b| sums(b, caching))
             .pipe("in", [("a", 1, at(0)), ("a", 2, at(7))])
@@ -29,7 +29,7 @@ fn a_window_gives_one_result_when_it_is_full_over_a_restart() {
 }
 
 #[test]
-fn with_a_cache_of_a_whole_commit_each_full_window_is_told() {
+fn every_full_window_is_emitted_despite_caching() {
     let builder = StreamsBuilder::new();
     sums(&builder, true);
     let mut options = DriverOptions::default();
@@ -120,7 +120,7 @@ fn changelog_holds_count_aggregate_and_a_tombstone_per_full_window() {
 }
 
 #[test]
-fn changed_keys_are_brought_together_and_the_node_can_be_named() {
+fn changed_keys_are_repartitioned_and_the_node_can_be_named() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by(|_, value| value % 2);
     grouped

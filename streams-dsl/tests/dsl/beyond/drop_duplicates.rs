@@ -14,7 +14,7 @@ fn deduplicated(builder: &StreamsBuilder) {
 }
 
 #[test]
-fn a_duplicate_is_near_a_kept_record_on_either_side() {
+fn duplicates_are_dropped_before_and_after_a_kept_record() {
     run(deduplicated)
         .pipe(
             "in",
@@ -31,7 +31,7 @@ fn a_duplicate_is_near_a_kept_record_on_either_side() {
 }
 
 #[test]
-fn a_dropped_duplicate_makes_no_others_duplicates() {
+fn dropped_duplicate_does_not_extend_the_deduplication_window() {
     run(deduplicated)
         .pipe("in", [("a", 1, at(0)), ("a", 2, at(9)), ("a", 3, at(11))])
         .gives("out", [("a", 1, at(0)), ("a", 3, at(11))]);
@@ -80,7 +80,7 @@ fn a_restart_remembers_ids_and_time() {
 }
 
 #[test]
-fn ids_are_forgotten_when_no_record_in_time_can_ask_for_them() {
+fn expired_ids_are_removed_from_the_store() {
     let builder = StreamsBuilder::new();
     deduplicated(&builder);
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
@@ -112,7 +112,7 @@ fn changelog_uses_the_java_window_store_encoding() {
 }
 
 #[test]
-fn changed_keys_are_brought_together_first() {
+fn changed_keys_are_repartitioned_before_deduplication() {
     let builder = StreamsBuilder::new();
     let stream = builder
         .stream::<String, String>("in")
@@ -140,7 +140,7 @@ fn changed_keys_are_brought_together_first() {
 }
 
 #[test]
-fn no_time_within_is_found_by_the_build() {
+fn zero_deduplication_window_fails_the_build() {
     let builder = StreamsBuilder::new();
     let stream = builder.stream::<String, i64>("in");
     stream.drop_duplicates(std::time::Duration::ZERO, "seen").to("out");

@@ -21,7 +21,7 @@ fn topology(fails: &Arc<AtomicBool>) -> Topology {
 }
 
 #[test]
-fn a_replay_gives_the_ids_of_the_first_try() {
+fn replay_produces_the_same_event_ids() {
     let fails = Arc::new(AtomicBool::new(true));
     let options = DriverOptions {
         commit_each: false,

@@ -83,7 +83,7 @@ fn pair(customer: &str, cents: i64) -> (String, i64) {
 }
 
 #[test]
-fn a_failed_record_waits_through_its_tiers_while_others_go_on() {
+fn failed_record_passes_through_retry_tiers_without_blocking_others() {
     let bank = Bank::default();
     let mut driver = driver(&bank, DriverOptions::default());
     bank.reject(2);
@@ -114,7 +114,7 @@ fn a_failed_record_waits_through_its_tiers_while_others_go_on() {
 }
 
 #[test]
-fn a_killed_process_goes_on_waiting() {
+fn retry_delay_survives_a_restart() {
     let bank = Bank::default();
     let mut driver = driver(&bank, DriverOptions::default());
     bank.reject(1);
@@ -165,7 +165,7 @@ fn exhausted_record_becomes_a_dead_letter_of_the_last_tier() {
 }
 
 #[test]
-fn without_such_a_handler_the_last_failure_stops_the_thread() {
+fn exhausted_retries_stop_the_thread_by_default() {
     let bank = Bank::default();
     let mut driver = driver(&bank, DriverOptions::default());
     bank.reject(3);
@@ -202,7 +202,7 @@ fn permanent_errors_skip_retries_but_panics_are_retried() {
 }
 
 #[test]
-fn a_retried_record_meets_the_state_of_its_key() {
+fn retried_record_is_aggregated_in_the_partition_of_its_key() {
     let bank = Bank::default();
     let builder = StreamsBuilder::new();
     let sums = paid(&builder, &bank)
@@ -231,7 +231,7 @@ fn a_retried_record_meets_the_state_of_its_key() {
 }
 
 #[test]
-fn under_every_guarantee_a_record_that_waits_holds_nobody_up() {
+fn pending_retry_blocks_no_records_under_non_transactional_guarantees() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
         let bank = Bank::default();
         let mut options = DriverOptions::default();

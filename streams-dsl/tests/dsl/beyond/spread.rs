@@ -49,7 +49,7 @@ fn partial_aggregates_add_up_across_cache_sizes_and_kills() {
 }
 
 #[test]
-fn a_hot_key_is_worked_on_in_all_of_its_parts() {
+fn hot_key_is_spread_over_all_parts() {
     let builder = StreamsBuilder::new();
     sums(&builder);
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options(0)).unwrap();
@@ -75,7 +75,7 @@ fn a_hot_key_is_worked_on_in_all_of_its_parts() {
 }
 
 #[test]
-fn with_the_cache_on_a_part_sends_one_update_a_commit() {
+fn caching_reduces_the_updates_sent_by_each_part() {
     let builder = StreamsBuilder::new();
     sums(&builder);
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options(1 << 20)).unwrap();

@@ -9,7 +9,7 @@ fn driver(of: &TransactionalLoop, on_error: OnError) -> TopologyTestDriver {
 }
 
 #[test]
-fn a_record_that_fails_and_is_passed_over_has_sent_nothing() {
+fn skipped_record_produces_no_output() {
     let mut numbers = TransactionalLoop::consume::<String, i64>(&["in"]);
     let debits = numbers.output::<String, i64>("debits");
     let credits = numbers.output::<String, i64>("credits");
@@ -61,7 +61,7 @@ fn output_keeps_order_and_inherits_input_timestamp_and_headers() {
 }
 
 #[test]
-fn a_send_that_is_impossible_fails_the_record() {
+fn invalid_send_fails_the_record() {
     let foreign = TransactionalLoop::consume::<String, i64>(&["in"]).output::<String, i64>("out");
     let mut numbers = TransactionalLoop::consume::<String, i64>(&["in"]);
     let own = numbers.output::<String, i64>("out");
@@ -80,7 +80,7 @@ fn a_send_that_is_impossible_fails_the_record() {
 }
 
 #[test]
-fn a_loop_needs_an_input_and_each_output_once() {
+fn loop_rejects_missing_inputs_and_duplicate_outputs() {
     assert!(
         TransactionalLoop::consume::<String, i64>(&[])
             .process(|_, _| Ok(()))

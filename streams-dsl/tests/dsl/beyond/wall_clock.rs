@@ -188,7 +188,7 @@ fn days_close_by_the_wall_clock_at_their_own_midnight() {
 }
 
 #[test]
-fn without_emission_on_close_the_build_says_so() {
+fn wall_clock_close_without_emit_on_close_fails_the_build() {
     let builder = StreamsBuilder::new();
     let minutes = builder
         .stream::<String, i64>("in")

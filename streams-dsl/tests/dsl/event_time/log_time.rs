@@ -130,7 +130,7 @@ fn a_record_is_late_exactly_when_written_after_the_grace_period() {
 }
 
 #[test]
-fn a_future_record_makes_no_other_late() {
+fn future_record_makes_no_other_record_late() {
     for (name, operator, _) in LATE_AFTER {
         let mut driver = of(operator);
         write(&mut driver, "fast", T + 240_000, T);
@@ -197,7 +197,7 @@ fn a_join_sees_the_rows_that_were_written_before_its_record() {
 }
 
 #[test]
-fn a_future_version_expires_no_others() {
+fn future_version_expires_no_other_version() {
     let mut driver = start(None, |b| {
         let prices = b.table_with("prices", by_value(), Materialized::named("prices").versioned(MINUTE));
         events(b, "in").join_table(&prices, |_, _, price| price - T).to("out");

@@ -8,7 +8,7 @@ use streams_dsl::prelude::*;
 use super::{driver, driver_with, pipe};
 
 #[test]
-fn names_are_given_by_every_config() {
+fn every_config_applies_its_name() {
     let builder = StreamsBuilder::new();
     let stream = builder.stream_with("in", Consumed::<String, i64>::with(Utf8, Long).with_name("src"));
     let grouped = stream.group_by_with(
@@ -143,7 +143,7 @@ fn event_times_follow_the_policy() {
 }
 
 #[test]
-fn tables_are_filtered_both_ways() {
+fn table_filter_and_filter_not_emit_complementary_updates() {
     let mut driver = driver(|b| {
         let table = b.table::<String, i64>("in");
         table.filter(|_, n| *n > 5).to_stream().to("large");
@@ -211,7 +211,7 @@ fn a_buffer_is_bounded_by_bytes_too() {
 }
 
 #[test]
-fn windows_say_their_sizes() {
+fn windows_report_their_size_and_grace_period() {
     let join = JoinWindows::of(3 * SECOND).before(SECOND).grace(MILLISECOND);
     assert_eq!((join.size_ms(), join.grace_ms()), (4_000, 1));
     let time = TimeWindows::of(HOUR).grace(MINUTE);

@@ -154,7 +154,7 @@ fn changelogs(topology: &Topology) -> BTreeMap<String, BTreeMap<String, String>>
 }
 
 #[test]
-fn stores_are_logged_as_they_say() {
+fn logging_settings_control_changelogs_and_their_configs() {
     const CONFIG: [(&str, &str); 1] = [("segment.ms", "7")];
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by_key();

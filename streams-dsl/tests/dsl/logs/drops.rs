@@ -416,7 +416,7 @@ fn guide_lists_every_drop_site_and_reason() {
 }
 
 #[test]
-fn every_place_that_drops_a_record_counts_it_once_and_tells_it() {
+fn every_drop_site_counts_and_logs_the_record_once() {
     for case in CASES {
         let mut counted = (0, Vec::new());
         let log = logged(|| {

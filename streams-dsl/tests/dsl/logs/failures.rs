@@ -329,7 +329,7 @@ impl ProcessingHandler for Broken {
 }
 
 #[test]
-fn a_handler_that_panics_has_let_nothing_pass() {
+fn panicking_handler_fails_with_the_original_error() {
     for stage in STAGES.iter().filter(|stage| stage.stage != ErrorStage::Production) {
         let log = logged(|| {
             let broken = ErrorHandlers {

@@ -189,7 +189,7 @@ fn store_serde_failure_stops_the_thread_regardless_of_handlers() {
 }
 
 #[test]
-fn a_disk_that_fails_under_a_processor_costs_no_record() {
+fn disk_error_in_a_processor_is_never_skipped() {
     let work: Work = |_, _| {
         let source = streams_state::StateError::Io {
             action: "read",
@@ -294,7 +294,7 @@ impl ValueTransformer<String, i64, i64> for NoBegin {
 }
 
 #[test]
-fn code_whose_init_fails_gets_no_record() {
+fn failed_init_stops_processing_regardless_of_handlers() {
     for (panics, is_processor) in [(false, false), (false, true), (true, false), (true, true)] {
         let make = move || NoBegin { panics };
         let build = |b: &StreamsBuilder| match is_processor {
@@ -324,7 +324,7 @@ fn full_strict_buffer_shuts_down_without_dead_letters() {
 }
 
 #[test]
-fn a_partitioner_is_never_passed_over_for_a_topic_that_records_choose() {
+fn dynamic_sink_never_bypasses_its_custom_partitioner() {
     let writing_to = |topic: &'static str| {
         let build = move |b: &StreamsBuilder| {
             let twice = Produced::default().partitioned_by(|_, _, _, _| Partitions::Each(vec![0, 0]));

@@ -72,7 +72,7 @@ fn each_input_of_cogrouped_windows_has_a_stream_time_of_its_own() {
 }
 
 #[test]
-fn an_aggregate_that_becomes_null_deletes_its_row_and_tells_it() {
+fn null_aggregate_deletes_its_row_and_emits_a_tombstone() {
     run(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key();
         let keep = |_: &String, value: &i64, sum: Option<i64>| (*value != 0).then(|| sum.unwrap_or(0) + value);

@@ -87,7 +87,7 @@ fn key_query_returns_the_row_with_its_partition_and_position() {
 }
 
 #[test]
-fn lists_are_of_all_partitions_and_in_order_within_one() {
+fn scans_cover_all_partitions_and_are_sorted_within_each() {
     let driver = filled();
     let sums = driver.store::<String, i64>("sums").unwrap();
     let rows = sums.all().unwrap();
@@ -107,7 +107,7 @@ fn lists_are_of_all_partitions_and_in_order_within_one() {
 }
 
 #[test]
-fn windows_and_sessions_come_back_with_their_keys() {
+fn window_and_session_queries_return_windowed_keys() {
     let driver = filled();
     let windows = driver.window_store::<String, i64>("windows").unwrap();
     assert_eq!(windows.fetch(&key(4), 10_000).unwrap().result.unwrap().value, 1);
@@ -130,7 +130,7 @@ fn windows_and_sessions_come_back_with_their_keys() {
 }
 
 #[test]
-fn versions_rows_that_die_and_global_stores_are_asked_too() {
+fn versioned_ttl_and_global_stores_can_be_queried() {
     let driver = filled();
     let versions = driver.versioned_store::<String, i64>("versions").unwrap();
     assert_eq!(versions.get(&key(4)).unwrap().result.unwrap().value, 34);
@@ -180,7 +180,7 @@ fn wrong_store_name_type_or_kind_error_lists_what_exists() {
 }
 
 #[test]
-fn an_answer_contains_what_the_reader_has_seen_or_is_an_error() {
+fn query_fails_until_the_store_reaches_the_required_position() {
     let mut driver = filled();
     let sums = driver.store::<String, i64>("sums").unwrap();
     let seen = sums.get(&key(4)).unwrap().source;
@@ -204,7 +204,7 @@ fn an_answer_contains_what_the_reader_has_seen_or_is_an_error() {
 }
 
 #[test]
-fn a_snapshot_stands_still_until_its_task_closes() {
+fn snapshot_is_stable_until_its_task_closes() {
     let mut driver = filled();
     let sums = driver.store::<String, i64>("sums").unwrap();
     let then = sums.snapshot().unwrap();
@@ -230,7 +230,7 @@ fn a_snapshot_stands_still_until_its_task_closes() {
 }
 
 #[test]
-fn tasks_that_are_gone_are_an_error_and_never_an_empty_answer() {
+fn querying_closed_tasks_is_an_error() {
     let driver = filled();
     let sums = driver.store::<String, i64>("sums").unwrap();
     driver.close().unwrap();
@@ -240,7 +240,7 @@ fn tasks_that_are_gone_are_an_error_and_never_an_empty_answer() {
 }
 
 #[test]
-fn what_is_not_committed_is_not_seen() {
+fn test_driver_serves_only_committed_state() {
     let builder = StreamsBuilder::new();
     builder
         .stream::<String, i64>("in")
@@ -262,7 +262,7 @@ fn what_is_not_committed_is_not_seen() {
 }
 
 #[test]
-fn a_question_in_bytes_gives_rows_that_are_taken_apart() {
+fn raw_query_returns_value_timestamp_and_window_bounds() {
     let driver = filled();
     let stores = driver.queries();
     let infos = stores.infos();
@@ -296,7 +296,7 @@ fn a_question_in_bytes_gives_rows_that_are_taken_apart() {
 }
 
 #[test]
-fn a_key_is_found_where_its_tasks_read_a_larger_topic_too() {
+fn key_query_works_when_a_merged_input_has_more_partitions() {
     let builder = StreamsBuilder::new();
     let counts = builder.stream::<String, i64>("few").group_by_key().count("counts");
     counts

@@ -46,7 +46,7 @@ fn regrouped_row_is_subtracted_first_and_unmoved_row_updates_once() {
 }
 
 #[test]
-fn the_time_of_a_group_never_goes_back() {
+fn regrouped_aggregate_timestamp_never_decreases() {
     run(|b| {
         let grouped = b
             .table::<String, i64>("in")

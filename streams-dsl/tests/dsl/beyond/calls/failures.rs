@@ -67,7 +67,7 @@ fn panics_before_and_inside_the_future_are_failures_of_their_records() {
 }
 
 #[test]
-fn what_the_source_drops_is_not_called_and_is_counted_once() {
+fn dropped_source_records_are_counted_once_and_cause_no_call() {
     let mut app = App::new(with_dead_letters(), |b, service| {
         let consumed =
             Consumed::<String, String>::named("source").timestamps_by(|key, _, _| if key == "x" { -1 } else { 5 });

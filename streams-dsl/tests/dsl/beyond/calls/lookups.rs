@@ -31,7 +31,7 @@ fn uncached_lookup_serves_only_records_that_preceded_its_call() {
 }
 
 #[test]
-fn the_cache_keeps_the_rows_used_last_until_their_time_is_over() {
+fn lookup_cache_evicts_by_recency_and_time_to_live() {
     let mut app = joining(Lookups::from("rows").cache(2, SECOND), false);
     app.pipe("in", &["a0", "b1"]);
     app.wait_ms(999);

@@ -105,7 +105,7 @@ fn two_steps_call_concurrently_without_blocking_other_tasks() {
 }
 
 #[test]
-fn null_keys_pass_the_topic_in_front_with_their_times_and_headers() {
+fn null_key_records_keep_timestamp_and_headers_through_the_call() {
     let mut app = App::new(DriverOptions::default(), |b, service| {
         let (service, stream) = (service.clone(), b.stream::<Option<String>, String>("in"));
         stream
@@ -134,7 +134,7 @@ fn revoked_task_drops_its_calls_without_waiting() {
 }
 
 #[test]
-fn settings_that_would_answer_nothing_fail_the_build() {
+fn zero_concurrency_fails_the_build() {
     let builder = StreamsBuilder::new();
     Service::default()
         .map(&builder.stream("in"), calls().concurrency(0))
