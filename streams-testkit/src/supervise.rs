@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn exit_codes_and_signals_are_told_apart() {
+    fn exit_codes_and_signals_are_distinguished() {
         let mut ended = Supervised::spawn(&shell("exit 3"), Stdio::null()).unwrap();
         assert_eq!(ended.wait(LIMIT).unwrap(), Some(Exit::Code(3)));
         let mut killed = Supervised::spawn(&shell("exec sleep 1000"), Stdio::null()).unwrap();

@@ -31,7 +31,7 @@ fn values(records: &[Record]) -> Vec<String> {
 }
 
 #[test]
-fn what_was_produced_is_collected_with_all_its_parts() {
+fn produced_records_are_collected_with_all_fields() {
     let kafka = shared();
     let topic = format!("parts-{}", std::process::id());
     kafka.create_topic(&topic, 2, &[("cleanup.policy", "compact")]).unwrap();
@@ -209,7 +209,7 @@ fn record_wait_timeout_names_the_topic() {
 }
 
 #[test]
-fn data_outlive_a_stop_and_a_kill_and_the_address_stays() {
+fn data_and_address_survive_a_stop_and_a_kill() {
     let mut kafka = start(KafkaOptions::own_broker());
     let bootstrap = kafka.bootstrap().to_owned();
     kafka.create_topic("kept", 1, &[]).unwrap();
@@ -237,7 +237,7 @@ fn data_outlive_a_stop_and_a_kill_and_the_address_stays() {
 }
 
 #[test]
-fn a_named_folder_is_kept_and_can_be_started_again() {
+fn configured_data_directory_is_kept_and_reusable() {
     let folder = tempfile::tempdir().unwrap();
     let options = || KafkaOptions::own_broker().data_dir(folder.path());
     let first = start(options());
@@ -249,7 +249,7 @@ fn a_named_folder_is_kept_and_can_be_started_again() {
 }
 
 #[test]
-fn two_brokers_run_at_once_and_know_nothing_of_each_other() {
+fn concurrent_brokers_are_independent() {
     let (one, two) = std::thread::scope(|scope| {
         let one = scope.spawn(|| start(KafkaOptions::own_broker()));
         let two = start(KafkaOptions::own_broker());
@@ -282,7 +282,7 @@ fn broker_applies_settings_and_reports_invalid_ones_with_its_log() {
 }
 
 #[test]
-fn a_port_that_is_taken_is_named_before_anything_is_started() {
+fn port_in_use_fails_the_start_with_its_number() {
     let listener = std::net::TcpListener::bind(("127.0.0.1", 0)).unwrap();
     let port = listener.local_addr().unwrap().port();
     let error = Kafka::start(KafkaOptions::own_broker().port(port)).unwrap_err();
@@ -334,7 +334,7 @@ fn broker_binary_produces_typed_lines_and_prints_topic_records() {
 }
 
 #[test]
-fn broker_and_folder_end_with_the_process_that_started_them() {
+fn broker_and_directory_are_removed_when_their_owner_is_killed() {
     let mut holder = ChildApp::this_test("holds_a_broker").unwrap().start().unwrap();
     let line = holder
         .wait_for_line(Duration::from_secs(180), |line| line.contains("broker process "))
@@ -358,7 +358,7 @@ fn broker_and_folder_end_with_the_process_that_started_them() {
 }
 
 #[test]
-#[ignore = "run by broker_and_folder_end_with_the_process_that_started_them"]
+#[ignore = "run by broker_and_directory_are_removed_when_their_owner_is_killed"]
 fn holds_a_broker() {
     if !is_child_of_test("holds_a_broker") {
         return;

@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_profile_and_the_allocator_are_the_templates() -> Result<()> {
+    fn profile_and_allocator_match_the_template() -> Result<()> {
         let read = |path| std::fs::read_to_string(crate::cargo::root().join(path));
         let (ours, template) = (read("Cargo.toml")?, read("streams-cli/templates/Cargo.toml.in")?);
         let section = |text: &str, name: &str| {

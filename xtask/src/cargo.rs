@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn the_checkout_is_that_of_the_run_not_of_the_build() -> Result<()> {
+    fn checkout_is_located_at_run_time() -> Result<()> {
         let told = std::env::var("CARGO_MANIFEST_DIR")?;
         assert_eq!(Some(root()), Path::new(&told).parent());
         let other = std::env::temp_dir().join(format!("xtask-checkout-{}", std::process::id()));

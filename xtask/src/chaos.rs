@@ -27,7 +27,7 @@ pub(crate) fn call(args: &[String]) -> Result<Invocation> {
     let mut call = test::test_binary_call("crash").args([
         "--",
         "--exact",
-        "chaos::rounds_make_no_difference",
+        "chaos::results_stay_exact_in_chaos_rounds",
         "--ignored",
         "--nocapture",
     ]);

@@ -247,7 +247,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_mutant_finds_its_text_once_and_has_a_switch() -> Result<()> {
+    fn every_mutant_pattern_matches_once_and_has_a_switch() -> Result<()> {
         for mutant in all() {
             let text = std::fs::read_to_string(cargo::root().join(mutant.file))?;
             let broken = with_mutants(mutant.file, text)?;

@@ -229,7 +229,7 @@ fn long_crash_tests(calls: &[Invocation], target_dir: &Path) -> Vec<Stage> {
         Stage::cargo("billing-kills", billing),
         Stage::cargo("metering-kills", one("metering::").env("STREAMS_CRASH_ROUNDS", "10")),
         Stage::cargo("log-time", of_the_night("log_time::live_and_replay_agree")),
-        Stage::cargo("crash-matrix", of_the_night("matrix::they_agree")),
+        Stage::cargo("crash-matrix", of_the_night("matrix::systems_agree")),
         Stage::cargo(
             "examples-beyond",
             one("examples_beyond::").env("STREAMS_CRASH_EXAMPLE_KILLS", "10"),

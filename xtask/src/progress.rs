@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn durations_are_short() {
+    fn durations_are_formatted_compactly() {
         assert_eq!(shown(Duration::from_millis(440)), "0.4 s");
         assert_eq!(shown(Duration::from_secs(59)), "59 s");
         assert_eq!(shown(Duration::from_secs(200)), "3 min 20 s");

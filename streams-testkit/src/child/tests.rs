@@ -57,7 +57,7 @@ fn a_paused_process_does_nothing_until_it_is_resumed() {
 }
 
 #[test]
-fn environment_and_folder_reach_the_child() {
+fn child_gets_the_environment_and_working_directory() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path().canonicalize().unwrap();
     let mut app = shell("echo $GREETING; pwd")
@@ -127,7 +127,7 @@ fn a_process_that_ends_before_its_kill_fails_the_loop() {
 }
 
 #[test]
-fn a_bad_end_after_the_last_kill_fails_the_loop() {
+fn nonzero_exit_after_the_last_kill_fails_the_loop() {
     let error = KillLoop::new(0, Seeded::new(42))
         .run(&shell("exit 4"), LIMIT, || Ok(false))
         .unwrap_err();

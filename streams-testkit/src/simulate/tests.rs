@@ -186,7 +186,7 @@ fn the_same_seed_gives_the_same_trace() {
 }
 
 #[test]
-fn runs_that_the_simulator_once_took_for_failures_hold() {
+fn seeds_that_once_caused_false_failures_pass() {
     for (name, seed, what) in [
         ("outbox", 5_267, "a thread waits for a lost answer when the faults end"),
         (
@@ -216,7 +216,7 @@ fn runs_that_the_simulator_once_took_for_failures_hold() {
 }
 
 #[test]
-fn topics_that_records_choose_are_outputs_like_any_other() {
+fn dynamic_output_topics_are_checked_like_static_ones() {
     let builder = streams_dsl::StreamsBuilder::new();
     let stream = builder.stream::<String, String>("in");
     stream.to_dynamic(|tenant, _, _| format!("out-{tenant}"));
@@ -232,13 +232,13 @@ fn topics_that_records_choose_are_outputs_like_any_other() {
 }
 
 #[test]
-fn other_seeds_give_other_runs() {
+fn different_seeds_give_different_traces() {
     let simulation = entry("count", 1);
     assert_ne!(simulation.trace(1), simulation.trace(2));
 }
 
 #[test]
-fn a_failure_tells_its_seed_and_what_happened() {
+fn failure_reports_its_seed_trace_and_faults() {
     let (seed, _) = found_within(Mutation::Duplicates, &["copy"], 50).expect("a seed finds it");
     let failure = super::SimulationFailure {
         faults: [("crash", 2)].into(),
@@ -261,7 +261,7 @@ const STORES: &[&str] = &["count", "outbox"];
 // Three tests, so that they run side by side.
 
 #[test]
-fn adapters_that_repeat_or_lose_are_found() {
+fn adapters_that_duplicate_or_lose_records_are_detected() {
     assert_found(&[
         (Mutation::Duplicates, COUNTS, 20),
         (Mutation::Duplicates, &["at-most-once"], 20),
@@ -271,7 +271,7 @@ fn adapters_that_repeat_or_lose_are_found() {
 }
 
 #[test]
-fn adapters_with_wrong_positions_are_found() {
+fn adapters_with_wrong_positions_are_detected() {
     assert_found(&[
         (Mutation::KeepsPosition, COUNTS, 50),
         (Mutation::PositionOff, STORES, 600),
@@ -281,7 +281,7 @@ fn adapters_with_wrong_positions_are_found() {
 }
 
 #[test]
-fn an_adapter_that_commits_as_the_newest_member_is_found() {
+fn an_adapter_committing_with_the_newest_epoch_is_detected() {
     assert_found(&[(Mutation::NewestEpoch, &["copy"], 100)]);
     assert_eq!(found_within(Mutation::HearsLate, &["copy"], 100), None);
 }
@@ -316,7 +316,7 @@ const SEEDS: u64 = 150;
 
 /// Runs the combinations that those seeds leave out.
 #[test]
-fn every_topology_holds_in_both_kinds_of_group() {
+fn every_topology_passes_under_both_group_protocols() {
     let combination = |seed| (topologies::of_seed(seed).name, topologies::is_classic(seed));
     let mut covered = std::collections::BTreeSet::from_iter((0..SEEDS).map(combination));
     faults_of((SEEDS..2 * SEEDS).filter(|seed| covered.insert(combination(*seed))));
@@ -324,7 +324,7 @@ fn every_topology_holds_in_both_kinds_of_group() {
 }
 
 #[test]
-fn every_kind_of_fault_strikes_somewhere() {
+fn every_kind_of_fault_is_injected_by_some_seed() {
     let mut faults = faults_of(0..SEEDS);
     // Few topologies have code that fails.
     for seed in 0..20 {

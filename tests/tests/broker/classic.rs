@@ -52,7 +52,7 @@ fn wait_shared(app: &Local, tasks: &[usize]) {
 }
 
 #[test]
-fn members_come_and_go_and_every_record_counts_once() {
+fn counts_stay_exact_as_members_join_and_leave() {
     let app = classic("classic-two", 4);
     let first = app.start_running();
     feed(&app, 4, 1);
@@ -73,7 +73,7 @@ fn members_come_and_go_and_every_record_counts_once() {
 }
 
 #[test]
-fn every_guarantee_goes_on_at_its_offsets_after_a_restart() {
+fn every_guarantee_resumes_at_committed_offsets_after_a_restart() {
     for guarantee in ["exactly_once_v2", "at_least_once", "at_most_once"] {
         let app = classic("classic-guarantee", 1).with("processing.guarantee", guarantee);
         for round in 0..3 {
@@ -117,7 +117,7 @@ fn auto_picks_a_supported_protocol_and_empty_groups_can_switch() {
 
 /// KIP-848: the broker assigns partitions, and a task follows one of its topics.
 #[test]
-fn a_consumer_group_shares_whole_tasks_and_says_where_there_is_none() {
+fn consumer_protocol_shares_tasks_or_reports_an_unsupported_broker() {
     let app = cases::counting("consumer-group", 4).with("group.protocol", "consumer");
     if std::env::var("KAFKA_VERSION").is_ok_and(|version| version.as_str() < "4") {
         let error = wait_error(&app.start());
@@ -197,7 +197,7 @@ fn internal_topics_equal_those_of_streams_groups() {
 }
 
 #[test]
-fn topics_that_do_not_fit_are_named_as_in_a_streams_group() {
+fn missing_or_mismatched_topics_are_reported() {
     let joined = crate::topics::join("classic-join", 2, 3).with("group.protocol", "classic");
     let error = wait_error(&joined.start());
     assert!(
@@ -253,7 +253,7 @@ fn stranger(app: &Local) -> BaseConsumer {
 }
 
 #[test]
-fn live_members_of_another_protocol_are_waited_for_and_then_named() {
+fn live_members_of_another_protocol_are_awaited_then_reported() {
     let app = classic("classic-barred", 1);
     let consumer = stranger(&app);
     let streams = app.start();

@@ -95,7 +95,7 @@ fn records_show_transaction_state_and_a_blocker_can_be_aborted() {
 /// Tests how `txn abort --topic` aborts a hanging transaction. One cannot be created on purpose, so the coordinator
 /// knows this one.
 #[test]
-fn a_marker_past_the_coordinator_frees_the_partition() {
+fn directly_written_abort_marker_unblocks_the_partition() {
     let input = topic("hanging", 1);
     let holder = Transaction::begin(broker().bootstrap(), &unique("hanging")).unwrap();
     holder.send(&input, [NewRecord::new("k", "a")]).unwrap();
@@ -197,7 +197,7 @@ fn commands_show_application_tasks_lag_and_audit_results() {
 }
 
 #[test]
-fn an_application_begins_anew_after_a_reset_and_counts_everything_once() {
+fn reset_application_recounts_its_input_from_the_start() {
     let app = Local::new("reset", &[("in", 1), ("out", 1)], |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.group_by_key().count("c").to_stream().to(names.of("out"));
@@ -240,7 +240,7 @@ fn an_application_begins_anew_after_a_reset_and_counts_everything_once() {
 }
 
 #[test]
-fn the_threads_of_groups_of_other_protocols_are_seen_too() {
+fn tasks_command_supports_classic_and_consumer_groups() {
     let app = Local::new("classic-tasks", &[("in", 2)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).for_each(|_, _| {});
     });

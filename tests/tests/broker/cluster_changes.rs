@@ -54,7 +54,7 @@ fn the_producer_commits_again_after_losing_all_its_connections() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn slow_the_shutdown_of_the_coordinator_costs_no_producer() {
+fn slow_coordinator_shutdown_does_not_replace_the_producer() {
     let mut cluster = KafkaCluster::start(3, KafkaOptions::default().version("4.2.1")).unwrap();
     let local = copying(Box::leak(Box::new(cluster.as_external())), "coordinator");
     let streams = local.start_running();

@@ -72,7 +72,7 @@ impl Shop {
 }
 
 #[test]
-fn dead_letters_go_back_once_each_however_often_that_is_asked() {
+fn repeated_redrives_send_each_dead_letter_once() {
     let shop = shop("redrive", false);
     let streams = shop.start();
     let rows = [
@@ -135,7 +135,7 @@ fn redriven_record_returns_to_its_last_tier_and_succeeds_once() {
 }
 
 #[test]
-fn a_topic_that_is_missing_is_named() {
+fn missing_dead_letter_topic_is_reported() {
     let config = StreamsConfig::new("nobody", streams_tests::broker().bootstrap());
     assert!(matches!(
         Redrive::new(config.clone()).preview(),

@@ -136,13 +136,13 @@ fn switch_on_and_off(protocol: &str) {
 }
 
 #[test]
-fn a_streams_group_switches_on_and_off_and_refuses_the_other_order() {
+fn streams_group_switches_order_but_rejects_mixed_orders() {
     switch_on_and_off("streams");
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_classic_group_switches_on_and_off_and_refuses_the_other_order() {
+fn classic_group_switches_order_but_rejects_mixed_orders() {
     switch_on_and_off("classic");
 }
 

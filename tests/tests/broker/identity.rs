@@ -18,7 +18,7 @@ fn application() -> Local {
 }
 
 #[test]
-fn the_group_knows_rack_tags_and_endpoint_of_a_member() {
+fn group_description_has_member_rack_tags_and_endpoint() {
     let local = application()
         .with("client.rack", "r1")
         .with("client.tag.zone", "a")

@@ -173,7 +173,7 @@ fn future_timestamps_in_cached_windows_make_no_valid_record_late() {
 }
 
 #[test]
-fn a_record_that_an_output_does_not_accept_is_skipped_alone() {
+fn only_the_record_rejected_by_an_output_is_skipped() {
     let out = [("cleanup.policy", "compact"), (BEFORE_MAX, "3600000")];
     // So close to the limit that the decision is left to the broker.
     let barely_old = || NewRecord::new("a", "x").at(now_ms() - HOUR_MS - 1_000);

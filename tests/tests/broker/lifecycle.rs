@@ -36,7 +36,7 @@ fn slow(case: &str, each: Duration) -> (Local, Arc<AtomicUsize>, Sender<()>) {
 }
 
 #[test]
-fn a_close_ends_with_the_record_in_hand_however_many_wait() {
+fn close_finishes_the_current_record_and_leaves_the_backlog() {
     let (app, begun, slow) = slow("close-slow", LIMIT);
     let streams = app.start();
     wait_until("the first record", LIMIT, || Ok(begun.load(Ordering::Relaxed) > 0)).unwrap();
@@ -66,7 +66,7 @@ fn slow_records_are_committed_before_the_backlog_ends() {
 }
 
 #[test]
-fn an_instance_whose_handle_is_dropped_ends_with_and_without_threads() {
+fn dropping_the_handle_stops_an_instance_with_or_without_threads() {
     let app = copying("dropped");
     for without_threads in [true, false] {
         let streams = app.start_running();
@@ -96,7 +96,7 @@ fn a_state_listener_may_close_its_instance() {
 }
 
 #[test]
-fn a_start_that_failed_is_not_in_the_way_of_the_next() {
+fn failed_start_does_not_block_the_next_instance() {
     let mut app = Local::new("failed-start", &[("in", 1), ("out", 1)], |builder, names| {
         let prices = builder.global_table::<String, String>(names.of("prices"));
         let stream = builder.stream::<String, String>(names.of("in"));

@@ -63,7 +63,7 @@ impl Copying {
 }
 
 #[test]
-fn the_coordinator_tells_of_the_transaction_that_the_next_one_waits_for() {
+fn coordinator_is_polled_for_the_previous_transaction() {
     let (mut copying, (tell, told)) = (Copying::start("markers-told"), channel());
     copying
         .proxy

@@ -161,7 +161,7 @@ fn config(app: &str, member: &str, topology: GroupTopology) -> MembershipConfig 
 }
 
 #[test]
-fn first_tasks_and_internal_topics_come_soon_after_the_join() {
+fn first_tasks_and_internal_topics_follow_the_join() {
     let (app, input) = (unique("first"), topic("in", 4));
     let mut thread = Thread::join(config(&app, "m1", sums(&app, &input)));
     let elapsed = thread.until_tasks(4);
@@ -269,7 +269,7 @@ fn stale_member_is_removed_before_session_timeout() {
 }
 
 #[test]
-fn a_changed_topology_is_refused_with_what_differs() {
+fn changed_topology_is_rejected_with_its_differences() {
     let (app, input) = (unique("changed"), topic("in", 2));
     let mut first = Thread::join(config(&app, "m1", sums(&app, &input)));
     first.until_tasks(2);
@@ -317,7 +317,7 @@ fn missing_source_topic_is_reported_then_assigned_once_created() {
 }
 
 #[test]
-fn a_lost_answer_loses_no_assignment() {
+fn assignment_is_recovered_after_a_lost_response() {
     let (app, input) = (unique("lost"), topic("in", 4));
     let proxy = proxy::Proxy::start(broker().bootstrap());
     let mut through = config(&app, "m1", sums(&app, &input));

@@ -93,7 +93,7 @@ fn paused_application_keeps_tasks_without_processing_or_open_transactions() {
 }
 
 #[test]
-fn threads_rate_and_handlers_change_while_it_runs() {
+fn threads_rate_and_handlers_can_change_at_runtime() {
     let app = app("operated");
     let streams = app.start_running();
     let operator = streams.operator();
@@ -194,7 +194,7 @@ fn two_applications_of_one_process_share_memory_and_port() {
 }
 
 #[test]
-fn who_changed_what_is_logged_also_where_only_warnings_are() {
+fn operator_changes_are_logged_at_warn_level() {
     let builder = StreamsBuilder::new();
     builder.stream::<String, i64>("in").to("out");
     let streams = KafkaStreams::new(builder.build().unwrap(), StreamsConfig::new("audited", "localhost:1")).unwrap();

@@ -171,7 +171,7 @@ fn rule_1_7_survives_late_commit_response() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn an_application_is_closed_in_time_while_its_broker_stands_still() {
+fn close_finishes_in_time_while_the_broker_is_frozen() {
     on_own_broker(|kafka| {
         let app = counting(kafka, "closed-alone");
         let streams = app.start_running();
@@ -196,7 +196,7 @@ fn an_application_is_closed_in_time_while_its_broker_stands_still() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_close_under_load_ends_within_its_time_though_no_broker_answers() {
+fn close_under_load_finishes_in_time_despite_a_frozen_broker() {
     on_own_broker(|kafka| {
         let mut app = Local::on(kafka, "close-without-broker", |builder, names| {
             let stream = builder.stream::<String, String>(names.of("in"));

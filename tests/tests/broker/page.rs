@@ -180,7 +180,7 @@ fn probes_and_status_follow_an_instance_through_start_restore_and_failure() {
 }
 
 #[test]
-fn the_files_of_the_page_need_no_token_and_its_data_does() {
+fn status_data_needs_the_token_but_static_files_do_not() {
     let app = Local::without_topics("page-token", |builder, _| {
         builder.stream::<String, i64>("in").to("out");
     });

@@ -116,7 +116,7 @@ fn a_later_and_larger_topic_is_read_by_all_instances() {
 }
 
 #[test]
-fn topics_may_come_and_go_across_restarts() {
+fn topics_can_be_added_and_deleted_between_restarts() {
     let mut app = counting(&[("a", 3), ("b", 1)]);
     fill(&app, "a", 3);
     let streams = start(&app);

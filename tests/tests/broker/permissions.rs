@@ -103,7 +103,7 @@ fn denied_output_write_stops_with_a_clear_error() {
 }
 
 #[test]
-fn without_transactions_no_handler_drops_what_may_not_be_written() {
+fn at_least_once_handler_cannot_drop_unauthorized_writes() {
     let app = without(Resource::Topic, |id| format!("{id}.out"), Operation::Write)
         .with("processing.guarantee", "at_least_once")
         .with("production.exception.handler", "LogAndContinueExceptionHandler");

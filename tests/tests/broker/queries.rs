@@ -54,7 +54,7 @@ fn wait_counted(instances: &[&KafkaStreams], expected: i64) {
 }
 
 #[test]
-fn each_key_is_in_one_instance_and_the_others_know_where() {
+fn each_key_has_one_owner_that_other_instances_can_locate() {
     // Each instance derives its port from its directory.
     let app = counting("queries").configured(|config| {
         let port = config.state_dir.file_name().unwrap().to_str().unwrap().to_owned();
@@ -116,7 +116,7 @@ fn each_key_is_in_one_instance_and_the_others_know_where() {
 }
 
 #[test]
-fn uncommitted_state_is_told_by_the_stream_thread() {
+fn uncommitted_rows_are_visible_only_to_uncommitted_queries() {
     let app = counting("uncommitted")
         .with("commit.interval.ms", "500000")
         .with("commit.adaptive", "false")

@@ -293,7 +293,7 @@ fn reshard_rejects_leftover_records_and_replaces_a_failed_attempt() {
 }
 
 #[test]
-fn rows_of_producers_that_partition_in_another_way_are_refused() {
+fn reshard_rejects_rows_from_another_partitioner() {
     let [input] = topics(2);
     let old = counting(&input);
     let elsewhere = NewRecord::new("ann", "").partition(1 - partition_for_key(b"ann", 2));

@@ -145,7 +145,7 @@ fn rule_2_9_full_restore_of_a_million_keys_has_latest_counts() {
 }
 
 #[test]
-fn running_is_told_once_and_not_before_the_tasks_run() {
+fn running_state_is_reported_only_after_tasks_start() {
     let (id, input, output) = (
         unique("first-start"),
         topic("first-start-in", 2),

@@ -216,7 +216,7 @@ fn application_survives_a_registry_outage_without_extra_dead_letters() {
 }
 
 #[test]
-fn a_migration_commits_nothing_behind_an_instance_that_has_started_meanwhile() {
+fn migration_commits_nothing_if_an_instance_starts_concurrently() {
     let app = Arc::new(Local::new("migrate-started", &[("in", 1)], |builder, names| {
         appending(builder, names.of("in"), &Versioned::unmarked(Utf8))
     }));

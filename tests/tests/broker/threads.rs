@@ -42,7 +42,7 @@ pub(crate) fn wait_tasks(streams: &KafkaStreams, expected: &[usize]) {
 }
 
 #[test]
-fn threads_come_and_go_and_every_record_counts_once() {
+fn counts_stay_exact_as_threads_are_added_and_removed() {
     let app = counting("threads");
     let streams = app.instance_at(app.state.path());
     assert_eq!(streams.add_stream_thread().unwrap(), None, "not started");
@@ -91,7 +91,7 @@ fn an_instance_without_threads_closes_at_once() {
 }
 
 #[test]
-fn a_removal_that_takes_too_long_is_told_and_goes_on() {
+fn timed_out_thread_removal_is_reported_and_still_completes() {
     let app = counting("slow-removal");
     let streams = app.start_running();
     let error = streams.remove_stream_thread(Duration::ZERO).unwrap_err();
@@ -135,7 +135,7 @@ fn rule_6_3_thread_stuck_in_user_code_is_not_ready() {
 type Removed = Arc<Mutex<Option<(Option<String>, String)>>>;
 
 #[test]
-fn a_stream_thread_removes_another_one_and_not_itself() {
+fn stream_thread_removes_another_thread_instead_of_itself() {
     let (handle, removed): (Arc<OnceLock<Weak<KafkaStreams>>>, Removed) = Default::default();
     let (in_closure, told) = (Arc::clone(&handle), Arc::clone(&removed));
     let app = Local::new("remove-inside", &[("in", 2), ("out", 2)], move |builder, names| {
@@ -167,7 +167,7 @@ fn a_stream_thread_removes_another_one_and_not_itself() {
 
 /// Its last commit may take too long, for example: that must not end the threads that stay.
 #[test]
-fn a_thread_that_fails_while_it_is_removed_stops_nothing() {
+fn thread_failure_during_removal_does_not_stop_the_instance() {
     let (held, removed) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicBool::new(false)));
     let (holds, goes) = (Arc::clone(&held), Arc::clone(&removed));
     let app = Local::new("failing-removal", &[("in", 2), ("out", 2)], move |builder, names| {
@@ -202,7 +202,7 @@ fn a_thread_that_fails_while_it_is_removed_stops_nothing() {
 }
 
 #[test]
-fn a_state_listener_is_refused_and_told_where_to_do_it() {
+fn state_listener_cannot_add_a_thread() {
     let app = counting("listener");
     let streams = Arc::new(app.instance_at(app.state.path()));
     let (weak, answer) = (Arc::downgrade(&streams), Arc::new(Mutex::new(None)));

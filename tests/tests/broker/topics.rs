@@ -33,7 +33,7 @@ fn numbers(text: &str) -> Vec<u32> {
 }
 
 #[test]
-fn joined_topics_with_different_counts_are_named_with_their_counts() {
+fn copartitioning_error_has_both_partition_counts() {
     let app = join("copartition", 2, 3);
     let error = wait_error(&app.start());
     let (left, right) = (format!("{}=2", app.name("L")), format!("{}=3", app.name("R")));
@@ -60,7 +60,7 @@ fn internal_topic_partition_mismatch_reports_both_counts() {
 }
 
 #[test]
-fn a_source_topic_that_nobody_makes_is_named() {
+fn missing_source_topic_is_reported() {
     let mut app = Local::without_topics("missing", |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     });
@@ -71,7 +71,7 @@ fn a_source_topic_that_nobody_makes_is_named() {
 }
 
 #[test]
-fn a_source_topic_that_is_made_in_time_is_read() {
+fn source_topic_created_during_startup_is_read() {
     let mut app = Local::without_topics("late", |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     });

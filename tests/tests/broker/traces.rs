@@ -196,7 +196,7 @@ fn malformed_context_starts_a_new_trace_under_every_guarantee() {
 }
 
 #[test]
-fn only_what_the_w3c_allows_is_a_context() {
+fn only_valid_w3c_trace_contexts_are_parsed() {
     let good = PRODUCER.to_string();
     let later_version = format!("01{}-more", &good[2..]);
     assert_eq!(TraceContext::parse(later_version.as_bytes()), Some(PRODUCER));

@@ -122,7 +122,7 @@ fn several_instances_share_the_work_and_end_together_at_the_same_offsets() {
 }
 
 #[test]
-fn a_run_that_is_closed_or_stands_still_says_so() {
+fn closed_stalled_or_invalid_bounded_run_returns_an_error() {
     let app = counting("closed");
     feed(&app, 5);
     let streams = app.instance_at(app.state.path());
@@ -175,7 +175,7 @@ impl Running {
 }
 
 #[test]
-fn old_input_is_processed_again_beside_the_application_that_runs() {
+fn reprocessing_runs_concurrently_with_the_live_application() {
     let app = with_topics("running", |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.group_by_key().count("counts").to_stream().to(names.of("out"));
@@ -250,7 +250,7 @@ impl Serde<String> for Away {
 }
 
 #[test]
-fn a_run_whose_threads_are_replaced_for_ever_ends() {
+fn endless_thread_replacement_ends_at_the_stall_limit() {
     let app = with_topics("replaced", |builder, names| {
         builder
             .stream_with::<String, String>(names.of("in"), Consumed::with(Utf8, Away))
@@ -305,7 +305,7 @@ fn reused_run_id_reads_the_requested_range_or_fails() {
 }
 
 #[test]
-fn a_preview_reads_tables_whole_warns_of_retention_and_refuses_chosen_topics() {
+fn preview_reads_entire_tables_warns_of_retention_and_rejects_dynamic_sinks() {
     let mut app = with_topics("preview", |_, _| {});
     app.topic("table", 2, &[("retention.ms", "-1")]);
     app.topic("compacted", 1, &[("cleanup.policy", "compact")]);

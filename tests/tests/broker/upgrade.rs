@@ -149,7 +149,7 @@ fn new_version_resumes_from_the_old_offsets_and_rows() {
 }
 
 #[test]
-fn an_upgrade_that_dies_after_any_step_is_finished_by_the_next() {
+fn upgrade_killed_after_any_step_is_finished_by_a_rerun() {
     dying_after_any_step(Versioned::new("stopped"));
 }
 
@@ -182,7 +182,7 @@ fn dying_after_any_step(mut versioned: Versioned) {
 }
 
 #[test]
-fn a_group_in_use_is_left_alone_and_its_members_are_named() {
+fn upgrade_rejects_a_group_with_live_members() {
     for protocol in ["streams", "classic", "consumer"] {
         let versioned = Versioned::new("in-use").speaking(protocol);
         let streams = versioned.app.start_running();

@@ -83,7 +83,7 @@ async fn book(transaction: &tokio_postgres::Transaction<'_>, cents: i64) -> Resu
 }
 
 #[test]
-#[ignore = "run by work_that_dies_around_its_commit_is_done_once_for_each_event"]
+#[ignore = "run by crash_before_or_after_commit_books_each_event_once"]
 fn book_and_die() {
     if !is_child_of_test(CHILD) {
         return;
@@ -107,7 +107,7 @@ fn book_and_die() {
 }
 
 #[test]
-fn work_that_dies_around_its_commit_is_done_once_for_each_event() {
+fn crash_before_or_after_commit_books_each_event_once() {
     let bank = Bank::new();
     for (dies, exit, cents) in [
         ("before", ABORTED, vec![1]),
@@ -127,7 +127,7 @@ fn work_that_dies_around_its_commit_is_done_once_for_each_event() {
 const APP: &str = "beyond_the_log::bookings_app";
 
 #[test]
-#[ignore = "run by a_topology_that_books_in_a_database_agrees_with_it_after_kills"]
+#[ignore = "run by database_bookings_match_receipts_after_kills"]
 fn bookings_app() {
     if !is_child_of_test(APP) {
         return;
@@ -152,7 +152,7 @@ fn bookings_app() {
 }
 
 #[test]
-fn a_topology_that_books_in_a_database_agrees_with_it_after_kills() {
+fn database_bookings_match_receipts_after_kills() {
     const PAYMENTS: i64 = 900;
     let (kafka, bank, app) = (broker(), Bank::new(), unique("bank"));
     let (input, output) = (format!("{app}-payments"), format!("{app}-receipts"));
@@ -256,7 +256,7 @@ fn inbox_repeats_its_response_until_the_id_is_purged() {
 }
 
 #[test]
-fn a_sink_that_reads_everything_twice_writes_it_once() {
+fn offset_sink_writes_redelivered_records_once() {
     let bank = Bank::new();
     now(async {
         let mut client = bank.database().connect().await.unwrap();
@@ -313,7 +313,7 @@ impl Provider for Ledger {
 }
 
 #[test]
-#[ignore = "run by who_dies_when_the_provider_has_charged_pays_once"]
+#[ignore = "run by crash_after_the_provider_charges_does_not_charge_twice"]
 fn pay_and_die() {
     if is_child_of_test(PAYS) {
         now(pay(&std::env::var("BANK").unwrap(), true)).unwrap();
@@ -328,7 +328,7 @@ async fn pay(connection: &str, dies: bool) -> Result<i64, CallError> {
 }
 
 #[test]
-fn who_dies_when_the_provider_has_charged_pays_once() {
+fn crash_after_the_provider_charges_does_not_charge_twice() {
     let bank = Bank::new();
     let client = async || bank.database().connect().await.unwrap();
     let table = "create table charges (key text primary key, cents bigint not null, seen integer not null default 1)";

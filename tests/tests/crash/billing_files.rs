@@ -191,7 +191,7 @@ fn a_dump_replays_with_its_corrections() {
 }
 
 #[test]
-fn commands_keep_an_order_that_makes_sense() {
+fn out_of_order_commands_are_billed_in_logical_order() {
     let start = |day, fee: i64| subscribe("acme", day, json!({"fee": fee}));
     let moved = [
         start("03-01", 5),

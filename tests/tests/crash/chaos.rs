@@ -410,7 +410,7 @@ fn compare(round: Round, kafka: &Kafka) {
 /// The entry point of `cargo xtask chaos`, which passes its options in the environment.
 #[test]
 #[ignore = "run by cargo xtask chaos"]
-fn rounds_make_no_difference() {
+fn results_stay_exact_in_chaos_rounds() {
     let chosen = |name: &str| std::env::var(name).ok().filter(|text| !text.is_empty());
     let seconds = chosen("CHAOS_SECONDS").expect("cargo xtask chaos says for how long");
     let mut left: u64 = seconds.parse().unwrap();
@@ -453,7 +453,7 @@ fn rounds_make_no_difference() {
 /// The shortest meaningful rounds, with and without `App`.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn one_minute_rounds_make_no_difference() {
+fn results_stay_exact_in_one_minute_rounds() {
     // A fixed seed, so that a failure is caused by the change under test. `cargo xtask chaos` tries new seeds.
     let chosen = std::env::var(SEED_VARIABLE).is_ok();
     let seed = if chosen { Seeded::from_env().unwrap().seed() } else { 21 };
@@ -469,7 +469,7 @@ fn one_minute_rounds_make_no_difference() {
 }
 
 #[test]
-#[ignore = "run by rounds_make_no_difference"]
+#[ignore = "run by results_stay_exact_in_chaos_rounds"]
 fn instance() {
     if is_child_of_test(APP) {
         let clients = std::env::var("CHAOS_CLIENTS").unwrap();

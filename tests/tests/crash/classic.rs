@@ -17,7 +17,7 @@ fn classic(work: Work, partitions: i32) -> Group {
 }
 
 #[test]
-fn a_killed_instance_has_its_tasks_back_at_once_and_nothing_moves() {
+fn killed_instance_regains_its_tasks_immediately_without_reassignment() {
     let group = classic(Work::Count, 4);
     let (mut first, mut second) = (group.start("A"), group.start("B"));
     group.wait_shared(&[2, 2], || group.feed(KEYS));
@@ -70,7 +70,7 @@ fn rule_6_2_fewer_threads_after_kill_get_all_tasks_immediately() {
 }
 
 #[test]
-fn a_standby_takes_over_what_a_killed_instance_had() {
+fn standby_takes_over_the_task_of_a_killed_instance() {
     let group = classic(Work::Warm, 2)
         .with("num.standby.replicas", "1")
         .with("main.consumer.session.timeout.ms", "6000")

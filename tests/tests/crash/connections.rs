@@ -37,7 +37,7 @@ fn select(connection: &str, sql: &str) -> Result<String, String> {
 }
 
 #[test]
-fn tls_parameters_mean_what_they_mean_to_libpq() {
+fn tls_parameters_behave_as_in_libpq() {
     let authority = Authority::new("databases");
     let (identity, client) = (
         authority.issue("server", &["localhost"]),

@@ -21,7 +21,7 @@ fn a_copy_at_least_once_loses_nothing_under_kills() {
 }
 
 #[test]
-fn counts_at_least_once_are_never_too_low_under_kills() {
+fn at_least_once_never_undercounts_under_kills() {
     let app = Application::under(Kind::CountEach, "at_least_once");
     under_kills(&app, 500);
     let counts = counts(&app);
@@ -49,7 +49,7 @@ fn a_copy_at_most_once_has_bounded_loss_under_kills() {
 }
 
 #[test]
-fn counts_at_most_once_are_never_too_high_under_kills() {
+fn at_most_once_never_overcounts_under_kills() {
     let app = Application::under(Kind::CountEach, "at_most_once");
     under_kills(&app, 500);
     let counts = counts(&app);
@@ -62,7 +62,7 @@ fn counts_at_most_once_are_never_too_high_under_kills() {
 
 /// A graceful stop is not a crash: claimed records are processed before the process exits.
 #[test]
-fn without_a_kill_both_are_exact() {
+fn non_transactional_guarantees_are_exact_without_kills() {
     for guarantee in ["at_least_once", "at_most_once"] {
         let app = Application::under(Kind::CountEach, guarantee);
         for _ in 0..2 {

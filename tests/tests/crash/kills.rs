@@ -235,7 +235,7 @@ fn clean_restart_restores_nothing(app: &Application) {
 /// against 15 ms.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn commits_of_a_hundred_records() {
+fn commits_of_a_hundred_records_are_logged_and_exact() {
     const COMMITS: usize = 40;
     let app = Application::new(Kind::Copy);
     let mut running = app.child("", "info,streams_core=debug").start().unwrap();

@@ -67,7 +67,7 @@ fn the_fifth_failure_of_a_record_stops_the_loop_with_nothing_committed() {
 }
 
 #[test]
-fn a_loop_refuses_to_run_without_transactions() {
+fn loop_requires_exactly_once() {
     let service = Service::new("plain", &[], 1);
     let config = service.config().processing_guarantee(ProcessingGuarantee::AtLeastOnce);
     let error = copy(&service).0.instance(config).err().unwrap();

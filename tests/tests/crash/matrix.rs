@@ -56,7 +56,7 @@ fn topics_database_and_provider_agree_after_each_injected_fault() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly crash-matrix"]
-fn they_agree_after_each_manner_of_failure_at_each_point() {
+fn systems_agree_after_every_failure_mode_at_every_point() {
     run(POINTS
         .into_iter()
         .flat_map(|point| ["error", "panic", "kill"].map(|manner| (point, manner))));

@@ -154,7 +154,7 @@ fn name(effect: &Effect) -> &'static str {
 }
 
 #[test]
-#[ignore = "run by a_relay_that_dies_behind_any_step_neither_loses_nor_repeats"]
+#[ignore = "run by relay_killed_after_any_step_neither_loses_nor_repeats"]
 fn relay_process() {
     if !is_child_of_test(CHILD) {
         return;
@@ -176,7 +176,7 @@ fn relay_process() {
 }
 
 #[test]
-fn a_relay_that_dies_behind_any_step_neither_loses_nor_repeats() {
+fn relay_killed_after_any_step_neither_loses_nor_repeats() {
     let kafka = broker();
     let shop = Shop::new(kafka);
     let points = [
@@ -219,7 +219,7 @@ fn randomly_killed_relays_neither_lose_nor_repeat_events() {
 }
 
 #[test]
-fn a_commit_whose_answer_is_lost_is_settled_by_its_receipt() {
+fn lost_commit_response_is_resolved_by_the_receipt() {
     let kafka = proxied_broker();
     let (bootstrap, proxy) = (kafka.listener(NET).unwrap(), kafka.proxy(NET).unwrap());
     let shop = Shop::new(&kafka);

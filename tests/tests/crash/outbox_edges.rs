@@ -38,7 +38,7 @@ fn a_duplicate_leaves_no_transaction_open() {
 }
 
 #[test]
-fn blocking_work_that_never_ends_is_given_up() {
+fn endless_blocking_work_times_out() {
     let books = Books::new();
     let hasty = BlockingDatabase::new(books.database.clone()).timeout(Duration::from_millis(50));
     let done = hasty.run(async |_| std::future::pending::<Result<(), OutboxError>>().await);
@@ -256,7 +256,7 @@ fn unstorable_key_is_a_record_error_not_an_outage() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_server_that_accepts_and_says_nothing_is_given_up() {
+fn connecting_to_a_silent_server_times_out() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = silent.local_addr().unwrap().port();
     let database = streams_outbox::Database::new(&format!("host=127.0.0.1 port={port} user=u connect_timeout=1"));
@@ -267,7 +267,7 @@ fn a_server_that_accepts_and_says_nothing_is_given_up() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn the_server_takes_its_locks_from_a_client_that_is_frozen() {
+fn server_releases_the_locks_of_a_frozen_client() {
     let books = Books::new();
     let frozen = BlockingDatabase::new(books.database.clone()).timeout(Duration::from_secs(5));
     let mut freed = false;

@@ -72,7 +72,7 @@ fn retry_after_lost_ack_duplicates_unless_the_producer_is_idempotent() {
 }
 
 #[test]
-fn a_successor_repeats_what_was_not_acknowledged_although_both_are_idempotent() {
+fn idempotent_successor_duplicates_unacknowledged_records() {
     let kafka = proxied_broker();
     let topic = topic(&kafka);
     let first = Sender::new(&idempotent(&kafka.listener(NET).unwrap())).unwrap();
@@ -95,7 +95,7 @@ fn finish_import(kafka: &Kafka, topic: &str, position: usize) {
 }
 
 #[test]
-fn a_transactional_successor_knows_of_a_commit_that_was_not_acknowledged() {
+fn transactional_successor_detects_an_unacknowledged_commit() {
     let kafka = proxied_broker();
     let topic = topic(&kafka);
     let first = Import::resume(&kafka.listener(NET).unwrap(), &topic, &topic).unwrap();

@@ -98,7 +98,7 @@ fn case_lock_two_processes() {
 }
 
 #[test]
-fn rule_6_1_a_copied_state_directory_is_another_process() {
+fn rule_6_1_copied_state_directory_gets_a_new_process_id() {
     let group = Group::new(Work::Count, 4);
     let mut first = group.start("A");
     group.feed(KEYS);
@@ -169,7 +169,7 @@ fn rule_6_2_fewer_threads_after_kill_get_all_tasks_immediately() {
 }
 
 #[test]
-fn a_killed_instance_comes_back_as_the_same_member_and_nothing_moves() {
+fn killed_instance_resumes_as_the_same_member_without_reassignment() {
     let group = Group::new(Work::Count, 4);
     let (mut first, mut second) = (group.start("A"), group.start("B"));
     group.wait_shared(&[2, 2], || group.feed(KEYS));

@@ -63,7 +63,7 @@ fn the_program_bills_the_files() {
 }
 
 #[test]
-fn the_summary_names_all_usage_that_is_not_billed() {
+fn summary_reports_all_unbilled_usage() {
     let ([accounts, usage, ..], folder) = (blocks::<5>(3), tempfile::tempdir().unwrap());
     let run = |accounts: &str, usage: &str, flags: &str| {
         std::fs::write(folder.path().join("a"), accounts).unwrap();

@@ -15,7 +15,7 @@ fn rows(path: &str) -> Vec<Vec<String>> {
 }
 
 #[test]
-fn the_sample_is_january_2013_whole() {
+fn sample_covers_all_of_january_2013() {
     let path = "examples/usage-billing/data/flights.csv";
     let header = "year,month,day,dep_time,sched_dep_time,dep_delay,arr_time,sched_arr_time,arr_delay,carrier,flight,\
                   tailnum,origin,dest,air_time,distance,hour,minute,time_hour";

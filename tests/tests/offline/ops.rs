@@ -77,7 +77,7 @@ fn each_alert_has_severity_description_and_runbook_link() {
 }
 
 #[test]
-fn panels_say_what_is_normal_and_their_expressions_are_valid() {
+fn panels_have_units_descriptions_and_valid_expressions() {
     let prometheus = Prometheus::start(&[]);
     let rows: Vec<String> = dashboard()["panels"]
         .as_array()
@@ -125,7 +125,7 @@ fn panels_say_what_is_normal_and_their_expressions_are_valid() {
 }
 
 #[test]
-fn alerts_and_panels_speak_of_metrics_that_exist() {
+fn alerts_and_panels_use_only_existing_metrics() {
     let known: BTreeSet<String> = METRICS
         .iter()
         .flat_map(|metric| {

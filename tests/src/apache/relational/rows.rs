@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_too_short_or_too_long_are_no_row() {
+    fn truncated_or_overlong_rows_are_rejected() {
         let comment = Comment {
             id: 4,
             timestamp_ms: 5,

@@ -67,7 +67,7 @@ fn fetches_of_an_old_assignment_are_discarded() {
 }
 
 #[test]
-fn a_paused_partition_is_silent_and_goes_on_where_it_stopped() {
+fn paused_partition_delivers_nothing_and_resumes_at_its_position() {
     let topic = topic("edge-pause", 2, &[]);
     for partition in 0..2 {
         let records = (0..2_000).map(|n| NewRecord::new("k", n.to_string()).partition(partition));
@@ -92,7 +92,7 @@ fn a_paused_partition_is_silent_and_goes_on_where_it_stopped() {
 }
 
 #[test]
-fn keys_values_timestamps_and_headers_come_as_they_were_written() {
+fn keys_values_timestamps_and_headers_round_trip() {
     let topic = topic("edge-bytes", 1, &[]);
     let mut producer = TransactionalProducer::new(config(&[])).unwrap();
     let mut outbox = Outbox::default();
@@ -163,7 +163,7 @@ fn bad_offset_and_unknown_topic_are_partition_errors() {
 }
 
 #[test]
-fn a_negative_start_offset_and_a_missing_group_id_are_refused() {
+fn negative_start_offset_and_missing_group_id_are_rejected() {
     let topic = topic("edge-refused", 1, &[]);
     let mut consumer = consumer(&topic);
     let error = consumer.assign(&[assigned(&topic, 0, -1, 0, 1)]).unwrap_err();

@@ -190,7 +190,7 @@ fn rule_2_5_remedies_fix_missing_reset_policy_and_excessive_offset() {
 }
 
 #[test]
-fn a_start_without_offsets_and_without_evidence_warns_and_names_the_reset() {
+fn start_without_offsets_or_history_logs_the_reset_policy() {
     let app = stateless("warned");
     send(&app, 0, &["a"]);
     let child = Command::new(std::env::current_exe().unwrap())
@@ -207,7 +207,7 @@ fn a_start_without_offsets_and_without_evidence_warns_and_names_the_reset() {
 }
 
 #[test]
-#[ignore = "run by a_start_without_offsets_and_without_evidence_warns_and_names_the_reset"]
+#[ignore = "run by start_without_offsets_or_history_logs_the_reset_policy"]
 fn logging_copy() {
     let Ok(copy) = std::env::var("COPY") else { return };
     let [bootstrap, id, input, output] = copy.split(' ').collect::<Vec<_>>()[..] else {

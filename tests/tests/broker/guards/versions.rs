@@ -139,7 +139,7 @@ fn upgrade_of_unnamed_store_requires_lockfiles_and_keeps_rows() {
 }
 
 #[test]
-fn a_changed_topology_starts_from_nothing_under_a_new_id() {
+fn changed_topology_starts_with_empty_state_under_a_new_id() {
     let mut edited = Edited::new("streams", unnamed);
     let error = edited.refused();
     assert!(error.contains("use a new application.id"), "{error}");
@@ -189,7 +189,7 @@ fn store_rename_is_detected_despite_missing_lockfiles_or_manual_offsets() {
 }
 
 #[test]
-fn the_rows_of_a_renamed_store_can_be_given_up() {
+fn rows_of_a_renamed_store_can_be_abandoned() {
     let edited = Edited::new("classic", renamed_store);
     let streams = start_with_printed(&edited.app, &edited.refused(), "allow.lost.stores");
     finish(&edited.app, &streams, 3);

@@ -31,7 +31,7 @@ fn heartbeats(kafka: &Kafka) -> usize {
 }
 
 #[test]
-fn the_first_tasks_come_within_a_few_heartbeats() {
+fn first_tasks_arrive_within_a_few_heartbeats() {
     let sent = heartbeats(broker());
     assert!((2..=HEARTBEATS).contains(&sent), "{sent} heartbeats");
 }

@@ -8,7 +8,7 @@ use streams_http::{PrometheusOptions, PrometheusRecorder};
 use super::*;
 
 #[test]
-fn transactions_are_measured_and_series_leave_with_their_task_and_their_thread() {
+fn transaction_metrics_are_published_and_series_expire_with_their_owner() {
     let options = PrometheusOptions::default().linger(Duration::ZERO);
     let recorder = PrometheusRecorder::new(options).install().unwrap();
     let app = Local::new("series", &[("in", 2), ("out", 1)], |builder, names| {

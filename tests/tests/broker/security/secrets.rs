@@ -77,7 +77,7 @@ fn talkative() {
 }
 
 #[test]
-fn settings_that_are_refused_are_not_quoted_where_they_are_secret() {
+fn config_errors_omit_secret_values() {
     for key in [
         "sasl.jaas.config",
         "sasl.pasword",

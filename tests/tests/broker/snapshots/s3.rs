@@ -18,7 +18,7 @@ fn snapshots(server: &S3, secret: &str) -> ObjectSnapshots {
 
 #[test]
 #[ignore = "run by cargo xtask nightly s3"]
-fn a_new_machine_downloads_a_snapshot_and_reads_the_tail() {
+fn new_host_downloads_a_snapshot_and_replays_the_tail() {
     let server = S3::start().unwrap();
     moves_by_snapshot("s3", || snapshots(&server, SECRET), &server.objects().join("state"));
 }

@@ -13,7 +13,7 @@ use super::*;
 const SDK: &str = "2.2.0";
 
 #[test]
-fn valid_events_are_billed_and_invalid_ones_are_named() {
+fn valid_events_are_billed_and_invalid_ones_are_reported() {
     let service = service_on(broker());
     let ((_running, address), past, now) = (&start(&service, "a"), service.last_month, now_ms());
     let models = (0..3_000).map(|number| {
@@ -133,7 +133,7 @@ fn no_acknowledged_event_is_lost_by_sigkill() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn slow_requests_are_refused_while_the_broker_is_down() {
+fn slow_requests_are_rejected_while_the_broker_is_down() {
     let mut kafka = Kafka::start(KafkaOptions::own_broker()).unwrap();
     let service = service_on(&kafka);
     let ((_running, address), past) = (&start(&service, "a"), service.last_month);
@@ -204,7 +204,7 @@ fn slow_the_python_sdk_sends_events_in_every_mode() {
 }
 
 #[test]
-fn an_event_that_the_topic_refuses_fails_only_its_request() {
+fn event_rejected_by_the_topic_fails_only_its_request() {
     let service = Service::without_topics(broker());
     broker()
         .create_topic(

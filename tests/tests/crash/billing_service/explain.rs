@@ -98,7 +98,7 @@ fn statements_are_explained_and_an_altered_one_is_found() {
 }
 
 #[test]
-fn the_advice_for_an_expired_period_works_and_leaves_nothing() {
+fn suggested_replay_explains_an_expired_period_and_cleans_up() {
     let (service, start) = (Service::new(), MONTHS.boundary(0));
     service.send("accounts", [subscription("acme", start, &sample::pay_as_you_go())]);
     service.send("usage", [event("acme", "long-ago", start.0 + DAY_MS, 1_000_000)]);

@@ -213,7 +213,7 @@ fn writing_needs_the_flag_a_token_and_permissions() {
 }
 
 #[test]
-fn a_slow_command_gets_an_address_to_ask() {
+fn pending_command_returns_a_location_to_poll() {
     let service = service_on(broker());
     let (_running, address) = &start(&service, "a");
     // An invalid command with the same id has the same offset in another partition.

@@ -208,7 +208,7 @@ fn of_network(seeded: &mut Seeded, brokers: i32) -> Vec<(Fault, Duration)> {
 }
 
 #[test]
-fn a_seed_decides_the_schedule_and_a_longer_one_begins_the_same() {
+fn seed_determines_the_schedule_and_longer_schedules_extend_it() {
     let of = |seed, seconds| Schedule::of(seed, Duration::from_secs(seconds), 3, super::world::TAKEOVER);
     assert_eq!(of(7, 60), of(7, 60));
     assert_ne!(of(7, 60), of(8, 60));

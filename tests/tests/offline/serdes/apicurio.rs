@@ -140,7 +140,7 @@ fn payment(branches: [&str; 2], unit: &str) -> String {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn slow_records_pass_between_confluents_client_and_ours_through_a_real_registry() {
+fn slow_records_interoperate_with_confluent_client_through_a_real_registry() {
     const ID: &str = "123e4567-e89b-12d3-a456-426614174000";
     let server = Apicurio::start();
     let registry = without_retries(&server.url);

@@ -46,7 +46,7 @@ fn changes_decode_as_table_updates_with_or_without_schema() {
 }
 
 #[test]
-fn what_only_resembles_a_payload_is_read_whole() {
+fn json_that_only_resembles_an_envelope_is_not_unwrapped() {
     for json in [
         json!({ "payload": 1 }),
         json!({ "schema": 1, "payload": 2, "id": 3 }),

@@ -172,7 +172,7 @@ fn hostile_bytes_make_no_decoder_panic_quote_data_or_take_much_memory() {
 }
 
 #[test]
-fn endless_nesting_and_endless_nothing_are_bad_records() {
+fn excessive_nesting_and_excessive_empty_items_are_bad_records() {
     #[derive(Debug, Serialize, Deserialize)]
     enum Tree {
         N(Box<Tree>),

@@ -74,7 +74,7 @@ fn stored_float_sum_is_bit_exact() {
 }
 
 #[test]
-fn nan_in_a_store_comes_back_also_from_the_changelog() {
+fn stored_nan_survives_a_changelog_restore() {
     let mut driver = means();
     assert!(add_price(&mut driver, 0.0).mean.is_nan());
     driver.restart().unwrap();

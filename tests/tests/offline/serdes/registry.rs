@@ -34,7 +34,7 @@ fn a_schema_is_registered_once_fetched_once_and_known_during_an_outage() {
 }
 
 #[test]
-fn protobuf_has_its_message_indexes_behind_the_id_and_json_nothing() {
+fn only_protobuf_has_message_indexes_after_the_schema_id() {
     let registry = without_retries(&TestRegistry::start(None).url);
     for (indexes, bytes) in [(&[0][..], &[0][..]), (&[1], &[2, 2]), (&[64, 0], &[4, 0x80, 1, 0])] {
         let serde = registry.protobuf(Schema::new(SchemaType::Protobuf, "message M { int64 n = 1; }"), indexes);
@@ -126,7 +126,7 @@ fn resolved<T: Serialize + serde::de::DeserializeOwned + 'static>(
 }
 
 #[test]
-fn a_refund_is_not_taken_for_a_charge_with_the_same_fields() {
+fn union_branches_with_equal_fields_are_resolved_by_name() {
     #[derive(Debug, PartialEq, Serialize, Deserialize)]
     enum Event {
         Charge { cents: i64 },
@@ -149,7 +149,7 @@ fn a_refund_is_not_taken_for_a_charge_with_the_same_fields() {
 }
 
 #[test]
-fn numbers_are_widened_and_never_cut_or_shifted() {
+fn numbers_are_widened_but_never_narrowed_or_rescaled() {
     assert_eq!(
         resolved::<Option<i64>>(r#""int""#, r#"["null","long"]"#, &[14]).unwrap(),
         Some(7)
@@ -178,7 +178,7 @@ fn a_schema_that_is_incompatible_or_may_not_be_registered_is_explained() {
 }
 
 #[test]
-fn only_the_registrys_own_word_makes_a_record_bad() {
+fn registry_failures_never_mark_a_record_as_bad() {
     let server = TestRegistry::start(None);
     let registry = without_retries(&server.url);
     let serde = longs(&registry);

@@ -33,7 +33,7 @@ fn old_versions_are_upcast_and_the_newest_is_written() {
 }
 
 #[test]
-fn a_version_outside_the_chain_is_no_bad_record_but_garbage_is() {
+fn unknown_version_is_unavailable_but_garbage_is_a_bad_record() {
     let serde = Versioned::<i64>::since(2, Cbor::new());
     assert!(unavailable(read(&serde, b"\xc1\xffv\x03")).contains("deploy"));
     assert!(unavailable(read(&serde, b"\xc1\xffv\x012")).contains("restore its upcaster"));

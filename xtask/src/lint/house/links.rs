@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_to_a_heading_that_is_not_there_is_found() {
+    fn link_to_a_missing_heading_is_reported() {
         assert_eq!(found("[a](../../../README.md#two-commands)\n"), Vec::<String>::new());
         assert_eq!(found("[a](../../../README.md#three-commands)\n").len(), 1);
         assert_eq!(found("# One, and two\n[a](#one-and-two)\n"), Vec::<String>::new());
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn the_web_and_code_are_left_alone() {
+    fn web_links_and_code_are_ignored() {
         let text = "[a](https://example.org/x)\n```text\n[b](nowhere)\n```\n`[c](nowhere)`\n";
         assert_eq!(found(text), Vec::<String>::new());
     }
