@@ -190,9 +190,11 @@ fn rule_2_5_remedies_fix_missing_reset_policy_and_excessive_offset() {
 }
 
 #[test]
-fn start_without_offsets_or_history_logs_the_reset_policy() {
-    let app = stateless("warned");
-    send(&app, 0, &["a"]);
+fn first_start_warns_once_per_input() {
+    let app = Local::new("warned", &[("in", 3), ("out", 1)], |builder, names| {
+        builder.stream::<String, String>(names.of("in")).to(names.of("out"));
+    });
+    (0..3).for_each(|partition| send(&app, partition, &["a"]));
     let child = Command::new(std::env::current_exe().unwrap())
         .args(["--exact", "guards::offsets::logging_copy", "--ignored", "--nocapture"])
         .env(
@@ -202,12 +204,17 @@ fn start_without_offsets_or_history_logs_the_reset_policy() {
         .output()
         .unwrap();
     let log = String::from_utf8_lossy(&child.stdout);
-    let names_it = |line: &str| line.contains("auto.offset.reset=earliest") && line.contains(app.name("in"));
-    assert!(child.status.success() && log.lines().any(names_it), "{child:?}");
+    let names_it = |line: &&str| line.contains("auto.offset.reset=earliest") && line.contains(app.name("in"));
+    let warnings = Vec::from_iter(log.lines().filter(names_it));
+    assert!(child.status.success(), "{child:?}");
+    assert!(
+        matches!(warnings[..], [one] if one.contains("This is expected")),
+        "{log}"
+    );
 }
 
 #[test]
-#[ignore = "run by start_without_offsets_or_history_logs_the_reset_policy"]
+#[ignore = "run by first_start_warns_once_per_input"]
 fn logging_copy() {
     let Ok(copy) = std::env::var("COPY") else { return };
     let [bootstrap, id, input, output] = copy.split(' ').collect::<Vec<_>>()[..] else {

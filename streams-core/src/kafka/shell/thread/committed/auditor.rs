@@ -58,6 +58,8 @@ pub(crate) struct Auditor {
     recovered: SavedOffsets,
     awaited_copy_end: Option<i64>,
     has_warned_of_copy: bool,
+    /// The inputs for which this thread has warned that they start without an offset.
+    reset_topics: BTreeSet<Arc<str>>,
     /// The cut-over to log time that the application has stored.
     cutover_ms: Option<i64>,
 }
@@ -92,6 +94,7 @@ impl Auditor {
             recovered: SavedOffsets::new(),
             awaited_copy_end: None,
             has_warned_of_copy: false,
+            reset_topics: BTreeSet::new(),
             cutover_ms: None,
         }
     }

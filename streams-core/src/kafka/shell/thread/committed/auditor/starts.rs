@@ -1,5 +1,7 @@
 //! The part of the audit that concerns inputs which start without a committed offset.
 
+use std::sync::Arc;
+
 use super::Auditor;
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -27,10 +29,10 @@ impl Auditor {
             .collect()
     }
 
-    /// Warns of inputs that have records and start by `auto.offset.reset`: nothing proves that this is their first
+    /// Warns once of each input that has records and starts by `auto.offset.reset`: nothing proves that this is its first
     /// start.
     pub(crate) fn warn_of_resets(
-        &self,
+        &mut self,
         cluster: &Cluster,
         places: &[(TopicPartition, StartAt)],
         starts: &[(TopicPartition, i64)],
@@ -59,13 +61,14 @@ impl Auditor {
                 tracing::warn!(topic_partition = %at, "the input was deleted and created again; reading it from its start");
                 continue;
             }
-            tracing::warn!(
-                topic_partition = %at,
-                offset,
-                end,
-                "the group has no committed offset; using auto.offset.reset={policy}. If this application has run \
-                 before, records will be reprocessed or skipped"
-            );
+            if self.reset_topics.insert(Arc::clone(&at.topic)) {
+                tracing::warn!(
+                    topic = %at.topic,
+                    "the group has no committed offset; using auto.offset.reset={policy}. This is expected when an \
+                     application first reads a topic. If it has read this one before, records will be reprocessed or skipped"
+                );
+            }
+            tracing::info!(topic_partition = %at, offset, end, "starting without a committed offset");
         }
     }
 }
