@@ -131,7 +131,7 @@ fn mistyped_year_is_rejected() {
 }
 
 #[test]
-fn history_is_limited_from_its_own_time() {
+fn backdating_limits_do_not_reject_old_history() {
     let mut hourly = subscribe("2024-01-01T00:00:00Z", per_unit("1"));
     hourly["schedule"]["unit"] = "hour".into();
     for order in [ProcessingOrder::LogTime, ProcessingOrder::EventTime] {
