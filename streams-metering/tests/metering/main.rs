@@ -11,6 +11,7 @@ mod commands;
 mod costs;
 mod events;
 mod functions;
+mod guide;
 mod harness;
 mod releases;
 mod reports;

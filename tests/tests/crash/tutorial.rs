@@ -183,7 +183,7 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
     let [accounts, usage, ..] = blocks::<5>(3);
     std::fs::write(folder.join("accounts.jsonl"), accounts).unwrap();
     std::fs::write(folder.join("usage.jsonl"), usage).unwrap();
-    let ([_broker, service, first], [second], [refused, third], [live]) =
+    let ([_broker, service, first], [second], [refused, third], [live, february]) =
         (blocks(4).map(local), blocks(5), blocks(6), blocks(7).map(local));
     let [_build, topics, service] = Vec::from_iter(service.lines()).try_into().unwrap();
     let functions = Vec::from_iter(first.lines().take(2)).join("\n");
@@ -227,6 +227,7 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
     kafka
         .wait_until("statements", LIMIT, |all| all.iter().any(is_february))
         .unwrap();
+    check(&february);
     assert_eq!(kafka.collect("rejects").unwrap().len(), 0);
 }
 

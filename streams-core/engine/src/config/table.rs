@@ -107,7 +107,7 @@ pub static TABLE: &[Key] = &[
     ),
     key("commit.interval.ms", Long, "30000", Honoured)
         .default("100")
-        .note("Defaults to 100 under exactly-once (as in Java) and with `processing.order=event_time` or `log_time`, otherwise to 30000. Under exactly-once it must be less than `transaction.timeout.ms` (10000). `at_most_once` commits before it processes, so there this is the maximum delay before state changes are applied."),
+        .note("Defaults to 100 under exactly-once (as in Java) and with `processing.order=event_time` or `log_time`, otherwise to 30000. Under exactly-once it must be less than `transaction.timeout.ms` (30000). `at_most_once` commits before it processes, so there this is the maximum delay before state changes are applied."),
     key("state.dir", Text, "${java.io.tmpdir}/kafka-streams", Honoured)
         .default("/tmp/kafka-streams")
         .note("A path under `/tmp` or `/var/tmp` causes a warning. The directory cannot be shared with a Java application. `App` defaults to `NAME-state`."),
