@@ -8,7 +8,7 @@
 //!
 //! Numbers are varints, and a name is its length followed by UTF-8. A delta belongs to the last snapshot before it in the
 //! log. Most commits write only a delta, which is about a tenth of the size. The topic also has each transaction's
-//! [manifest](super::manifest).
+//! manifest, whose layout is in `manifest.rs`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
