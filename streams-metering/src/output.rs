@@ -222,7 +222,7 @@ pub enum RejectReason {
     Limit,
     /// A command cannot be applied to the account.
     Refused,
-    /// A command was applied, but from a later time than it asks for, or it has withdrawn a subscription that had started.
+    /// A command was moved to a later time than it asks for, or it has withdrawn a subscription that had started.
     Adjusted,
 }
 

@@ -84,7 +84,12 @@ impl Book<'_> {
                 self.reject(RejectReason::Refused, &error, origin);
                 return Ok((Outcome::Rejected, error.0));
             }
-            Ok(Decision::NoEffect) => (Outcome::Repeated, String::new()),
+            Ok(Decision::NoEffect { notice }) => {
+                if let Some(text) = &notice {
+                    self.reject(RejectReason::Adjusted, text, origin);
+                }
+                (Outcome::Repeated, notice.unwrap_or_default())
+            }
             Ok(Decision::Preview {
                 contract,
                 start,

@@ -22,7 +22,8 @@ pub(super) struct Situation<'a> {
 }
 
 pub(super) enum Decision {
-    NoEffect,
+    /// It has a notice if the command concerns only time that can no longer change.
+    NoEffect { notice: Option<String> },
     /// Show what `contract` would change in one period.
     Preview {
         contract: Contract,
@@ -78,6 +79,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         asked,
         at,
     };
+    let is_too_late = change.differs_before_at(&command.action, past_grant.as_ref());
     let (mut is_preview, mut withdrawn) = (false, None);
     let from = match command.action {
         AccountAction::Subscribe {
@@ -118,7 +120,14 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
     });
     let (subscription, notices) = (change.subscription, notice.into_iter().chain(withdrawn).collect());
     Ok(match from {
-        None => Decision::NoEffect,
+        None => Decision::NoEffect {
+            notice: is_too_late.then(|| {
+                format!(
+                    "the account cannot change before {at}, and the command changes nothing after that; settle the time \
+                     from {asked} in your invoicing system if it was billed wrongly"
+                )
+            }),
+        },
         Some(start) if is_preview => Decision::Preview {
             contract,
             start,
@@ -133,6 +142,23 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
 }
 
 impl Change<'_> {
+    /// Returns whether the command was moved past a change of its target, which then may not have been as asked until `at`.
+    fn differs_before_at(&self, action: &AccountAction, past_grant: Option<&GrantTerms>) -> bool {
+        let changed = match action {
+            AccountAction::Subscribe { .. } | AccountAction::Cancel { .. } => {
+                let timeline = self.contract.subscriptions.get(&self.subscription);
+                timeline.and_then(|timeline| timeline.last_change(self.at))
+            }
+            AccountAction::Revoke { .. } => match past_grant {
+                // The time at which it was spent or revoked is no longer known.
+                Some(terms) => Some(terms.expires.unwrap_or(Time::MAX)),
+                None => self.contract.grants.get(&self.id).map(|credit| credit.valid().end),
+            },
+            _ => None,
+        };
+        changed.is_some_and(|time| self.asked < time.min(self.at))
+    }
+
     /// Returns the start of the first terms that a cancellation withdraws, unless it only takes back a subscription at its start.
     fn first_withdrawn(&self) -> Option<Time> {
         let timeline = self.contract.subscriptions.get(&self.subscription)?;

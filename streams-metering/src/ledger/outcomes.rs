@@ -20,7 +20,7 @@ pub enum Outcome {
     Pending,
     /// It has changed the account, or emitted its preview.
     Applied,
-    /// The account already had what it asks for.
+    /// It is a retry, or changes nothing in the periods that can still change.
     Repeated,
     /// It had no effect, and is in the rejects.
     Rejected,

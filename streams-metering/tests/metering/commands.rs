@@ -191,3 +191,43 @@ fn a_meter_rejects_negative_values_from_an_instant() {
         (number("8"), vec![RejectReason::Invalid])
     );
 }
+
+/// Sends the `late` commands on 20 September, when June has expired. Returns what `rejects` has for the last one.
+fn reported_in_september(before: &[Step<'_>], late: &[Value]) -> Vec<RejectReason> {
+    let mut service = live(&[&[april(json!({"fee": 30}))], before].concat(), "09-20");
+    let reasons = late.iter().map(|command| {
+        service.command("09-20", command);
+        service.pass("09-20T00:01");
+        service.rejects()
+    });
+    Vec::from_iter(reasons).pop().unwrap()
+}
+
+#[test]
+fn a_change_only_to_expired_periods_is_reported() {
+    let revoke = command("revoke", json!({"id": "04-01", "at": time("04-01")}));
+    let gift = |amount, more| ("04-01", grant("04-01", amount, more));
+    for (before, late) in [
+        (("05-20", cancel("06-01")), cancel("04-16")),
+        (("05-20", change("06-01", json!({}))), change("04-16", json!({}))),
+        (gift(10, json!({})), revoke.clone()),
+        (gift(900, json!({"expires": time("05-10")})), revoke),
+    ] {
+        let reasons = reported_in_september(&[before], std::slice::from_ref(&late));
+        assert_eq!(reasons, [RejectReason::Adjusted], "{late}");
+    }
+}
+
+#[test]
+fn a_repeated_command_for_expired_periods_is_not_reported() {
+    let revoke = command("revoke", json!({"id": "04-01", "at": time("05-20")}));
+    let gift = ("04-01", grant("04-01", 900, json!({"expires": time("05-10")})));
+    for (before, late) in [
+        (vec![], vec![april(json!({"fee": 30})).1]),
+        (vec![("05-20", cancel("06-01"))], vec![cancel("06-01")]),
+        (vec![], vec![with(cancel("04-16"), json!({"id": "bye"})); 2]),
+        (vec![gift], vec![revoke]),
+    ] {
+        assert_eq!(reported_in_september(&before, &late), [], "{late:?}");
+    }
+}
