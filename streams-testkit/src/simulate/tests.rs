@@ -325,7 +325,13 @@ fn every_topology_passes_under_both_group_protocols() {
 
 #[test]
 fn every_kind_of_fault_is_injected_by_some_seed() {
-    let mut faults = faults_of(0..SEEDS);
+    // On one thread, this test would be the last of a CI run to end.
+    let mut faults = std::thread::scope(|scope| {
+        let odd = scope.spawn(|| faults_of((1..SEEDS).step_by(2)));
+        let mut faults = faults_of((0..SEEDS).step_by(2));
+        faults.extend(odd.join().unwrap());
+        faults
+    });
     // Few topologies have code that fails.
     for seed in 0..20 {
         let report = entry("failing", seed).run(seed..seed + 1);
