@@ -71,6 +71,11 @@ pub(crate) fn run(order: ProcessingOrder, metering: Metering, steps: &[Step<'_>]
     service
 }
 
+/// Runs the steps in log-time order, with the meter `sum`.
+pub(crate) fn live(steps: &[Step<'_>], until: &str) -> Service {
+    run(ProcessingOrder::LogTime, Metering::new().meter(sum()), steps, until)
+}
+
 /// Checks what is due for all final statements and corrections, and that nothing is rejected.
 #[track_caller]
 pub(crate) fn check(meter: Meter, steps: &[Step<'_>], until: &str, due: &str) -> Service {
@@ -234,7 +239,7 @@ fn command_at_the_start_of_retained_history_bills_nothing_twice() {
         ("01-16", daily("01-16", 30, "2026-01-16")),
         ("07-01", renamed),
     ];
-    let mut service = run(ProcessingOrder::LogTime, Metering::new().meter(sum()), &steps, "07-16");
+    let mut service = live(&steps, "07-16");
     assert_eq!(
         (service.due(), service.rejects()),
         (number("180"), vec![RejectReason::Adjusted])
@@ -361,7 +366,7 @@ fn spent_grants_count_towards_no_limit() {
         .iter()
         .flat_map(|at| [(&**at, grant(at, 10, json!({}))), used(at, 10)]);
     let steps = Vec::from_iter([april(json!({}))].into_iter().chain(top_ups));
-    let mut service = run(ProcessingOrder::LogTime, Metering::new().meter(sum()), &steps, "09-01");
+    let mut service = live(&steps, "09-01");
     assert_eq!((service.due(), service.rejects()), (number("0"), vec![]));
     // They have been removed, and their ids are still known.
     service.command("09-01", &steps[1].1);
@@ -530,8 +535,7 @@ fn a_charge_that_never_applies_is_reported() {
     let steps = [april(
         json!({"charges": [{"meter": "units", "price": {"per_unit": 1}}, special]}),
     )];
-    let rejects =
-        run(ProcessingOrder::LogTime, Metering::new().meter(sum()), &steps, "04-02").read::<Reject>("rejects");
+    let rejects = live(&steps, "04-02").read::<Reject>("rejects");
     assert!(
         rejects[0].message.contains("charge 2 of the plan can never apply"),
         "{rejects:?}"
@@ -574,7 +578,7 @@ fn void_applies_within_the_horizon_and_is_rejected_beyond_it() {
 fn late_events_share_a_correction_that_needs_no_further_input() {
     let late = (0..200).map(|id| ("05-03", event(&id.to_string(), "04-30", json!({"units": "0.001"}))));
     let steps = Vec::from_iter([april(json!({}))].into_iter().chain(late));
-    let mut service = run(ProcessingOrder::LogTime, Metering::new().meter(sum()), &steps, "05-03");
+    let mut service = live(&steps, "05-03");
     let waited = std::time::Duration::from_millis(time("05-03T00:01").0.unsigned_abs());
     service.driver.advance_wall_clock_time(waited).unwrap();
     assert_eq!(service.totals(), ["04-01/final 0.00", "04-01/correction-1 0.20"]);
@@ -583,7 +587,7 @@ fn late_events_share_a_correction_that_needs_no_further_input() {
 #[test]
 fn command_before_retained_history_reports_its_adjusted_time() {
     let steps = [april(json!({"fee": 30})), ("09-20", cancel("04-16"))];
-    let mut service = run(ProcessingOrder::LogTime, Metering::new().meter(sum()), &steps, "10-02");
+    let mut service = live(&steps, "10-02");
     let rejects = service.read::<Reject>("rejects");
     assert!(
         rejects[0].reason == RejectReason::Adjusted && rejects[0].message.contains("before 2026-07-01T00"),

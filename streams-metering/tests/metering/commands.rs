@@ -14,10 +14,6 @@ fn rerate(price: &str, apply: bool) -> Value {
     )
 }
 
-fn live(steps: &[Step<'_>], until: &str) -> Service {
-    run(ProcessingOrder::LogTime, Metering::new().meter(sum()), steps, until)
-}
-
 #[test]
 fn a_preview_leaves_its_id_free() {
     let commands = [false, false, true, true, false].map(|apply| ("05-03", rerate("2", apply)));

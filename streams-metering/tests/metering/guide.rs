@@ -1,15 +1,10 @@
 //! Examples of the guide that no other test computes.
 
 use serde_json::{Value, json};
-use streams_dsl::prelude::*;
 use streams_metering::*;
 
 use crate::cases::*;
 use crate::harness::*;
-
-fn live(steps: &[Step<'_>], until: &str) -> Service {
-    run(ProcessingOrder::LogTime, Metering::new().meter(sum()), steps, until)
-}
 
 #[test]
 fn included_units_continue_only_in_a_kept_period() {
