@@ -49,7 +49,7 @@ impl Book<'_> {
 
         let is_watched = is_watched(stored, &spans, now);
         // Segments bound the spend, which a threshold on a quantity does not watch.
-        window.needs_segments = has_alert(stored, &spans, now, |threshold| threshold.meter.is_none());
+        window.needs_segments = is_watched && has_alert(stored, &spans, now, |threshold| threshold.meter.is_none());
         let has_statements = !window.rows.is_empty() || spans.iter().any(|span| span.range.end <= now);
         (self.head.headroom, self.has_old_headroom) = (Headroom::default(), false);
         if is_watched || has_statements {
