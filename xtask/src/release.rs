@@ -16,27 +16,36 @@ struct Release {
     patch: u32,
     /// The directories of `tests/examples` that are built against it. The second, if any, is a service that runs an `App`.
     examples: &'static [&'static str],
+    /// The commands with which that service writes its fixtures.
+    writers: &'static [&'static str],
 }
 
-const FIRST: Release = Release {
-    commit: "3f79804",
-    patch: 999,
-    examples: &["release"],
-};
-
-const SECOND: Release = Release {
-    commit: "cc7ad39a",
-    patch: 998,
-    examples: &["release", "release-metering"],
-};
-
-const THIRD: Release = Release {
-    commit: "c7a3ad34",
-    patch: 997,
-    examples: &["release", "release-billing"],
-};
-
-const RELEASES: [Release; 3] = [FIRST, SECOND, THIRD];
+const RELEASES: [Release; 4] = [
+    Release {
+        commit: "3f79804",
+        patch: 999,
+        examples: &["release"],
+        writers: &[],
+    },
+    Release {
+        commit: "cc7ad39a",
+        patch: 998,
+        examples: &["release", "release-metering"],
+        writers: &["write-fixtures"],
+    },
+    Release {
+        commit: "c7a3ad34",
+        patch: 997,
+        examples: &["release", "release-billing"],
+        writers: &["write-fixtures"],
+    },
+    Release {
+        commit: "92ef3085",
+        patch: 996,
+        examples: &["release", "release-billing"],
+        writers: &["write-import", "write-fixtures"],
+    },
+];
 
 /// The package that uses every released item.
 pub(crate) const API_PACKAGE: &str = "released-api";
@@ -83,7 +92,9 @@ pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
         .arg("write-interface")
         .args([&directory, &service, &fixtures])
         .args(earlier))?;
-    run(Command::new(service).arg("write-fixtures").arg(&directory))?;
+    for writer in release.writers {
+        run(Command::new(&service).arg(writer).arg(&directory))?;
+    }
     let openapi = source(&release)?.join("streams-billing/src/api/openapi.json");
     if openapi.exists() {
         fs::copy(openapi, directory.join("openapi.json"))?;
@@ -93,11 +104,13 @@ pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
 
 /// The nightly stage: kills each release under load and continues with the current code.
 pub(crate) fn upgrade() -> Result<()> {
-    build(&FIRST)?;
-    build(&SECOND)?;
+    let mut programs = PathBuf::new();
+    for release in &RELEASES {
+        programs = build(release)?;
+    }
     let call = test::test_binary_call("crash")
         .args(["compatibility::upgrade::", "--", "--ignored", "--nocapture"])
-        .env("RELEASE_PROGRAMS", &build(&THIRD)?.display().to_string());
+        .env("RELEASE_PROGRAMS", &programs.display().to_string());
     call.run()
 }
 

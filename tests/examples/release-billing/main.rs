@@ -1,14 +1,16 @@
-//! The billing service that `cargo xtask` builds against commit c7a3ad34 (docs/compatibility.md).
+//! The billing service that `cargo xtask` builds against the commits c7a3ad34 and 92ef3085 (docs/compatibility.md).
 //!
 //! - `release-billing write-fixtures DIRECTORY` writes the files that the compatibility tests read. It times out if the
 //!   tasks happen to leave no pack unprocessed; run it again then.
+//! - `release-billing write-import DIRECTORY` writes the fixture of an import.
 //! - With any other arguments, it runs as an `App`.
 //!
-//! It must use only the API of that commit.
+//! It must use only the API of c7a3ad34.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
 #[path = "../release-metering/fixtures.rs"]
 mod fixtures;
+mod imported;
 mod log_time;
 #[path = "../release-metering/service.rs"]
 mod service;
@@ -32,6 +34,9 @@ fn main() -> ExitCode {
                 finish: log_time::finish,
             };
             fixture.write(Path::new(directory));
+        }
+        [command, directory] if command == "write-import" => {
+            imported::write(ChildApp::new(std::env::current_exe().unwrap()), Path::new(directory));
         }
         _ => return log_time::app().run(),
     }

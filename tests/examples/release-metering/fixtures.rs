@@ -30,26 +30,34 @@ impl Fixture {
         let mut kafka = Kafka::start(broker_options().data_dir(work.path().join("broker"))).unwrap();
         kill_in_march(&kafka, &self, &state_dir);
 
-        kafka.stop().unwrap();
-        std::fs::create_dir_all(directory).unwrap();
-        let mut tar = Command::new("tar");
-        tar.args(["--owner=0", "--group=0", "--sparse", "--exclude=LOG*", "-czf"]);
-        tar.arg(directory.join(format!("{name}.tar.gz")))
-            .arg("-C")
-            .arg(work.path());
-        assert!(tar.args(["state", "broker/data"]).status().unwrap().success());
-        kafka.restart().unwrap();
+        let file = directory.join(format!("{name}.tar.gz"));
+        archive(&mut kafka, work.path(), &["state", "broker/data"], &file);
 
         let service = Service {
             kafka: &kafka,
             id: FIXTURE_ID,
         };
         let outputs = (self.finish)(&service, &mut service.start(self.program, &state_dir));
-        let lines = outputs
-            .iter()
-            .flat_map(|(key, values)| values.iter().map(move |value| format!("{key} = {value}\n")));
-        std::fs::write(directory.join(format!("{name}-outputs.txt")), lines.collect::<String>()).unwrap();
+        write_outputs(&outputs, &directory.join(format!("{name}-outputs.txt")));
     }
+}
+
+/// Packs these entries of the directory `work` into `file`. The broker is stopped during that.
+pub(crate) fn archive(kafka: &mut Kafka, work: &Path, entries: &[&str], file: &Path) {
+    kafka.stop().unwrap();
+    std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+    let mut tar = Command::new("tar");
+    tar.args(["--owner=0", "--group=0", "--sparse", "--exclude=LOG*", "-czf"]);
+    tar.arg(file).arg("-C").arg(work).args(entries);
+    assert!(tar.status().unwrap().success());
+    kafka.restart().unwrap();
+}
+
+pub(crate) fn write_outputs(outputs: &Outputs, file: &Path) {
+    let lines = outputs
+        .iter()
+        .flat_map(|(key, values)| values.iter().map(move |value| format!("{key} = {value}\n")));
+    std::fs::write(file, lines.collect::<String>()).unwrap();
 }
 
 /// Returns whether the service can read a record before it is killed. Each input stops at another time, so records wait in
