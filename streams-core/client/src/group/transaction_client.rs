@@ -20,6 +20,7 @@ use crate::membership::MembershipError;
 use crate::membership::codec::list_offsets::{self, LogEndsRequest};
 use crate::membership::codec::structs::TopicOf;
 use crate::membership::codec::transactions::{self, ActiveProducer, DescribeProducersRequest, DescribedTransaction};
+use crate::membership::codec::wire::WireError;
 use crate::membership::codec::{Request, fetch};
 
 /// The bytes that are fetched per partition for [`Reach::Stable`] and [`Reach::All`].
@@ -74,7 +75,7 @@ impl TransactionClient {
         }
     }
 
-    /// Returns the batch headers of each partition from its offset on.
+    /// Returns the batch headers of each partition from its offset on. A partition whose batches cannot be parsed is refused.
     pub fn fetch(&mut self, from: &BTreeMap<TopicPartition, i64>, reach: Reach) -> Answers<LogSlice> {
         let [stable_bytes, all_bytes] = PARTITION_BYTES;
         let request = |partitions: &[&TopicPartition]| ProbeRequest {
@@ -86,11 +87,18 @@ impl TransactionClient {
                 all_bytes
             },
         };
-        let read = |(partition, slice): (i32, LogSlice)| (partition, slice.log.error_code, slice);
+        let read = |(partition, slice): (i32, Result<LogSlice, WireError>)| match slice {
+            Ok(slice) => (partition, slice.log.error_code, Ok(slice)),
+            Err(error) => (
+                partition,
+                0,
+                Err(Missing::Refused(format!("cannot parse a record batch: {error}"))),
+            ),
+        };
         let mut answers = self.ask(from.keys(), (usize::MAX, fetch::VERSIONS), request, read);
         // A batch above the limit is returned only as the first of a response.
         let is_cut_off = |(at, offset): &(&TopicPartition, &i64)| match answers.get(at) {
-            Some(Ok(LogSlice { log, .. })) if log.batches.is_empty() => match reach {
+            Some(Ok(Ok(LogSlice { log, .. }))) if log.batches.is_empty() => match reach {
                 Reach::Stable => **offset < log.last_stable_offset,
                 Reach::All => **offset < log.high_watermark,
             },
@@ -98,7 +106,7 @@ impl TransactionClient {
         };
         let again = Vec::from_iter(from.iter().filter(is_cut_off).map(|(at, _)| at));
         answers.extend(self.ask(again, (1, fetch::VERSIONS), request, read));
-        answers
+        answers.into_iter().map(|(at, answer)| (at, answer.flatten())).collect()
     }
 
     /// Returns the high watermark of each partition.

@@ -79,6 +79,7 @@ impl Log {
             });
         Some(LogSlice {
             aborted: aborted.collect(),
+            empty_markers: Vec::new(),
             log: FetchedLog {
                 error_code: 0,
                 high_watermark,

@@ -1,9 +1,10 @@
 //! `Fetch` v11 and v12, for data that client libraries hide: batch headers, with their producers and transaction markers.
-//! Records are neither decompressed nor parsed.
+//! Records are not decompressed.
 //!
-//! Source: `FetchRequest.json`, `FetchResponse.json`, `DefaultRecordBatch` (headers), `ControlRecordType` (markers).
+//! Source: `FetchRequest.json`, `FetchResponse.json`.
 
 use super::Request;
+use super::batches::read_batches;
 use super::probe::{ProbeRequest, read_fetch, write_fetch};
 use super::structs::TopicOf;
 use super::wire::{Reader, WireError, Writer};
@@ -51,7 +52,8 @@ pub struct BatchHead {
     pub first_offset: i64,
     /// The offset of its last record, removed or not.
     pub last_offset: i64,
-    /// The time of its first record, milliseconds since the Unix epoch.
+    /// The time of its first remaining record in ms since the Unix epoch, or -1 if compaction has left none. A marker keeps its
+    /// time. A compressed batch whose tombstones are due for deletion has the time of its latest record.
     pub timestamp_ms: i64,
     /// The producer id; -1 for a non-idempotent producer.
     pub producer_id: i64,
@@ -68,9 +70,10 @@ pub enum BatchKind {
     Plain,
     /// Records of a transaction.
     Transactional,
-    /// The end of the producer's transaction.
+    /// The end of the producer's transaction. Any other control batch is a marker with the producer id -1, which ends nothing.
     Marker {
-        /// Whether it was committed.
+        /// Whether it is known to be committed. Compaction can erase the outcome, but only after all records of the
+        /// transaction in this partition.
         commits: bool,
     },
 }
@@ -98,7 +101,10 @@ impl Request for FetchRequest {
     fn read_response(_version: i16, bytes: &mut Reader<'_>) -> Result<FetchedLog, WireError> {
         let (error_code, topics) = read_fetch(bytes)?;
         let last = topics.into_iter().flat_map(|topic| topic.partitions).last();
-        let mut log = last.map(|(_, slice)| slice.log).unwrap_or_default();
+        let mut log = match last {
+            Some((_, slice)) => slice?.log,
+            None => FetchedLog::default(),
+        };
         if error_code != 0 {
             log.error_code = error_code;
         }
@@ -111,79 +117,7 @@ impl Request for FetchRequest {
 /// # Errors
 /// [`WireError`] if the bytes are not record batches.
 pub fn batch_heads(log: &[u8]) -> Result<Vec<BatchHead>, WireError> {
-    /// Offset and length.
-    const FRONT: usize = 12;
-    let mut heads = Vec::new();
-    let mut rest = log;
-    while let Some((front, behind)) = rest.split_at_checked(FRONT) {
-        let mut front = Reader::new(front);
-        let (first_offset, length) = (front.i64()?, front.i32()?);
-        let impossible = WireError::Impossible {
-            what: "batch length",
-            value: i64::from(length),
-            at: log.len() - behind.len(),
-        };
-        let length = usize::try_from(length).map_err(|_| impossible)?;
-        let Some((batch, next)) = behind.split_at_checked(length) else {
-            break;
-        };
-        heads.push(head(first_offset, batch)?);
-        rest = next;
-    }
-    Ok(heads)
-}
-
-/// Parses a batch header, starting at the leader epoch.
-fn head(first_offset: i64, batch: &[u8]) -> Result<BatchHead, WireError> {
-    const MAGIC: i8 = 2;
-    const TRANSACTIONAL: i16 = 0x10;
-    const CONTROL: i16 = 0x20;
-    let mut bytes = Reader::new(batch);
-    let _leader_epoch_or_checksum = bytes.i32()?;
-    if bytes.i8()? < MAGIC {
-        // Formats from before transactions, which old topics on old brokers may have. The offset is that of the last
-        // record.
-        return Ok(BatchHead {
-            first_offset,
-            last_offset: first_offset,
-            timestamp_ms: -1,
-            producer_id: -1,
-            producer_epoch: -1,
-            kind: BatchKind::Plain,
-        });
-    }
-    let _checksum = bytes.i32()?;
-    let attributes = bytes.i16()?;
-    let last_offset = first_offset.saturating_add(i64::from(bytes.i32()?));
-    let timestamp_ms = bytes.i64()?;
-    let _max_timestamp_ms = bytes.i64()?;
-    let (producer_id, producer_epoch) = (bytes.i64()?, bytes.i16()?);
-    let _first_sequence = bytes.i32()?;
-    let _records = bytes.i32()?;
-    let kind = match (attributes & CONTROL != 0, attributes & TRANSACTIONAL != 0) {
-        (true, _) => BatchKind::Marker {
-            commits: marker_commits(&mut bytes)?,
-        },
-        (false, true) => BatchKind::Transactional,
-        (false, false) => BatchKind::Plain,
-    };
-    Ok(BatchHead {
-        first_offset,
-        last_offset,
-        timestamp_ms,
-        producer_id,
-        producer_epoch,
-        kind,
-    })
-}
-
-/// Returns whether a marker commits. The key of its one record has a version, then 0 for an abort or 1 for a commit.
-fn marker_commits(bytes: &mut Reader<'_>) -> Result<bool, WireError> {
-    let _length = bytes.uvarint()?;
-    let _attributes = bytes.i8()?;
-    let (_timestamp_delta, _offset_delta, _key_length) = (bytes.uvarint()?, bytes.uvarint()?, bytes.uvarint()?);
-    let _version = bytes.i16()?;
-    Ok(bytes.i16()? == 1)
+    Ok(read_batches(log)?.heads)
 }
 
 #[cfg(test)]
@@ -235,6 +169,32 @@ mod tests {
             (15, 15, 7, BatchKind::Marker { commits: true }),
         ];
         assert_eq!(found, expected);
+        Ok(())
+    }
+
+    #[test]
+    fn an_unreadable_partition_leaves_the_others_readable() -> Result<(), WireError> {
+        let mut out = Writer::new();
+        // The throttle time, the error code and the session.
+        out.raw(&[0; 10]);
+        out.length(1);
+        out.string("topic");
+        out.length(2);
+        for log in [batch(3, 1, 7, 0x30, &[]), batch(5, 0, 7, 0x30, &[])] {
+            // The partition, its error code and three offsets; then no aborted transactions and no replica.
+            out.raw(&[0; 30]);
+            out.length(0);
+            out.i32(-1);
+            out.length(log.len());
+            out.raw(&log);
+            out.no_tags();
+        }
+        out.no_tags();
+        out.no_tags();
+        let (_, topics) = read_fetch(&mut Reader::new(&out.into_bytes()))?;
+        let slices = topics.into_iter().flat_map(|topic| topic.partitions);
+        let empty_markers = slices.map(|(_, slice)| Some(slice.ok()?.empty_markers));
+        assert_eq!(Vec::from_iter(empty_markers), [None, Some(vec![5])]);
         Ok(())
     }
 }

@@ -34,6 +34,7 @@
 //! that a 4.4 broker and its Java client exchanged.
 
 pub mod api_versions;
+mod batches;
 pub mod classic;
 pub mod consumer_heartbeat;
 pub mod consumer_protocol;

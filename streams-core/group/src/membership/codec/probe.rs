@@ -3,7 +3,8 @@
 //! Source: `FetchRequest.json`, `FetchResponse.json`, `LocalLog.addAbortedTransactions`.
 
 use super::Request;
-use super::fetch::{FetchRequest, FetchedLog, batch_heads};
+use super::batches::read_batches;
+use super::fetch::{FetchRequest, FetchedLog};
 use super::structs::TopicOf;
 use super::wire::{Reader, WireError, Writer};
 
@@ -25,11 +26,13 @@ pub struct LogSlice {
     pub log: FetchedLog,
     /// The producer id and the first offset of each aborted transaction that overlaps the batches.
     pub aborted: Vec<(i64, i64)>,
+    /// The offsets of the markers whose outcome is unknown. They are also among the batches.
+    pub empty_markers: Vec<i64>,
 }
 
 impl Request for ProbeRequest {
-    /// It is empty if the broker throttles this client.
-    type Response = Vec<TopicOf<(i32, LogSlice)>>;
+    /// It is empty if the broker throttles this client. A partition has an error if its batches cannot be parsed.
+    type Response = Vec<TopicOf<(i32, Result<LogSlice, WireError>)>>;
     const API_KEY: i16 = FetchRequest::API_KEY;
 
     fn flexible(version: i16) -> bool {
@@ -96,7 +99,7 @@ pub(super) fn read_fetch(bytes: &mut Reader<'_>) -> Result<(i16, <ProbeRequest a
     Ok((error_code, topics))
 }
 
-fn read_partition(bytes: &mut Reader<'_>) -> Result<(i32, LogSlice), WireError> {
+fn read_partition(bytes: &mut Reader<'_>) -> Result<(i32, Result<LogSlice, WireError>), WireError> {
     let partition = bytes.i32()?;
     let mut log = FetchedLog {
         error_code: bytes.i16()?,
@@ -112,7 +115,14 @@ fn read_partition(bytes: &mut Reader<'_>) -> Result<(i32, LogSlice), WireError> 
     }
     let _preferred_replica = bytes.i32()?;
     let records = bytes.length("records length")?.unwrap_or(0);
-    log.batches = batch_heads(bytes.take(records)?)?;
+    let slice = read_batches(bytes.take(records)?).map(|batches| {
+        log.batches = batches.heads;
+        LogSlice {
+            log,
+            aborted,
+            empty_markers: batches.empty_markers,
+        }
+    });
     bytes.skip_tags()?;
-    Ok((partition, LogSlice { log, aborted }))
+    Ok((partition, slice))
 }

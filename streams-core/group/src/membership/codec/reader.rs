@@ -26,6 +26,28 @@ impl<'a> Reader<'a> {
         self.is_fixed_width = !is_flexible;
     }
 
+    /// Returns the error for a field that has just been read.
+    pub(super) fn impossible(&self, what: &'static str, value: impl Into<i64>) -> WireError {
+        WireError::Impossible {
+            what,
+            value: value.into(),
+            at: self.at,
+        }
+    }
+
+    /// Reads a signed, zigzag-encoded number of up to 64 bits.
+    pub(super) fn varlong(&mut self) -> Result<i64, WireError> {
+        let mut zigzag = 0u64;
+        for shift in (0..64).step_by(7) {
+            let [byte] = self.array()?;
+            zigzag |= u64::from(byte & 0x7f) << shift;
+            if byte & 0x80 == 0 {
+                return Ok((zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed());
+            }
+        }
+        Err(self.impossible("varlong", zigzag.cast_signed()))
+    }
+
     fn left(&self) -> usize {
         self.bytes.len().saturating_sub(self.at)
     }

@@ -313,6 +313,7 @@ impl Inspector {
             }
             batch_heads(&self.clients.target, &log, from, HEADS_MS, |batch| {
                 match batch.kind {
+                    BatchKind::Marker { .. } if batch.producer_id < 0 => {}
                     BatchKind::Marker { .. } => {
                         sample.transactions += 1;
                         // Records carry event time, and markers carry the broker's time.

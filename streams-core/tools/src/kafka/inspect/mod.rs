@@ -114,8 +114,9 @@ impl Inspector {
             let next = partition.committed.unwrap_or(0).max(partition.ends.start);
             let log = TopicPartition::new(&*partition.topic, partition.partition);
             batch_heads(&self.clients.target, &log, next, HEADS_MS, |batch| {
-                let is_record = !matches!(batch.kind, BatchKind::Marker { .. });
-                if is_record && batch.timestamp_ms >= 0 {
+                // A batch that compaction has emptied has no time.
+                let is_record = !matches!(batch.kind, BatchKind::Marker { .. }) && batch.timestamp_ms >= 0;
+                if is_record {
                     partition.oldest_waiting_ms = Some(batch.timestamp_ms);
                 }
                 !is_record
