@@ -1,5 +1,6 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
+pub use crate::directory::files::DEPLOYED_TOPOLOGY;
 #[cfg(feature = "rocksdb")]
 pub use crate::rocks::positions::stored_positions;
 

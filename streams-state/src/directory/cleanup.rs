@@ -4,14 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::StateDirectory;
-use super::files::{is_task_directory, names};
-use super::incoming::{COPY, INCOMING};
+use super::files::names;
+use super::task_folder::{BROKEN, Content, INCOMING, REMOVED, TaskFolder, is_task_name};
 use crate::error::StateError;
-
-/// The marker of directories being removed. They are renamed first, so that a crash leaves no half-removed database
-/// under a task's name.
-const REMOVED: &str = ".removed-";
-const BROKEN: &str = ".broken-";
 
 /// A task's directory on disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,7 +24,8 @@ pub struct TaskDirectory {
 }
 
 impl StateDirectory {
-    /// Returns the task directories, sorted by name, including those set aside.
+    /// Returns the task directories, sorted by name, including those set aside. A task's name must be
+    /// `<subtopology>_<partition>` or `global`; other directories count as foreign.
     ///
     /// # Errors
     /// The directory could not be read.
@@ -38,13 +34,13 @@ impl StateDirectory {
         let mut found = Vec::new();
         for name in names(&self.folder)? {
             let path = self.folder.join(&name);
-            if !path.is_dir() || [REMOVED, COPY].iter().any(|ending| name.contains(ending)) {
+            let Some(TaskFolder { task, content }) = TaskFolder::parse(&name) else {
+                continue;
+            };
+            if !path.is_dir() || content == Content::Temporary {
                 continue;
             }
-            let (task, set_aside) = match name.split_once(BROKEN).or_else(|| name.split_once(INCOMING)) {
-                Some((task, _)) => (task.to_owned(), true),
-                None => (name, false),
-            };
+            let (task, set_aside) = (task.to_owned(), content == Content::SetAside);
             let changed_at_ms = changed_at_ms(&path)?;
             found.push(TaskDirectory {
                 open: !set_aside && open.contains(&task),
@@ -141,7 +137,7 @@ pub(crate) fn set_aside(path: &Path) -> Result<PathBuf, StateError> {
 pub(super) fn set_aside_all(folder: &Path) -> Result<u64, StateError> {
     let mut count = 0;
     for name in names(folder)? {
-        if is_task_directory(&name) && !name.contains('.') {
+        if is_task_name(&name) {
             let aside = rename_aside(&folder.join(&name), BROKEN)?;
             tracing::warn!(
                 task_id = name, path = %aside.display(),
@@ -155,10 +151,11 @@ pub(super) fn set_aside_all(folder: &Path) -> Result<u64, StateError> {
 
 /// Finishes removals that a crash interrupted.
 pub(super) fn remove_leftovers(folder: &Path) -> Result<(), StateError> {
-    let left = |name: &String| [REMOVED, COPY].iter().any(|ending| name.contains(ending));
-    for name in names(folder)?.into_iter().filter(left) {
-        let path = folder.join(name);
-        std::fs::remove_dir_all(&path).map_err(|error| StateError::io("remove", &path, error))?;
+    for name in names(folder)? {
+        let path = folder.join(&name);
+        if TaskFolder::parse(&name).is_some_and(|found| found.content == Content::Temporary) && path.is_dir() {
+            std::fs::remove_dir_all(&path).map_err(|error| StateError::io("remove", &path, error))?;
+        }
     }
     Ok(())
 }

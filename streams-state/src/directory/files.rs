@@ -4,6 +4,7 @@ use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{Read, Seek, Write};
 use std::path::{Path, PathBuf};
 
+use super::task_folder::{TaskFolder, is_task_name};
 use crate::error::StateError;
 
 /// The newest format of a state directory, and of the databases in it, that this version reads.
@@ -11,8 +12,10 @@ pub const FORMAT: u32 = 1;
 const MARKER: &str = "format";
 const MARKER_TEXT: &str = "kafka streams for rust, state format ";
 const LOCK: &str = "lock";
-/// The files of the directory. Each may also have a temporary one that ends in `.new`.
-const FILES: [&str; 4] = [MARKER, LOCK, super::identity::NAME, super::history::NAME];
+/// The file that holds the topology that last ran in the directory.
+pub const DEPLOYED_TOPOLOGY: &str = "deployed-topology";
+/// The files that identify the directory as this library's, even without its marker.
+const DATA_FILES: [&str; 3] = [super::identity::NAME, super::history::NAME, DEPLOYED_TOPOLOGY];
 
 /// Rejects a `state.dir` that is an application directory of Kafka Streams for Java (`StateDirectory`).
 pub(super) fn reject_java_directory(state_dir: &Path) -> Result<(), StateError> {
@@ -25,19 +28,11 @@ pub(super) fn reject_java_directory(state_dir: &Path) -> Result<(), StateError> 
     }
     for name in names(state_dir)? {
         let task = state_dir.join(&name);
-        let looks_like_one = is_task_name(&name) || name == "global";
-        if looks_like_one && (task.join("rocksdb").is_dir() || task.join(".checkpoint").exists()) {
+        if is_task_name(&name) && (task.join("rocksdb").is_dir() || task.join(".checkpoint").exists()) {
             return Err(java(&name));
         }
     }
     Ok(())
-}
-
-/// Returns whether `name` has the form `<subtopology>_<partition>`.
-fn is_task_name(name: &str) -> bool {
-    let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    name.split_once('_')
-        .is_some_and(|(subtopology, partition)| digits(subtopology) && digits(partition))
 }
 
 /// Checks that the application id is a valid directory name.
@@ -87,18 +82,21 @@ pub(crate) fn marker_text(format: u32) -> String {
     format!("{MARKER_TEXT}{format}\n")
 }
 
-/// Returns whether `name` is that of a task's directory, possibly with a suffix such as `.broken-1`.
-pub(super) fn is_task_directory(name: &str) -> bool {
-    let task = name.split_once('.').map_or(name, |(task, _)| task);
-    is_task_name(task) || task == "global"
-}
-
-/// A crash during the first start or a cleaner of old files leaves only this library's names. Hidden files belong to the file
-/// system: NFS creates one for each deleted file that is still open.
+/// Accepts the remains of a crash during the first start, or of a cleaner of old files. Hidden files belong to the file system:
+/// NFS creates one for each deleted file that is still open.
 fn check_unmarked(folder: &Path) -> Result<bool, StateError> {
-    let is_known =
-        |name: &str| FILES.contains(&name.trim_end_matches(".new")) || is_task_directory(name) || name.starts_with('.');
-    match names(folder)?.into_iter().find(|name| !is_known(name)) {
+    let names = names(folder)?;
+    if names.iter().any(|name| DATA_FILES.contains(&name.as_str())) {
+        return Ok(false);
+    }
+    let is_known = |name: &str| {
+        let file = name.trim_end_matches(".new").trim_end_matches(".tmp");
+        [MARKER, LOCK].contains(&file)
+            || DATA_FILES.contains(&file)
+            || TaskFolder::parse(name).is_some()
+            || name.starts_with('.')
+    };
+    match names.into_iter().find(|name| !is_known(name)) {
         Some(found) => Err(StateError::Foreign {
             path: folder.to_path_buf(),
             found: format!("{found:?} but no format marker"),

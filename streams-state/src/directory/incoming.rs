@@ -4,13 +4,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::files::{create_private_dir, names};
+use super::task_folder::{COPY, INCOMING};
 use super::{StateDirectory, TaskLease};
 use crate::error::StateError;
 
-/// The suffix of a temporary copy of a task's files.
-pub(super) const COPY: &str = ".copy";
-/// The suffix of state that is being imported.
-pub(super) const INCOMING: &str = ".incoming";
 /// The marker file of imported state that has not been validated against the changelogs yet.
 const IMPORT_MARKER: &str = "brought-from-elsewhere";
 

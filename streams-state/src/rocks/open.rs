@@ -195,6 +195,12 @@ mod tests {
     fn a_database_that_lacks_a_log_is_set_aside() {
         assert!(!is_set_aside_without(|_| Vec::new()));
         assert!(is_set_aside_without(|all| all));
+        assert!(is_set_aside_without(|mut lost| {
+            let files = std::fs::read_dir(lost.first().unwrap().parent().unwrap()).unwrap();
+            let files = files.map(|entry| entry.unwrap().path());
+            lost.extend(files.filter(|file| file.to_string_lossy().contains("OPTIONS-")));
+            lost
+        }));
         assert!(is_set_aside_without(|all| all.into_iter().take(1).collect()));
     }
 }

@@ -41,8 +41,6 @@ use streams_core_client::deadline::Deadline;
 use streams_core_group::__private::MatchedTopics;
 pub(super) use warm_up::WarmUp;
 
-/// The file in the state directory that holds the topology that last ran there.
-const LAST_RUN: &str = "deployed-topology";
 /// The interval between checks of the history.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 
@@ -111,7 +109,7 @@ impl Rollout {
             inner.rolling_deploys.store(false, Ordering::Relaxed);
             return Ok(None);
         }
-        let file = directory.folder().join(LAST_RUN);
+        let file = directory.folder().join(streams_state::__private::DEPLOYED_TOPOLOGY);
         let last_run = match std::fs::read_to_string(&file) {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
             text => Some(text.map_err(|error| inaccessible(&file, &error))?),
