@@ -14,6 +14,8 @@ use streams_tests::local::{LIMIT, Local, count_text, stop, wait_error, wait_runn
 use streams_tests::log_time::now_ms;
 use tempfile::TempDir;
 
+use crate::membership::proxy::{METADATA, Proxy};
+
 /// Counts all records. The pattern also matches the output and the internal topics.
 fn count_all(builder: &StreamsBuilder, output: &str) {
     let pattern = format!("{}[.-].*", output.trim_end_matches(".out"));
@@ -305,4 +307,25 @@ fn a_streams_group_rejects_a_pattern() {
     let config = config.property("group.protocol", "streams").unwrap();
     let error = KafkaStreams::new(builder.build().unwrap(), config).err().unwrap();
     assert!(error.to_string().contains("group.protocol=classic"), "{error}");
+}
+
+/// Two applications run side by side, so one is the clock for the other.
+#[test]
+fn the_refresh_interval_limits_the_listings() {
+    let [usual, slow] = [(); 2].map(|()| Proxy::start(broker().bootstrap()));
+    let behind = |proxy: &Proxy| counting(&[("a", 1)]).with("bootstrap.servers", &proxy.address());
+    let apps = [
+        behind(&usual),
+        behind(&slow).with("pattern.refresh.interval.ms", "5000"),
+    ];
+    let running = apps.each_ref().map(start);
+    for (app, streams) in apps.iter().zip(&running) {
+        fill(app, "a", 1);
+        assert_counted(app, &[streams], 1);
+    }
+    let (usual_before, slow_before) = (usual.count(METADATA), slow.count(METADATA));
+    wait_until("the listings", LIMIT, || Ok(usual.count(METADATA) >= usual_before + 30)).unwrap();
+    let requests = slow.count(METADATA) - slow_before;
+    assert!(requests <= 22, "{requests} requests instead of 30");
+    running.iter().for_each(stop);
 }

@@ -141,6 +141,8 @@ settings! {
     "log.time.cutover" log_time_cutover: Option<settings::PointInTime> = None, (value: settings::PointInTime) => Some(value);
     /// Under `event_time` and `log_time`, how long a quiet input partition is waited for, in milliseconds. Default 1,000. Not in Java.
     "max.input.delay.ms" max_input_delay_ms: i64 = 1_000, (value: i64) => value;
+    /// The pause between listings of the cluster's topics for a pattern, in milliseconds. Default 500. Not in Java.
+    "pattern.refresh.interval.ms" pattern_refresh_interval_ms: i64 = 500, (value: i64) => value;
     /// How far an event time may be in the future, in milliseconds. Default: unlimited under `arrival`, otherwise 5 minutes.
     /// Not in Java.
     "max.time.ahead.ms" max_time_ahead_ms: Option<i64> = None, (value: i64) => Some(value);

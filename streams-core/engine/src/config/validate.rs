@@ -164,6 +164,7 @@ impl StreamsConfig {
         at_least("task.timeout.ms", self.task_timeout_ms, 0);
         at_least("num.standby.replicas", self.num_standby_replicas.into(), 0);
         at_least("poll.ms", self.poll_ms, 0);
+        at_least("pattern.refresh.interval.ms", self.pattern_refresh_interval_ms, 1);
         at_least("repartition.purge.interval.ms", self.repartition_purge_interval_ms, 0);
         at_least("state.cleanup.delay.ms", self.state_cleanup_delay_ms, 0);
         at_least(

@@ -23,8 +23,6 @@ use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::sync::lock;
 use crate::topology::{InternalTopicDefaults, Topology, TopologyError, TopologyPlan};
 
-/// The pause between listings.
-const LIST_EVERY: Duration = Duration::from_millis(500);
 /// The most of `max.input.delay.ms` that is granted to a new topic's first record, in milliseconds. A very long delay keeps
 /// partitions from becoming idle, but must not stop all tasks.
 const MAX_DELAY_MS: i64 = 1_000;
@@ -137,9 +135,10 @@ impl InputTopics {
         drop(listed.map_err(|message| Error::Topics { message })?);
         let ((alive, stopped), topics, admin) = (channel::<()>(), Arc::clone(self), admin.clone());
         lock(&self.state).watch = Some(alive);
+        let pause = Duration::from_millis(self.config.pattern_refresh_interval_ms.unsigned_abs());
         let watch = move || {
             let mut was_failing = false;
-            while stopped.recv_timeout(LIST_EVERY) == Err(RecvTimeoutError::Timeout) {
+            while stopped.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
                 // The leader's next check stops the application if it cannot read the topics.
                 let error = topics.refresh(&admin, REQUEST_TIMEOUT_MS).ok().and_then(Result::err);
                 let is_new = !std::mem::replace(&mut was_failing, error.is_some());
