@@ -72,6 +72,8 @@ mod patterns;
 mod permissions;
 #[path = "broker/polls.rs"]
 mod polls;
+#[path = "broker/purges.rs"]
+mod purges;
 #[path = "broker/queries.rs"]
 mod queries;
 #[path = "broker/refusals.rs"]

@@ -1,3 +1,5 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
+pub use crate::codec::commit_metadata::kind::MetadataKind;
+pub use crate::codec::commit_metadata::marks::KeptMarks;
 pub use crate::codec::manifest::{CommitMarks, InputRange, Manifest, OutputRange};

@@ -176,6 +176,7 @@ fn commit_metadata(bytes: &[u8]) -> Result<(), String> {
     let text = std::str::from_utf8(bytes).ok();
     for text in text.into_iter().chain([encoded.as_str()]) {
         // Metadata longer than a broker accepts can be decoded but not encoded.
+        let _ = streams_core_record::__private::MetadataKind::of(text);
         let Ok(metadata) = CommitMetadata::decode(text) else {
             continue;
         };

@@ -52,11 +52,16 @@ fn lose_copy(app: &Local) {
 
 /// Sets offsets as Kafka's tools do: without metadata.
 pub(crate) fn set_by_hand<'a>(app: &Local, offsets: impl IntoIterator<Item = &'a GroupOffset>) {
-    let bare = |offset: &GroupOffset| GroupOffset {
-        metadata: String::new(),
+    set_with_metadata(app, offsets, |_| String::new());
+}
+
+/// Sets offsets with changed metadata.
+fn set_with_metadata<'a>(app: &Local, offsets: impl IntoIterator<Item = &'a GroupOffset>, change: fn(&str) -> String) {
+    let changed = |offset: &GroupOffset| GroupOffset {
+        metadata: change(&offset.metadata),
         ..offset.clone()
     };
-    let offsets: Vec<GroupOffset> = offsets.into_iter().map(bare).collect();
+    let offsets: Vec<GroupOffset> = offsets.into_iter().map(changed).collect();
     let is_set = || Ok(set_offsets(&group(app), &offsets).unwrap() == WhenEmpty::Done);
     wait_until("the offsets to be set", LIMIT, is_set).unwrap();
 }

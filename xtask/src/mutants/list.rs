@@ -17,7 +17,7 @@ pub(crate) struct Mutant {
 }
 
 /// All mutants, in the order of the rules. The simulator's own tests have more, which break the simulated shell.
-pub(crate) const ALL: [Mutant; 33] = [
+pub(crate) const ALL: [Mutant; 35] = [
     Mutant {
         name: "dirty-abort",
         rule: "1.3",
@@ -75,6 +75,14 @@ pub(crate) const ALL: [Mutant; 33] = [
         new: "        if !BROKEN && !moved && outcome_counts {",
     },
     Mutant {
+        name: "damaged-metadata",
+        rule: "2.5",
+        what: "a task starts although the metadata of its offset is damaged",
+        file: "streams-core/engine/src/runtime/startup/inputs.rs",
+        old: "== MetadataKind::Damaged",
+        new: "== MetadataKind::Damaged && !BROKEN",
+    },
+    Mutant {
         name: "history-cut",
         rule: "2.7",
         what: "under at-least-once, versions expire before the offsets of the records that read them are committed",
@@ -121,6 +129,14 @@ pub(crate) const ALL: [Mutant; 33] = [
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES {",
         new: "        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES && !BROKEN {",
+    },
+    Mutant {
+        name: "purge-time-forgotten",
+        rule: "1.14",
+        what: "a restart forgets when repartition records were processed, so short runs never purge them",
+        file: "streams-core/engine/src/task/kept_records.rs",
+        old: "KeptMarks::of(&metadata)",
+        new: "KeptMarks::of(&metadata).filter(|_| !BROKEN)",
     },
     Mutant {
         name: "early-purge",

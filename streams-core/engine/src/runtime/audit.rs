@@ -14,6 +14,7 @@ mod tests;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use streams_core_record::__private::MetadataKind;
 use streams_state::InputHistory;
 
 use super::effect::CallFailure;
@@ -93,6 +94,7 @@ struct Committed {
     offset: i64,
     /// `None` if the offset was set manually: Kafka's tools write no metadata.
     metadata: Option<CommitMetadata>,
+    kind: MetadataKind,
 }
 
 /// The offsets of a group.
@@ -102,10 +104,12 @@ pub struct GroupOffsets(BTreeMap<TopicPartition, Committed>);
 impl GroupOffsets {
     pub fn new(offsets: &[GroupOffset]) -> Self {
         let entry = |found: &GroupOffset| {
-            let text = Some(&*found.metadata).filter(|text| !text.is_empty());
+            let kind = MetadataKind::of(&found.metadata);
+            let text = (kind != MetadataKind::Absent).then_some(&*found.metadata);
             let committed = Committed {
                 offset: found.offset,
                 metadata: text.map(|text| CommitMetadata::decode(text).unwrap_or_default()),
+                kind,
             };
             (TopicPartition::new(&*found.topic, found.partition), committed)
         };
@@ -169,6 +173,13 @@ impl Audit<'_> {
     ///
     /// The offsets are older than what `logs` returns, so a finding holds only if they have not changed since.
     pub fn run(&self, task: TaskId, logs: &mut dyn Logs) -> Verdict {
+        // The other checks rely on the metadata, and running tasks read their watermarks from it.
+        for (at, committed) in &self.offsets.0 {
+            if committed.kind == MetadataKind::Damaged && self.reader_of(&at.topic).is_some() {
+                let reason = self.settings.damaged_metadata(self.plan, at);
+                return Ok(Some(Finding::new(Evidence::Group, self.task_of(at), reason)));
+            }
+        }
         match self.completed_by_copy(logs)? {
             Some(offsets) => Audit {
                 offsets: &offsets,

@@ -5,6 +5,7 @@ pub(super) mod adaptive;
 pub(super) mod epoch_size;
 pub(super) mod non_transactional;
 pub(super) mod pipelining;
+mod purge;
 pub(super) mod rebuild;
 pub(super) mod recovery;
 mod schedule;
@@ -363,22 +364,5 @@ impl StreamThreadCore {
             self.start_ups.delay_until(now_ms + REOPEN_AFTER_MS);
         }
         Ok(())
-    }
-
-    /// Records the offsets up to which repartition topics may be purged. Only commits known to have succeeded count,
-    /// because a rewind after any other commit reads the records again.
-    pub(super) fn note_purgeable(&mut self) {
-        let Some(closed) = &self.commit.closed else { return };
-        for offset in closed.tasks.iter().flat_map(|(_, task)| &task.offsets) {
-            if self.plan.reads_repartition(&offset.topic_partition.topic) {
-                self.commit
-                    .purgeable
-                    .insert(offset.topic_partition.clone(), offset.offset);
-            }
-        }
-    }
-
-    pub(super) fn is_purge_due(&self, now_ms: i64) -> bool {
-        !self.commit.purgeable.is_empty() && now_ms - self.commit.last_purge_ms >= self.settings.purge_interval_ms
     }
 }

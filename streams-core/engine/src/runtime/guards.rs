@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use crate::TopicPartition;
 use crate::topology::TopologyPlan;
 
 /// The deployment settings that the start-up guards need.
@@ -34,6 +35,17 @@ impl GuardSettings {
             let _ = write!(command, " --own {}", topic.name);
         }
         format!("stop all instances, run `{command} --apply` and delete the state directory on every other host")
+    }
+
+    /// Returns the reason for a stop when the metadata of a committed offset cannot be decoded.
+    pub(crate) fn damaged_metadata(&self, plan: &TopologyPlan, at: &TopicPartition) -> String {
+        format!(
+            "the committed offset of {at} has damaged metadata, probably from a tool that copied it. Without the metadata, \
+             records could be counted twice. To continue, stop all instances and run `{} --apply`. If it finds no usable copy \
+             of the offsets, commit the offset again with its original metadata, or {}",
+            self.command("restore-offsets", plan),
+            self.reset(plan)
+        )
     }
 
     /// Returns the reason for a stop when the changelog of `store` has lost records. `how` describes the loss.

@@ -147,6 +147,8 @@ impl Task {
             if let Some(copy) = &self.offset_copy {
                 metadata.mark_copied(copy.topic.id);
             }
+            self.kept_records
+                .save(&queue.topic_partition, offset, self.cx.now_ms, metadata);
         });
         metadata
     }
@@ -342,7 +344,12 @@ impl Task {
         state.apply(&metadata).map_err(|source| Error::state(self.id, source))?;
         self.note_expired(&epoch.windows);
         match applied {
-            Applied::Committed => self.offsets_committed(epoch),
+            Applied::Committed => {
+                self.offsets_committed(epoch);
+                for offset in &epoch.offsets {
+                    self.kept_records.add(&offset.topic_partition, offset.offset, now_ms);
+                }
+            }
             Applied::Ahead => self.ahead = true,
             Applied::Claimed => {}
         }

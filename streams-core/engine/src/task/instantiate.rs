@@ -197,6 +197,7 @@ impl Task {
             fences: Fences::default(),
             order,
             purge,
+            kept_records: super::KeptRecords::default(),
             offset_copy: None,
             counted_outputs: 0,
             horizon: super::Horizon::OPEN,
@@ -230,7 +231,7 @@ pub(super) fn committed_times(
     for input in inputs {
         let text = input.committed.as_ref().map_or("", |(_, metadata)| metadata);
         let metadata = CommitMetadata::decode(text).unwrap_or_else(|error| {
-            // As in Java, metadata of an unknown version means that the times are unknown; the task still starts.
+            // Another program wrote it, because damaged metadata has stopped the start-up. As in Java, the times are unknown.
             tracing::warn!(topic_partition = %input.topic_partition, %error, "cannot parse the offset commit metadata; resetting partition time and operator times");
             CommitMetadata::default()
         });

@@ -9,6 +9,7 @@ mod fences;
 mod heads;
 mod horizon;
 mod instantiate;
+mod kept_records;
 mod lifetimes;
 mod offset_copy;
 mod order;
@@ -38,6 +39,7 @@ pub(crate) use horizon::Horizon;
 #[doc(hidden)]
 pub use instantiate::scope_of;
 pub(crate) use instantiate::{TaskInput, TaskSeed, committed_stream_time};
+pub(crate) use kept_records::KeptRecords;
 pub(crate) use lifetimes::Lifetimes;
 pub(crate) use offset_copy::CopyTopic;
 pub(crate) use order::Watermarks;
@@ -78,6 +80,7 @@ pub(crate) struct Task {
     /// `None` in arrival order.
     order: Option<order::Order>,
     purge: purge::ChangelogPurge,
+    pub(crate) kept_records: KeptRecords,
     offset_copy: Option<offset_copy::OffsetCopy>,
     /// The number of records in the output buffer that the copy has counted.
     counted_outputs: usize,

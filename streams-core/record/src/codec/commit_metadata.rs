@@ -1,7 +1,8 @@
 //! The metadata of a committed offset (`TopicPartitionMetadata`, `ProcessorMetadata`): the partition's stream time and
 //! named operator times, in base64.
 
-mod marks;
+pub(crate) mod kind;
+pub(crate) mod marks;
 pub mod reports;
 
 use std::collections::BTreeMap;
@@ -116,12 +117,13 @@ impl CommitMetadata {
         Ok(text)
     }
 
-    /// Decodes an offset's metadata string. An empty string means that the times are unknown.
+    /// Decodes an offset's metadata string. An empty string means that the times are unknown. Trailing zero bytes,
+    /// which the Python client appends, are ignored.
     ///
     /// # Errors
-    /// Fails if the string is not valid metadata or has an unknown version. Java then continues with unknown times, and
-    /// a caller may do the same after logging it.
+    /// Fails if the string is not valid metadata or has an unknown version.
     pub fn decode(text: &str) -> Result<Self, CodecError> {
+        let text = text.trim_end_matches('\0');
         if text.is_empty() {
             return Ok(CommitMetadata::default());
         }
@@ -133,7 +135,7 @@ impl CommitMetadata {
         let time_ms = reader.i64()?;
         let partition_time_ms = (time_ms != UNKNOWN_TIME_MS).then_some(time_ms);
         match version {
-            1 => Ok(CommitMetadata {
+            1 => reader.end().map(|()| CommitMetadata {
                 partition_time_ms,
                 entries: BTreeMap::new(),
             }),

@@ -6,7 +6,7 @@
 
 mod buffer;
 mod change;
-mod commit_metadata;
+pub(crate) mod commit_metadata;
 #[doc(hidden)]
 pub mod drain_request;
 #[doc(hidden)]

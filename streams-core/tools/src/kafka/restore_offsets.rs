@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core_record::__private::MetadataKind;
+
 use super::admin::OffsetSpec;
 use super::errors::ClientErrorKind;
 use super::upgrade::{Clients, Topics as _, UpgradeError};
@@ -14,7 +16,7 @@ use crate::topology::is_repartition_name;
 use crate::upgrade::GroupOffset;
 
 /// A tool that restores the offsets of an application whose group was deleted, has expired, or had its offsets set
-/// manually. Offsets that the application has committed itself are kept. Stop all instances first.
+/// manually. Offsets that the application has committed itself are kept, unless their metadata is damaged. Stop all instances first.
 ///
 /// # Example
 /// ```no_run
@@ -85,8 +87,16 @@ impl RestoreOffsets {
         if copies.is_empty() {
             return Err(RestoreError::NoCopy(topic_name(&self.config.application_id)));
         }
-        for live in group.offsets.iter().filter(|offset| !offset.metadata.is_empty()) {
-            copies.remove(&TopicPartition::new(&*live.topic, live.partition));
+        for found in &group.offsets {
+            let at = TopicPartition::new(&*found.topic, found.partition);
+            match MetadataKind::of(&found.metadata) {
+                MetadataKind::Readable | MetadataKind::Foreign => drop(copies.remove(&at)),
+                MetadataKind::Damaged if copies.get(&at).is_some_and(|saved| saved.offset < found.offset) => {
+                    let cause = format!("the group has since committed offset {} of {at}", found.offset);
+                    return Err(RestoreError::Outdated(cause));
+                }
+                MetadataKind::Absent | MetadataKind::Damaged => {}
+            }
         }
         // The offsets of a topic are deleted with it.
         let ids = clients.topic_ids(copies.keys())?;

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKind;
+
 use super::{Counts, Move, ReshardBlocker};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -304,8 +306,7 @@ impl Facts {
             .offsets
             .iter()
             .filter(|offset| offset.topic == input.old_topic() && offset.offset > 0);
-        let bare =
-            offsets.find(|offset| offset.metadata.is_empty() || CommitMetadata::decode(&offset.metadata).is_err())?;
+        let bare = offsets.find(|offset| MetadataKind::of(&offset.metadata) != MetadataKind::Readable)?;
         Some(ReshardBlocker::NoClocks(TopicPartition::new(
             &*bare.topic,
             bare.partition,

@@ -6,7 +6,10 @@ use streams_testkit::{Kafka, KafkaOptions, wait_until};
 use streams_tests::broker;
 use streams_tests::local::{LIMIT, Local, wait_error};
 
-use super::{finish, lose_copy, lose_offsets, offsets_of, printed, reset_as_printed, run, send, set_by_hand, totals};
+use super::{
+    finish, lose_copy, lose_offsets, offsets_of, printed, reset_as_printed, run, send, set_by_hand, set_with_metadata,
+    totals,
+};
 use crate::membership::proxy::Proxy;
 
 /// Runs an application until "c" is processed while "d", which precedes it in the repartition topic, is not.
@@ -64,6 +67,30 @@ fn restore_as_printed(error: &str) -> (u8, String) {
 fn exact_offsets_without_metadata_repeat_nothing() {
     let (app, offsets) = lost_while_processed_ahead("copy-by-hand");
     set_by_hand(&app, &offsets);
+    assert_continues_exactly(&app);
+}
+
+#[test]
+fn metadata_with_a_trailing_zero_repeats_nothing() {
+    let changes: [fn(&str) -> String; 2] = [|text| format!("{text}\0"), |_| "\0".to_owned()];
+    for change in changes {
+        let app = processed_ahead(broker(), "copy-zero");
+        set_with_metadata(&app, &offsets_of(&app), change);
+        assert_continues_exactly(&app);
+    }
+}
+
+#[test]
+fn damaged_metadata_stops_until_it_is_restored() {
+    let app = processed_ahead(broker(), "copy-damaged");
+    set_with_metadata(&app, &offsets_of(&app), |text| text[..text.len() - 5].to_owned());
+    let error = wait_error(&app.start());
+    assert!(error.contains("has damaged metadata"), "{error}");
+    let upgrade = printed(&error, "streams restore-offsets").replace("restore-offsets", "upgrade");
+    let (exit_code, output) = run(upgrade.trim_end_matches(" --apply"));
+    assert!(exit_code == 2 && output.contains("has damaged metadata"), "{output}");
+    let (exit_code, output) = restore_as_printed(&error);
+    assert_eq!(exit_code, 0, "{output}");
     assert_continues_exactly(&app);
 }
 

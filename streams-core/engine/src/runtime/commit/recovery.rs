@@ -50,11 +50,7 @@ impl StreamThreadCore {
                 tasks: self.tasks.keys().copied().collect(),
                 standbys: self.standbys.tasks().collect(),
             })),
-            Step::Purge => {
-                self.commit.last_purge_ms = now_ms;
-                let before = std::mem::take(&mut self.commit.purgeable).into_iter().collect();
-                Ok(Some(Effect::Purge { before }))
-            }
+            Step::Purge => Ok(Some(self.purge_effect(now_ms))),
             Step::ListEnds => Ok(self.ends_effect(now_ms)),
             Step::Begin
             | Step::Send

@@ -10,7 +10,7 @@ use crate::runtime::clock_skew::clock_skew_ms;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, RestoreFailure, Restored};
 use crate::runtime::slot::Slot;
-use crate::task::{Task, TaskInput, TaskLimits, TaskSeed};
+use crate::task::{KeptRecords, Task, TaskInput, TaskLimits, TaskSeed};
 
 impl StreamThreadCore {
     pub(super) fn start_restore(&mut self, task: TaskId) -> Option<Effect> {
@@ -218,6 +218,11 @@ impl StreamThreadCore {
         task.set_clock_skew(clock_skew_ms(self));
         if let Some((topic, inputs)) = copy {
             task.copy_offsets_to(topic, &inputs);
+            // Only the manifests in the copy make a repair possible.
+            let repartitions = inputs
+                .iter()
+                .filter(|input| plan.reads_repartition(&input.topic_partition.topic));
+            task.kept_records = KeptRecords::restore(repartitions, self.settings.purge_interval_ms, now_ms);
         }
         for (input, _) in self
             .start_ups

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use streams_core_record::__private::MetadataKind;
+
 use super::{LatestStart, UNRESOLVED};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::runtime::core::StreamThreadCore;
@@ -44,6 +46,15 @@ impl StreamThreadCore {
                     .get(&topic_partition)
                     .ok_or_else(|| Error::bug(format!("the response has no entry for {topic_partition}")))?
                     .clone();
+                if let Some((_, metadata)) = &committed
+                    && MetadataKind::of(metadata) == MetadataKind::Damaged
+                {
+                    return Err(Box::new(Error::TaskCorrupted {
+                        task: id,
+                        store: INPUTS.to_owned(),
+                        reason: self.guards().damaged_metadata(&self.plan, &topic_partition),
+                    }));
+                }
                 // If another owner has since committed beyond the rejected offset, resume from there.
                 let refused = self.start_ups.reset_next.remove(&topic_partition);
                 let reset = refused.is_some_and(|refused| {

@@ -60,3 +60,25 @@ fn rule_2_4d_truncated_changelog_stops_task_unless_loss_is_allowed() {
     run(&mut world, 1, &["counts"]).unwrap();
     run(&mut world, 1, &[]).unwrap();
 }
+
+#[test]
+fn rule_2_5_only_damaged_metadata_stops_the_task() {
+    let restart_with = |change: fn(&str) -> String| {
+        let mut world = counted(ProcessingGuarantee::ExactlyOnceV2);
+        for at in [0, 1].map(|partition| TopicPartition::new("in", partition)) {
+            let changed = world
+                .broker
+                .committed(&at)
+                .map(|(offset, text)| (*offset, change(text)));
+            world.broker.set_committed(&at, changed);
+        }
+        run(&mut world, 1, &[])
+    };
+    restart_with(|text| format!("{text}\0")).unwrap();
+    restart_with(|_| "another program".to_owned()).unwrap();
+    let error = restart_with(|text| format!("{text}?")).unwrap_err().to_string();
+    assert!(
+        error.contains("damaged metadata") && error.contains("streams restore-offsets"),
+        "{error}"
+    );
+}

@@ -24,6 +24,7 @@ mod order;
 mod outages;
 mod pipeline;
 mod punctual;
+mod purges;
 mod queries;
 mod reactions;
 mod rebalance;

@@ -6,6 +6,7 @@
 //! | `log:<id>:<store>` | offset | the store's changelog partition has this topic id and ends at this offset or later |
 //! | `log:` | 0 | `streams reset` or `streams upgrade` has accounted for every store |
 //! | `purge:<store>`, `purge-time:<store>` | offset, time | no window below this changelog offset starts after this time |
+//! | `purge:`, `purge-time:`, `purge-time:@` | offset, time, time | see [`KeptMarks`] |
 //! | `copy:` | topic id | the offset has a [copy](crate::codec::offset_copy) in that topic |
 //! | `commit:`, `checked:` | offsets in the copy | see [`CommitMarks`](crate::codec::manifest::CommitMarks) |
 //! | `retired:<application.id>` | 0 | `streams reshard` has moved the application to that id |
@@ -19,6 +20,43 @@ const RETIRED: &str = "retired:";
 const SINK: &str = "sink:";
 const TOPIC: &str = "topic:";
 const PURGE: [&str; 2] = ["purge:", "purge-time:"];
+
+/// When the records of a repartition partition were processed, by the wall clock in ms since the Unix epoch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct KeptMarks {
+    /// The end of the oldest records that must still be kept.
+    pub oldest_offset: i64,
+    /// When that offset was committed.
+    pub oldest_ms: i64,
+    /// When the offset with this metadata was first committed.
+    pub latest_ms: i64,
+}
+
+impl KeptMarks {
+    /// No store has these names, and earlier releases remove them with the other purge marks.
+    const NAMES: [&str; 3] = ["purge:", "purge-time:", "purge-time:@"];
+
+    /// Reads the marks, if the metadata has them.
+    #[must_use]
+    pub fn of(metadata: &CommitMetadata) -> Option<Self> {
+        let [offset, oldest, latest] = Self::NAMES.map(|name| metadata.entries.get(name).copied());
+        Some(KeptMarks {
+            oldest_offset: offset?,
+            oldest_ms: oldest?,
+            latest_ms: latest?,
+        })
+    }
+
+    /// Adds the marks, unless they would make the metadata too long for a broker.
+    pub fn add_to(self, metadata: &mut CommitMetadata) {
+        let [offset, oldest, latest] = Self::NAMES;
+        metadata.set_if_they_fit(&[
+            (offset, self.oldest_offset),
+            (oldest, self.oldest_ms),
+            (latest, self.latest_ms),
+        ]);
+    }
+}
 
 /// The state of one store's changelog, as recorded by a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

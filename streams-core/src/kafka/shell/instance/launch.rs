@@ -248,7 +248,7 @@ impl Launcher {
             buffer_metrics: BufferMetrics::new(&ids.stream_thread(number)),
             producer_logins: Default::default(),
             committer,
-            purger: Purger::new(config),
+            purger: Purger::default(),
             markers,
             checks: checks.transpose()?,
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,

@@ -204,7 +204,7 @@ impl Clients {
                 Outcome::Done
             }
             Effect::Purge { before } => {
-                self.purger.purge(self.cluster.admin(), before, now_ms);
+                self.purger.purge(self.cluster.admin(), before);
                 Outcome::Done
             }
             Effect::Restore(_) => return Err(Error::bug("a restore effect has no outcome")),

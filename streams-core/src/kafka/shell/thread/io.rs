@@ -172,7 +172,7 @@ impl ThreadIo for StreamThread {
             .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
         self.shared.query_queue.serve(&mut self.core);
         self.compare_clocks();
-        self.clients.purger.purge_kept(self.clients.cluster.admin(), now_ms);
+        self.clients.purger.send_pending(self.clients.cluster.admin());
         self.hold_tasks();
         if let Some((controls, handlers)) = self.controlled.news(&self.shares, &mut self.controls_seen) {
             self.core.control(controls);

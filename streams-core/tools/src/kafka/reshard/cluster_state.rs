@@ -8,7 +8,7 @@ use crate::codec::CommitMetadata;
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::redrive::Redrive;
-use crate::kafka::upgrade::Clients;
+use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::murmur2::partition_for_key;
 use crate::reshard::{Facts, Input, Plan};
 use crate::topology::{InternalTopicDefaults, NodeKind, SubtopologyPlan};
@@ -39,6 +39,7 @@ impl<'a> ClusterState<'a> {
             partitions: old.admin.list_topics(old.timeout_ms)?.into_iter().collect(),
             instead_of: asked.instead_of.clone(),
         };
+        UpgradeError::check_metadata(&facts.offsets)?;
         // The topics of an earlier attempt are not inputs.
         let topics = facts.partitions.keys().map(String::as_str);
         let topics = topics.filter(|topic| !is_reserved(&asked.topology, &config, topic));

@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use streams_core_record::__private::MetadataKind;
+
 use crate::kafka::errors::{ClientError, TxnError};
 use crate::membership::MembershipError;
 use crate::upgrade::{Disagreement, Plan, SavedError};
@@ -32,6 +34,18 @@ pub enum UpgradeError {
         partitions: Vec<String>,
         /// The time waited, in milliseconds.
         waited_ms: u64,
+    },
+    /// The metadata of a committed offset cannot be decoded.
+    #[error(
+        "the committed offset of {topic}-{partition} has damaged metadata, so records could be counted twice. Run \
+         `streams restore-offsets --apply`, then run this command again"
+    )]
+    #[non_exhaustive]
+    DamagedMetadata {
+        /// The topic.
+        topic: String,
+        /// The partition.
+        partition: i32,
     },
     /// Blockers must be resolved first.
     #[error(
@@ -130,5 +144,20 @@ impl UpgradeError {
 impl From<TxnError> for UpgradeError {
     fn from(error: TxnError) -> Self {
         Self::Config(error.to_string())
+    }
+}
+
+impl UpgradeError {
+    /// Fails if an offset has damaged metadata. A tool that rewrote it, or deleted its copy, would make the loss permanent.
+    pub(crate) fn check_metadata(offsets: &[crate::upgrade::GroupOffset]) -> Result<(), Self> {
+        for offset in offsets {
+            if MetadataKind::of(&offset.metadata) == MetadataKind::Damaged {
+                return Err(UpgradeError::DamagedMetadata {
+                    topic: offset.topic.clone(),
+                    partition: offset.partition,
+                });
+            }
+        }
+        Ok(())
     }
 }

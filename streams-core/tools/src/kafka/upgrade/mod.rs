@@ -338,6 +338,7 @@ impl Upgrade {
     fn look(&self, clients: &Clients) -> Result<(Option<SavedGroup>, GroupNow, Step), UpgradeError> {
         let mut saved = file::read(&self.file, &self.config.application_id)?;
         let group = clients.group_now()?;
+        UpgradeError::check_metadata(&group.offsets)?;
         if let Some(saved) = &mut saved {
             // Offsets of a topic that has since been deleted cannot be committed and are not needed.
             let all = saved.offsets.iter().chain(&saved.begins);

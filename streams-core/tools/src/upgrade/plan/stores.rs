@@ -1,5 +1,7 @@
 //! What an upgrade can know about stores without lockfiles, and what it records about them in the offsets.
 
+use streams_core_record::__private::MetadataKind;
+
 use super::{CHANGELOG, ClusterFacts, Kind, Plan, TopicAction, UpgradeBlocker, Versions};
 use crate::codec::CommitMetadata;
 use crate::topology::{Fate, LockFinding, LockVerdict, is_generated};
@@ -26,7 +28,7 @@ pub(crate) fn marked_changelogs(application_id: &str, offsets: &[GroupOffset]) -
 fn decoded(offset: &GroupOffset) -> Option<CommitMetadata> {
     CommitMetadata::decode(&offset.metadata)
         .ok()
-        .filter(|_| !offset.metadata.is_empty())
+        .filter(|_| MetadataKind::of(&offset.metadata) != MetadataKind::Absent)
 }
 
 impl Plan {

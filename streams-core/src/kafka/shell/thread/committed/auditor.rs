@@ -27,6 +27,7 @@ use crate::runtime::{
 };
 use crate::topology::TopologyPlan;
 use streams_core_client::deadline::Deadline;
+use streams_core_record::__private::MetadataKind;
 
 /// How long other at-least-once members get for their first commit, milliseconds. Java's default interval is 30 s.
 const FIRST_COMMIT_MS: u64 = 35_000;
@@ -153,7 +154,11 @@ impl Auditor {
     ) -> ProcessResult<Result<(), CallFailure>> {
         let missing = committed.iter().filter(|(_, offset)| offset.is_none());
         self.missing = missing.map(|(at, _)| at.clone()).collect();
-        let is_manual = |(_, offset): &Committed| offset.as_ref().is_some_and(|(_, metadata)| metadata.is_empty());
+        let is_manual = |(_, offset): &Committed| {
+            offset
+                .as_ref()
+                .is_some_and(|(_, metadata)| MetadataKind::of(metadata) == MetadataKind::Absent)
+        };
         // The group has not lost offsets while this thread was a member. After the last topic of a pattern was deleted, an audit
         // would conclude that it has.
         if self.has_passed && self.missing.iter().all(|at| self.is_new(at)) && !committed.iter().any(is_manual) {
@@ -195,7 +200,7 @@ impl Auditor {
         let recovered = std::mem::take(&mut self.recovered);
         for (at, found) in committed {
             if let (Some((offset, metadata)), Some(saved)) = (found, recovered.get(at))
-                && metadata.is_empty()
+                && MetadataKind::of(metadata) == MetadataKind::Absent
                 && *offset == saved.offset
             {
                 tracing::info!(topic_partition = %at, offset, "recovered the metadata of a manually set offset from its copy");
