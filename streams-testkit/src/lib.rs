@@ -51,6 +51,7 @@
 //!   transactions.
 //! - [`Collector`], [`Record`] and [`latest_by_key`]: read-committed output up to the last stable offset.
 //! - [`Backlog`]: a group's uncommitted input, to detect when an application is done.
+//! - [`Aging`]: topics as they are after weeks of compaction and retention.
 //! - [`ChildApp`], [`RunningApp`], [`KillLoop`], [`Seeded`]: applications as processes that can be killed at any
 //!   moment.
 //! - `simulate` (feature `simulate`): runs topologies under seeded faults, without a broker.
@@ -62,6 +63,8 @@
 #[cfg(all(test, feature = "simulate"))]
 extern crate self as streams_testkit;
 
+#[cfg(feature = "kafka")]
+mod aging;
 #[cfg(feature = "kafka")]
 mod backlog;
 #[cfg(feature = "kafka")]
@@ -87,6 +90,8 @@ mod topics;
 #[cfg(feature = "kafka")]
 mod wait;
 
+#[cfg(feature = "kafka")]
+pub use aging::{Aging, OldMarkers};
 #[cfg(feature = "kafka")]
 pub use backlog::Backlog;
 #[cfg(feature = "kafka")]

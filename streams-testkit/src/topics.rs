@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use rdkafka::admin::{AdminClient, AdminOptions, AlterConfig, NewTopic, ResourceSpecifier, TopicReplication};
+use rdkafka::admin::{
+    AdminClient, AdminOptions, AlterConfig, ConfigEntry, ConfigSource, NewTopic, ResourceSpecifier, TopicReplication,
+};
 use rdkafka::client::DefaultClientContext;
 use rdkafka::consumer::{BaseConsumer, Consumer as _};
 use rdkafka::error::KafkaError;
@@ -98,6 +100,15 @@ impl Topics {
     /// # Errors
     /// [`Error::Client`] if the topic does not exist.
     pub fn configs(&self, topic: &str) -> Result<BTreeMap<String, String>> {
+        self.describe(topic, |_| true)
+    }
+
+    /// Returns the configs that are set for the topic itself.
+    pub(crate) fn own_configs(&self, topic: &str) -> Result<BTreeMap<String, String>> {
+        self.describe(topic, |entry| entry.source == ConfigSource::DynamicTopic)
+    }
+
+    fn describe(&self, topic: &str, is_wanted: fn(&ConfigEntry) -> bool) -> Result<BTreeMap<String, String>> {
         let what = || format!("describe topic {topic}");
         let admin = self.admin()?;
         let resource = ResourceSpecifier::Topic(topic);
@@ -109,6 +120,7 @@ impl Topics {
                 found
                     .entries
                     .into_iter()
+                    .filter(is_wanted)
                     .filter_map(|entry| Some((entry.name, entry.value?))),
             );
         }
@@ -121,19 +133,29 @@ impl Topics {
     /// [`Error::Client`] if the topic does not exist or a config is rejected; [`Error::Timeout`] after 30 s.
     pub fn replace_configs(&self, topic: &str, configs: &[(&str, &str)]) -> Result<()> {
         let what = || format!("configure topic {topic}");
-        let request = AlterConfig::new(ResourceSpecifier::Topic(topic));
-        let request = configs
-            .iter()
-            .fold(request, |request, (key, value)| request.set(key, value));
-        for result in admin_result(&what(), self.admin()?.alter_configs([&request], &options()))? {
-            result.map_err(|(_, code)| Error::client(what())(KafkaError::AdminOp(code)))?;
-        }
+        self.alter(&what(), ResourceSpecifier::Topic(topic), configs)?;
         crate::wait_until(&what(), REQUEST_LIMIT, || {
             let found = self.configs(topic)?;
             Ok(configs
                 .iter()
                 .all(|(key, value)| found.get(*key).is_some_and(|found| found == value)))
         })
+    }
+
+    /// Replaces the dynamic configs of a single test broker.
+    pub(crate) fn replace_broker_configs(&self, configs: &[(&str, &str)]) -> Result<()> {
+        self.alter("configure the broker", ResourceSpecifier::Broker(1), configs)
+    }
+
+    fn alter(&self, what: &str, resource: ResourceSpecifier<'_>, configs: &[(&str, &str)]) -> Result<()> {
+        let mut request = AlterConfig::new(resource);
+        for (key, value) in configs {
+            request = request.set(key, value);
+        }
+        for result in admin_result(what, self.admin()?.alter_configs([&request], &options()))? {
+            result.map_err(|(_, code)| Error::client(what)(KafkaError::AdminOp(code)))?;
+        }
+        Ok(())
     }
 
     /// Returns each partition's high watermark, which counts transaction markers and open transactions.
