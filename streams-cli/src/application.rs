@@ -161,7 +161,7 @@ pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
     TopologyLock::parse(&text).map_err(|error| Failure::of(format!("{}: {error}", file.display())))
 }
 
-/// Runs a request to a running instance, with the token in `INSTANCE_TOKEN`.
+/// Runs a request to a running instance, with the token in `INSTANCE_TOKEN` and the authorities in `INSTANCE_TLS_CA`.
 pub(crate) fn ask_instance<T>(
     request: impl AsyncFnOnce(&streams_http::Security, std::time::Duration) -> Result<T, streams_http::AskError>,
 ) -> Result<T, streams_dsl::BoxError> {
@@ -170,6 +170,9 @@ pub(crate) fn ask_instance<T>(
     // An argument would be visible in the process list, and applications read `STREAMS_` variables as settings.
     if let Ok(token) = std::env::var("INSTANCE_TOKEN") {
         security = security.bearer_token(&token);
+    }
+    if let Some(file) = std::env::var_os("INSTANCE_TLS_CA").filter(|file| !file.is_empty()) {
+        security = security.authorities(file);
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     Ok(runtime.block_on(request(&security, TIMEOUT))?)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::middleware::{Next, from_fn};
+use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 
 use crate::Scope;
@@ -37,8 +37,17 @@ impl Tokens {
     }
 }
 
+/// Requires one of the tokens, if there are any, on all of these routes.
+pub(crate) fn guard(routes: Router, tokens: Option<Tokens>) -> Router {
+    match tokens {
+        // `route_layer` would not protect the application's fallback.
+        Some(tokens) => routes.layer(from_fn_with_state(tokens, check)),
+        None => routes,
+    }
+}
+
 /// Accepts a request only if it has a token, and notes that token's scopes.
-pub(crate) async fn check(State(tokens): State<Tokens>, mut request: Request, next: Next) -> Response {
+async fn check(State(tokens): State<Tokens>, mut request: Request, next: Next) -> Response {
     let Some(scopes) = tokens.scopes(request.headers()) else {
         let how = [(header::WWW_AUTHENTICATE, "Bearer")];
         return (StatusCode::UNAUTHORIZED, how, "a bearer token is required\n").into_response();

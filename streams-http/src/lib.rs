@@ -97,6 +97,7 @@ pub use views::ViewError;
 #[doc(hidden)]
 pub mod __private {
     pub use crate::instance::{WarmUpStatus, warm_ups};
+    pub use crate::security::change_server;
     #[cfg(feature = "kafka")]
     pub use crate::status::add_finding;
     pub use crate::views::{Views, routes_with_views, view_with_standbys};

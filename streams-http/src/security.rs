@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use crate::StateServer;
 use crate::auth::{Scopes, Tokens};
 
 /// What a [token](Security::scoped_token) allows.
@@ -32,6 +33,8 @@ impl Scope {
 pub struct Security {
     token: Option<Arc<str>>,
     scoped: Vec<(Arc<str>, Scopes)>,
+    /// Whether the tokens of earlier settings are discarded.
+    is_exclusive: bool,
     pub(crate) identity: Option<(PathBuf, PathBuf)>,
     pub(crate) authorities: Option<PathBuf>,
     pub(crate) tls: bool,
@@ -56,6 +59,53 @@ impl Security {
         self
     }
 
+    /// Makes [`StateServer::security`] discard the tokens that the server already has, such as
+    /// those from an `App`'s environment. If these settings have no token, the server then requires none.
+    ///
+    /// ```
+    /// # use streams_http::{Security, StateServer};
+    /// # let server = StateServer::new();
+    /// let server = server.security(Security::default().bearer_token("secret").only_these_tokens());
+    /// ```
+    #[must_use]
+    pub fn only_these_tokens(mut self) -> Self {
+        self.is_exclusive = true;
+        self
+    }
+
+    /// Takes everything that these settings do not specify from `earlier`.
+    pub(crate) fn inherit(mut self, earlier: &Security) -> Self {
+        self.identity = self.identity.or_else(|| earlier.identity.clone());
+        self.authorities = self.authorities.or_else(|| earlier.authorities.clone());
+        self.tls |= earlier.tls;
+        if self.is_exclusive {
+            return self;
+        }
+        self.is_exclusive = earlier.is_exclusive;
+        // A token that is listed again has only its new scopes.
+        let listed = self.scoped.clone();
+        let is_listed = |token: &Arc<str>| listed.iter().any(|(other, _)| other == token);
+        if self.token.is_none() {
+            self.token = earlier.token.clone().filter(|token| !is_listed(token));
+        }
+        for (token, scopes) in &earlier.scoped {
+            if !is_listed(token) {
+                self.scoped.push((Arc::clone(token), *scopes));
+            }
+        }
+        self
+    }
+
+    /// Returns the settings for an application that is mounted in a server with these settings.
+    pub(crate) fn for_mounted(&self, application: &Security) -> Self {
+        let mut security = self.clone();
+        if self.tokens().is_none() && !self.is_exclusive {
+            security.token.clone_from(&application.token);
+            security.scoped.clone_from(&application.scoped);
+        }
+        security
+    }
+
     /// Returns all tokens, or `None` if requests need none.
     pub(crate) fn tokens(&self) -> Option<Tokens> {
         let first = self.token.clone().map(|token| (token, Scopes::of(Scope::ALL)));
@@ -78,6 +128,14 @@ impl Security {
         self.tls = true;
         self
     }
+}
+
+/// Applies `change` to a server. The result keeps the server's tokens and TLS, even if it is another server.
+pub fn change_server(server: StateServer, change: impl FnOnce(StateServer) -> StateServer) -> StateServer {
+    let earlier = server.security.clone();
+    let mut changed = change(server);
+    changed.security = changed.security.inherit(&earlier);
+    changed
 }
 
 impl std::fmt::Debug for Security {

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use axum::Router;
 use axum::serve::ListenerExt;
-use axum::{Router, middleware};
 use streams_core::operations::Operations;
 use streams_core::query::LocalStores;
 use tokio::net::TcpListener;
@@ -47,7 +47,7 @@ const OPERATE: &[Scope] = &[Scope::Operate];
 /// ```
 #[derive(Clone, Default)]
 pub struct StateServer {
-    security: Security,
+    pub(crate) security: Security,
     stores: Option<Arc<LocalStores>>,
     health: Vec<(String, Arc<dyn HealthSource>)>,
     check_timeout: Option<Duration>,
@@ -115,8 +115,8 @@ impl StateServer {
         self
     }
 
-    /// Serves another application of this process under `/NAME`, with this server's security settings. The probes cover
-    /// all applications.
+    /// Serves another application of this process under `/NAME`, with this server's security settings. If this server has
+    /// no token, the application keeps its own. The probes cover all applications.
     ///
     /// ```
     /// use streams_http::StateServer;
@@ -199,10 +199,13 @@ impl StateServer {
         self
     }
 
-    /// Sets authentication and TLS.
+    /// Sets authentication and TLS. The server keeps the settings that `security` does not specify, so adding TLS removes no token.
+    ///
+    /// A bearer token replaces the earlier bearer token. Scoped tokens are added, with exactly the given scopes. To discard
+    /// all earlier tokens, use [`Security::only_these_tokens`].
     #[must_use]
     pub fn security(mut self, security: Security) -> Self {
-        self.security = security;
+        self.security = security.inherit(&self.security);
         self
     }
 
@@ -227,22 +230,15 @@ impl StateServer {
 
     /// Returns one application's routes on the port of `server`.
     fn own_routes(&self, server: &StateServer, name: Option<&str>) -> Result<Router, ServerError> {
-        let routes = self.guarded_routes(&server.security, name)?;
+        let security = server.security.for_mounted(&self.security);
+        let routes = self.guarded_routes(&security, name)?;
         #[cfg(feature = "kafka")]
         if let Some(instance) = &self.page {
             let status = status::router(instance.clone(), server.checks_of(self), &self.pages, &self.findings);
             let routes = routes.merge(auth::require(status, READ, READ));
-            return Ok(server.guard(routes).merge(status::files(&self.pages)));
+            return Ok(auth::guard(routes, security.tokens()).merge(status::files(&self.pages)));
         }
-        Ok(server.guard(routes))
-    }
-
-    fn guard(&self, routes: Router) -> Router {
-        match self.security.tokens() {
-            // `route_layer` would not protect the application's fallback.
-            Some(tokens) => routes.layer(middleware::from_fn_with_state(tokens, auth::check)),
-            None => routes,
-        }
+        Ok(auth::guard(routes, security.tokens()))
     }
 
     /// Returns the routes that require the token.

@@ -60,7 +60,8 @@ impl App {
         self
     }
 
-    /// Changes or replaces the HTTP server, for example to add routes, health checks or TLS.
+    /// Changes or replaces the HTTP server, for example to add routes, health checks or TLS. Even a new server keeps the
+    /// tokens and TLS of the environment; [`StateServer::security`] describes how to change them.
     ///
     /// ```
     /// # use streams_app::prelude::*;

@@ -1,9 +1,11 @@
 //! The HTTP server: probes, metrics, the status page and queries.
 
+use std::env::VarError;
 use std::net::SocketAddr;
 use std::sync::OnceLock;
 
 use streams_dsl::KafkaStreams;
+use streams_http::__private::change_server;
 use streams_http::{PrometheusRecorder, RunningServer, Scope, Security, StateServer};
 
 use super::hooks::ChangeServer;
@@ -21,17 +23,44 @@ const TOKENS: [(&str, &[Scope]); 5] = [
     ("INSTANCE_TOKEN_OPERATE", &[Scope::Operate]),
 ];
 
+/// Returns a variable's value, unless it is blank.
+fn variable(name: &str) -> Result<Option<String>, AppError> {
+    match std::env::var(name) {
+        Ok(value) if !value.trim().is_empty() => Ok(Some(value)),
+        Ok(_) | Err(VarError::NotPresent) => Ok(None),
+        Err(VarError::NotUnicode(_)) => Err(AppError::invalid(format!(
+            "{name} is not valid UTF-8; set it to plain text"
+        ))),
+    }
+}
+
 /// Returns the tokens of the environment, if it has any.
-fn security(variable: impl Fn(&str) -> String) -> Option<Security> {
-    // A mounted secret often ends with a newline.
-    let first = Some(variable("INSTANCE_TOKEN")).filter(|token| !token.trim().is_empty());
-    let mut security = first.map(|token| Security::default().bearer_token(&token));
+fn tokens() -> Result<Option<Security>, AppError> {
+    let mut security = variable("INSTANCE_TOKEN")?.map(|token| Security::default().bearer_token(&token));
     for (name, scopes) in TOKENS {
-        for token in variable(name).split_whitespace() {
+        for token in variable(name)?.unwrap_or_default().split_whitespace() {
             security = Some(security.unwrap_or_default().scoped_token(token, scopes));
         }
     }
-    security
+    Ok(security)
+}
+
+/// Returns the TLS settings of the environment.
+fn tls() -> Result<Security, AppError> {
+    let authorities = variable("INSTANCE_TLS_CA")?;
+    let security = match (variable("INSTANCE_TLS_CERTIFICATE")?, variable("INSTANCE_TLS_KEY")?) {
+        (Some(certificate), Some(key)) => Security::default().tls(certificate, key),
+        (None, None) if authorities.is_none() => Security::default(),
+        _ => {
+            return Err(AppError::invalid(
+                "the TLS settings are incomplete; set both INSTANCE_TLS_CERTIFICATE and INSTANCE_TLS_KEY to PEM files",
+            ));
+        }
+    };
+    Ok(match authorities {
+        Some(file) => security.authorities(file),
+        None => security,
+    })
 }
 
 /// Serves `streams` until the returned server is dropped.
@@ -40,18 +69,21 @@ pub(super) fn serve(
     address: SocketAddr,
     changes: &[ChangeServer],
 ) -> Result<RunningServer, AppError> {
-    let mut server = match security(|name| std::env::var(name).unwrap_or_default()) {
+    let server = match tokens()? {
         None if address.ip().is_loopback() => StateServer::of(streams),
         None => {
             tracing::info!("serving only probes and metrics; set INSTANCE_TOKEN for the status page and queries");
             StateServer::new().health_source("streams", streams.health())
         }
-        Some(security) => StateServer::of(streams).security(security),
+        Some(tokens) => StateServer::of(streams).security(tokens),
     };
+    let mut server = server.security(tls()?);
     if let Some(recorder) = RECORDER.get_or_init(|| PrometheusRecorder::default().install().ok()) {
         server = server.metrics(recorder.clone());
     }
-    let server = changes.iter().fold(server, |server, change| change(server));
+    for change in changes {
+        server = change_server(server, change);
+    }
     let server = server.listen(address);
     let server = server.map_err(|error| AppError::new(Exit::Unavailable, error))?;
     tracing::info!(address = %server.address(), "listening for HTTP");
