@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use streams_dsl::Properties;
 
+use crate::added::{AddedSwitch, Switch};
 use crate::error::{AppError, Exit};
 use crate::logging::LogFormat;
 
@@ -30,6 +31,11 @@ use crate::logging::LogFormat;
 /// ```
 #[derive(Clone, Default, clap::Parser)]
 #[command(about = None, long_about = None)]
+// Clap leaves the group of a struct with a flattened field empty. See `added.rs` before you add a flag.
+#[group(args = [
+    "bootstrap", "application_id", "state_dir", "config", "set", "http", "log", "log_format", "connect_timeout", "stop_timeout",
+    "events", "key_field", "time_field", "log_time", "topic", "crash",
+])]
 #[cfg_attr(
     not(feature = "kafka"),
     allow(dead_code, reason = "every build accepts the same flags")
@@ -74,9 +80,8 @@ pub struct AppArgs {
     /// With --events TOPIC=FILE: the JSON field that holds the timestamp
     #[arg(long, value_name = "FIELD", requires = "events")]
     pub(crate) time_field: Option<String>,
-    /// With --events: take the timestamps as log time, so that a dump of the topics replays as it ran
-    #[arg(long, requires = "events")]
-    pub(crate) log_time: bool,
+    #[command(flatten)]
+    pub(crate) log_time: Switch<LogTime>,
     /// In memory: set a topic's partition count, or create one that the topology chooses per record; can be repeated
     #[arg(long, value_name = "TOPIC[:PARTITIONS]", conflicts_with = "bootstrap", value_parser = topic)]
     pub(crate) topic: Vec<(String, i32)>,
@@ -85,6 +90,20 @@ pub struct AppArgs {
     pub(crate) crash: bool,
     #[command(subcommand)]
     pub(crate) command: Option<Command>,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct LogTime;
+
+impl AddedSwitch for LogTime {
+    const PREFIXED: &str = "builtin-log-time";
+
+    fn flag() -> clap::Arg {
+        clap::Arg::new("log_time")
+            .long("log-time")
+            .requires("events")
+            .help("With --events: take the timestamps as log time, so that a dump of the topics replays as it ran")
+    }
 }
 
 #[derive(Clone, clap::Subcommand)]

@@ -30,6 +30,7 @@
 
 #[doc(hidden)]
 pub mod __private;
+mod added;
 mod app;
 mod args;
 mod error;

@@ -171,7 +171,7 @@ impl InMemory {
     pub(crate) fn run(self, topology: &Topology, config: &StreamsConfig, args: &AppArgs) -> Result<(), AppError> {
         self.before.into_iter().for_each(|hook| hook());
         let (mut input, mut config) = (Files::now(), config.clone());
-        (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time);
+        (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time.is_on);
         let fields = [&args.key_field, &args.time_field].map(Option::as_deref);
         let read = self.read.read((topology, &config), &args.events, fields, &mut input);
         read.map_err(AppError::invalid)?;
@@ -179,7 +179,7 @@ impl InMemory {
             let read = sample().and_then(|events| events.into_iter().try_for_each(|event| input.push(event)));
             read.map_err(AppError::invalid)?;
         }
-        if args.log_time {
+        if args.log_time.is_on {
             config.processing_order = ProcessingOrder::LogTime;
             // A dump has one partition after another.
             for topic in Vec::from_iter(input.partitions.keys().cloned()) {

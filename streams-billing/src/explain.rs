@@ -33,7 +33,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAME=VALUE", value_parser = pair)]
     group: Vec<(String, String)>,
     /// Recompute the events of an expired period from the input topics, as a temporary application like `verify`
-    #[arg(long)]
+    #[arg(id = "builtin-replay", long = "replay")]
     replay: bool,
     /// The output format
     #[arg(long, value_enum, default_value_t)]

@@ -6,7 +6,7 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
-use streams_app::__private::{FileReader, Files};
+use streams_app::__private::{AddedCommand, FileReader, Files};
 use streams_app::ProgressBar;
 use streams_core::__private::Appender;
 use streams_core::kafka::upgrade::Clients;
@@ -30,11 +30,16 @@ const TRANSACTION_BYTES: usize = 4 << 20;
 #[group(id = "billing-import")]
 pub(crate) struct Args {
     /// Files in the format of --events, such as accounts=accounts.jsonl usage=usage.jsonl
-    #[arg(value_name = "[TOPIC=]FILE", required = true)]
+    #[arg(id = "builtin-files", value_name = "[TOPIC=]FILE", required = true)]
     files: Vec<PathBuf>,
     /// With TOPIC=FILE: the JSON field that holds the timestamp
     #[arg(long, value_name = "FIELD")]
     time_field: Option<String>,
+}
+
+impl AddedCommand for Args {
+    const NAME: &str = "import";
+    const PREFIXED: &str = "builtin-import";
 }
 
 struct Import<'a> {

@@ -3,7 +3,7 @@
 use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
 
-use streams_app::__private::{command_flag, file_reader};
+use streams_app::__private::{AddedSwitch, Chosen, Switch, command_flag, file_reader};
 use streams_app::http::__private::add_finding;
 use streams_app::{App, AppError, Exit};
 use streams_core::topology::{NodeKind, SinkTopic};
@@ -20,10 +20,8 @@ pub(crate) const TIMEOUT_MS: u64 = 15_000;
 #[derive(Clone, Default, clap::Args)]
 #[group(id = "billing-service")]
 pub(crate) struct Args {
-    /// Take events and commands over HTTP, and write them to the input topics; needs INSTANCE_TOKEN
-    #[arg(long, env = "APP_ACCEPT_WRITES", value_parser = clap::builder::BoolishValueParser::new())]
-    #[allow(clippy::doc_markdown, reason = "the text of --help")]
-    accept_writes: bool,
+    #[command(flatten)]
+    accept_writes: Switch<AcceptWrites>,
     /// Copy statements to the table `statements` of this PostgreSQL database
     #[arg(long, value_name = "URL", env = "APP_DATABASE", hide_env_values = true)]
     database: Option<String>,
@@ -32,11 +30,29 @@ pub(crate) struct Args {
     statements: Option<String>,
     #[command(subcommand)]
     command: Option<Command>,
+    #[command(flatten)]
+    import: Chosen<import::Args>,
+}
+
+#[derive(Clone, Default)]
+struct AcceptWrites;
+
+impl AddedSwitch for AcceptWrites {
+    const PREFIXED: &str = "builtin-accept-writes";
+
+    fn flag() -> clap::Arg {
+        clap::Arg::new("accept_writes")
+            .long("accept-writes")
+            .env("APP_ACCEPT_WRITES")
+            .value_parser(clap::builder::BoolishValueParser::new())
+            .help("Take events and commands over HTTP, and write them to the input topics; needs INSTANCE_TOKEN")
+    }
 }
 
 #[derive(Clone, clap::Subcommand)]
 enum Command {
     Explain(explain::Args),
+    #[command(skip)]
     Import(import::Args),
     /// Recompute the statements from the input topics, and compare them with those that were issued
     ///
@@ -71,8 +87,8 @@ impl Args {
         let statements = statements
             .ok_or("the pipeline's statements are not written to a topic as they are; pass --statements TOPIC");
         let pipeline = pipeline.clone();
-        let Some(command) = self.command else {
-            let app = serve(app, pipeline, self.accept_writes);
+        let Some(command) = self.command.or(self.import.0.map(Command::Import)) else {
+            let app = serve(app, pipeline, self.accept_writes.is_on);
             let Some(url) = self.database else { return app };
             let supervisor = export::Supervisor::default();
             let watched = supervisor.clone();

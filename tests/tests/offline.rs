@@ -22,12 +22,18 @@ mod decoders;
 mod files;
 #[path = "offline/live.rs"]
 mod live;
+#[path = "offline/lost_files.rs"]
+mod lost_files;
 #[path = "offline/memory.rs"]
 mod memory;
 #[path = "offline/msk_iam.rs"]
 mod msk_iam;
 #[path = "offline/ops.rs"]
 mod ops;
+#[path = "offline/own_names.rs"]
+mod own_names;
+#[path = "offline/record_batches.rs"]
+mod record_batches;
 #[path = "offline/runbooks.rs"]
 mod runbooks;
 #[path = "offline/serdes/mod.rs"]
