@@ -346,12 +346,8 @@ fn on_close_each_sliding_window_is_emitted_once_with_its_final_value() {
 #[test]
 fn on_close_each_session_is_emitted_once_with_its_final_value() {
     for seed in 0..4 {
-        for store in [Materialized::named("s"), Materialized::named("s").in_memory()] {
-            let store = std::cell::RefCell::new(Some(store));
-            let run = |emit| {
-                let store = store.borrow_mut().take().unwrap_or_else(|| Materialized::named("s"));
-                sessions(7, 9, emit, store)
-            };
+        for store in [|| Materialized::named("s"), || Materialized::named("s").in_memory()] {
+            let run = |emit| sessions(7, 9, emit, store());
             final_results(seed, run, |end, time| end + 7 + 9 < time);
         }
     }
@@ -381,14 +377,10 @@ fn suppressed_results_match_emit_on_close_results() {
             all.0.extend(suppressed.pipe(key, value, time));
             all.1.extend(on_close.pipe(key, value, time));
         }
-        // A late record cannot close windows for `suppress` alone, which only sees updates.
         let seen = table(all.0.clone());
         assert!(!seen.is_empty());
         assert_eq!(seen.len(), all.0.len(), "seed {seed}: no window twice");
-        let emitted = table(all.1);
-        for (window, row) in seen {
-            assert_eq!(emitted.get(&window), Some(&row), "seed {seed}");
-        }
+        assert_eq!(seen, table(all.1), "seed {seed}");
     }
 }
 

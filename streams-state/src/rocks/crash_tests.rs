@@ -103,7 +103,7 @@ fn run_and_kill(home: &Path, acknowledged: u32, moment: u32) -> i64 {
     // Somewhere in the next epochs: writing, freezing, or inside the batch.
     (0..moment).for_each(|_| std::hint::spin_loop());
     child.kill().unwrap();
-    child.wait().unwrap();
+    assert_eq!(child.wait().unwrap().code(), None, "it exited before the kill");
     // Acknowledgements that the child sent just before it died count too.
     last = applied.last().unwrap_or(last);
     last

@@ -157,33 +157,26 @@ fn rule_8_concurrent_reader_sees_only_complete_commits() {
     let (a, b) = (state.store_id("a").unwrap(), state.store_id("b").unwrap());
     let reader = state.reader();
     let watcher = std::thread::spawn(move || {
-        let mut seen = 0;
-        while let Ok(snapshot) = reader.snapshot() {
+        let mut commits = std::collections::BTreeSet::new();
+        while commits.len() < 200 {
+            let snapshot = reader.snapshot().unwrap();
             let value = snapshot.get_vec(a, b"n").unwrap();
             assert_eq!(
                 value,
                 snapshot.get_vec(b, b"n").unwrap(),
                 "both stores are of one commit"
             );
-            seen += u32::from(value.is_some());
-            if value.as_deref() == Some(b"last") {
-                break;
-            }
+            commits.extend(value);
         }
-        seen
     });
-    for n in 0..200_u32 {
-        let value = if n == 199 {
-            b"last".to_vec()
-        } else {
-            n.to_be_bytes().to_vec()
-        };
-        state.put(a, b"n", Some(&value)).unwrap();
-        state.put(b, b"n", Some(&value)).unwrap();
+    // Commit until the reader has seen enough, however rarely it is scheduled.
+    for n in (0..u32::MAX).take_while(|_| !watcher.is_finished()) {
+        state.put(a, b"n", Some(&n.to_be_bytes())).unwrap();
+        state.put(b, b"n", Some(&n.to_be_bytes())).unwrap();
         state.freeze().unwrap();
         state.apply(&EpochMetadata::default()).unwrap();
     }
-    assert!(watcher.join().unwrap() > 0);
+    watcher.join().unwrap();
 }
 
 #[test]

@@ -288,7 +288,10 @@ fn a_login_is_renewed_while_an_application_runs() {
     let deadline = Instant::now() + Duration::from_millis(7_000);
     let mut written = 0;
     let mut rows = Vec::new();
-    while Instant::now() < deadline {
+    // The last record is sent after the deadline, however long the others take.
+    let mut is_last = false;
+    while !is_last {
+        is_last = Instant::now() >= deadline;
         local.produce("in", &[("a", Some("1"), written + 1)]);
         written += 1;
         local.wait_committed(&streams, "in", written);

@@ -87,7 +87,9 @@ fn an_instance_without_threads_closes_at_once() {
     let app = counting("no-threads");
     let streams = app.start_running();
     streams.remove_stream_thread(LIMIT).unwrap().unwrap();
-    stop(&streams);
+    // Shorter than the timeouts of a session, a request or a transaction, so it has waited for none of them.
+    assert!(streams.close(Duration::from_secs(5)));
+    assert_eq!(streams.state(), State::NotRunning);
 }
 
 #[test]

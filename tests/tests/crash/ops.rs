@@ -83,5 +83,5 @@ fn every_panel_shows_something_and_only_the_damaged_records_fire_alerts() {
             alert["alerts"]
         );
     }
-    running.terminate(LIMIT).unwrap();
+    assert!(running.terminate(LIMIT).unwrap().is_success());
 }

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use streams_dsl::queries::HostInfo;
 use streams_http::{Security, StoresClient};
+use streams_testkit::wait_until;
 
 use crate::application::LIMIT;
 use crate::instances::{Group, Work, stop, wait_running};
@@ -34,10 +35,24 @@ struct Seen {
     slow: Vec<Duration>,
 }
 
+/// Lets the readers run until the restarts are over and each has more than `KEYS` answers.
+#[derive(Default)]
+struct Reading {
+    has_restarted: AtomicBool,
+    is_cancelled: AtomicBool,
+}
+
+impl Reading {
+    fn continues(&self, seen: &Seen) -> bool {
+        let is_complete = self.has_restarted.load(Ordering::Relaxed) && seen.answers > KEYS;
+        !is_complete && !self.is_cancelled.load(Ordering::Relaxed)
+    }
+}
+
 /// Queries every key in turn through the client. There must always be a result, never older than the previous one and
 /// never above the input.
 #[allow(clippy::disallowed_methods, reason = "how long an answer took is printed")]
-fn read_by_client(ports: [u16; 3], fed: &AtomicI64, done: &AtomicBool) -> Seen {
+fn read_by_client(ports: [u16; 3], fed: &AtomicI64, reading: &Reading) -> Seen {
     let hosts = ports.map(|port| HostInfo::new("localhost", port));
     let client = StoresClient::new(hosts, &Security::default()).unwrap().timeout(LIMIT);
     let counts = client.store::<String, i64>("counts");
@@ -46,7 +61,7 @@ fn read_by_client(ports: [u16; 3], fed: &AtomicI64, done: &AtomicBool) -> Seen {
         .build()
         .unwrap();
     let (mut last, mut seen) = (BTreeMap::new(), Seen::default());
-    while !done.load(Ordering::Relaxed) {
+    while reading.continues(&seen) {
         for number in 0..KEYS {
             let (key, begun) = (format!("k{number:03}"), Instant::now());
             let answer = runtime.block_on(counts.get(&key)).unwrap();
@@ -73,10 +88,10 @@ fn read_by_client(ports: [u16; 3], fed: &AtomicI64, done: &AtomicBool) -> Seen {
 }
 
 /// Queries each instance in turn without retries. A response must have the row or be an error.
-fn read_plainly(ports: [u16; 3], staleness: &str, done: &AtomicBool) -> Seen {
+fn read_plainly(ports: [u16; 3], staleness: &str, reading: &Reading) -> Seen {
     let mut seen = Seen::default();
     for number in (0..KEYS).cycle() {
-        if done.load(Ordering::Relaxed) {
+        if !reading.continues(&seen) {
             break;
         }
         let Ok(mut stream) = TcpStream::connect(("127.0.0.1", ports[number % 3])) else {
@@ -116,7 +131,7 @@ fn results_stay_committed_atomic_and_monotonic_across_restarts() {
     let ports = ports();
     let start = |at: usize| group.start_serving(NAMES[at], ports[at]);
     let mut running = [start(0), start(1), start(2)];
-    let (fed, done) = (AtomicI64::new(0), AtomicBool::new(false));
+    let (fed, reading) = (AtomicI64::new(0), Reading::default());
     let feed = || {
         fed.fetch_add(1, Ordering::SeqCst);
         group.feed(KEYS);
@@ -124,11 +139,11 @@ fn results_stay_committed_atomic_and_monotonic_across_restarts() {
     feed();
     group.wait_committed(LIMIT, &running.each_ref());
     group.wait_shared(&[2, 2, 2], feed);
-    let (fed, done) = (&fed, &done);
+    let (fed, reading) = (&fed, &reading);
     let (patient, plain, stale) = std::thread::scope(|scope| {
-        let patient = scope.spawn(move || read_by_client(ports, fed, done));
-        let plain = scope.spawn(move || read_plainly(ports, "", done));
-        let stale = scope.spawn(move || read_plainly(ports, "&max_staleness_ms=60000", done));
+        let patient = scope.spawn(move || read_by_client(ports, fed, reading));
+        let plain = scope.spawn(move || read_plainly(ports, "", reading));
+        let stale = scope.spawn(move || read_plainly(ports, "&max_staleness_ms=60000", reading));
         // Whatever fails here, the readers end.
         let disturbed = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
             running[1].kill().unwrap();
@@ -140,8 +155,11 @@ fn results_stay_committed_atomic_and_monotonic_across_restarts() {
             running[0] = start(0);
             wait_running(&mut running[0], LIMIT);
             group.wait_shared(&[2, 2, 2], feed);
+            reading.has_restarted.store(true, Ordering::Relaxed);
+            let have_finished = || Ok(patient.is_finished() && plain.is_finished() && stale.is_finished());
+            wait_until("enough answers for every reader", LIMIT, have_finished).unwrap();
         }));
-        done.store(true, Ordering::Relaxed);
+        reading.is_cancelled.store(true, Ordering::Relaxed);
         let readers = (patient.join(), plain.join(), stale.join());
         disturbed.unwrap();
         (readers.0.unwrap(), readers.1.unwrap(), readers.2.unwrap())

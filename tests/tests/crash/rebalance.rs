@@ -81,7 +81,7 @@ fn case_lock_two_processes() {
     wait_running(&mut first, LIMIT);
     let mut second = group.start("X");
     let exit = second.wait(LIMIT).unwrap();
-    assert!(!exit.is_success(), "{exit}");
+    assert_eq!(exit, Exit::Code(101), "the child test fails with the error");
     let printed = second.lines().join("\n");
     let directory = group.directory("X");
     assert!(printed.contains(directory.to_str().unwrap()), "{printed}");

@@ -170,12 +170,12 @@ fn guide_commands_work_on_running_stopped_and_restarted_applications() {
         found
     };
     section("Rolling deploy").into_iter().for_each(|block| shell.run(block));
-    process.terminate(LIMIT).unwrap();
+    assert!(process.terminate(LIMIT).unwrap().is_success());
     section("Topology change")
         .into_iter()
         .for_each(|block| shell.run(block));
     // It resumes from the restored offsets.
-    running(&billing).0.terminate(LIMIT).unwrap();
+    assert!(running(&billing).0.terminate(LIMIT).unwrap().is_success());
     let [offset_reset, full_reset] = section("Offset reset and replay")[..] else {
         panic!("changes.md has other resets");
     };
@@ -188,10 +188,10 @@ fn guide_commands_work_on_running_stopped_and_restarted_applications() {
         .env("STREAMS_APPLICATION_ID", format!("{}-canary", names.application_id()))
         .env("BILLING", serve(&prefix, canary_state.path()));
     let (mut canary, _) = running(&canary);
-    canary.terminate(LIMIT).unwrap();
+    assert!(canary.terminate(LIMIT).unwrap().is_success());
     section("Canary").into_iter().for_each(|block| shell.run(block));
     section("Disaster").into_iter().for_each(|block| shell.run(block));
-    process.terminate(LIMIT).unwrap();
+    assert!(process.terminate(LIMIT).unwrap().is_success());
     shell.run(offset_reset);
 }
 

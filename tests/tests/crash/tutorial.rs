@@ -250,7 +250,7 @@ fn assert_inputs_are_checked(app: &ChildApp, id: &str, log: &str) {
         "reprocess --as {id}-again --from 5 --output-suffix -{id} --apply"
     ));
     assert!(
-        !exit.is_success() && refusal.contains("history of `accounts`"),
+        exit == Exit::Code(2) && refusal.contains("history of `accounts`"),
         "{refusal}"
     );
     broker().produce("usage", [NewRecord::new("acme", "no event")]).unwrap();
@@ -289,7 +289,7 @@ fn sigterm_stops_the_service_gracefully() {
     assert!(states.contains(&"NOT_RUNNING".into()), "{:#?}", running.lines());
     assert_inputs_are_checked(&app, &id, &running.lines().join("\n"));
     let mut tasks = app.args(["streams", "tasks", "--output=json"]).start().unwrap();
-    tasks.wait(LIMIT).unwrap();
+    assert_eq!(tasks.wait(LIMIT).unwrap(), Exit::Code(1), "the group has no members");
     assert_eq!(
         json(&tasks.lines().join("\n"))["members"],
         serde_json::json!([]),

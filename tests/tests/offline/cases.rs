@@ -4,38 +4,33 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use serde_json::Value;
-use streams_tests::cases::{Verdict, counts, run_all};
+use streams_tests::cases::{Verdict, run_all};
 use streams_tests::project_file;
 
 const GIVEN: &str = include_str!("../../cases/given.json");
 /// Bugs in this library that the differential test found.
 const DIFFERENTIAL: &str = include_str!("../../cases/differential.json");
 
-#[test]
-fn what_the_differential_test_found_stays_as_java_gives_it() {
-    let outcomes = run_all(DIFFERENTIAL).unwrap();
+/// Asserts that every case passes; a skipped one does not. Returns their number.
+fn assert_all_pass(cases: &str) -> usize {
+    let outcomes = run_all(cases).unwrap();
     let not_passed: Vec<_> = outcomes
         .iter()
         .filter(|outcome| outcome.verdict != Verdict::Passed)
         .map(ToString::to_string)
         .collect();
     assert!(not_passed.is_empty(), "{}", not_passed.join("\n"));
+    outcomes.len()
+}
+
+#[test]
+fn what_the_differential_test_found_stays_as_java_gives_it() {
+    assert!(assert_all_pass(DIFFERENTIAL) > 0);
 }
 
 #[test]
 fn given_cases_of_existing_operations_pass() {
-    let outcomes = run_all(GIVEN).unwrap();
-    let failed: Vec<_> = outcomes
-        .iter()
-        .filter(|outcome| matches!(outcome.verdict, Verdict::Failed(_)))
-        .collect();
-    assert!(
-        failed.is_empty(),
-        "{}",
-        failed.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
-    );
-    let (passed, _, skipped) = counts(&outcomes);
-    assert_eq!(passed + skipped, 47);
+    assert_eq!(assert_all_pass(GIVEN), 47);
 }
 
 /// Cases that the test driver cannot run must have a test with their name in the `broker` or `crash` binary.

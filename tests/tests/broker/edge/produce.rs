@@ -372,7 +372,9 @@ fn rule_1_7_new_producer_resolves_commit_with_late_response() {
     };
     let (mut committed, mut unknown, mut kept) = (Vec::new(), Vec::new(), Vec::new());
     let mut current = producer();
-    for (number, wait_ms) in (0..).zip([0, 0, 0, 1, 1, 2, 3, 5, 8, 13, 21, 34, 55, 89, 99, 100, 101, 144, 5_000]) {
+    for (number, wait_ms) in (0..).zip([
+        0, 0, 0, 1, 1, 2, 3, 5, 8, 13, 21, 34, 55, 89, 99, 100, 101, 144, LIMIT_MS,
+    ]) {
         proxy.before_response(END_TXN, || std::thread::sleep(Duration::from_millis(100)));
         current.begin().unwrap();
         current.send_all(&numbers(&topic, 0, number..number + 1, 0)).unwrap();

@@ -132,7 +132,7 @@ fn upgrade_of_unnamed_store_requires_lockfiles_and_keeps_rows() {
     let error = edited.refused();
     for options in ["--apply", "--to topology.lock --apply"] {
         let (exit_code, output) = edited.upgrade_with(options);
-        assert!(exit_code != 0 && output.contains("--from"), "{output}");
+        assert!(exit_code == 2 && output.contains("--from"), "{output}");
     }
     edited.upgrade_as_printed(&error);
     edited.assert_counts(3, "a=3");

@@ -38,7 +38,8 @@ fn statements_are_explained_and_an_altered_one_is_found() {
         "{table}"
     );
     assert!(has("total 24.00") && !has("secret") && !has("other"), "{table}");
-    let (_, lines) = service.command(&["explain", &corrected, "--meter=input_tokens", "--format=jsonl"]);
+    let (exit, lines) = service.command(&["explain", &corrected, "--meter=input_tokens", "--format=jsonl"]);
+    assert!(exit.is_success(), "{lines}");
     let records = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
     let records = Vec::from_iter(records.map(|it| json!([it["record"], it["id"], it["value"], it["amount"]])));
     assert_eq!(
@@ -48,7 +49,8 @@ fn statements_are_explained_and_an_altered_one_is_found() {
             json!(["reversal", "voided", "7000000", null])
         ]
     );
-    let (_, csv) = service.command(&["explain", &issued, "--meter=requests", "--format=csv"]);
+    let (exit, csv) = service.command(&["explain", &issued, "--meter=requests", "--format=csv"]);
+    assert!(exit.is_success(), "{csv}");
     assert!(
         csv.lines().count() == 4 && csv.contains(&format!(",'{ODD},first,1,")),
         "{csv}"

@@ -188,7 +188,8 @@ fn writing_needs_the_flag_a_token_and_permissions() {
     let (exit, findings) = service.command(&["streams", "doctor"]);
     assert!(exit.is_success() && !findings.contains("fix:"), "{findings}");
     let needs = |flags: &[&str], [resource, operation]: [&str; 2]| {
-        let (_, acls) = service.command(&[flags, &["streams", "describe", "--acls"]].concat());
+        let (exit, acls) = service.command(&[flags, &["streams", "describe", "--acls"]].concat());
+        assert!(exit.is_success(), "{acls}");
         acls.lines()
             .any(|line| line.contains(resource) && line.contains(operation))
     };
