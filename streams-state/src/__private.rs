@@ -11,3 +11,30 @@ use crate::metadata::StoreMetadata;
 pub fn next_offset(metadata: &StoreMetadata) -> i64 {
     metadata.position + i64::from(metadata.own_commit)
 }
+
+/// A changelog record of a versioned store. Times are event time, in milliseconds since the Unix epoch.
+pub struct RestoredVersion<'r> {
+    /// The key.
+    pub key: &'r [u8],
+    /// When the version became known.
+    pub known_ms: i64,
+    /// The start of its validity.
+    pub from_ms: i64,
+    /// The value; `None` is a tombstone.
+    pub value: Option<&'r [u8]>,
+    /// Whether the repair of a torn commit has written it again, after newer records.
+    pub is_repaired: bool,
+}
+
+/// Like [`TaskState::restore_versions`](crate::TaskState::restore_versions), for records of which some may be repaired.
+///
+/// # Errors
+/// As that method.
+pub fn restore_versions(
+    state: &mut crate::TaskState,
+    id: crate::StoreId,
+    records: Vec<RestoredVersion<'_>>,
+    metadata: crate::StoreMetadata,
+) -> Result<(), crate::StateError> {
+    state.restore_version_records(id, records, metadata)
+}

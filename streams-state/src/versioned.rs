@@ -8,6 +8,7 @@ pub(crate) mod layout;
 
 use std::ops::Bound;
 
+use crate::__private::RestoredVersion;
 use crate::error::StateError;
 use crate::range::Direction;
 use crate::store::KeyValueStore;
@@ -159,6 +160,22 @@ impl<S: KeyValueStore> Versioned<S> {
             self.rows.put(&self.layout.tombstone_key(key, from_ms), Some(&[]))?;
         }
         Ok(VersionPut::Latest)
+    }
+
+    /// Applies a changelog record. A repaired one is accepted even if it is older than the history, because it can still be its
+    /// key's latest version.
+    pub(crate) fn restore(&mut self, record: &RestoredVersion<'_>) -> Result<VersionPut, StateError> {
+        let latest_ms = self.latest_ms;
+        if record.is_repaired {
+            self.latest_ms = 0;
+        }
+        let put = self.put_scheduled(
+            record.key,
+            (record.known_ms.max(0), record.from_ms.max(0)),
+            record.value,
+        );
+        self.latest_ms = latest_ms;
+        put
     }
 
     /// Inserts a version into the history. Returns the end of its validity.

@@ -1,6 +1,7 @@
 //! Versioned stores of a task. Times are milliseconds of event time.
 
 use super::{StoreView, TaskState};
+use crate::__private::RestoredVersion;
 use crate::error::StateError;
 use crate::metadata::StoreMetadata;
 use crate::range::Direction;
@@ -144,10 +145,33 @@ impl TaskState {
         records: impl IntoIterator<Item = (&'r [u8], (i64, i64), Option<&'r [u8]>)>,
         metadata: StoreMetadata,
     ) -> Result<(), StateError> {
+        let versions = records
+            .into_iter()
+            .map(|(key, (known_ms, from_ms), value)| RestoredVersion {
+                key,
+                known_ms,
+                from_ms,
+                value,
+                is_repaired: false,
+            });
+        self.restore_version_records(id, versions, metadata)
+    }
+
+    pub(crate) fn restore_version_records<'r>(
+        &mut self,
+        id: StoreId,
+        records: impl IntoIterator<Item = RestoredVersion<'r>>,
+        metadata: StoreMetadata,
+    ) -> Result<(), StateError> {
         self.restore_gathered(id, metadata, |state| {
-            let mut versions = state.versioned(id)?;
-            for (key, (known_ms, from_ms), value) in records {
-                versions.put_scheduled(key, (known_ms.max(0), from_ms.max(0)), value)?;
+            let (mut versions, mut has_repaired) = (state.versioned(id)?, false);
+            for record in records {
+                has_repaired |= record.is_repaired;
+                versions.restore(&record)?;
+            }
+            if has_repaired {
+                // Expired buckets can have rows again.
+                state.store_mut(id)?.expired_below = 0;
             }
             state.expire_versions(id)
         })

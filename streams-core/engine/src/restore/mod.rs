@@ -10,6 +10,7 @@ mod log_check;
 mod rows;
 mod stall;
 
+use streams_state::__private::{RestoredVersion, restore_versions};
 use streams_state::{ExpiringChange, RestoredRow, StateError, StoreMetadata, TaskState};
 
 use crate::codec::CodecError;
@@ -146,6 +147,9 @@ fn mid_replay(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
     }
 }
 
+/// The header of a changelog record that a repair has written again, later than the store accepted it.
+pub(crate) const REPAIRED_HEADER: &str = "__streams.repaired";
+
 /// Applies the records of a versioned store. Each is a version: the key, its start time, and a value or tombstone.
 fn apply_versions<'r>(
     state: &mut TaskState,
@@ -161,12 +165,18 @@ fn apply_versions<'r>(
         };
         if let (Some(time_ms), Some(key)) = (time_ms, record.key) {
             let from_ms = crate::stores::valid_from(&record).filter(|_| changelog.rows.is_none());
-            versions.push((key, (time_ms, from_ms.unwrap_or(time_ms)), record.value));
+            versions.push(RestoredVersion {
+                key,
+                known_ms: time_ms,
+                from_ms: from_ms.unwrap_or(time_ms),
+                value: record.value,
+                is_repaired: record.headers.clone().any(|(name, _)| name == REPAIRED_HEADER),
+            });
         }
     }
     let metadata = mid_replay(changelog, position);
     let rows = versions.len() as u64;
-    let applied = state.restore_scheduled_versions(changelog.store, versions, metadata);
+    let applied = restore_versions(state, changelog.store, versions, metadata);
     applied.map_err(|error| failed(state, error))?;
     Ok(rows)
 }
