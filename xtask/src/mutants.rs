@@ -7,6 +7,7 @@ mod commit_checks;
 mod list;
 mod log_time;
 mod order;
+mod repair;
 mod warm_ups;
 
 use std::path::PathBuf;
@@ -39,10 +40,15 @@ fn all() -> impl Iterator<Item = &'static Mutant> {
         .chain(&log_time::LOG_TIME)
         .chain(&warm_ups::WARM_UPS)
         .chain(&commit_checks::COMMIT_CHECKS)
+        .chain(&repair::REPAIR)
 }
 
 fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
     mutants.iter().any(|listed| listed.name == mutant.name)
+}
+
+fn is_of_commit_checks(mutant: &Mutant) -> bool {
+    is_among(&commit_checks::COMMIT_CHECKS, mutant) || is_among(&repair::REPAIR, mutant)
 }
 
 /// Runs all mutants, or those named: `cargo xtask mutants [--list] [--seeds N] [--tests] [NAME...]`.
@@ -172,7 +178,7 @@ impl Copy {
             arguments.extend(["--topology", "logged-*"].map(str::to_owned));
         } else if is_among(&warm_ups::WARM_UPS, mutant) {
             arguments.extend(["--topology", "count", "--classic"].map(str::to_owned));
-        } else if is_among(&commit_checks::COMMIT_CHECKS, mutant) {
+        } else if is_of_commit_checks(mutant) {
             arguments.extend(["--topology", "count"].map(str::to_owned));
         }
         let call = simulate::optimized_call(&arguments);
@@ -197,6 +203,9 @@ impl Copy {
     fn test(&self, mutant: &Mutant) -> Result<Option<String>> {
         if is_among(&log_time::LOG_TIME, mutant) {
             return self.test_of(mutant, "streams-dsl", "--test=dsl", "log_time::");
+        }
+        if is_of_commit_checks(mutant) {
+            return self.test_of(mutant, "streams-core-engine", "--lib", "commit_check::");
         }
         let package = mutant.file.split("/src/").next().unwrap_or_default().replace('/', "-");
         match self.test_of(mutant, &package, "--lib", "")? {

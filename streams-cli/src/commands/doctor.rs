@@ -57,7 +57,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     for count in inspector.problems(facts.now_ms).unwrap_or_default() {
         findings.push(Finding::of_problem(&count, examination.topology.as_ref(), facts.now_ms));
     }
-    findings.extend(streams_core::__private::torn_commits(&inspector, &facts, &mut skipped));
+    streams_core::__private::torn_commits(&inspector, &facts, &mut findings, &mut skipped);
     findings.extend(inspector.examine_inputs(&examination, &facts, &mut skipped));
     findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));

@@ -62,18 +62,21 @@ enum Command {
     ///
     /// Stop all instances first. The aborted records are written again and the offsets are committed, in one transaction, so the
     /// command can be interrupted and repeated. It also ends commits that have lost a marker. Exits with 1 if the results cannot be
-    /// exact, and names the input to reprocess.
+    /// exact, and names the input to reprocess. Exits with 2 and repairs nothing if the right repair is unknown.
     Repair {
         /// Repair the commits
         #[arg(long)]
         apply: bool,
+        /// What to do with a commit's aborted records if nothing shows which repair is right
+        #[arg(long, value_enum, value_name = "ACTION", default_value_t)]
+        if_unknown: repair::Action,
     },
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     let inspector = || target.topic_inspector(application);
     match &args.command {
-        Command::Repair { apply } => repair::run(&target.config(application)?, *apply),
+        Command::Repair { apply, if_unknown } => repair::run(&target.config(application)?, *apply, *if_unknown),
         Command::List { topic: Some(topic), .. } => {
             holders(&inspector()?.holders_of(topic).map_err(Failure::of)?, topic)
         }

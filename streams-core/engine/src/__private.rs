@@ -2,17 +2,22 @@
 
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::progress::clock_lead_ms;
+pub use crate::publish::commit_checks::CheckMetrics;
 pub use crate::publish::warm_ups::WarmUpMetrics;
 pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable_lag};
 pub use crate::runtime::clock_skew::{clock_skew_ms, on_system_clock};
+pub use crate::runtime::commit_check::repair::{
+    IfUnknown, RepairClient, RepairError, RepairOptions, RepairReport, RepairedCommit, repair,
+};
 pub use crate::runtime::commit_check::{
-    Blocked, Check, Commit, CommitChecks, End, LogCopy, LostMarkers, Missing, Offsets, Prober, Reach, TransactionLogs,
-    aborted_ranges, survey_group,
+    Check, CheckIo, CheckStatus, Commit, CommitChecks, Decision, End, GroupState, LogCopy, Missing, ProducerEvent,
+    Reach, Survey, TopicIds, TransactionLogs,
 };
 pub use crate::runtime::copy_tracker::CopyTracker;
 pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
+pub use crate::test_driver::broker::repair::MemoryRepair;
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
 };

@@ -7,6 +7,7 @@
 
 mod client;
 mod clients;
+pub(crate) mod commit_checks;
 mod database;
 mod global;
 mod order;

@@ -248,7 +248,16 @@ fn offset_copy_seeds() -> Vec<Vec<u8>> {
 fn manifest(bytes: &[u8]) -> Result<(), String> {
     let (key, _) = Manifest::default().encode();
     let read = |value: &[u8]| Manifest::decode(key.as_bytes(), value).ok()?;
-    read_back(read(bytes), |manifest| read(&manifest.encode().1))
+    // Both the value and the header start with version 1.
+    let mut manifest = read(bytes);
+    manifest
+        .iter_mut()
+        .for_each(|manifest| manifest.decode_topic_ids(bytes));
+    read_back(manifest, |manifest| {
+        let mut again = read(&manifest.encode().1)?;
+        again.decode_topic_ids(&manifest.encode_topic_ids());
+        Some(again)
+    })
 }
 
 fn manifest_seeds() -> Vec<Vec<u8>> {

@@ -102,10 +102,14 @@ impl Findings {
                 ConditionKind::ExpiredOutput => Some("Expired output"),
                 ConditionKind::WarmUpStalled => Some("Stalled warm-up"),
                 ConditionKind::WrongClock => Some("Wrong clock"),
+                ConditionKind::TopicUnchecked | ConditionKind::CommitChecksStalled => Some("Unchecked commits"),
                 _ => None,
             };
             let severity = match condition.kind {
-                ConditionKind::WarmUpStalled | ConditionKind::WrongClock => Severity::Warning,
+                ConditionKind::WarmUpStalled
+                | ConditionKind::WrongClock
+                | ConditionKind::TopicUnchecked
+                | ConditionKind::CommitChecksStalled => Severity::Warning,
                 _ => Severity::Critical,
             };
             let (first, rest) = condition

@@ -136,11 +136,8 @@ impl ThreadIo for SimulatedIo<'_, '_> {
     }
 
     fn check_group(&mut self, _: &TaskGate) -> ProcessResult {
-        let (now_ms, thread) = (self.now_ms(), &mut *self.thread);
-        let checks = thread.checks.as_mut();
-        checks.map_or(Ok(()), |checks| {
-            checks.run(&mut thread.core, &mut self.world.broker, now_ms)
-        })
+        let now_ms = self.now_ms();
+        self.world.poll_checks(self.thread, now_ms)
     }
 
     fn next_restored(&mut self) -> Option<Restored> {

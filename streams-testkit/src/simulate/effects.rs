@@ -1,5 +1,6 @@
 //! Executes the core's effects: immediately if they need no broker, otherwise as a request that may suffer a fault.
 
+use streams_core::__private::ProducerEvent;
 use streams_core::error::ProcessResult;
 use streams_core::membership::MembershipCommand;
 use streams_core::runtime::{Effect, FailureClass, Outcome};
@@ -95,7 +96,7 @@ impl World<'_> {
                 thread.producer.plain = false;
                 thread.producer.fenced = false;
                 thread.producer.spent = false;
-                thread.checks.iter_mut().for_each(|checks| checks.lost.suspend());
+                thread.on_producer(ProducerEvent::Destroyed, clock_ms);
                 Outcome::Done
             }
             Effect::OpenProducer => {
@@ -134,15 +135,16 @@ impl World<'_> {
             Effect::BeginTransaction => match &thread.producer.session {
                 Some(_) => {
                     thread.producer.outputs.clear();
-                    thread.checks.iter_mut().for_each(|checks| checks.lost.suspend());
-                    Outcome::Done
+                    self.before_begin(thread, clock_ms)?
                 }
                 None => failed(FailureClass::Fenced, "_FENCED"),
             },
             Effect::Send { epoch } => {
-                if (thread.checks.as_mut()).is_some_and(|checks| !checks.may_send(&thread.core, &mut self.broker)) {
-                    let outcome = failed(FailureClass::Abortable, "an earlier transaction is open");
-                    return thread.core.on_outcome(outcome, clock_ms).map(|()| None);
+                if let Err(failure) = self.before_send(thread) {
+                    return thread
+                        .core
+                        .on_outcome(Outcome::Failed(failure), clock_ms)
+                        .map(|()| None);
                 }
                 let taken = thread.producer.take(&mut thread.core, &self.broker, epoch, self.now_ms);
                 taken.map_err(|what| streams_core::Error::Topics { message: what })?;

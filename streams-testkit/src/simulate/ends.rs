@@ -24,7 +24,7 @@ impl World<'_> {
         self.note(|| format!("{key} ends: {error}"));
         if let Error::TornCommit { .. } = *error {
             self.put_back(thread);
-            return self.repair_commit(&error);
+            return self.on_torn_commit(&error);
         }
         if !self.excuses(&thread, &error) {
             self.put_back(thread);

@@ -105,11 +105,6 @@ impl FaultProfile {
         }
     }
 
-    /// Returns whether the run never has a second instance.
-    pub(super) fn has_one_instance(&self) -> bool {
-        self.instances == 1 && self.plot.is_none() && !self.disruptions.contains(&Disruption::StartAnother)
-    }
-
     /// Returns the faults of a seed.
     pub(super) fn draw(rng: &mut Seeded, may_cache: bool) -> Self {
         let mut disruptions: Vec<Disruption> = Disruption::ALL.into_iter().filter(|_| rng.below(3) > 0).collect();

@@ -1,6 +1,7 @@
 //! Machines: how processes and their threads start, and how they die.
 
 use std::sync::Arc;
+use streams_core::__private::MemoryTransactions;
 use streams_core::runtime::ThreadLoop;
 
 use streams_core::__private::{CopyTracker, Inventory, WarmUps};
@@ -12,8 +13,8 @@ use streams_core::test_driver::MemoryConsumer;
 use streams_core::{TaskId, TopicPartition};
 use streams_state::{MemoryDisk, StoreSpec, TaskState};
 
+use super::checks::Checks;
 use super::group::Membership;
-use super::markers::{COPY_ID, Checks};
 use super::process::{GlobalRun, Instance, Key, Producer, Thread};
 use super::scenario::APPLICATION_ID;
 use super::world::{Event, TRANSACTION_TIMEOUT_MS, World};
@@ -190,7 +191,7 @@ impl World<'_> {
             warm_ups.enable(member);
         }
         let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
-        core.set_offset_copy(Some(COPY_ID), &Default::default());
+        core.set_offset_copy(Some(MemoryTransactions::TOPIC_ID), &Default::default());
         core.set_end_time(self.log_time.end_ms);
         // The third instance has yet to get the setting.
         if let Some(max_bytes) = self.pack_bytes.filter(|_| instance != 2) {

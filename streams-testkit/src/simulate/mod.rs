@@ -48,6 +48,7 @@
 //! ```
 
 mod calls;
+mod checks;
 mod coordinator;
 mod disruption;
 mod drive;
@@ -71,6 +72,7 @@ mod markers;
 mod moves;
 mod oracle;
 mod process;
+mod repair;
 mod report;
 mod restorer;
 mod retention;

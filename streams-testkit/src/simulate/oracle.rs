@@ -45,7 +45,7 @@ impl Written {
         let outputs = scenario
             .outputs
             .iter()
-            .map(|topic| (topic.to_string(), world.broker.read_committed(topic)));
+            .map(|topic| (topic.to_string(), history(world, topic)));
         let changelogs = changelogs(scenario).map(|(_, store, topic)| {
             let mut latest = latest(&Vec::from_iter(history(world, &topic).into_iter().flat_map(unpacked)));
             latest
@@ -162,8 +162,19 @@ fn changelogs(scenario: &Scenario) -> impl Iterator<Item = (u32, String, String)
 pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
     let partitions = 0..world.broker.partitions(topic).unwrap_or(0);
     let each = partitions.filter_map(|partition| {
-        let log = world.broker.log(&TopicPartition::new(topic, partition))?;
-        let records = log.with_history().read_committed(0, usize::MAX).0;
+        let at = TopicPartition::new(topic, partition);
+        let mut records = world.broker.log(&at)?.with_history().read_committed(0, usize::MAX).0;
+        world.repairs.restore_order(&at, &mut records);
+        if world
+            .scenario
+            .changelogs
+            .iter()
+            .any(|changelog| changelog.topic == topic)
+        {
+            for record in &mut records {
+                record.headers.remove("__streams.repaired");
+            }
+        }
         Some(records.into_iter().map(move |record| (partition, record)))
     });
     each.flatten().collect()

@@ -16,9 +16,9 @@ use streams_core::test_driver::{
 };
 use streams_state::MemoryDisk;
 
+use super::checks::Checks;
 use super::ends::SIMULATED;
 use super::group::Membership;
-use super::markers::Checks;
 use super::restorer::Restorer;
 use super::scenario::APPLICATION_ID;
 use crate::Seeded;

@@ -55,8 +55,7 @@ impl World<'_> {
 
     /// Changelogs are compacted up to somewhere. Deletions go when they are old enough.
     pub(super) fn compact(&mut self) {
-        // A broker cleans only old segments, long after a torn commit was found.
-        if self.has_marker_fault() {
+        if !self.may_clean() {
             return;
         }
         for (number, topic_partition) in self.changelog_partitions() {
@@ -78,7 +77,7 @@ impl World<'_> {
     /// Advances the changelogs' start offsets without losing needed records: past the records of expired windows
     /// (retention), or up to the first record that is still its key's latest (record deletion).
     pub(super) fn trim_changelogs(&mut self) -> bool {
-        if self.has_marker_fault() {
+        if !self.may_clean() {
             return false;
         }
         let mut trimmed = false;
@@ -109,6 +108,9 @@ impl World<'_> {
 
     /// Deletes the input records that are processed and committed.
     pub(super) fn trim_inputs(&mut self) -> bool {
+        if !self.may_clean() {
+            return false;
+        }
         let mut trimmed = false;
         for topic in &self.scenario.trimmable {
             for partition in 0..self.scenario.topics.partitions(topic).unwrap_or(0) {

@@ -126,8 +126,8 @@ impl Simulation {
         }
         let phases = self.mixed_phases(seed);
         let mut world = World::new(scenario, &phases, seed, profile, traced);
-        if scenario.is_transactional() && world.profile.calamity.is_none() && seed % 2 == 1 {
-            world.markers.rng = Some(Seeded::new(seed ^ 0x3A2C));
+        if scenario.is_transactional() {
+            world.draw_marker_faults(seed);
         }
         if scenario.is_log_time() {
             world.draw_log_time_faults();
@@ -154,11 +154,12 @@ impl Simulation {
         world.arm_user_faults();
         world.run();
         world.end_user_faults();
-        let is_replayed = world.scenario.is_log_time() && world.failure.is_none();
+        let is_compared = !world.repairs.is_inexact;
+        let is_replayed = world.scenario.is_log_time() && world.failure.is_none() && is_compared;
         let replayed = is_replayed.then(|| world.replay());
         let replayed = replayed.and_then(|replayed| replayed.map_err(|what| world.fail(what)).ok());
         let expected = replayed.as_ref().unwrap_or(expected);
-        if world.failure.is_none() {
+        if world.failure.is_none() && is_compared {
             let written = Written::of(&world);
             let compare = |topic: &str| self.comparison(topic);
             let wrong = match self.guarantee {
@@ -185,7 +186,7 @@ impl Simulation {
         Run {
             result: world.failure.take().map_or(Ok(()), Err),
             faults: std::mem::take(&mut world.profile.counts),
-            records: expected.records() as u64,
+            records: if is_compared { expected.records() as u64 } else { 0 },
             late: expected.late,
             virtual_ms: world.now_ms - world.scenario.start_ms,
             trace: world.trace.into_lines(),

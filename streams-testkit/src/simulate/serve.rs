@@ -162,6 +162,7 @@ impl World<'_> {
                 let result = self.mutate_ended(result);
                 ended(result)
             }
+            Request::Purge(_) if !self.may_clean() => Served::Outcome(Outcome::Done),
             Request::Purge(before) => {
                 for (topic_partition, offset) in before {
                     if let Some(log) = self.broker.log_mut(topic_partition) {
@@ -388,10 +389,7 @@ impl World<'_> {
         {
             thread.core.on_broker_time(broker_ms, clock_ms);
         }
-        if let Some(checks) = &mut thread.checks {
-            let client = (&thread.core, &thread.producer);
-            checks.on_outcome((request, &mut outcome), client, &mut self.broker, clock_ms)?;
-        }
+        thread.check_outcome(request, &mut outcome, &mut self.broker, clock_ms)?;
         self.note(|| format!("{} receives #{number}: {outcome:?}", thread.key));
         thread.core.on_outcome(outcome, clock_ms)
     }

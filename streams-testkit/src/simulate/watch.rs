@@ -56,7 +56,7 @@ impl World<'_> {
             .filter(|topic| *topic != copy_topic)
             .map(|topic| self.end_of(topic))
             .sum();
-        if ends != self.seen_end || self.is_struck() || !self.is_consumed() {
+        if ends != self.seen_end || self.is_struck() || self.has_marker_fault() || !self.is_consumed() {
             self.seen_end = ends;
             self.quiet_since_ms = self.now_ms;
         }
@@ -168,7 +168,7 @@ impl World<'_> {
 
     /// Returns whether every task runs on exactly the one thread that the group assigned it to.
     fn is_settled(&mut self) -> bool {
-        if self.has_marker_fault() {
+        if self.has_marker_fault() || self.has_unchecked_topic() {
             return false;
         }
         let mut owned = Vec::new();

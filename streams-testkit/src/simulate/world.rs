@@ -102,6 +102,7 @@ pub(super) struct World<'s> {
     pub(super) log_time: super::log_time::LogTime,
     pub(super) foreign: Foreign,
     pub(super) markers: super::markers::MarkerFaults,
+    pub(super) repairs: super::repair::Repairs,
     pub(super) ages: Ages,
     pub(super) harm: Option<Damage>,
     /// Inputs that arrive once the damage is undone.
@@ -178,6 +179,7 @@ impl<'s> World<'s> {
             log_time: Default::default(),
             foreign: Foreign::default(),
             markers: Default::default(),
+            repairs: Default::default(),
             ages: Ages::default(),
             harm: None,
             held_back: Vec::new(),

@@ -3,12 +3,13 @@
 
 #[path = "torn/lost_markers.rs"]
 mod lost_markers;
+#[path = "torn/proof.rs"]
+mod proof;
 #[path = "torn/service.rs"]
 mod service;
 
 use streams_core::kafka::group::describe_classic_group;
-use streams_testkit::{Kafka, KafkaOptions, wait_until};
-use streams_tests::acls::{Operation, Resource, deny};
+use streams_testkit::wait_until;
 use streams_tests::broker;
 
 use crate::application::LIMIT;
@@ -167,40 +168,4 @@ fn the_repair_ends_the_open_transaction_of_a_dead_instance() {
     service.command("txn repair", 0, "Would end what was open");
     service.command("txn repair --apply", 0, "Ended what was open");
     assert_exact_after_two_batches(&service);
-}
-
-#[test]
-#[ignore = "run by cargo xtask nightly slow"]
-fn an_unreadable_output_is_named_in_one_warning() {
-    let options = KafkaOptions::own_broker()
-        .setting(
-            "authorizer.class.name",
-            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        )
-        .setting("allow.everyone.if.no.acl.found", "true");
-    let kafka = Box::leak(Box::new(Kafka::start(options).unwrap()));
-    let service = Service::new(kafka, -1);
-    deny(
-        kafka.bootstrap(),
-        Resource::Topic,
-        &service.topic("direct"),
-        Operation::Read,
-    );
-    // The broker applies both in order, so it knows the rule once it lists this topic.
-    kafka.create_topic("later", 1, &[]).unwrap();
-    let mut running = service.start("");
-    let is_warning = |line: &str| line.contains("can go unnoticed");
-    for batches in 1..=5 {
-        service.send_batch();
-        wait_until("the totals", LIMIT, || {
-            Ok(service.counts("total").len() == batches * BATCH)
-        })
-        .unwrap();
-    }
-    let warning = running.wait_for_line(LIMIT, is_warning).unwrap();
-    assert!(
-        warning.contains(&service.topic("direct")) && warning.contains("Read"),
-        "{warning}"
-    );
-    assert_eq!(running.lines().iter().filter(|line| is_warning(line)).count(), 1);
 }

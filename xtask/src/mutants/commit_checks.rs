@@ -3,18 +3,21 @@
 use super::list::Mutant;
 
 const CHECKS: &str = "streams-core/engine/src/runtime/commit_check.rs";
+const COMMIT: &str = "streams-core/engine/src/runtime/commit_check/commit.rs";
 const LOST: &str = "streams-core/engine/src/runtime/commit_check/lost_markers.rs";
+const OFFSETS: &str = "streams-core/engine/src/runtime/commit_check/offsets.rs";
+const OPEN: &str = "streams-core/engine/src/runtime/commit_check/open_records.rs";
 const PROBE: &str = "streams-core/engine/src/runtime/commit_check/probe.rs";
-const SURVEY: &str = "streams-core/engine/src/runtime/commit_check/survey.rs";
+const UNCHECKED: &str = "streams-core/engine/src/runtime/commit_check/unchecked.rs";
 
-pub(super) const COMMIT_CHECKS: [Mutant; 9] = [
+pub(super) const COMMIT_CHECKS: [Mutant; 23] = [
     Mutant {
         name: "start-on-torn-commit",
         rule: "2.12",
         what: "a task starts although its last commit is torn",
         file: CHECKS,
-        old: "Commit::torn(&commits).next()",
-        new: "Commit::torn(&commits).next().filter(|_| !BROKEN)",
+        old: "survey.torn().next()",
+        new: "survey.torn().next().filter(|_| !BROKEN)",
     },
     Mutant {
         name: "trust-success",
@@ -28,25 +31,25 @@ pub(super) const COMMIT_CHECKS: [Mutant; 9] = [
         name: "checked-too-early",
         rule: "2.12",
         what: "the offsets claim that unchecked commits are whole",
-        file: CHECKS,
-        old: "self.unchecked.keys().next().copied()",
-        new: "self.unchecked.keys().next().copied().filter(|_| !BROKEN)",
+        file: UNCHECKED,
+        old: "self.waiting.keys().next().copied()",
+        new: "self.waiting.keys().next().copied().filter(|_| !BROKEN)",
     },
     Mutant {
         name: "ignore-aborted-offsets",
         rule: "2.12",
         what: "offsets that were aborted are not compared with the records",
-        file: SURVEY,
-        old: "=> marks.commit < position,",
-        new: "=> !BROKEN && marks.commit < position,",
+        file: OFFSETS,
+        old: "marks.commit < Some(position)",
+        new: "!BROKEN && marks.commit < Some(position)",
     },
     Mutant {
         name: "trust-stale-offsets",
         rule: "2.12",
         what: "a thread that has lost its tasks raises an alarm over their new owner's commit",
-        file: SURVEY,
-        old: "&& !commit.is_replaced &&",
-        new: "&& !BROKEN && !commit.is_replaced &&",
+        file: OFFSETS,
+        old: "commit.is_committed()",
+        new: "!BROKEN && commit.is_committed()",
     },
     Mutant {
         name: "earlier-abort-counts",
@@ -68,9 +71,9 @@ pub(super) const COMMIT_CHECKS: [Mutant; 9] = [
         name: "commit-lost-abort",
         rule: "2.12",
         what: "a transaction that has lost its abort marker is committed",
-        file: LOST,
-        old: "    Ok(are_all_covered)",
-        new: "    Ok(BROKEN || are_all_covered)",
+        file: OPEN,
+        old: "!has_aborted && !committed.is_empty()",
+        new: "BROKEN || !has_aborted && !committed.is_empty()",
     },
     Mutant {
         name: "leave-pending-offsets",
@@ -79,5 +82,117 @@ pub(super) const COMMIT_CHECKS: [Mutant; 9] = [
         file: LOST,
         old: "|| self.has_ended_offsets {",
         new: "|| self.has_ended_offsets || BROKEN {",
+    },
+    Mutant {
+        name: "never-retry-refusal",
+        rule: "2.12",
+        what: "a topic stays unchecked after Read was granted",
+        file: CHECKS,
+        old: "now_ms - self.refreshed_ms >= REFRESH_MS",
+        new: "!BROKEN && now_ms - self.refreshed_ms >= REFRESH_MS",
+    },
+    Mutant {
+        name: "trust-granted-topic",
+        rule: "2.12",
+        what: "a marker that was lost before Read was granted is not looked for",
+        file: LOST,
+        old: "self.doubts_again = true",
+        new: "self.doubts_again = !BROKEN",
+    },
+    Mutant {
+        name: "unlimited-unchecked",
+        rule: "2.12",
+        what: "unchecked commits accumulate without a limit",
+        file: UNCHECKED,
+        old: "self.waiting.len() > MAX_UNCHECKED",
+        new: "!BROKEN && self.waiting.len() > MAX_UNCHECKED",
+    },
+    Mutant {
+        name: "empty-marker-counts",
+        rule: "2.13",
+        what: "a marker without its record has an outcome",
+        file: PROBE,
+        old: "slice.empty_markers.contains(",
+        new: "!BROKEN && slice.empty_markers.contains(",
+    },
+    Mutant {
+        name: "ignore-topic-id",
+        rule: "2.13",
+        what: "records of a recreated topic are taken for those of an earlier transaction",
+        file: PROBE,
+        old: "output.is_of_another_topic(",
+        new: "!BROKEN && output.is_of_another_topic(",
+    },
+    Mutant {
+        name: "ignore-producer-epoch",
+        rule: "2.13",
+        what: "a restarted producer's records are taken for those of an earlier transaction",
+        file: COMMIT,
+        old: "Producer::of(batch) == self",
+        new: "(Producer::of(batch) == self || BROKEN && batch.producer_id == self.id)",
+    },
+    Mutant {
+        name: "unknown-is-aborted",
+        rule: "2.13",
+        what: "a transaction without any known outcome is aborted",
+        file: COMMIT,
+        old: "self.reported == Some(Decision::Abort)",
+        new: "BROKEN || self.reported == Some(Decision::Abort)",
+    },
+    Mutant {
+        name: "unread-is-accounted",
+        rule: "2.13",
+        what: "a commit whose partition could not be read counts as having its marker",
+        file: UNCHECKED,
+        old: "!matches!(end, End::Committed | End::Aborted)",
+        new: "!BROKEN && !matches!(end, End::Committed | End::Aborted)",
+    },
+    Mutant {
+        name: "abort-after-compaction",
+        rule: "2.13",
+        what: "records are aborted although compaction may have removed their manifest",
+        file: OPEN,
+        old: "before.map_or(0, |position| position + 1)",
+        new: "!BROKEN && before.map_or(0, |position| position + 1)",
+    },
+    Mutant {
+        name: "abort-unreadable",
+        rule: "2.13",
+        what: "records are aborted although the manifests cannot be read",
+        file: OPEN,
+        old: "self.manifests.refusal.is_some()",
+        new: "!BROKEN && self.manifests.refusal.is_some()",
+    },
+    Mutant {
+        name: "abort-earlier-release",
+        rule: "2.13",
+        what: "a commit of a release without manifests is aborted",
+        file: OPEN,
+        old: "!has_manifest",
+        new: "!BROKEN && !has_manifest",
+    },
+    Mutant {
+        name: "abort-before-copy",
+        rule: "2.13",
+        what: "a commit from before the copy of the offsets is aborted",
+        file: OPEN,
+        old: "self.has_unlisted_progress(",
+        new: "!BROKEN && self.has_unlisted_progress(",
+    },
+    Mutant {
+        name: "abort-checked-commit",
+        rule: "2.13",
+        what: "an abort tears a commit that no check will read again",
+        file: OPEN,
+        old: "self.offsets.is_unchecked(manifest)",
+        new: "BROKEN || self.offsets.is_unchecked(manifest)",
+    },
+    Mutant {
+        name: "abort-unmarked-offsets",
+        rule: "2.13",
+        what: "pending offsets of a release without manifests are aborted",
+        file: LOST,
+        old: "survey.offsets.marks(at).is_some()",
+        new: "BROKEN || survey.offsets.marks(at).is_some()",
     },
 ];

@@ -103,6 +103,10 @@ metrics! {
         => "Records that the producer rejected and the production exception handler skipped.";
     TRANSACTION_TIMEOUT_TOTAL: Thread "transaction-timeout-total" Counter Count Ours
         => "Transactions that were open for longer than `transaction.timeout.ms`. Later transactions hold fewer records.";
+    UNCHECKED_COMMIT_AGE: Thread "unchecked-commit-age-seconds" Gauge Seconds Ours
+        => "Age of the oldest commit whose markers are not checked yet; 0 if there is none. Only under exactly-once.";
+    UNCHECKED_TOPICS: Thread "unchecked-topics" Gauge Count Ours
+        => "Written topics that cannot be checked for torn commits, usually because Read is missing. Only under exactly-once.";
     HANGING_TRANSACTIONS: Thread "hanging-transactions" Gauge Count Ours
         => "Input and changelog partitions that another producer's open transaction has blocked for 15 minutes or more.";
     REQUEST_LATENCY: Thread "request-latency" Gauge Milliseconds Ours "client"

@@ -1,62 +1,96 @@
 //! Checks that every partition of a transaction ends the same way, which Kafka does not always ensure.
 //!
-//! Each transaction writes a [`Manifest`]. A thread checks its own commits in the background, and its offsets record how far it
-//! has got. Before a task starts, the manifests after that point are checked, so no task builds on a torn commit.
+//! [`CommitChecks`] owns the checks of one stream thread, and [`repair`] completes a torn commit. Both rely on these invariants:
+//!
+//! 1. A transaction's [`Manifest`](streams_core_record::__private::Manifest) is acknowledged after all its records, and before
+//!    its offsets are sent. A transaction with a manifest can therefore always be completed.
+//! 2. An outcome is committed, aborted, or [unknown with a reason](End). Unknown counts as neither of the others. It raises no
+//!    alarm, writes no marker, gives up no record, and is never called exact.
+//! 3. A commit is torn if it is committed in one place and aborted in another.
+//! 4. An offset's `checked` mark passes a commit when no outcome is left to wait for. It does not prove an outcome.
+//! 5. A task starts only after the commits from its `checked` mark on were probed.
+//! 6. After an abort or a restart, a producer writes to a partition only when none of its transactions is open there.
 
 mod commit;
 mod logs;
 mod lost_markers;
+mod offsets;
+mod open_records;
 mod probe;
+mod refusals;
+pub(crate) mod repair;
 mod survey;
 #[cfg(test)]
 mod tests;
+mod unchecked;
 
 use std::collections::BTreeMap;
 
 pub use commit::{Commit, End};
-pub use logs::{LogCopy, Missing, Reach, TransactionLogs};
-pub use lost_markers::{Blocked, LostMarkers};
-pub use probe::{Prober, aborted_ranges};
-use streams_core_record::__private::{CommitMarks, InputRange, Manifest, OutputRange};
-pub use survey::{Offsets, survey_group};
+pub use logs::{Decision, GroupState, LogCopy, Missing, Reach, TopicIds, TransactionLogs};
+use streams_core_record::__private::{CommitMarks, OutputRange};
+pub use survey::Survey;
 
 use super::core::StreamThreadCore;
 use super::slot::Slot;
+use super::{CallFailure, FailureClass};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::codec::offset_copy::topic_name;
 use crate::error::{Error, ProcessResult};
 use crate::task::CommittedOffset;
+use crate::test_driver::LogRecord;
+use lost_markers::{Blocked, LostMarkers};
+use offsets::{Committed, Offsets};
+use refusals::{Refusals, Request};
+use unchecked::Unchecked;
 
 /// The interval between two checks, in milliseconds.
 const CHECK_MS: i64 = 1_000;
-/// The interval between two looks at the end of the copy while there is nothing to check, in milliseconds.
+/// The same while there is no commit to check.
 const IDLE_MS: i64 = 10_000;
-/// The age at which a commit's missing marker is searched for, in milliseconds.
-const OVERDUE_MS: i64 = 10_000;
-/// How long a former owner's transaction that is committed nowhere is watched, in milliseconds. Its markers may never come.
-const ABANDONED_MS: i64 = 120_000;
-/// The interval at which idle tasks commit how far the checks have got, in milliseconds.
-const RECOMMIT_MS: i64 = 30_000;
-/// They commit sooner when the copy has grown by this many offsets, because their next owner must read those before it starts.
-const RECOMMIT_OFFSETS: i64 = 1_000;
-/// The most commits in one check.
-const MAX_COMMITS: usize = 1_000;
+/// The interval at which refused requests are repeated and the topics' ids are read again, in milliseconds.
+const REFRESH_MS: i64 = 30_000;
+/// How long records wait for a partition whose state is unknown before their transaction is aborted, in milliseconds.
+const SEND_WAIT_MS: i64 = 5_000;
 
-/// The commits of one stream thread that are not known to be whole.
-pub struct CommitChecks {
-    transactional_id: String,
-    copy: Option<LogCopy>,
-    /// Each input's committed offset, and the position of its last manifest.
-    inputs: BTreeMap<TopicPartition, (i64, i64)>,
-    /// The manifest of the transaction in flight.
-    committing: Option<Manifest>,
-    /// The commits by position, each with the time since which it is known.
-    unchecked: BTreeMap<i64, (Commit, i64)>,
-    /// Future transactions get this position or a higher one.
-    next_position: i64,
-    checked_ms: i64,
-    /// The lowest `checked` mark that the tasks have, and when they were last asked to commit it.
-    recommitted: (i64, i64),
+/// What a driver provides for the checks.
+pub trait CheckIo {
+    /// Returns a client whose requests block the stream thread.
+    fn logs(&mut self) -> &mut dyn TransactionLogs;
+
+    /// [Runs](Check::run) a check in the background.
+    ///
+    /// # Errors
+    /// Fails if no check can run any more.
+    fn submit(&mut self, check: Check) -> ProcessResult;
+
+    /// Returns that check once it has run.
+    fn finished(&mut self) -> Option<Check>;
+}
+
+/// What has happened to the thread's producer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProducerEvent {
+    /// It has initialized its transactions.
+    Initialized,
+    /// Its commit has returned success.
+    Committed,
+    /// Its abort has returned success.
+    Aborted,
+    /// It was destroyed.
+    Destroyed,
+}
+
+/// Whether the checks of a thread work.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CheckStatus {
+    /// The age of the oldest commit that is not checked yet, in milliseconds, or 0.
+    pub oldest_ms: i64,
+    /// The reason why that commit is still waiting.
+    pub cause: Option<String>,
+    /// The topics that cannot be checked, each with the reason.
+    pub skipped: BTreeMap<String, String>,
 }
 
 /// A check that can run on another thread.
@@ -64,49 +98,78 @@ pub struct CommitChecks {
 pub struct Check {
     copy: LogCopy,
     commits: Vec<Commit>,
+    refusals: Refusals,
+    /// Whether to repeat the refused requests, and the topics whose ids are read then.
+    refresh: Option<Vec<String>>,
+    lifted: Vec<Request>,
+    topic_ids: Option<TopicIds>,
     copy_end: Option<i64>,
+    failure: Option<Missing>,
 }
 
 impl Check {
-    /// Asks the brokers. What they do not answer is asked again in the next check.
-    pub fn run(&mut self, prober: &mut Prober, logs: &mut dyn TransactionLogs) {
-        prober.probe(&mut self.commits, &self.copy.at, logs);
-        survey::confirm_offsets(&mut self.commits, &self.copy, logs);
+    /// Sends the requests. Those that fail are repeated in the next check.
+    pub fn run(&mut self, logs: &mut dyn TransactionLogs) {
+        if let Some(topics) = &self.refresh {
+            self.lifted = self.refusals.retry(logs);
+            self.topic_ids = logs.topic_ids(&Vec::from_iter(topics.iter().map(String::as_str))).ok();
+        }
+        self.failure = probe::probe(&mut self.commits, &self.copy.at, &mut self.refusals, logs).err();
+        offsets::confirm(&mut self.commits, &self.copy, logs);
         self.copy_end = logs.end_of(&self.copy.at).ok();
     }
 }
 
+/// The checks of one stream thread, for torn commits and for lost markers.
+pub struct CommitChecks {
+    copy_topic: String,
+    unchecked: Unchecked,
+    lost: LostMarkers,
+    refusals: Refusals,
+    /// The ids of the written topics, as last read.
+    topic_ids: TopicIds,
+    /// What the flushed transaction has written.
+    outputs: Vec<OutputRange>,
+    is_checking: bool,
+    checked_ms: i64,
+    refreshed_ms: i64,
+    /// The reason why the last check was incomplete.
+    failure: Option<Missing>,
+}
+
 impl CommitChecks {
-    /// Creates the checks of the thread with this transactional id.
+    /// Creates the checks of a producer that is not initialized yet, and that writes at least these topics.
     #[must_use]
-    pub fn new(transactional_id: &str) -> Self {
+    pub fn new(application_id: &str, transactional_id: &str, topics: &[&str]) -> Self {
+        let copy_topic = topic_name(application_id);
         CommitChecks {
-            transactional_id: transactional_id.to_owned(),
-            copy: None,
-            inputs: BTreeMap::new(),
-            committing: None,
-            unchecked: BTreeMap::new(),
-            next_position: 0,
+            unchecked: Unchecked::new(transactional_id),
+            lost: LostMarkers::new(topics.iter().copied().chain([&*copy_topic])),
+            copy_topic,
+            refusals: Refusals::default(),
+            topic_ids: TopicIds::new(),
+            outputs: Vec::new(),
+            is_checking: false,
             checked_ms: 0,
-            recommitted: (i64::MAX, 0),
+            refreshed_ms: 0,
+            failure: None,
         }
     }
 
-    /// Sets the topic that receives the manifests. Without one, nothing is checked.
-    pub fn set_copy(&mut self, copy: Option<LogCopy>) {
-        if self.copy != copy {
-            // Positions in another topic mean nothing.
-            self.inputs.values_mut().for_each(|(_, position)| *position = -1);
-            self.unchecked.clear();
-            self.recommitted.0 = if self.inputs.is_empty() { i64::MAX } else { 0 };
-            (self.copy, self.next_position) = (copy, 0);
-        }
+    /// Sets the topic that receives the manifests, after it was created. Without one, nothing is checked.
+    pub fn set_copy(&mut self, copy: LogCopy) {
+        self.unchecked.set_copy(Some(copy));
     }
 
-    /// Returns that topic.
-    #[must_use]
-    pub fn copy(&self) -> Option<&LogCopy> {
-        self.copy.as_ref()
+    fn find_copy(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Missing> {
+        // An output whose metadata is unavailable must not keep the copy from being found.
+        self.topic_ids = match logs.topic_ids(&Vec::from_iter(self.lost.topics())) {
+            Ok(ids) => ids,
+            Err(_) => logs.topic_ids(&[&self.copy_topic])?,
+        };
+        self.unchecked
+            .set_copy(LogCopy::among(&self.copy_topic, &self.topic_ids));
+        Ok(())
     }
 
     /// Checks the transactions that the tasks with these stable offsets would build on. The inner error means that there is no
@@ -117,197 +180,248 @@ impl CommitChecks {
     pub fn check_start(
         &mut self,
         core: &StreamThreadCore,
-        committed: &[(TopicPartition, Option<(i64, String)>)],
-        (prober, logs): (&mut Prober, &mut dyn TransactionLogs),
+        committed: &[Committed],
+        logs: &mut dyn TransactionLogs,
         now_ms: i64,
-    ) -> ProcessResult<Result<(), String>> {
-        let Some(copy) = &self.copy else {
-            let offset_of = |(at, found): &(TopicPartition, Option<(i64, String)>)| {
-                (at.clone(), (found.as_ref().map_or(0, |(offset, _)| *offset), -1))
-            };
-            self.inputs.extend(committed.iter().map(offset_of));
-            self.recommitted.1 = now_ms;
-            return Ok(Ok(()));
-        };
-        let offsets = Offsets::of_inputs(committed, copy);
-        let (mut commits, end) = match survey::read(copy, &offsets, logs) {
+    ) -> ProcessResult<Result<(), CallFailure>> {
+        let retry = |cause: String| Ok(Err(failure(FailureClass::Retriable, cause)));
+        let (survey, unanswered) = match self.survey_start(committed, logs) {
             Ok(found) => found,
-            Err(Missing::Unavailable(cause)) => return Ok(Err(cause)),
-            Err(missing) => {
-                prober.skip(&copy.at.topic, &missing);
-                (Vec::new(), 0)
-            }
+            Err(missing) => (Survey::default(), Some(missing)),
         };
-        self.add_successes(&mut commits);
-        let unavailable = prober.probe(&mut commits, &copy.at, logs);
-        let are_outdated = survey::confirm_offsets(&mut commits, copy, logs);
-        if let Some(torn) = Commit::torn(&commits).next() {
+        if let Some(torn) = survey.torn().next() {
             return Err(torn_error(core, torn));
         }
-        if let Some(cause) = unavailable.or_else(|| are_outdated.then(|| "the offsets have changed".to_owned())) {
-            return Ok(Err(format!("cannot check the last transactions: {cause}")));
+        if let Some(cause) = unanswered {
+            return retry(format!("cannot check the last transactions: {cause}"));
         }
-        if let Some(open) = commits.iter().find(|found| found.is_committed() && found.is_open()) {
-            return Ok(Err(format!(
+        if let Some(open) = survey.unfinished().next() {
+            return retry(format!(
                 "{open}. If that lasts, Kafka has lost a marker; {}",
-                repair(core)
-            )));
+                remedy(core)
+            ));
         }
-        for open in commits.into_iter().filter(Commit::is_open) {
-            self.unchecked.entry(open.manifest.position).or_insert((open, now_ms));
-        }
-        self.next_position = self.next_position.max(end);
-        let mut lowest = self.recommitted.0;
-        for (at, _) in committed {
-            let marks = offsets.marks(at);
-            lowest = lowest.min(marks.map_or(end, |marks| marks.checked));
-            let known = (offsets.offset(at).unwrap_or(0), marks.map_or(-1, |marks| marks.commit));
-            self.inputs.insert(at.clone(), known);
-        }
-        self.recommitted = (lowest, now_ms);
+        self.refusals.extend(&survey.refusals);
+        self.unchecked.start(committed, survey, now_ms);
         Ok(Ok(()))
     }
 
-    /// Notes which of these commits have returned success to this thread.
-    fn add_successes(&self, commits: &mut [Commit]) {
-        for commit in commits {
-            let own = self.unchecked.get(&commit.manifest.position);
-            commit.has_succeeded |= own.is_some_and(|(own, _)| own.has_succeeded);
+    /// Probes the transactions of starting tasks. Also returns the reason if some must be probed again.
+    fn survey_start(
+        &mut self,
+        committed: &[Committed],
+        logs: &mut dyn TransactionLogs,
+    ) -> Result<(Survey, Option<Missing>), Missing> {
+        self.find_copy(logs)?;
+        let Some(copy) = self.unchecked.copy() else {
+            return Ok((Survey::default(), None));
+        };
+        let mut survey = Survey::read(copy, Offsets::of_inputs(committed, copy), logs)?;
+        self.unchecked.add_reports(&mut survey.commits);
+        let mut unanswered = probe::probe(&mut survey.commits, &copy.at, &mut survey.refusals, logs).err();
+        if offsets::confirm(&mut survey.commits, copy, logs) {
+            unanswered.get_or_insert(Missing::Unavailable("the offsets have changed".to_owned()));
         }
+        Ok((survey, unanswered))
     }
 
     /// Removes the marks from offsets that were read, so that no task takes them for clocks.
     pub fn remove_marks(committed: &mut [(TopicPartition, Option<(i64, String)>)]) {
         for (_, text) in committed.iter_mut().filter_map(|(_, found)| found.as_mut()) {
             if CommitMetadata::decode(text).is_ok_and(|metadata| CommitMarks::of(&metadata).is_some()) {
-                edit(text, CommitMarks::remove_from);
+                offsets::edit(text, CommitMarks::remove_from);
             }
         }
     }
 
-    /// Marks the offsets of a transaction that has written `outputs`, and returns its manifest if it needs one. That must be
-    /// acknowledged before the offsets are sent.
-    pub fn prepare(&mut self, outputs: &[OutputRange], offsets: &mut [CommittedOffset]) -> Option<&Manifest> {
-        self.committing = None;
-        let copy = self.copy.as_ref()?;
-        let mut outputs = Vec::from_iter(outputs.iter().filter(|output| output.first >= 0).cloned());
-        outputs.sort_by(|a, b| a.at.cmp(&b.at));
-        let position = outputs.iter().find(|output| output.at == copy.at).map(|own| own.last);
-        let checked = self.checked().min(position.unwrap_or(i64::MAX));
-        let mut inputs = Vec::new();
-        for offset in offsets {
-            let (at, to) = (offset.topic_partition.clone(), offset.offset);
-            let (from, previous) = self.inputs.get(&at).copied().unwrap_or((0, -1));
-            let commit = position.unwrap_or(previous);
-            edit(&mut offset.metadata, |metadata| {
-                CommitMarks { commit, checked }.add_to(metadata);
-            });
-            inputs.push(InputRange { at, from, to, previous });
+    /// Ends this producer's pending offsets if they have lost their marker. Call it when offsets have been pending for seconds.
+    pub fn on_pending_offsets(&mut self, logs: &mut dyn TransactionLogs) {
+        let found = self.find_copy(logs).map_err(Blocked::from);
+        match found.and_then(|()| self.lost.settle_offsets(&self.unchecked, logs)) {
+            // They may also belong to another producer, whose transaction is about to time out.
+            Err(Blocked::Unproven(reason)) => tracing::warn!(
+                reason,
+                "the outcome of pending offsets is unknown; if they stay pending, Kafka has lost their marker, and \
+                 `streams txn list --topic __consumer_offsets` shows their transaction"
+            ),
+            Err(blocked) => tracing::debug!(%blocked, "pending offsets may have lost their marker"),
+            Ok(()) => {}
         }
-        self.committing = Some(Manifest {
-            transactional_id: self.transactional_id.clone(),
-            position: position?,
-            inputs,
-            outputs,
-            repairs: Vec::new(),
-        });
-        self.committing.as_ref()
     }
 
-    /// Records that the commit of that transaction has returned success.
-    pub fn committed(&mut self, now_ms: i64) {
-        let Some(manifest) = self.committing.take() else { return };
-        for input in &manifest.inputs {
-            self.inputs.insert(input.at.clone(), (input.to, manifest.position));
+    /// Records what has happened to the producer.
+    pub fn on_producer(&mut self, event: ProducerEvent, now_ms: i64) {
+        self.unchecked.on_producer(event, now_ms);
+        self.lost.on_producer(event);
+    }
+
+    /// Prepares a transaction. The inner error means that it must not begin.
+    ///
+    /// # Errors
+    /// Fails if a marker is lost and its outcome is unknown.
+    pub fn before_begin(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult<Result<(), CallFailure>> {
+        self.settle_if_due(io, now_ms)?;
+        let begun = self.lost.begin();
+        Ok(begun.map_err(|blocked| failure(FailureClass::Fatal, blocked.to_string())))
+    }
+
+    /// Waits until the core's records would join no earlier transaction.
+    ///
+    /// # Errors
+    /// Fails if they must not be sent.
+    pub fn before_send(&mut self, core: &StreamThreadCore, io: &mut dyn CheckIo) -> Result<(), CallFailure> {
+        if !self.holds_back(core) {
+            return Ok(());
         }
-        self.next_position = self.next_position.max(manifest.position + 1);
-        let foreign = self.unchecked.values_mut().filter(|(commit, _)| !commit.has_succeeded);
-        foreign.for_each(|(commit, _)| commit.compare_with(&manifest));
-        let mut commit = Commit::new(manifest);
-        commit.has_succeeded = true;
-        self.unchecked.insert(commit.manifest.position, (commit, now_ms));
+        let logs = io.logs();
+        let (deadline_ms, mut pause_ms) = (logs.now_ms() + SEND_WAIT_MS, 20);
+        loop {
+            let inspected = self.lost.inspect(&mut self.unchecked, &mut self.refusals, logs);
+            match inspected {
+                _ if !self.holds_back(core) => return Ok(()),
+                Err(Blocked::Waiting(_)) if logs.now_ms() < deadline_ms => logs.pause(pause_ms),
+                Err(blocked) => return Err(failure(FailureClass::Abortable, blocked.to_string())),
+                // The records go to a topic that was not listed yet.
+                Ok(()) => {}
+            }
+            pause_ms = (pause_ms * 2).min(500);
+        }
     }
 
-    fn checked(&self) -> i64 {
-        self.unchecked.keys().next().copied().unwrap_or(self.next_position)
+    fn holds_back(&mut self, core: &StreamThreadCore) -> bool {
+        core.outboxes().any(|outbox| self.lost.holds_back(outbox))
     }
 
-    /// Returns the next check if it is due. Pass it to [`finish`](Self::finish) before asking again.
-    pub fn due(&mut self, now_ms: i64) -> Option<Check> {
+    /// Records what the transaction has written, after its flush.
+    pub fn on_flushed(&mut self, outputs: &[OutputRange]) {
+        outputs.clone_into(&mut self.outputs);
+    }
+
+    /// Marks the offsets of the flushed transaction, and returns its manifest if it needs one. That record must be acknowledged
+    /// in the copy of the offsets before the offsets are sent.
+    pub fn before_offsets(&mut self, offsets: &mut [CommittedOffset], now_ms: i64) -> Option<LogRecord> {
+        let manifest = self.unchecked.prepare(&self.outputs, offsets, &self.topic_ids)?;
+        Some(survey::record_of(manifest, now_ms))
+    }
+
+    /// Takes the result of a check, starts the next, and ends transactions that have lost their markers. Call it in every round.
+    ///
+    /// # Errors
+    /// Fails if a commit is torn, or if a marker is lost and its outcome is unknown.
+    pub fn poll(&mut self, core: &mut StreamThreadCore, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
+        if let Some(check) = self.next_check(now_ms) {
+            io.submit(check)?;
+        }
+        if self.is_checking
+            && let Some(check) = io.finished()
+        {
+            self.finish(check, now_ms).map_err(|torn| torn_error(core, &torn))?;
+            if self.unchecked.take_recommit(now_ms) {
+                for slot in core.tasks.values_mut() {
+                    if let Slot::Running(task) = slot {
+                        task.commit_offsets_again();
+                    }
+                }
+            }
+        }
+        self.settle_if_due(io, now_ms)
+    }
+
+    fn next_check(&mut self, now_ms: i64) -> Option<Check> {
         let interval_ms = if self.unchecked.is_empty() { IDLE_MS } else { CHECK_MS };
-        let copy = self.copy.as_ref().filter(|_| now_ms - self.checked_ms >= interval_ms)?;
-        self.checked_ms = now_ms;
-        // The markers of the latest commit are usually not written yet.
-        let ready = self.unchecked.values_mut();
-        let ready = ready.filter(|(_, since_ms)| now_ms - *since_ms >= CHECK_MS / 10);
-        let commits = ready.take(MAX_COMMITS).map(|(commit, since_ms)| {
-            commit.is_urgent = now_ms - *since_ms >= OVERDUE_MS;
-            commit.clone()
-        });
+        if self.is_checking || now_ms - self.checked_ms < interval_ms {
+            return None;
+        }
+        let copy = self.unchecked.copy()?.clone();
+        (self.is_checking, self.checked_ms) = (true, now_ms);
+        let mut refresh = None;
+        if now_ms - self.refreshed_ms >= REFRESH_MS {
+            self.refreshed_ms = now_ms;
+            refresh = Some(self.lost.topics().map(str::to_owned).collect());
+        }
         Some(Check {
-            copy: copy.clone(),
-            commits: commits.collect(),
+            copy,
+            commits: self.unchecked.ready(now_ms),
+            refusals: self.refusals.clone(),
+            refresh,
+            lifted: Vec::new(),
+            topic_ids: None,
             copy_end: None,
+            failure: None,
         })
     }
 
-    /// Takes the results of a check. Periodically, it makes idle tasks commit them, which keeps the check at their next start short.
-    /// That commit also replaces offsets that a successful commit has lost.
-    ///
-    /// # Errors
-    /// Fails if a commit is torn.
-    pub fn finish(&mut self, check: Check, core: &mut StreamThreadCore, now_ms: i64) -> ProcessResult {
-        if self.copy.as_ref() != Some(&check.copy) {
+    /// Takes the results of a check. The error is a torn commit.
+    fn finish(&mut self, check: Check, now_ms: i64) -> Result<(), Box<Commit>> {
+        self.is_checking = false;
+        if self.unchecked.copy() != Some(&check.copy) {
             return Ok(());
         }
         if let Some(torn) = Commit::torn(&check.commits).next() {
-            return Err(torn_error(core, torn));
+            return Err(Box::new(torn.clone()));
         }
-        for commit in check.commits {
-            let position = commit.manifest.position;
-            let is_awaited = |(_, since_ms): &&mut (Commit, i64)| {
-                commit.is_open() && (commit.is_committed() || now_ms - *since_ms < ABANDONED_MS)
-            };
-            match self.unchecked.get_mut(&position).filter(is_awaited) {
-                Some((known, _)) if known.is_replaced => {
-                    (known.ends, known.producer_id) = (commit.ends, commit.producer_id)
-                }
-                Some((known, _)) => *known = commit,
-                None => drop(self.unchecked.remove(&position)),
-            }
+        for request in &check.lifted {
+            self.refusals.remove(request);
+            // A marker may have been lost while the request was refused.
+            self.lost.doubt_again();
         }
-        self.next_position = self.next_position.max(check.copy_end.unwrap_or(0));
-        let (lowest, last_ms) = self.recommitted;
-        let growth = self.checked() - lowest;
-        if growth >= RECOMMIT_OFFSETS || (growth > 0 && now_ms - last_ms >= RECOMMIT_MS) {
-            self.recommitted = (self.checked(), now_ms);
-            for slot in core.tasks.values_mut() {
-                if let Slot::Running(task) = slot {
-                    task.commit_offsets_again();
-                }
+        self.refusals.extend(&check.refusals);
+        if let Some(ids) = check.topic_ids {
+            self.topic_ids = ids;
+        }
+        self.failure = check.failure;
+        self.unchecked.update(check.commits, check.copy_end, now_ms);
+        Ok(())
+    }
+
+    fn settle_if_due(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
+        if self.lost.is_due(&self.unchecked, now_ms) {
+            match self.settle(io.logs(), now_ms) {
+                Err(Blocked::Unproven(message)) => return Err(Box::new(Error::Topics { message })),
+                Err(blocked) => tracing::debug!(%blocked, "an earlier transaction may still be open"),
+                Ok(()) => {}
             }
         }
         Ok(())
     }
 
-    /// Returns the partitions in which a successful commit of this thread should have had its marker long ago.
-    fn overdue(&self) -> impl Iterator<Item = &TopicPartition> {
-        let commits = self.unchecked.values().map(|(commit, _)| commit);
-        let overdue = commits.filter(|commit| commit.has_succeeded && commit.is_urgent);
-        overdue.flat_map(|commit| commit.partitions(End::Open))
+    /// Ends the producer's earlier transactions that have lost their markers. The error says why a partition is still in doubt.
+    fn settle(&mut self, logs: &mut dyn TransactionLogs, now_ms: i64) -> Result<(), Blocked> {
+        let Some(open) = self
+            .lost
+            .find_lost(&mut self.unchecked, &mut self.refusals, logs, now_ms)?
+        else {
+            return Ok(());
+        };
+        // No task may have looked for the copy yet.
+        self.find_copy(logs)?;
+        self.lost.replace(&open, &self.unchecked, logs, now_ms)
     }
-}
 
-fn edit(text: &mut String, change: impl FnOnce(&mut CommitMetadata)) {
-    if let Ok(mut metadata) = CommitMetadata::decode(text) {
-        change(&mut metadata);
-        if let Ok(changed) = metadata.encode() {
-            *text = changed;
+    /// Returns whether the checks work.
+    #[must_use]
+    pub fn status(&self, now_ms: i64) -> CheckStatus {
+        let mut status = CheckStatus {
+            skipped: self.refusals.by_topic(),
+            ..CheckStatus::default()
+        };
+        if let Some(oldest) = self.unchecked.oldest() {
+            status.oldest_ms = (now_ms - oldest.since_ms).max(0);
+            status.cause = Some(match &self.failure {
+                Some(failure) => failure.to_string(),
+                None => oldest.commit.to_string(),
+            });
         }
+        status
     }
 }
 
-fn repair(core: &StreamThreadCore) -> String {
+fn failure(class: FailureClass, message: String) -> CallFailure {
+    let code = "UNCHECKED_TRANSACTION".to_owned();
+    CallFailure { class, code, message }
+}
+
+fn remedy(core: &StreamThreadCore) -> String {
     let command = core.guards().command("txn repair", &core.plan);
     format!("stop all instances, run `{command} --apply`, and start them again")
 }
@@ -315,6 +429,6 @@ fn repair(core: &StreamThreadCore) -> String {
 fn torn_error(core: &StreamThreadCore, commit: &Commit) -> Box<Error> {
     Box::new(Error::TornCommit {
         transaction: commit.to_string(),
-        remedy: repair(core),
+        remedy: remedy(core) + commit.rewind_advice(),
     })
 }

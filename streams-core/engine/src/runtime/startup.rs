@@ -31,6 +31,8 @@ use crate::{TaskId, TopicPartition};
 const UNRESOLVED: i64 = i64::MIN;
 /// The delay before a failed start-up is retried.
 const RETRY_MS: i64 = 100;
+/// The interval between warnings about a start-up that keeps failing, in milliseconds.
+const WARN_MS: i64 = 10_000;
 /// How often to check whether state being fetched from elsewhere has arrived, in milliseconds.
 pub(super) const BRING_MS: i64 = 500;
 
@@ -62,6 +64,8 @@ pub(super) struct StartUps {
     join_checks: Arc<JoinChecks>,
     /// No request of a start-up is made before this time.
     after_ms: i64,
+    /// When a start-up that keeps failing was last logged as a warning.
+    warned_ms: i64,
     /// The parts that are failing, with the time of their first failure.
     failing_since_ms: BTreeMap<Failing, i64>,
     /// Inputs whose position was out of range, with that position.
@@ -85,6 +89,7 @@ impl StartUps {
             copy_topic: None,
             join_checks: Arc::new(join_checks),
             after_ms: 0,
+            warned_ms: i64::MIN,
             failing_since_ms: BTreeMap::new(),
             reset_next: BTreeMap::new(),
             latest_starts: BTreeMap::new(),
@@ -274,6 +279,15 @@ impl StreamThreadCore {
                 waited_ms: now_ms - since_ms,
                 setting: "task.timeout.ms",
             }));
+        }
+        if now_ms - since_ms.max(self.start_ups.warned_ms) >= WARN_MS {
+            self.start_ups.warned_ms = now_ms;
+            tracing::warn!(
+                code = failure.code,
+                cause = failure.message,
+                waited_ms = now_ms - since_ms,
+                "tasks cannot start yet; the thread stops if that lasts for task.timeout.ms"
+            );
         }
         tracing::info!(code = failure.code, message = failure.message, "retrying task startup");
         self.start_ups.after_ms = now_ms + RETRY_MS;

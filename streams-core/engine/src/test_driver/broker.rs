@@ -2,6 +2,7 @@
 //! threads, and the caller supplies the time.
 
 pub(crate) mod markers;
+pub(crate) mod repair;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -98,6 +99,8 @@ pub struct MemoryBroker {
     offset_requests: u64,
     delay_markers: bool,
     faults: Faults,
+    /// The epoch of each session, by the lowest number that its transactions can have.
+    epochs: BTreeMap<u64, u32>,
 }
 
 impl MemoryBroker {
@@ -164,6 +167,8 @@ impl MemoryBroker {
         });
         state.epoch += 1;
         let epoch = state.epoch;
+        self.epochs
+            .insert((self.transactions + 1) | u64::from(state.id) << NUMBER_BITS, epoch);
         let open = state.open.take().map(|transaction| (transaction, false));
         let ending = state.ending.take();
         for (transaction, committed) in ending.into_iter().chain(open) {

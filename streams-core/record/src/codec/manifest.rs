@@ -13,16 +13,23 @@
 //! | outputs | a count, then each partition, `first`, `run_end - first`, `last - first` and `records` |
 //! | repairs | a count, then each position |
 //!
-//! Numbers are varints. A partition is its topic (a length and UTF-8, or -1 for that of the previous entry) and its number.
+//! Numbers are varints. A partition is its topic (a length and UTF-8, or -1 for that of the previous entry) and its number. A
+//! missing position is -1.
+//!
+//! The optional header `topics` has version 1, then 8 bytes of each output topic's id, in the order of the outputs. An unknown
+//! id is 0.
 
 use std::sync::Arc;
 
 use super::CommitMetadata;
 use super::io::{CodecError, Reader, invalid, put_field, put_length, put_varlong};
 use crate::TopicPartition;
+use crate::fetch::FetchedRecord;
 
 const WHAT: &str = "manifest of a transaction";
 const VERSIONS: [u8; 2] = [1, 1];
+const TOPIC_IDS_VERSION: u8 = 1;
+const NO_POSITION: i64 = -1;
 const KEY: &str = "manifest ";
 /// The entries of [`CommitMarks`] in the offset metadata.
 pub(super) const MARKS: [&str; 2] = ["commit:", "checked:"];
@@ -51,8 +58,8 @@ pub struct InputRange {
     pub from: i64,
     /// The offset that it commits.
     pub to: i64,
-    /// The position of the commit whose results it builds on, or -1.
-    pub previous: i64,
+    /// The position of the commit whose results it builds on.
+    pub previous: Option<i64>,
 }
 
 /// A transaction's records in a partition. Those of other producers may lie between them.
@@ -68,6 +75,8 @@ pub struct OutputRange {
     pub last: i64,
     /// The number of records.
     pub records: i64,
+    /// The [stored part](super::offset_copy::short_id) of the id that its topic had shortly before.
+    pub topic_id: Option<i64>,
 }
 
 impl OutputRange {
@@ -80,7 +89,14 @@ impl OutputRange {
             run_end: -1,
             last: -1,
             records: 0,
+            topic_id: None,
         }
+    }
+
+    /// Returns whether both ids are known and differ.
+    #[must_use]
+    pub fn is_of_another_topic(&self, topic_id: Option<i64>) -> bool {
+        self.topic_id.zip(topic_id).is_some_and(|(own, other)| own != other)
     }
 
     /// Adds an acknowledged record. Its offset is negative if the broker did not report it.
@@ -97,6 +113,56 @@ impl OutputRange {
 }
 
 impl Manifest {
+    /// The name of the header with the ids of the output topics.
+    pub const TOPIC_IDS_HEADER: &'static str = "topics";
+
+    /// Returns its part of an input partition.
+    #[must_use]
+    pub fn input(&self, at: &TopicPartition) -> Option<&InputRange> {
+        self.inputs.iter().find(|input| input.at == *at)
+    }
+
+    /// Returns its records in a partition.
+    #[must_use]
+    pub fn output(&self, at: &TopicPartition) -> Option<&OutputRange> {
+        self.outputs.iter().find(|output| output.at == *at)
+    }
+
+    /// Returns the value of [the header](Self::TOPIC_IDS_HEADER).
+    #[must_use]
+    pub fn encode_topic_ids(&self) -> Vec<u8> {
+        let mut out = vec![TOPIC_IDS_VERSION];
+        for topic in self.outputs.chunk_by(|a, b| a.at.topic == b.at.topic) {
+            let id = topic.first().and_then(|output| output.topic_id);
+            out.extend(id.unwrap_or(0).to_be_bytes());
+        }
+        out
+    }
+
+    /// Sets the ids of the output topics from the value of that header. They stay unknown if it has another version.
+    pub fn decode_topic_ids(&mut self, header: &[u8]) {
+        let [TOPIC_IDS_VERSION, ids @ ..] = header else { return };
+        let topics = self.outputs.chunk_by_mut(|a, b| a.at.topic == b.at.topic);
+        for (topic, id) in topics.zip(ids.as_chunks().0) {
+            for output in topic {
+                output.topic_id = Some(i64::from_be_bytes(*id)).filter(|id| *id != 0);
+            }
+        }
+    }
+
+    /// Like [`decode`](Self::decode), with the ids of the output topics.
+    ///
+    /// # Errors
+    /// As `decode`.
+    pub fn of_record(record: &FetchedRecord<'_>) -> Result<Option<Self>, CodecError> {
+        let mut manifest = Self::decode(record.key.unwrap_or_default(), record.value.unwrap_or_default())?;
+        let header = record.headers.clone().find(|(name, _)| *name == Self::TOPIC_IDS_HEADER);
+        if let (Some(manifest), Some((_, Some(header)))) = (&mut manifest, header) {
+            manifest.decode_topic_ids(header);
+        }
+        Ok(manifest)
+    }
+
     /// Returns the record's key and value. A later manifest of the same input replaces it, but none replaces a repair.
     #[must_use]
     pub fn encode(&self) -> (String, Vec<u8>) {
@@ -108,7 +174,10 @@ impl Manifest {
         put_field(Some(self.transactional_id.as_bytes()), &mut out);
         put_varlong(self.position, &mut out);
         let inputs = self.inputs.iter().map(|input| {
-            let [length, back] = [(input.to, input.from), (self.position, input.previous)];
+            let [length, back] = [
+                (input.to, input.from),
+                (self.position, input.previous.unwrap_or(NO_POSITION)),
+            ];
             let numbers = [input.from, difference(length), difference(back)];
             (&input.at, numbers)
         });
@@ -142,7 +211,7 @@ impl Manifest {
             at,
             from,
             to: from.wrapping_add(length),
-            previous: position.wrapping_sub(back),
+            previous: known(position.wrapping_sub(back)),
         })?;
         let outputs = partitions(&mut reader, |at, [first, run, length, records]| OutputRange {
             at,
@@ -150,6 +219,7 @@ impl Manifest {
             run_end: first.wrapping_add(run),
             last: first.wrapping_add(length),
             records,
+            topic_id: None,
         })?;
         let repairs = (0..reader.varint()?).map(|_| reader.varlong());
         let repairs = repairs.collect::<Result<_, _>>()?;
@@ -162,6 +232,10 @@ impl Manifest {
             repairs,
         }))
     }
+}
+
+fn known(position: i64) -> Option<i64> {
+    (position != NO_POSITION).then_some(position)
 }
 
 fn difference((to, from): (i64, i64)) -> i64 {
@@ -206,9 +280,9 @@ fn partitions<T, const N: usize>(
 /// The entries that tie a committed offset to the manifests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommitMarks {
-    /// The position of the last transaction with a manifest that committed this partition's offset, or -1.
-    pub commit: i64,
-    /// Every transaction of this partition with a lower position has ended the same way everywhere.
+    /// The position of the last transaction with a manifest that committed this partition's offset.
+    pub commit: Option<i64>,
+    /// Every transaction of this partition with a lower position was checked, as far as its outcomes could be read.
     pub checked: i64,
 }
 
@@ -218,7 +292,7 @@ impl CommitMarks {
     pub fn of(metadata: &CommitMetadata) -> Option<Self> {
         let [commit, checked] = MARKS.map(|name| metadata.entries.get(name).copied());
         Some(CommitMarks {
-            commit: commit?,
+            commit: known(commit?),
             checked: checked?,
         })
     }
@@ -226,7 +300,7 @@ impl CommitMarks {
     /// Adds the marks, unless they would make the metadata too long for a broker.
     pub fn add_to(self, metadata: &mut CommitMetadata) {
         let [commit, checked] = MARKS;
-        metadata.set_if_they_fit(&[(commit, self.commit), (checked, self.checked)]);
+        metadata.set_if_they_fit(&[(commit, self.commit.unwrap_or(NO_POSITION)), (checked, self.checked)]);
     }
 
     /// Removes the marks.
@@ -255,7 +329,7 @@ mod tests {
                 at: TopicPartition::new("in", 3),
                 from: 5,
                 to: 7,
-                previous: 6,
+                previous: Some(6),
             }],
             outputs: vec![output(0, &[10, 11, 14]), output(1, &[2])],
             repairs: Vec::new(),
@@ -272,6 +346,17 @@ mod tests {
         );
         assert_eq!(Manifest::decode(key.as_bytes(), &value).unwrap(), Some(manifest()));
         assert_eq!(Manifest::decode(b"in:3", &value).unwrap(), None);
+    }
+
+    #[test]
+    fn the_header_of_topic_ids_has_fixed_bytes() {
+        let mut read = manifest();
+        read.outputs.push(OutputRange::new(TopicPartition::new("unknown", 0)));
+        let header = b"\x01\0\0\0\0\0\0\x01\x02\0\0\0\0\0\0\0\0";
+        read.decode_topic_ids(header);
+        let ids = Vec::from_iter(read.outputs.iter().map(|output| output.topic_id));
+        assert_eq!(ids, [Some(258), Some(258), None]);
+        assert_eq!(read.encode_topic_ids(), header);
     }
 
     #[test]

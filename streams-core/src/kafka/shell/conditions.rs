@@ -39,6 +39,10 @@ pub enum ConditionKind {
     WarmUpStalled,
     /// The instance's clock differs from the brokers' clock by more than a second.
     WrongClock,
+    /// The application cannot read a topic that it writes, so a torn commit there goes unnoticed.
+    TopicUnchecked,
+    /// A commit has been waiting for its check for a minute.
+    CommitChecksStalled,
 }
 
 impl ConditionKind {
@@ -51,6 +55,8 @@ impl ConditionKind {
             ConditionKind::ExpiredOutput => "expired-output",
             ConditionKind::WarmUpStalled => "warm-up-stalled",
             ConditionKind::WrongClock => "wrong-clock",
+            ConditionKind::TopicUnchecked => "topic-unchecked",
+            ConditionKind::CommitChecksStalled => "commit-checks-stalled",
         }
     }
 }
@@ -80,7 +86,9 @@ impl Conditions {
         if logged_ms.is_none() && kind == ConditionKind::ExpiredOutput && all.len() >= MAX_EXPIRED_TOPICS {
             return false;
         }
-        let logged_ms = logged_ms.filter(|logged_ms| now_ms - logged_ms < LOG_INTERVAL_MS);
+        // A permission may be withheld on purpose.
+        let is_logged_once = kind == ConditionKind::TopicUnchecked;
+        let logged_ms = logged_ms.filter(|logged_ms| is_logged_once || now_ms - logged_ms < LOG_INTERVAL_MS);
         let condition = Condition {
             kind,
             subject: subject.to_owned(),

@@ -19,17 +19,18 @@ use streams_core_client::*;
 pub mod __private {
     pub use super::appender::Appender;
     pub use super::inspect::new_topics::{NewTopics, create_topics};
-    pub use super::repair::{RepairError, RepairReport, RepairedCommit, repair};
+    pub use super::repair::repair_cluster;
     pub use super::transaction_logs::ClusterTransactions;
     pub use super::writer::{NewRecord, WriteError, Writer, Written};
     use crate::inspect::doctor::{Facts, Finding};
 
-    /// Returns a finding for each torn commit, and adds what cannot be checked to `skipped`.
+    /// Adds a finding for each commit that needs a repair, and adds what cannot be checked to `skipped`.
     pub fn torn_commits(
         inspector: &super::inspect::Inspector,
         facts: &Facts,
+        findings: &mut Vec<Finding>,
         skipped: &mut Vec<String>,
-    ) -> Vec<Finding> {
-        inspector.torn_commits(facts, skipped)
+    ) {
+        inspector.torn_commits(facts, findings, skipped);
     }
 }

@@ -4,73 +4,49 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use streams_core_client::__private::TransactionClient;
-use streams_core_engine::__private::{LogCopy, Missing, Reach, TransactionLogs};
+use streams_core_engine::__private::{Decision, GroupState, Missing, Reach, TopicIds, TransactionLogs};
 use streams_core_group::__private::LogSlice;
-use streams_core_record::__private::Manifest;
 
 use super::admin::{AdminClient, Isolation, OffsetSpec};
-use super::errors::{ClientError, ClientErrorKind};
+use super::clock::Clock;
+use super::errors::ClientErrorKind;
 use super::group::{GroupTarget, committed_offsets, offsets_so_far};
-use super::upgrade::{Clients, UpgradeError};
-use crate::codec::offset_copy::topic_name;
+use super::upgrade::Clients;
+use crate::TopicPartition;
+use crate::codec::offset_copy::short_id;
 use crate::config::StreamsConfig;
+use crate::fetch::FetchedRecord;
 use crate::membership::codec::transactions::{ActiveProducer, DescribedTransaction};
-use crate::{GroupOffset, TopicPartition};
 
 /// The transactions of one application on its cluster.
 pub struct ClusterTransactions {
     client: TransactionClient,
     target: GroupTarget,
     config: StreamsConfig,
+    admin: AdminClient,
+    clock: Clock,
 }
 
 impl ClusterTransactions {
     /// Creates a reader that connects on first use.
     #[must_use]
-    pub fn new(config: &StreamsConfig, target: &GroupTarget) -> Self {
+    pub fn new(config: &StreamsConfig, target: &GroupTarget, admin: &AdminClient) -> Self {
         ClusterTransactions {
             client: TransactionClient::new(target.clone()),
             target: target.clone(),
             config: config.clone(),
+            admin: admin.clone(),
+            clock: Clock::new(),
         }
     }
 
-    /// Returns the application's copy of the offsets, if its topic exists and may be described.
-    ///
-    /// # Errors
-    /// Fails if the brokers do not respond.
-    pub fn find_copy(&self, admin: &AdminClient) -> Result<Option<LogCopy>, ClientError> {
-        let id = &self.config.application_id;
-        let described = admin.describe_topics(&[&topic_name(id)], self.target.request_timeout_ms)?;
-        match described.into_iter().next().map(|(_, topic)| topic) {
-            Some(Ok(topic)) => Ok(Some(LogCopy::new(id, topic.topic_id))),
-            Some(Err(error)) if !matches!(error.kind, ClientErrorKind::UnknownTopic | ClientErrorKind::Denied(_)) => {
-                Err(error)
-            }
-            _ => Ok(None),
-        }
+    /// Closes the connections to the partitions' leaders.
+    pub fn disconnect(&mut self) {
+        self.client = TransactionClient::new(self.target.clone());
     }
 
-    fn read_manifests(&self, at: &TopicPartition, range: Range<i64>) -> Result<Vec<Manifest>, UpgradeError> {
-        let (clients, mut manifests) = (Clients::new(&self.config, "check")?, Vec::new());
-        let from = [(at.clone(), range.start)];
-        clients.read_between(&from, &[range.end], Isolation::ReadUncommitted, |_, record| {
-            match Manifest::decode(record.key.unwrap_or_default(), record.value.unwrap_or_default()) {
-                Ok(manifest) => manifests.extend(manifest),
-                Err(error) => tracing::warn!(%error, offset = record.offset, "a transaction cannot be checked"),
-            }
-            Ok(true)
-        })?;
-        // A retry writes a manifest twice.
-        manifests.sort_by_key(|manifest| manifest.position);
-        manifests.dedup_by_key(|manifest| manifest.position);
-        Ok(manifests)
-    }
-
-    fn start_of(&self, at: &TopicPartition) -> Result<i64, UpgradeError> {
-        let clients = Clients::new(&self.config, "check")?;
-        let starts = clients.offsets(std::slice::from_ref(at), OffsetSpec::Earliest)?;
-        Ok(starts.first().map_or(0, |(_, start)| *start))
+    fn clients(&self) -> Result<Clients, Missing> {
+        Clients::new(&self.config, "check").map_err(unavailable)
     }
 }
 
@@ -87,6 +63,13 @@ impl TransactionLogs for ClusterTransactions {
         self.client.fetch(from, reach)
     }
 
+    fn start_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
+        // This tells a deleted topic from a failure.
+        self.end_of(at)?;
+        let starts = self.clients()?.offsets(std::slice::from_ref(at), OffsetSpec::Earliest);
+        Ok(starts.map_err(unavailable)?.first().map_or(0, |(_, start)| *start))
+    }
+
     fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
         let end = self.client.ends(std::slice::from_ref(at)).remove(at);
         end.unwrap_or(Err(Missing::Deleted))
@@ -96,21 +79,54 @@ impl TransactionLogs for ClusterTransactions {
         self.client.ends(partitions).values().all(|end| matches!(end, Ok(0)))
     }
 
-    fn manifests(&mut self, at: &TopicPartition, range: Range<i64>) -> Result<Vec<Manifest>, Missing> {
+    fn read(
+        &mut self,
+        at: &TopicPartition,
+        range: Range<i64>,
+        reach: Reach,
+        visit: &mut dyn FnMut(&FetchedRecord<'_>),
+    ) -> Result<(), Missing> {
         // Unlike a consumer, this fails at once without a permission or a leader.
         let first = (self.client).fetch(&BTreeMap::from([(at.clone(), range.start)]), Reach::Stable);
         let start = match first.into_values().next() {
-            Some(Err(Missing::Deleted)) => self.start_of(at).map_err(unavailable)?.max(range.start),
+            Some(Err(Missing::Deleted)) => self.start_of(at)?.max(range.start),
             Some(Err(missing)) => return Err(missing),
             _ => range.start,
         };
-        self.read_manifests(at, start..range.end).map_err(unavailable)
+        let isolation = match reach {
+            Reach::Stable => Isolation::ReadCommitted,
+            Reach::All => Isolation::ReadUncommitted,
+        };
+        let read = self
+            .clients()?
+            .read_between(&[(at.clone(), start)], &[range.end], isolation, |_, record| {
+                visit(&record);
+                Ok(true)
+            });
+        read.map_err(unavailable)
     }
 
-    fn offsets(&mut self) -> Result<(Vec<GroupOffset>, Vec<TopicPartition>), Missing> {
+    fn offsets(&mut self) -> Result<GroupState, Missing> {
         // An offset that is committed between the two requests is then pending and known, never neither.
         let pending = committed_offsets(&self.target, None).map_err(unavailable)?.undecided;
-        Ok((offsets_so_far(&self.target).map_err(unavailable)?, pending))
+        let committed = offsets_so_far(&self.target).map_err(unavailable)?;
+        Ok(GroupState { committed, pending })
+    }
+
+    fn topic_ids(&mut self, topics: &[&str]) -> Result<TopicIds, Missing> {
+        let mut ids = TopicIds::new();
+        if topics.is_empty() {
+            return Ok(ids);
+        }
+        let described = self.admin.describe_topics(topics, self.target.request_timeout_ms);
+        for (name, topic) in described.map_err(unavailable)? {
+            match topic {
+                Ok(topic) => ids.extend([(name, short_id(topic.topic_id))]),
+                Err(error) if matches!(error.kind, ClientErrorKind::UnknownTopic | ClientErrorKind::Denied(_)) => {}
+                Err(error) => return Err(unavailable(error)),
+            }
+        }
+        Ok(ids)
     }
 
     fn partitions(&mut self, topics: &[&str]) -> Result<Vec<TopicPartition>, Missing> {
@@ -132,8 +148,18 @@ impl TransactionLogs for ClusterTransactions {
         &mut self,
         producer: &DescribedTransaction,
         partitions: &[TopicPartition],
-        commits: bool,
+        decision: Decision,
     ) -> Result<(), Missing> {
-        self.client.write_markers(producer, partitions, commits)
+        self.client
+            .write_markers(producer, partitions, decision == Decision::Commit)
+    }
+
+    fn now_ms(&self) -> i64 {
+        self.clock.now_ms()
+    }
+
+    #[allow(clippy::disallowed_methods, reason = "a pause between requests to the brokers")]
+    fn pause(&mut self, ms: u32) {
+        std::thread::sleep(std::time::Duration::from_millis(ms.into()));
     }
 }

@@ -22,6 +22,7 @@ const APP: &str = "torn::service::app";
 const STREAMS: &str = "torn::service::streams";
 pub(super) const BATCH: usize = 10;
 const METRIC: &str = "kafka_streams_torn_commit{";
+const UNCHECKED_METRIC: &str = "kafka_streams_thread_unchecked_topics{";
 const PAUSE: &str = "after-offsets-sent-before-commit=pause";
 
 /// Counts its input directly, and again after a repartition.
@@ -47,16 +48,32 @@ fn app() {
         ("statestore.cache.max.bytes", "0"),
         ("max.input.delay.ms", "200"),
     ];
-    let config = (settings.into_iter().chain(extra.split_once('=')))
-        .fold(config, |config, (key, value)| config.property(key, value).unwrap());
+    let config = (settings
+        .into_iter()
+        .chain(extra.split(' ').filter_map(|setting| setting.split_once('='))))
+    .fold(config, |config, (key, value)| config.property(key, value).unwrap());
     let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
     let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
     streams.start().unwrap();
     let stops = std::path::PathBuf::from(std::env::var("STOP").unwrap());
-    while !streams.wait_for(Duration::from_millis(20), State::is_final) && !stops.exists() {}
-    let (_, status) = prometheus::get(&server.address().to_string(), "/status.json");
-    let status: serde_json::Value = serde_json::from_str(&status).unwrap();
-    println!("status page: {}", status["findings"]);
+    let findings = || {
+        let (_, status) = prometheus::get(&server.address().to_string(), "/status.json");
+        serde_json::from_str::<serde_json::Value>(&status).unwrap()["findings"].to_string()
+    };
+    let mut unchecked = "0".to_owned();
+    while !streams.wait_for(Duration::from_millis(100), State::is_final) && !stops.exists() {
+        let metrics = recorder.render();
+        let line = metrics.lines().find(|line| line.starts_with(UNCHECKED_METRIC));
+        let count = line.and_then(|line| line.rsplit(' ').next()).unwrap_or("0");
+        if count != unchecked {
+            count.clone_into(&mut unchecked);
+            match findings() {
+                shown if shown.contains("Unchecked commits") => println!("unchecked: {count} {shown}"),
+                _ => println!("unchecked: {count}"),
+            }
+        }
+    }
+    println!("status page: {}", findings());
     assert!(streams.close(LIMIT));
     (recorder.render().lines().filter(|line| line.starts_with(METRIC))).for_each(|line| println!("{line}"));
     println!(
@@ -67,15 +84,19 @@ fn app() {
 
 #[test]
 #[ignore = "run by command"]
-fn streams() -> ExitCode {
-    commands::run(STREAMS)
+fn streams() {
+    // The test harness would turn any failure into its own code.
+    let exit = commands::run(STREAMS);
+    if let Some(code) = (1..=u8::MAX).find(|code| ExitCode::from(*code) == exit) {
+        std::process::exit(code.into());
+    }
 }
 
 pub(super) struct Service {
     kafka: &'static Kafka,
     id: String,
     folder: TempDir,
-    /// A setting that replaces one of the application's, as `key=value`.
+    /// The settings that replace the application's, as `key=value`, separated by spaces.
     pub(super) setting: &'static str,
 }
 
@@ -149,10 +170,16 @@ impl Service {
             Ok(running.exit()?.is_some() || ["direct", "total"].into_iter().all(has_all))
         };
         let waited = wait_until("the results", LIMIT, is_done);
+        self.stop(running);
+        assert!(waited.is_ok(), "{:#?}", running.lines());
+    }
+
+    /// Stops the instance, which must not have failed.
+    pub(super) fn stop(&self, running: &mut RunningApp) {
         std::fs::write(self.folder.path().join("stop"), "").unwrap();
         let last = running.wait_for_line(LIMIT, |line| line.starts_with("stopped:"));
         assert!(
-            waited.is_ok() && last.is_ok_and(|line| line.trim() == "stopped:"),
+            last.is_ok_and(|line| line.trim() == "stopped:"),
             "{:#?}",
             running.lines()
         );
@@ -253,15 +280,15 @@ impl Service {
             .unwrap()
     }
 
-    /// Runs a `streams` command, which must exit with `code` and print `text`.
-    pub(super) fn command(&self, words: &str, code: i32, text: &str) {
+    /// Runs a `streams` command, which must exit with `code` and print `text`. Returns its output.
+    pub(super) fn command(&self, words: &str, code: i32, text: &str) -> String {
         let mut running = self.start_command(words);
         let (exit, output) = (running.wait(LIMIT).unwrap(), running.lines().join("\n"));
-        // The test harness turns any failure into its own code.
         assert!(
-            (exit == Exit::Code(0)) == (code == 0) && output.contains(text),
+            exit == Exit::Code(code) && output.contains(text),
             "{words}: {exit:?}\n{output}"
         );
+        output
     }
 
     /// Returns the counts in an output, in its order.

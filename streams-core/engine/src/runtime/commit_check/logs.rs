@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use streams_core_group::__private::LogSlice;
-use streams_core_record::__private::Manifest;
 
 use crate::codec::offset_copy::{short_id, topic_name};
+use crate::fetch::FetchedRecord;
+use crate::membership::codec::fetch::BatchHead;
 use crate::membership::codec::transactions::{ActiveProducer, DescribedTransaction};
 use crate::{GroupOffset, TopicPartition};
 
@@ -28,6 +29,43 @@ impl LogCopy {
             id: short_id(topic_id),
         }
     }
+
+    /// Returns the copy of an application, if its topic exists and may be described.
+    ///
+    /// # Errors
+    /// Fails if the brokers do not respond.
+    pub fn find(application_id: &str, logs: &mut dyn TransactionLogs) -> Result<Option<Self>, Missing> {
+        let topic = topic_name(application_id);
+        Ok(Self::among(&topic, &logs.topic_ids(&[&topic])?))
+    }
+
+    pub(super) fn among(topic: &str, ids: &TopicIds) -> Option<Self> {
+        Some(LogCopy {
+            at: TopicPartition::new(topic, 0),
+            id: *ids.get(topic)?,
+        })
+    }
+}
+
+/// The [stored part](short_id) of each topic's id.
+pub type TopicIds = BTreeMap<String, i64>;
+
+/// The offsets of a group.
+#[derive(Debug)]
+pub struct GroupState {
+    /// The committed ones.
+    pub committed: Vec<GroupOffset>,
+    /// The partitions with a pending offset.
+    pub pending: Vec<TopicPartition>,
+}
+
+/// How a transaction is ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Decision {
+    /// Its records become visible.
+    Commit,
+    /// Its records are discarded.
+    Abort,
 }
 
 /// The reason why a request has no answer.
@@ -36,7 +74,7 @@ pub enum Missing {
     /// The topic or the records were deleted.
     #[error("it was deleted")]
     Deleted,
-    /// A permission is missing, or the brokers do not support the request.
+    /// A permission is missing, the brokers do not support the request, or the response cannot be parsed.
     #[error("{0}")]
     Refused(String),
     /// A later attempt may succeed.
@@ -62,6 +100,9 @@ pub trait TransactionLogs {
     /// Returns the batch headers of each partition from its offset on.
     fn fetch(&mut self, from: &BTreeMap<TopicPartition, i64>, reach: Reach) -> Answers<LogSlice>;
 
+    /// Returns a partition's log start offset.
+    fn start_of(&mut self, at: &TopicPartition) -> Result<i64, Missing>;
+
     /// Returns a partition's high watermark.
     fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing>;
 
@@ -70,11 +111,20 @@ pub trait TransactionLogs {
         partitions.iter().all(|at| matches!(self.end_of(at), Ok(0)))
     }
 
-    /// Returns the manifests in this part of the copy, committed or not.
-    fn manifests(&mut self, at: &TopicPartition, range: Range<i64>) -> Result<Vec<Manifest>, Missing>;
+    /// Passes the records that are left of a range to `visit`. [`Reach::Stable`] omits the aborted ones.
+    fn read(
+        &mut self,
+        at: &TopicPartition,
+        range: Range<i64>,
+        reach: Reach,
+        visit: &mut dyn FnMut(&FetchedRecord<'_>),
+    ) -> Result<(), Missing>;
 
-    /// Returns the group's offsets, and the partitions with a pending offset.
-    fn offsets(&mut self) -> Result<(Vec<GroupOffset>, Vec<TopicPartition>), Missing>;
+    /// Returns the group's offsets.
+    fn offsets(&mut self) -> Result<GroupState, Missing>;
+
+    /// Returns the ids of those topics that exist and may be described.
+    fn topic_ids(&mut self, topics: &[&str]) -> Result<TopicIds, Missing>;
 
     /// Returns the partitions of those topics that exist.
     fn partitions(&mut self, topics: &[&str]) -> Result<Vec<TopicPartition>, Missing>;
@@ -90,6 +140,62 @@ pub trait TransactionLogs {
         &mut self,
         producer: &DescribedTransaction,
         partitions: &[TopicPartition],
-        commits: bool,
+        decision: Decision,
     ) -> Result<(), Missing>;
+
+    /// Returns the time in milliseconds since the Unix epoch.
+    fn now_ms(&self) -> i64;
+
+    /// Waits between two requests.
+    fn pause(&mut self, ms: u32);
+}
+
+pub(super) fn fetch_one(
+    logs: &mut dyn TransactionLogs,
+    at: &TopicPartition,
+    offset: i64,
+    reach: Reach,
+) -> Result<LogSlice, Missing> {
+    let answer = logs.fetch(&BTreeMap::from([(at.clone(), offset)]), reach).remove(at);
+    answer.unwrap_or_else(|| Err(Missing::Unavailable(format!("no response for {at}"))))
+}
+
+/// Passes each batch that is left of a range to `visit`, with the slice that has it. A batch that is not visited is proven to be
+/// deleted: the walk fails if the range is not readable to its end.
+pub(super) fn walk(
+    logs: &mut dyn TransactionLogs,
+    at: &TopicPartition,
+    mut range: Range<i64>,
+    reach: Reach,
+    mut visit: impl FnMut(&LogSlice, &BatchHead),
+) -> Result<(), Missing> {
+    while !range.is_empty() {
+        let slice = match fetch_one(logs, at, range.start, reach) {
+            Err(Missing::Deleted) => match logs.start_of(at)? {
+                start if start > range.start => {
+                    range.start = start;
+                    continue;
+                }
+                _ => return Err(Missing::Deleted),
+            },
+            slice => slice?,
+        };
+        let Some(last) = slice.log.batches.last() else {
+            let readable_end = match reach {
+                Reach::Stable => slice.log.last_stable_offset,
+                Reach::All => slice.log.high_watermark,
+            };
+            if readable_end < range.end {
+                return Err(Missing::Unavailable(format!(
+                    "{at} is readable only up to offset {readable_end}"
+                )));
+            }
+            break;
+        };
+        for batch in slice.log.batches.iter().filter(|batch| batch.first_offset < range.end) {
+            visit(&slice, batch);
+        }
+        range.start = last.last_offset.max(range.start) + 1;
+    }
+    Ok(())
 }

@@ -1,19 +1,19 @@
 //! Keeps a transaction whose marker was lost from being joined to the next one of its producer.
 //!
 //! After an abort or a restart, a partition is written to only when it has no open transaction of this producer. One that the
-//! coordinator has finished is ended by a transaction without records. That commits only if all the open records belong to
-//! manifests that are committed elsewhere. An abort is always safe, because the checks find a commit that it tears.
+//! coordinator has finished is ended by a transaction without records, with the outcome that [`open_records`] has proven.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::CommitChecks;
-use super::commit::{Commit, End};
-use super::logs::{Missing, Reach, TransactionLogs};
-use super::probe::{Prober, walk};
-use super::survey::survey_group;
+use super::ProducerEvent;
+use super::commit::{End, Unknown};
+use super::logs::{Decision, Missing, TransactionLogs};
+use super::open_records::{self, OpenRecords};
+use super::refusals::{Refusals, Request};
+use super::survey::Survey;
+use super::unchecked::Unchecked;
 use crate::TopicPartition;
-use crate::membership::codec::fetch::BatchKind;
 use crate::membership::codec::transactions::DescribedTransaction;
 use crate::output::{ANY_PARTITION, OutputBuffer};
 
@@ -21,157 +21,198 @@ use crate::output::{ANY_PARTITION, OutputBuffer};
 const RETRY_MS: i64 = 2_000;
 
 /// The reason why records cannot be sent.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Blocked {
-    /// A broker has not answered yet.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(super) enum Blocked {
+    /// A broker has not responded yet.
+    #[error("{0}")]
     Waiting(String),
     /// An earlier transaction is open. It can be ended after this one is aborted.
-    Open(String),
+    #[error("an earlier transaction is still open in {0}")]
+    Open(TopicPartition),
     /// A transaction without records may be open, which only a new producer is sure to end.
-    Interrupted(String),
-    /// An earlier transaction is open, and nothing shows how it has ended elsewhere.
-    Unprovable(String),
+    #[error("failed to end a transaction that has lost its marker: {0}")]
+    Interrupted(Missing),
+    /// An earlier transaction is open, and its outcome is unknown.
+    #[error("{0}")]
+    Unproven(String),
+}
+
+impl From<Missing> for Blocked {
+    fn from(missing: Missing) -> Self {
+        Blocked::Waiting(missing.to_string())
+    }
+}
+
+/// The transactions of a producer that its coordinator has finished, but that are still open in some partitions.
+pub(super) struct Lost {
+    producer: DescribedTransaction,
+    open: Vec<OpenRecords>,
+}
+
+/// Whether a transaction without records can run under the producer's id.
+#[derive(Debug, Default, PartialEq, Eq)]
+enum Turn {
+    /// The producer is in a transaction, or not initialized.
+    #[default]
+    Busy,
+    Free,
+    /// Such a transaction has failed, so the producer must be replaced.
+    Interrupted(Missing),
 }
 
 /// The partitions in which an earlier transaction of one producer may be open.
 #[derive(Debug, Default)]
-pub struct LostMarkers {
+pub(super) struct LostMarkers {
     /// The topics that it writes, each with whether its partitions were listed since the last abort or restart.
     topics: BTreeMap<Arc<str>, bool>,
     doubtful: BTreeSet<TopicPartition>,
-    is_between_transactions: bool,
+    turn: Turn,
+    /// Whether all partitions become doubtful after the current transaction.
+    doubts_again: bool,
     /// Whether the pending offsets were ended since the last abort or restart.
     has_ended_offsets: bool,
-    interruption: Option<String>,
     next_ms: i64,
 }
 
 impl LostMarkers {
-    /// Creates the state for a producer that is not initialized yet, and that writes at least these topics.
-    pub fn new<'t>(topics: impl IntoIterator<Item = &'t str>) -> Self {
+    pub(super) fn new<'t>(topics: impl IntoIterator<Item = &'t str>) -> Self {
         LostMarkers {
             topics: topics.into_iter().map(|topic| (topic.into(), false)).collect(),
             ..LostMarkers::default()
         }
     }
 
-    /// Records that the producer was initialized.
-    pub fn restarted(&mut self) {
-        self.interruption = None;
-        self.aborted();
+    /// Returns the topics that the producer writes.
+    pub(super) fn topics(&self) -> impl Iterator<Item = &str> {
+        self.topics.keys().map(|topic| &**topic)
     }
 
-    /// Records that its transaction was aborted.
-    pub fn aborted(&mut self) {
-        self.topics.values_mut().for_each(|is_listed| *is_listed = false);
-        (self.is_between_transactions, self.has_ended_offsets, self.next_ms) = (true, false, i64::MIN);
+    pub(super) fn on_producer(&mut self, event: ProducerEvent) {
+        if matches!(event, ProducerEvent::Initialized | ProducerEvent::Aborted) {
+            self.doubt_all();
+            (self.has_ended_offsets, self.next_ms) = (false, i64::MIN);
+        }
+        match (event, &self.turn) {
+            (ProducerEvent::Destroyed, _) => self.turn = Turn::Busy,
+            (ProducerEvent::Initialized, _) | (_, Turn::Busy) => self.turn = Turn::Free,
+            _ => {}
+        }
     }
 
-    /// Records that its transaction was committed.
-    pub fn committed(&mut self) {
-        self.is_between_transactions = true;
+    fn doubt_all(&mut self) {
+        self.doubts_again = false;
+        for is_listed in self.topics.values_mut() {
+            *is_listed = false;
+        }
     }
 
-    /// Records that the producer is destroyed.
-    pub fn suspend(&mut self) {
-        self.is_between_transactions = false;
+    /// Inspects all partitions again, as soon as the producer is between two transactions.
+    pub(super) fn doubt_again(&mut self) {
+        self.doubts_again = true;
     }
 
-    /// Records that a transaction begins.
-    ///
-    /// # Errors
-    /// Fails if the producer must be replaced first.
-    pub fn begin(&mut self) -> Result<(), Blocked> {
-        self.suspend();
-        self.interruption.clone().map(Blocked::Interrupted).map_or(Ok(()), Err)
+    /// Records that a transaction begins. Fails if the producer must be replaced first.
+    pub(super) fn begin(&mut self) -> Result<(), Blocked> {
+        if let Turn::Interrupted(cause) = &self.turn {
+            return Err(Blocked::Interrupted(cause.clone()));
+        }
+        self.turn = Turn::Busy;
+        Ok(())
     }
 
-    /// Returns whether [`settle`](Self::settle) has work to do now.
-    #[must_use]
-    pub fn is_due(&self, checks: &CommitChecks, now_ms: i64) -> bool {
-        self.may_end() && now_ms >= self.next_ms && (self.has_doubts() || checks.overdue().next().is_some())
-    }
-
-    fn may_end(&self) -> bool {
-        self.is_between_transactions && self.interruption.is_none()
+    /// Returns whether it is time to [look for lost markers](Self::find_lost).
+    pub(super) fn is_due(&self, own: &Unchecked, now_ms: i64) -> bool {
+        self.turn == Turn::Free
+            && now_ms >= self.next_ms
+            && (self.has_doubts() || self.doubts_again || own.overdue().next().is_some())
     }
 
     fn has_doubts(&self) -> bool {
         !self.doubtful.is_empty() || self.topics.values().any(|is_listed| !is_listed)
     }
 
-    /// Ends the producer's earlier transactions that have lost their markers. Call it when it [is due](Self::is_due).
-    ///
-    /// # Errors
-    /// Says why a partition is still in doubt.
-    pub fn settle(
+    /// Like [`find_open`](Self::find_open), between two transactions.
+    pub(super) fn find_lost(
         &mut self,
-        checks: &CommitChecks,
-        (prober, logs): (&mut Prober, &mut dyn TransactionLogs),
+        own: &mut Unchecked,
+        refusals: &mut Refusals,
+        logs: &mut dyn TransactionLogs,
+        now_ms: i64,
+    ) -> Result<Option<Lost>, Blocked> {
+        self.next_ms = now_ms + RETRY_MS;
+        if self.doubts_again {
+            self.doubt_all();
+        }
+        self.doubtful.extend(own.overdue().cloned());
+        self.find_open(own, refusals, logs)
+    }
+
+    /// Writes the lost markers whose outcome is proven. The partitions stay in doubt until the markers are seen there.
+    pub(super) fn replace(
+        &mut self,
+        lost: &Lost,
+        own: &Unchecked,
+        logs: &mut dyn TransactionLogs,
         now_ms: i64,
     ) -> Result<(), Blocked> {
-        self.next_ms = now_ms + RETRY_MS;
-        self.doubtful.extend(checks.overdue().cloned());
-        let Some((producer, open)) = self.find_open(checks, prober, logs)? else {
-            return Ok(());
-        };
-        let commits = own_commits(checks, prober, logs)?.ok_or_else(|| unprovable(&producer, &open))?;
-        let (mut aborted, mut committed) = (Vec::new(), Vec::new());
-        for (at, first) in &open {
-            match is_committed(at, (*first, producer.producer_id), &commits, logs).map_err(waiting)? {
-                true => committed.push(at.clone()),
-                false => aborted.push(at.clone()),
+        let verdicts = open_records::judge(&lost.open, lost.producer.producer_id, own, logs)?;
+        let (mut committed, mut aborted, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
+        for (OpenRecords { at, first }, verdict) in lost.open.iter().zip(verdicts) {
+            match verdict {
+                Ok(Decision::Commit) => committed.push(at.clone()),
+                Ok(Decision::Abort) => aborted.push(at.clone()),
+                Err(reason) => unknown.push(format!("{at} from offset {first} ({reason})")),
             }
         }
         // The coordinator takes one transaction at a time, so the rest waits for the next attempt.
-        let commits = !committed.is_empty();
-        let partitions = if commits { committed } else { aborted };
+        let (partitions, decision, verb) = if !committed.is_empty() {
+            (committed, Decision::Commit, "committing")
+        } else if !aborted.is_empty() {
+            (aborted, Decision::Abort, "aborting")
+        } else {
+            return Err(unproven(&lost.producer, &unknown));
+        };
         let names = Vec::from_iter(partitions.iter().map(ToString::to_string)).join(", ");
-        let verb = if commits { "committing" } else { "aborting" };
         tracing::warn!("Kafka has lost the marker of an earlier transaction in {names}; {verb} it there");
-        self.write_markers(&producer, &partitions, commits, logs)?;
+        self.write_markers(&lost.producer, &partitions, decision, logs)?;
         self.next_ms = now_ms + RETRY_MS / 20;
         Err(Blocked::Waiting(format!("the markers in {names} are not written yet")))
     }
 
-    /// Ends the producer's own pending offsets, if it has any. Call it when offsets have been pending for several seconds.
-    ///
-    /// # Errors
-    /// Fails if the brokers do not answer.
-    pub fn settle_offsets(
-        &mut self,
-        checks: &CommitChecks,
-        (prober, logs): (&mut Prober, &mut dyn TransactionLogs),
-    ) -> Result<(), Blocked> {
-        if !self.may_end() || self.has_ended_offsets {
+    /// Ends the producer's own pending offsets, if it has any and their outcome is proven.
+    pub(super) fn settle_offsets(&mut self, own: &Unchecked, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
+        let Some(copy) = own.copy() else { return Ok(()) };
+        if self.turn != Turn::Free || self.has_ended_offsets {
             return Ok(());
         }
-        let producer = logs.describe(&checks.transactional_id).map_err(waiting)?;
-        let Some(commits) = own_commits(checks, prober, logs)?.filter(|_| is_finished(&producer)) else {
+        let producer = logs.describe(own.transactional_id())?;
+        if !is_finished(&producer) {
             return Ok(());
-        };
-        let last = commits.last();
-        let commits = last.is_some_and(|last| last.offsets == End::Open && last.is_committed());
+        }
+        let mut survey = Survey::of_group(copy, logs)?;
+        own.add_reports(&mut survey.commits);
+        let decision = outcome_of_offsets(&survey, own.transactional_id());
+        let decision = decision.map_err(|reason| Blocked::Unproven(reason.to_string()))?;
         self.has_ended_offsets = true;
-        self.write_markers(&producer, &[], commits, logs)
+        self.write_markers(&producer, &[], decision, logs)
     }
 
     fn write_markers(
         &mut self,
         producer: &DescribedTransaction,
         partitions: &[TopicPartition],
-        commits: bool,
+        decision: Decision,
         logs: &mut dyn TransactionLogs,
     ) -> Result<(), Blocked> {
-        logs.write_markers(producer, partitions, commits).map_err(|cause| {
-            let cause = format!("failed to end a transaction that has lost its marker: {cause}");
-            self.interruption = Some(cause.clone());
-            Blocked::Interrupted(cause)
-        })
+        if let Err(cause) = logs.write_markers(producer, partitions, decision) {
+            self.turn = Turn::Interrupted(cause.clone());
+            return Err(Blocked::Interrupted(cause));
+        }
+        Ok(())
     }
 
     /// Returns whether an output buffer has a record for a partition that is in doubt.
-    pub fn holds_back(&mut self, outbox: &OutputBuffer) -> bool {
+    pub(super) fn holds_back(&mut self, outbox: &OutputBuffer) -> bool {
         for topic in outbox.topic_names() {
             if !self.topics.contains_key(topic) {
                 self.topics.insert(Arc::clone(topic), false);
@@ -189,140 +230,124 @@ impl LostMarkers {
             })
     }
 
-    /// Asks about the doubtful partitions again, within a transaction.
-    ///
-    /// # Errors
-    /// Says why a partition is still in doubt.
-    pub fn inspect(
+    /// Inspects the doubtful partitions within a transaction. The error says why one is still in doubt.
+    pub(super) fn inspect(
         &mut self,
-        checks: &CommitChecks,
-        (prober, logs): (&mut Prober, &mut dyn TransactionLogs),
+        own: &mut Unchecked,
+        refusals: &mut Refusals,
+        logs: &mut dyn TransactionLogs,
     ) -> Result<(), Blocked> {
         match self
-            .find_open(checks, prober, logs)?
-            .and_then(|(_, mut open)| open.pop_first())
+            .find_open(own, refusals, logs)?
+            .and_then(|mut lost| lost.open.pop())
         {
-            Some((at, _)) => Err(Blocked::Open(format!("an earlier transaction is still open in {at}"))),
+            Some(open) => Err(Blocked::Open(open.at)),
             None => Ok(()),
         }
     }
 
-    /// Clears the partitions without an open transaction. Returns those with one that the coordinator has finished, each with its
-    /// first offset, or `None` if no doubt is left.
+    /// Clears the partitions without an open transaction. Returns those with one that the coordinator has finished, or `None` if
+    /// no doubt is left.
     fn find_open(
         &mut self,
-        checks: &CommitChecks,
-        prober: &mut Prober,
+        own: &mut Unchecked,
+        refusals: &mut Refusals,
         logs: &mut dyn TransactionLogs,
-    ) -> Result<Option<(DescribedTransaction, BTreeMap<TopicPartition, i64>)>, Blocked> {
-        // The coordinator is asked first, so that every marker that it has written is seen.
-        let listed = logs.describe(&checks.transactional_id).and_then(|producer| {
-            let unlisted = self.topics.iter().filter(|(_, is_listed)| !**is_listed);
-            let unlisted = Vec::from_iter(unlisted.map(|(topic, _)| &**topic));
-            Ok((producer, logs.partitions(&unlisted)?))
-        });
-        if let Err(Missing::Unavailable(cause)) = listed {
-            return Err(Blocked::Waiting(cause));
-        }
-        self.topics.values_mut().for_each(|is_listed| *is_listed = true);
-        let (producer, partitions) = match listed {
-            Ok(listed) => listed,
+    ) -> Result<Option<Lost>, Blocked> {
+        self.list_partitions(logs)?;
+        // The coordinator comes before the partitions, so that every marker that it has written is seen.
+        let producer = match logs.describe(own.transactional_id()) {
+            Ok(producer) => producer,
+            Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
             Err(missing) => {
-                prober.skip(LostMarkers::ALL_TOPICS, &missing);
-                self.doubtful.clear();
+                refusals.note(Request::Describe(own.transactional_id().to_owned()), &missing);
+                for at in std::mem::take(&mut self.doubtful) {
+                    own.lost_sight_of(&at);
+                }
+                own.forget_failed();
                 return Ok(None);
             }
         };
-        self.doubtful.extend(partitions);
-        self.doubtful.retain(|at| !prober.skipped().contains_key(&*at.topic));
-        let (mut open, mut cause) = (BTreeMap::new(), "a partition's leader has not answered".to_owned());
+        let (mut open, mut cause) = (Vec::new(), "a partition's leader has not responded".to_owned());
         for (at, answer) in logs.producers(&Vec::from_iter(self.doubtful.iter().cloned())) {
-            let own = answer.map(|all| all.into_iter().find(|own| own.producer_id == producer.producer_id));
-            match own {
-                Ok(Some(own)) if own.txn_start_offset >= 0 => drop(open.insert(at, own.txn_start_offset)),
-                Err(Missing::Unavailable(reason)) => cause = reason,
-                other => {
-                    other.err().iter().for_each(|missing| prober.skip(&at.topic, missing));
+            match answer.map(|all| all.into_iter().find(|one| one.producer_id == producer.producer_id)) {
+                Ok(Some(found)) if found.txn_start_offset >= 0 => open.push(OpenRecords {
+                    at,
+                    first: found.txn_start_offset,
+                }),
+                Ok(_) => {
                     self.doubtful.remove(&at);
+                    own.found_closed(at);
+                }
+                Err(Missing::Unavailable(reason)) => cause = reason,
+                Err(missing) => {
+                    refusals.note(Request::Producers(Arc::clone(&at.topic)), &missing);
+                    self.doubtful.remove(&at);
+                    own.lost_sight_of(&at);
                 }
             }
         }
-        match (self.doubtful.is_empty(), open.is_empty()) {
-            (true, _) => Ok(None),
-            (false, true) => Err(Blocked::Waiting(cause)),
-            (false, false) if is_finished(&producer) => Ok(Some((producer, open))),
-            (false, false) if producer.state.starts_with("Prepare") => Err(Blocked::Waiting(
+        match open.first() {
+            None if self.doubtful.is_empty() => {
+                own.forget_failed();
+                Ok(None)
+            }
+            None => Err(Blocked::Waiting(cause)),
+            Some(_) if is_finished(&producer) => Ok(Some(Lost { producer, open })),
+            Some(_) if producer.state.starts_with("Prepare") => Err(Blocked::Waiting(
                 "the markers of the last transaction are not written yet".to_owned(),
             )),
-            (false, false) => Err(Blocked::Open("an earlier transaction is still open".to_owned())),
+            Some(first) => Err(Blocked::Open(first.at.clone())),
         }
     }
 
-    /// Stands for every topic among the [skipped](Prober::skipped) ones, if the brokers do not describe transactions.
-    pub const ALL_TOPICS: &'static str = "lost markers in all topics";
+    /// Adds the partitions of the topics that are not listed yet to the doubtful ones.
+    fn list_partitions(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
+        let unlisted = self.topics.iter().filter(|(_, is_listed)| !**is_listed);
+        match logs.partitions(&Vec::from_iter(unlisted.map(|(topic, _)| &**topic))) {
+            Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
+            listed => self.doubtful.extend(listed.unwrap_or_default()),
+        }
+        for is_listed in self.topics.values_mut() {
+            *is_listed = true;
+        }
+        Ok(())
+    }
 }
 
 fn is_finished(producer: &DescribedTransaction) -> bool {
     ["Empty", "CompleteCommit", "CompleteAbort"].contains(&&*producer.state)
 }
 
-fn waiting(missing: Missing) -> Blocked {
-    Blocked::Waiting(missing.to_string())
-}
-
-/// Returns the producer's unchecked commits, or `None` if it may have committed without a manifest.
-fn own_commits(
-    checks: &CommitChecks,
-    prober: &mut Prober,
-    logs: &mut dyn TransactionLogs,
-) -> Result<Option<Vec<Commit>>, Blocked> {
-    let Some(copy) = &checks.copy else { return Ok(None) };
-    let (mut commits, offsets) = match survey_group(copy, prober, logs) {
-        Ok(found) => found,
-        Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
-        Err(_) => return Ok(None),
-    };
-    commits.retain(|commit| commit.manifest.transactional_id == checks.transactional_id);
-    checks.add_successes(&mut commits);
-    Ok(offsets.have_manifests().then_some(commits))
-}
-
-/// Returns whether all records of a producer from an offset on belong to transactions that are committed elsewhere.
-fn is_committed(
-    at: &TopicPartition,
-    (first, producer_id): (i64, i64),
-    commits: &[Commit],
-    logs: &mut dyn TransactionLogs,
-) -> Result<bool, Missing> {
-    let outputs = commits.iter().filter(|commit| commit.is_committed());
-    let outputs = outputs.flat_map(|commit| &commit.manifest.outputs);
-    let ranges = Vec::from_iter(
-        outputs
-            .filter(|output| output.at == *at)
-            .map(|own| own.first..=own.last),
-    );
-    let is_covered = |offset| ranges.iter().any(|range| range.contains(&offset));
-    let mut are_all_covered = is_covered(first);
-    if are_all_covered {
-        let end = logs.end_of(at)?;
-        walk(at, (first, end - 1), Reach::All, logs, |slice| {
-            let mut own = slice
-                .log
-                .batches
-                .iter()
-                .filter(|batch| batch.producer_id == producer_id);
-            are_all_covered &= own.all(|batch| batch.kind != BatchKind::Transactional || is_covered(batch.last_offset));
-        })?;
+/// Returns the outcome of the offsets that a producer may have left pending. They belong to its last transaction.
+fn outcome_of_offsets(survey: &Survey, transactional_id: &str) -> Result<Decision, Unknown> {
+    if survey.manifests.refusal.is_some() {
+        return Err(Unknown::Unreadable);
     }
-    Ok(are_all_covered)
+    let mut commits = survey.commits.iter();
+    if let Some(last) = commits.rfind(|commit| commit.manifest.transactional_id == transactional_id)
+        // The group does not list a pending offset if it is the first of its partition.
+        && matches!(last.offsets(), End::Open | End::Unknown(Unknown::NoOffset))
+    {
+        return last.outcome();
+    }
+    // Where offsets have marks, a transaction without a manifest has no records. Its task derives the offsets again.
+    if survey
+        .offsets
+        .pending
+        .iter()
+        .all(|at| survey.offsets.marks(at).is_some())
+    {
+        return Ok(Decision::Abort);
+    }
+    Err(Unknown::NoManifest)
 }
 
-fn unprovable(producer: &DescribedTransaction, open: &BTreeMap<TopicPartition, i64>) -> Blocked {
-    let places = Vec::from_iter(open.iter().map(|(at, first)| format!("{at} from offset {first}")));
-    Blocked::Unprovable(format!(
-        "Kafka has lost the marker of a transaction of {} in {}. The next transaction would decide its records, and no \
-         manifest shows whether they were committed. Read them with `read_uncommitted`, and see the runbook \"Torn commit\". \
-         Aborting them with `streams txn abort` loses them, even if the rest of the transaction is committed",
+fn unproven(producer: &DescribedTransaction, places: &[String]) -> Blocked {
+    Blocked::Unproven(format!(
+        "Kafka has lost the marker of a transaction of {}, and its outcome is unknown in {}. The next transaction would decide \
+         its records. Read them with `read_uncommitted`, and see the runbook \"Torn commit\". Aborting them with \
+         `streams txn abort` loses them, even if the rest of the transaction is committed",
         producer.transactional_id,
         places.join(", ")
     ))

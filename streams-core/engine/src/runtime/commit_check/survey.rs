@@ -1,201 +1,254 @@
-//! Reads the manifests that are not checked yet, and compares them with the group's offsets.
+//! Reads the manifests in the copy of the offsets, and selects those that are not checked yet.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::Arc;
 
-use streams_core_record::__private::{CommitMarks, InputRange, Manifest};
+use streams_core_record::__private::Manifest;
 
-use super::commit::{Commit, End};
-use super::logs::{LogCopy, Missing, TransactionLogs};
-use super::probe::Prober;
-use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use super::commit::{Commit, End, Search, Unknown};
+use super::logs::{Decision, LogCopy, Missing, Reach, TransactionLogs};
+use super::offsets::Offsets;
+use super::probe::probe;
+use super::refusals::{Refusals, Request};
+use crate::Headers;
+use crate::test_driver::LogRecord;
 
 /// How far back from the end of the copy the last manifest of an input without marks is searched for, in offsets.
-const UNMARKED_OFFSETS: i64 = 20_000;
+pub(super) const UNMARKED_OFFSETS: i64 = 20_000;
 /// The same for new inputs without records, as after a change of the topology. No commit can have lost or repeated one of theirs.
 const EMPTY_OFFSETS: i64 = 1_000;
 
-/// Committed offsets, with what their metadata says about the copy.
+/// Returns a manifest as a record for the copy.
+pub(super) fn record_of(manifest: &Manifest, now_ms: i64) -> LogRecord {
+    let (key, value) = manifest.encode();
+    LogRecord {
+        offset: 0,
+        timestamp_ms: now_ms,
+        key: Some(key.into_bytes()),
+        value: Some(value),
+        headers: Headers::from_iter([(Manifest::TOPIC_IDS_HEADER, Some(&manifest.encode_topic_ids()[..]))]),
+    }
+}
+
+/// The manifests in a part of the copy, committed or not.
 #[derive(Debug, Default)]
-pub struct Offsets {
-    /// Each partition with an offset: that offset, whether the copy has it, and its marks.
-    known: BTreeMap<TopicPartition, (i64, bool, Option<CommitMarks>)>,
-    /// The partitions of interest; `None` means all.
-    only: Option<BTreeSet<TopicPartition>>,
-    pending: BTreeSet<TopicPartition>,
+pub(super) struct Manifests {
+    pub(super) by_position: BTreeMap<i64, Manifest>,
+    /// The position of the manifest at each offset. A retry writes a manifest twice.
+    pub(super) positions: BTreeMap<i64, i64>,
+    /// The reason why some cannot be read.
+    pub(super) refusal: Option<Missing>,
 }
 
-impl Offsets {
-    pub(super) fn of_inputs(committed: &[(TopicPartition, Option<(i64, String)>)], copy: &LogCopy) -> Self {
-        let mut offsets = Offsets {
-            only: Some(committed.iter().map(|(at, _)| at.clone()).collect()),
-            ..Offsets::default()
-        };
-        for (at, found) in committed {
-            (found.iter()).for_each(|(offset, metadata)| offsets.add(at.clone(), *offset, metadata, copy));
+impl Manifests {
+    pub(super) fn read(copy: &LogCopy, range: Range<i64>, logs: &mut dyn TransactionLogs) -> Result<Self, Missing> {
+        let mut found = Manifests::default();
+        if range.is_empty() {
+            return Ok(found);
         }
-        offsets
-    }
-
-    fn of_group(copy: &LogCopy, logs: &mut dyn TransactionLogs) -> Result<Self, Missing> {
-        let (found, pending) = logs.offsets()?;
-        let mut offsets = Offsets {
-            pending: pending.into_iter().collect(),
-            ..Offsets::default()
-        };
-        for found in found {
-            let at = TopicPartition::new(found.topic, found.partition);
-            offsets.add(at, found.offset, &found.metadata, copy);
+        let read = logs.read(
+            &copy.at,
+            range,
+            Reach::All,
+            &mut |record| match Manifest::of_record(record) {
+                Ok(Some(manifest)) => {
+                    found.positions.insert(record.offset, manifest.position);
+                    found.by_position.insert(manifest.position, manifest);
+                }
+                Ok(None) => {}
+                Err(error) => found.refusal = Some(Missing::Refused(format!("offset {}: {error}", record.offset))),
+            },
+        );
+        match read {
+            Err(unavailable @ Missing::Unavailable(_)) => return Err(unavailable),
+            Err(missing) => found.refusal = Some(missing),
+            Ok(()) => {}
         }
-        Ok(offsets)
+        Ok(found)
     }
 
-    fn add(&mut self, at: TopicPartition, offset: i64, metadata: &str, copy: &LogCopy) {
-        let metadata = CommitMetadata::decode(metadata).unwrap_or_default();
-        let is_copied = metadata.is_copied_to(copy.id);
-        let marks = CommitMarks::of(&metadata).filter(|_| is_copied);
-        self.known.insert(at, (offset, is_copied, marks));
+    /// Returns the selected transactions in the order of the copy, with what the offsets and the other manifests show.
+    pub(super) fn commits(&self, offsets: &Offsets, is_selected: impl Fn(&Manifest) -> bool) -> Vec<Commit> {
+        let inputs = self.by_position.values().flat_map(|manifest| &manifest.inputs);
+        let built_on = BTreeSet::from_iter(inputs.filter_map(|input| input.previous));
+        let found_at = BTreeMap::from_iter(self.positions.iter().map(|(offset, position)| (*position, *offset)));
+        let mut commits = Vec::<Commit>::new();
+        for manifest in self.by_position.values().filter(|manifest| is_selected(manifest)) {
+            let mut commit = Commit::new(manifest.clone());
+            commit.reported = built_on.contains(&manifest.position).then_some(Decision::Commit);
+            commit.manifest_offset = found_at.get(&manifest.position).copied();
+            commit.search = Search::WholeLog;
+            offsets.judge(&mut commit);
+            if commit.is_committed() {
+                for earlier in &mut commits {
+                    earlier.compare_with(manifest);
+                }
+            }
+            commits.push(commit);
+        }
+        commits
     }
 
-    pub(super) fn offset(&self, at: &TopicPartition) -> Option<i64> {
-        self.known.get(at).map(|(offset, ..)| *offset)
+    /// Returns the positions that the offsets' marks have not passed, and the last one of each input without marks.
+    fn unchecked(&self, offsets: &Offsets) -> BTreeSet<i64> {
+        let (mut positions, mut last) = (BTreeSet::new(), BTreeMap::new());
+        for manifest in self.by_position.values() {
+            if offsets.is_unchecked(manifest) {
+                positions.insert(manifest.position);
+            }
+            for input in &manifest.inputs {
+                let is_wanted = offsets.only.as_ref().is_none_or(|only| only.contains(&input.at));
+                if is_wanted && offsets.marks(&input.at).is_none() {
+                    last.insert(&input.at, manifest.position);
+                }
+            }
+        }
+        positions.extend(last.into_values());
+        positions
     }
 
-    /// Returns the marks of a partition's offset, if they refer to the current copy.
+    /// Returns the positions of the repairs, and of each producer's last transaction in each partition. A marker that is still
+    /// missing belongs to one of those, even if the checks have passed it while they could not read its partition.
+    fn latest(&self) -> BTreeSet<i64> {
+        let (mut positions, mut last) = (BTreeSet::new(), BTreeMap::new());
+        for manifest in self.by_position.values() {
+            if !manifest.repairs.is_empty() {
+                positions.insert(manifest.position);
+            }
+            for output in &manifest.outputs {
+                last.insert((&manifest.transactional_id, &output.at), manifest.position);
+            }
+        }
+        positions.extend(last.into_values());
+        positions
+    }
+}
+
+/// The transactions of a group, or of some of its inputs, that may be torn.
+#[derive(Debug, Default)]
+pub struct Survey {
+    /// In the order of the copy.
+    pub(super) commits: Vec<Commit>,
+    pub(super) manifests: Manifests,
+    pub(super) offsets: Offsets,
+    pub(super) refusals: Refusals,
+    /// The end of the copy.
+    pub(super) end: i64,
+}
+
+impl Survey {
+    /// Reads the unchecked transactions of these offsets, without probing them.
+    pub(super) fn read(copy: &LogCopy, offsets: Offsets, logs: &mut dyn TransactionLogs) -> Result<Self, Missing> {
+        let mut survey = Survey {
+            offsets,
+            ..Survey::default()
+        };
+        match logs.end_of(&copy.at) {
+            Ok(end) => {
+                survey.end = end;
+                survey.manifests = Manifests::read(copy, survey.first_position(logs).max(0)..end, logs)?;
+            }
+            Err(unavailable @ Missing::Unavailable(_)) => return Err(unavailable),
+            Err(missing) => survey.manifests.refusal = Some(missing),
+        }
+        if let Some(refusal) = &survey.manifests.refusal {
+            survey
+                .refusals
+                .note(Request::Manifests(Arc::clone(&copy.at.topic)), refusal);
+        }
+        survey.select(&survey.manifests.unchecked(&survey.offsets));
+        Ok(survey)
+    }
+
+    fn select(&mut self, positions: &BTreeSet<i64>) {
+        let is_selected = |manifest: &Manifest| positions.contains(&manifest.position);
+        self.commits = self.manifests.commits(&self.offsets, is_selected);
+    }
+
+    fn first_position(&self, logs: &mut dyn TransactionLogs) -> i64 {
+        let Survey { offsets, end, .. } = self;
+        let mut back = UNMARKED_OFFSETS;
+        if let Some(only) = &offsets.only {
+            let unmarked = Vec::from_iter(only.iter().filter(|at| offsets.marks(at).is_none()).cloned());
+            let are_new = unmarked.iter().all(|at| !offsets.known.contains_key(at));
+            if unmarked.is_empty() {
+                back = 0;
+            } else if *end > EMPTY_OFFSETS && are_new && logs.are_empty(&unmarked) {
+                back = EMPTY_OFFSETS;
+            }
+        }
+        let marks = offsets.known.values().filter_map(|found| found.marks);
+        marks.map(|marks| marks.checked).fold(end - back, i64::min)
+    }
+
+    /// Probes the transactions of a whole group, which may be running.
+    ///
+    /// # Errors
+    /// Fails if the offsets cannot be read, or a broker does not respond.
+    pub fn of_group(copy: &LogCopy, logs: &mut dyn TransactionLogs) -> Result<Self, Missing> {
+        let mut survey = Survey::read(copy, Offsets::of_group(copy, logs)?, logs)?;
+        let unchecked = BTreeSet::from_iter(survey.commits.iter().map(|commit| commit.manifest.position));
+        survey.select(&(&unchecked | &survey.manifests.latest()));
+        probe(&mut survey.commits, &copy.at, &mut survey.refusals, logs)?;
+        // A transaction may have committed since the offsets were read.
+        survey.offsets = Offsets::of_group(copy, logs)?;
+        for commit in &mut survey.commits {
+            survey.offsets.judge(commit);
+        }
+        let matters = |commit: &Commit| commit.is_committed() || unchecked.contains(&commit.manifest.position);
+        survey.commits.retain(matters);
+        Ok(survey)
+    }
+
+    /// Returns the torn commits that are not repaired.
+    pub fn torn(&self) -> impl Iterator<Item = &Commit> {
+        Commit::torn(&self.commits)
+    }
+
+    /// Returns the transactions that are committed in one place and still open in another.
+    pub fn unfinished(&self) -> impl Iterator<Item = &Commit> {
+        self.open().filter(|commit| commit.is_committed())
+    }
+
+    pub(super) fn open(&self) -> impl Iterator<Item = &Commit> {
+        self.commits.iter().filter(|commit| commit.is_open())
+    }
+
+    /// Describes the outcomes that no check has seen, and that can no longer be seen.
+    pub(super) fn unknown(&self) -> Vec<String> {
+        let mut unknown = BTreeSet::new();
+        let is_unchecked = |commit: &&Commit| commit.is_committed() && self.offsets.is_unchecked(&commit.manifest);
+        for commit in self.commits.iter().filter(is_unchecked) {
+            let position = commit.manifest.position;
+            for (output, end) in commit.outputs() {
+                match end {
+                    End::Unknown(reason) if reason != Unknown::Unreadable => {
+                        unknown.insert(format!("transaction {position} in {} ({reason})", output.at));
+                    }
+                    _ => {}
+                }
+            }
+            for input in &commit.manifest.inputs {
+                if let (Some(previous), Some(marks)) = (input.previous, self.offsets.marks(&input.at))
+                    && marks.checked <= previous
+                    && !self.manifests.by_position.contains_key(&previous)
+                {
+                    unknown.insert(format!("transaction {previous} ({})", Unknown::Deleted));
+                }
+            }
+        }
+        for at in &self.offsets.pending {
+            if self.open().all(|commit| commit.manifest.input(at).is_none()) {
+                unknown.insert(format!("the pending offset of {at} (no manifest lists it)"));
+            }
+        }
+        unknown.into_iter().collect()
+    }
+
+    /// Returns the topics that cannot be checked, each with the reason.
     #[must_use]
-    pub fn marks(&self, at: &TopicPartition) -> Option<CommitMarks> {
-        self.known.get(at)?.2
+    pub fn skipped(&self) -> BTreeMap<String, String> {
+        self.refusals.by_topic()
     }
-
-    /// Returns whether the offsets were committed by a version that writes manifests, or there are none.
-    pub(super) fn have_manifests(&self) -> bool {
-        self.known.is_empty() || self.known.values().any(|(.., marks)| marks.is_some())
-    }
-
-    /// Returns whether the partitions of interest that have no marks have neither an offset nor a record.
-    fn are_unmarked_empty(&self, logs: &mut dyn TransactionLogs) -> bool {
-        let Some(only) = &self.only else { return false };
-        let unmarked = Vec::from_iter(only.iter().filter(|at| self.marks(at).is_none()).cloned());
-        unmarked.iter().all(|at| self.offset(at).is_none()) && logs.are_empty(&unmarked)
-    }
-
-    fn includes(&self, at: &TopicPartition) -> bool {
-        self.only.as_ref().is_none_or(|only| only.contains(at))
-    }
-
-    /// Returns how a transaction has ended for the offset of one of its inputs.
-    #[must_use]
-    pub fn end_of(&self, position: i64, input: &InputRange) -> End {
-        let is_behind = match self.known.get(&input.at) {
-            Some((.., Some(marks))) if marks.commit == position => return End::Committed,
-            Some((.., Some(marks))) => marks.commit < position,
-            // A release without manifests has committed it.
-            Some((offset, true, None)) => *offset < input.to,
-            // The audit reports offsets that are lost or were set manually.
-            Some((_, false, None)) | None => false,
-        };
-        match is_behind {
-            true if self.pending.contains(&input.at) => End::Open,
-            true => End::Aborted,
-            false => End::Unknown,
-        }
-    }
-
-    fn judge(&self, commit: &mut Commit) {
-        let Manifest { position, inputs, .. } = &commit.manifest;
-        let has = |end: &End| inputs.iter().any(|input| self.end_of(*position, input) == *end);
-        let found = [End::Aborted, End::Committed, End::Open].into_iter().find(has);
-        if !commit.is_replaced {
-            commit.offsets = found.unwrap_or(End::Unknown);
-        }
-    }
-}
-
-/// Returns the unchecked transactions of these offsets in the order of the copy, and the end of the copy.
-pub(super) fn read(
-    copy: &LogCopy,
-    offsets: &Offsets,
-    logs: &mut dyn TransactionLogs,
-) -> Result<(Vec<Commit>, i64), Missing> {
-    let end = logs.end_of(&copy.at)?;
-    let unmarked = match end > EMPTY_OFFSETS && offsets.are_unmarked_empty(logs) {
-        true => end - EMPTY_OFFSETS,
-        false => end - UNMARKED_OFFSETS,
-    };
-    let from_of = |at| offsets.marks(at).map_or(unmarked, |marks| marks.checked);
-    let from = match &offsets.only {
-        Some(only) => only.iter().map(from_of).min().unwrap_or(end),
-        None => offsets.known.keys().map(from_of).fold(unmarked, i64::min),
-    };
-    let mut manifests = match from.max(0)..end {
-        range if range.is_empty() => Vec::new(),
-        range => logs.manifests(&copy.at, range)?,
-    };
-    manifests.sort_by_key(|manifest| manifest.position);
-    let (mut built_on, mut last) = (BTreeSet::new(), BTreeMap::new());
-    for manifest in &manifests {
-        for input in &manifest.inputs {
-            built_on.insert(input.previous);
-            last.insert(input.at.clone(), manifest.position);
-        }
-    }
-    manifests.retain(|manifest| {
-        let mut inputs = manifest.inputs.iter().filter(|input| offsets.includes(&input.at));
-        inputs.any(|input| match offsets.marks(&input.at) {
-            Some(marks) => marks.checked <= manifest.position,
-            None => last.get(&input.at) == Some(&manifest.position),
-        })
-    });
-    let commits = manifests.into_iter().map(|manifest| {
-        let mut commit = Commit::new(manifest);
-        commit.has_succeeded = built_on.contains(&commit.manifest.position);
-        commit.is_urgent = true;
-        offsets.judge(&mut commit);
-        commit
-    });
-    let mut commits = Vec::from_iter(commits);
-    for index in 0..commits.len() {
-        let (earlier, later) = commits.split_at_mut(index);
-        if let Some(later) = later.first().filter(|later| later.is_committed()) {
-            let doubtful = earlier.iter_mut().filter(|commit| !commit.has_succeeded);
-            doubtful.for_each(|commit| commit.compare_with(&later.manifest));
-        }
-    }
-    Ok((commits, end))
-}
-
-/// Reads the offsets again if they would make one of these probed commits torn or open. A thread that has lost its tasks
-/// without knowing it has offsets from before their new owner's commits. Returns whether any were outdated.
-pub(super) fn confirm_offsets(commits: &mut [Commit], copy: &LogCopy, logs: &mut dyn TransactionLogs) -> bool {
-    let is_doubtful = |commit: &&mut Commit| {
-        commit.is_committed() && !commit.is_replaced && matches!(commit.offsets, End::Aborted | End::Open)
-    };
-    let (mut offsets, mut are_outdated) = (None, false);
-    for commit in commits.iter_mut().filter(is_doubtful) {
-        match offsets.get_or_insert_with(|| Offsets::of_group(copy, logs)) {
-            Ok(offsets) => offsets.judge(commit),
-            Err(_) => commit.offsets = End::Open,
-        }
-        are_outdated |= commit.offsets != End::Aborted;
-    }
-    are_outdated
-}
-
-/// Probes the unchecked transactions of a whole group, which may be running. Also returns its offsets.
-///
-/// # Errors
-/// Fails if the manifests or the offsets cannot be read, or a broker does not answer.
-pub fn survey_group(
-    copy: &LogCopy,
-    prober: &mut Prober,
-    logs: &mut dyn TransactionLogs,
-) -> Result<(Vec<Commit>, Offsets), Missing> {
-    let (mut commits, _) = read(copy, &Offsets::of_group(copy, logs)?, logs)?;
-    if let Some(cause) = prober.probe(&mut commits, &copy.at, logs) {
-        return Err(Missing::Unavailable(cause));
-    }
-    // A transaction may have committed since the offsets were read.
-    let offsets = Offsets::of_group(copy, logs)?;
-    commits.iter_mut().for_each(|commit| offsets.judge(commit));
-    Ok((commits, offsets))
 }

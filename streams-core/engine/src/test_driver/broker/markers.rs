@@ -1,14 +1,16 @@
 //! Markers that are lost or wrong, and the in-memory broker's answers to the checks that find them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use streams_core_group::__private::LogSlice;
-use streams_core_record::__private::Manifest;
 
 use super::{MemoryBroker, PendingOffsets, producer_of};
+use crate::codec::offset_copy::short_id;
+use crate::fetch::{FetchedRecord, PartitionId};
 use crate::membership::codec::transactions::{ActiveProducer, DescribedTransaction};
-use crate::runtime::commit_check::{Missing, Reach, TransactionLogs};
+use crate::runtime::commit_check::{Decision, GroupState, Missing, Reach, TopicIds, TransactionLogs};
+use crate::test_driver::{Log, batch_of};
 use crate::{GroupOffset, TopicPartition};
 
 /// The end of one transaction in one partition.
@@ -24,13 +26,21 @@ pub struct Marker {
     pub(super) offsets: PendingOffsets,
 }
 
-/// The markers that were not written as decided.
+/// The markers that were not written as decided, and the other faults that the checks meet.
 #[derive(Debug, Default)]
 pub(super) struct Faults {
     /// Their transactions are open until the producer's next marker in the same place.
     pub(super) lost: Vec<Marker>,
     /// Their transactions have ended the other way.
     wrong: Vec<Marker>,
+    /// The topics that may not be read.
+    denied: BTreeSet<String>,
+    /// Whether the partitions' leaders do not respond.
+    is_down: bool,
+    /// How often each topic was deleted and created again.
+    recreated: BTreeMap<String, i64>,
+    /// The sum of all pauses.
+    waited_ms: i64,
 }
 
 /// What happens to a marker.
@@ -73,6 +83,9 @@ impl MemoryBroker {
 pub struct MemoryTransactions<'b>(pub &'b mut MemoryBroker);
 
 impl MemoryTransactions<'_> {
+    /// The id of each topic that was never recreated.
+    pub const TOPIC_ID: [u8; 16] = [1; 16];
+
     /// Like [`MemoryBroker::write_marker`], with a fate that depends on the marker.
     pub fn send_marker(&mut self, which: usize, fate: impl FnOnce(&Marker, &MemoryBroker) -> MarkerFate) -> bool {
         let Some(marker) = self.0.take_marker(which) else {
@@ -102,22 +115,49 @@ impl MemoryTransactions<'_> {
         wrong.filter(move |marker| marker.at.is_some() || marker.offsets.iter().any(is_current))
     }
 
-    /// Writes the lost markers, as an operator would.
-    pub fn write_lost(&mut self) {
-        for marker in std::mem::take(&mut self.0.faults.lost) {
-            let commits = marker.commits;
-            self.0.end_one(marker, commits);
+    /// Aborts the transactions that have lost an abort marker, as `streams txn abort` does.
+    pub fn abort_lost(&mut self) {
+        for marker in Vec::from_iter(self.0.faults.lost.extract_if(.., |marker| !marker.commits)) {
+            self.0.end_one(marker, false);
         }
     }
 
-    /// Makes it as if no commit had been aborted anywhere. Readers that have passed its records miss them.
-    pub fn repair(&mut self) {
-        for marker in Vec::from_iter(self.0.faults.wrong.extract_if(.., |marker| marker.commits)) {
-            match marker.at.and_then(|at| self.0.log_mut(&at)) {
-                Some(log) => log.commit_aborted(marker.number),
-                None => self.0.take_offsets(marker.offsets),
-            }
+    /// Forgets which commits were torn, after a repair. The logs do not change.
+    pub fn forget_torn(&mut self) {
+        self.0.faults.wrong.clear();
+    }
+
+    /// Sets the topics that the checks may not read.
+    pub fn deny_read<'t>(&mut self, topics: impl IntoIterator<Item = &'t str>) {
+        self.0.faults.denied = topics.into_iter().map(str::to_owned).collect();
+    }
+
+    /// Sets whether the partitions' leaders fail to respond to the checks.
+    pub fn set_down(&mut self, is_down: bool) {
+        self.0.faults.is_down = is_down;
+    }
+
+    /// Deletes a topic, and creates it again.
+    pub fn recreate(&mut self, topic: &str) {
+        if let Some(logs) = self.0.topics.get_mut(topic) {
+            logs.fill(Log::default());
+            *self.0.faults.recreated.entry(topic.to_owned()).or_default() += 1;
         }
+    }
+
+    fn readable(&self, at: &TopicPartition) -> Result<&Log, Missing> {
+        if self.0.faults.is_down {
+            return Err(Missing::Unavailable(format!("{at} currently has no leader")));
+        }
+        if self.0.faults.denied.contains(&*at.topic) {
+            return Err(Missing::Refused("TOPIC_AUTHORIZATION_FAILED".to_owned()));
+        }
+        self.0.log(at).ok_or(Missing::Deleted)
+    }
+
+    fn epoch_of(&self, transaction: u64) -> i16 {
+        let session = self.0.epochs.range(..=transaction).next_back();
+        session.and_then(|(_, epoch)| i16::try_from(*epoch).ok()).unwrap_or(0)
     }
 }
 
@@ -127,25 +167,38 @@ impl TransactionLogs for MemoryTransactions<'_> {
         from: &BTreeMap<TopicPartition, i64>,
         reach: Reach,
     ) -> BTreeMap<TopicPartition, Result<LogSlice, Missing>> {
-        let slice = |(at, offset): (&TopicPartition, &i64)| {
-            let slice = self.0.log(at).and_then(|log| log.slice(*offset, reach, producer_of));
-            (at.clone(), slice.ok_or(Missing::Deleted))
-        };
-        from.iter().map(slice).collect()
+        let mut answers = BTreeMap::new();
+        for (at, offset) in from {
+            let epoch_of = |transaction| self.epoch_of(transaction);
+            let slice = |log: &Log| log.slice(*offset, reach, producer_of, epoch_of).ok_or(Missing::Deleted);
+            answers.insert(at.clone(), self.readable(at).and_then(slice));
+        }
+        answers
+    }
+
+    fn start_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
+        Ok(self.0.log(at).ok_or(Missing::Deleted)?.log_start())
     }
 
     fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
         Ok(self.0.log(at).ok_or(Missing::Deleted)?.high_watermark())
     }
 
-    fn manifests(&mut self, at: &TopicPartition, range: Range<i64>) -> Result<Vec<Manifest>, Missing> {
-        let records = self.0.log(at).ok_or(Missing::Deleted)?.read_uncommitted(range);
-        let manifests =
-            records.map(|record| Manifest::decode(record.key.as_deref()?, record.value.as_deref()?).ok()?);
-        Ok(manifests.flatten().collect())
+    fn read(
+        &mut self,
+        at: &TopicPartition,
+        range: Range<i64>,
+        reach: Reach,
+        visit: &mut dyn FnMut(&FetchedRecord<'_>),
+    ) -> Result<(), Missing> {
+        let records = Vec::from_iter(self.readable(at)?.records(range, reach).cloned());
+        for record in batch_of(PartitionId(0), 0, &records).iter() {
+            visit(&record);
+        }
+        Ok(())
     }
 
-    fn offsets(&mut self) -> Result<(Vec<GroupOffset>, Vec<TopicPartition>), Missing> {
+    fn offsets(&mut self) -> Result<GroupState, Missing> {
         let offsets = self
             .0
             .committed
@@ -158,7 +211,19 @@ impl TransactionLogs for MemoryTransactions<'_> {
                 metadata: metadata.clone(),
             });
         let pending = self.0.committed.keys().filter(|at| !self.0.is_stable(at));
-        Ok((offsets.collect(), pending.cloned().collect()))
+        Ok(GroupState {
+            committed: offsets.collect(),
+            pending: pending.cloned().collect(),
+        })
+    }
+
+    fn topic_ids(&mut self, topics: &[&str]) -> Result<TopicIds, Missing> {
+        let mut ids = TopicIds::new();
+        for topic in topics.iter().filter(|topic| self.0.topics.contains_key(**topic)) {
+            let recreated = self.0.faults.recreated.get(*topic).copied().unwrap_or(0);
+            ids.insert((*topic).to_owned(), short_id(Self::TOPIC_ID) + recreated);
+        }
+        Ok(ids)
     }
 
     fn partitions(&mut self, topics: &[&str]) -> Result<Vec<TopicPartition>, Missing> {
@@ -179,7 +244,7 @@ impl TransactionLogs for MemoryTransactions<'_> {
                 txn_start_offset,
                 ..ActiveProducer::default()
             });
-            (at.clone(), Ok(open.collect()))
+            (at.clone(), self.readable(at).map(|_| open.collect()))
         });
         producers.collect()
     }
@@ -204,12 +269,21 @@ impl TransactionLogs for MemoryTransactions<'_> {
         &mut self,
         producer: &DescribedTransaction,
         partitions: &[TopicPartition],
-        commits: bool,
+        decision: Decision,
     ) -> Result<(), Missing> {
         let offsets = partitions.is_empty().then_some(None);
         for at in partitions.iter().map(Some).chain(offsets) {
-            self.0.end_lost(producer.producer_id, at, commits);
+            self.0.end_lost(producer.producer_id, at, decision == Decision::Commit);
         }
         Ok(())
+    }
+
+    fn now_ms(&self) -> i64 {
+        self.0.faults.waited_ms
+    }
+
+    fn pause(&mut self, ms: u32) {
+        self.0.faults.waited_ms += i64::from(ms);
+        while self.0.write_marker(0) {}
     }
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use streams_core_group::__private::LogSlice;
 
-use super::{Entry, Fate, Log, LogRecord};
+use super::{Entry, Log, LogRecord};
 use crate::membership::codec::fetch::{BatchHead, BatchKind, FetchedLog};
 use crate::runtime::commit_check::Reach;
 
@@ -19,9 +19,12 @@ impl Log {
         (range.start.max(self.first)..).zip(entries.unwrap_or_default())
     }
 
-    pub(in crate::test_driver) fn read_uncommitted(&self, range: Range<i64>) -> impl Iterator<Item = &LogRecord> {
-        self.entries_in(range).filter_map(|(_, entry)| match entry {
-            Entry::Record(record, _) => Some(record),
+    pub(in crate::test_driver) fn records(&self, range: Range<i64>, reach: Reach) -> impl Iterator<Item = &LogRecord> {
+        let entries = self.entries_in(range.start.max(self.start)..range.end);
+        entries.filter_map(move |(_, entry)| match entry {
+            Entry::Record(record, transaction) if reach == Reach::All || self.is_committed(*transaction) => {
+                Some(record)
+            }
             _ => None,
         })
     }
@@ -31,16 +34,13 @@ impl Log {
         self.open.iter().map(|(number, first)| (*number, *first))
     }
 
-    pub(in crate::test_driver) fn commit_aborted(&mut self, transaction: u64) {
-        self.fates.insert(transaction, Fate::Committed);
-    }
-
     /// Returns a few batches from `from` on, or `None` if that is out of range.
     pub(in crate::test_driver) fn slice(
         &self,
         from: i64,
         reach: Reach,
         producer_of: fn(u64) -> i64,
+        epoch_of: impl Fn(u64) -> i16,
     ) -> Option<LogSlice> {
         let (high_watermark, last_stable_offset) = (self.high_watermark(), self.last_stable_offset());
         (self.start..=high_watermark).contains(&from).then_some(())?;
@@ -63,7 +63,7 @@ impl Log {
                 last_offset: offset,
                 timestamp_ms: 0,
                 producer_id: transaction.map_or(-1, producer_of),
-                producer_epoch: 0,
+                producer_epoch: transaction.map_or(-1, &epoch_of),
                 kind,
             })
         });

@@ -4,7 +4,9 @@ use std::sync::Arc;
 use std::sync::mpsc::Sender;
 
 use streams_core_client::__private::start_membership;
+use streams_core_engine::__private::CommitChecks;
 use streams_core_group::__private::{Inventory, WarmUps};
+use streams_core_tools::kafka::__private::ClusterTransactions;
 use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
@@ -233,12 +235,15 @@ impl Launcher {
         let dead_letters = lock(&inner.handlers).dead_letter_topic.clone();
         let properties = config.producer_properties(ids, number);
         let sizes = Sizes::new(&inner.plan, dead_letters.as_deref(), &properties);
+        let cluster = Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?);
         let checks = (producer_config.get("transactional.id")).map(|id| {
+            let commits = CommitChecks::new(&config.application_id, id, &sizes.written());
+            let new_client = || ClusterTransactions::new(config, committed.target(), cluster.admin());
             Checks::start(
-                (&ids.stream_thread(number), id),
-                sizes.written(),
-                config,
-                committed.target(),
+                ids.stream_thread(number),
+                config.metrics_recording_level,
+                commits,
+                new_client,
             )
         });
         let clients = Clients {
@@ -254,7 +259,7 @@ impl Launcher {
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
             sizes,
             producer_config,
-            cluster: Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?),
+            cluster,
             restorer: self.restorer(
                 number,
                 Arc::clone(&inner.queries),

@@ -30,7 +30,7 @@ use crate::kafka::shell::restore::restorer::Restorer;
 use crate::membership::MembershipCommand;
 use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, StreamThreadCore};
 use streams_core_client::logins::Logins;
-use streams_core_engine::__private::LostMarkers;
+use streams_core_engine::__private::ProducerEvent;
 use streams_core_engine::publish::BufferMetrics;
 
 /// The clients of one stream thread.
@@ -105,12 +105,12 @@ impl Clients {
         now_ms: i64,
     ) -> ProcessResult<Option<Outcome>> {
         let outcome = match effect {
-            Effect::InitTransactions => self.init(),
+            Effect::InitTransactions => self.init(now_ms),
             Effect::OpenProducer => self.open(),
             Effect::RecreateProducer => {
                 self.producer = None;
                 self.sent_epoch = None;
-                self.lost_markers(LostMarkers::suspend);
+                self.on_producer(ProducerEvent::Destroyed, now_ms);
                 Outcome::Done
             }
             Effect::FetchCommitted { partitions } => self.committed(&partitions, core, now_ms)?,
@@ -188,7 +188,7 @@ impl Clients {
             }
             Effect::AbortTransaction => {
                 let aborted = self.producer()?.abort(SLICE_MS);
-                ended(aborted.inspect(|()| self.lost_markers(LostMarkers::aborted)))
+                ended(aborted.inspect(|()| self.on_producer(ProducerEvent::Aborted, now_ms)))
             }
             Effect::Apply { .. } => {
                 core.apply(now_ms)?;
@@ -255,10 +255,7 @@ impl Clients {
                     }
                     (ProducerCall::Commit, Ok(())) => {
                         self.auditor.committed();
-                        if let Some(checks) = &mut self.checks {
-                            checks.commits.committed(now_ms());
-                            checks.lost.committed();
-                        }
+                        self.on_producer(ProducerEvent::Committed, now_ms());
                         Some(hooked("after-commit-before-apply", Outcome::Done))
                     }
                     (_, Err(error)) => Some(self.refused(&error)),
@@ -301,7 +298,7 @@ impl Clients {
         Ok(producer.with_buffer_metrics(&self.buffer_metrics))
     }
 
-    fn init(&mut self) -> Outcome {
+    fn init(&mut self, now_ms: i64) -> Outcome {
         let made = match self.producer.take() {
             Some(producer) => Ok(producer),
             None => self.new_producer(),
@@ -309,7 +306,7 @@ impl Clients {
         match made {
             Ok(producer) => {
                 let ready = producer.init_transactions(SLICE_MS);
-                let ready = ready.inspect(|()| self.lost_markers(LostMarkers::restarted));
+                let ready = ready.inspect(|()| self.on_producer(ProducerEvent::Initialized, now_ms));
                 self.producer = Some(producer);
                 ready.map_or_else(|error| self.refused(&error), |()| Outcome::Done)
             }
@@ -318,15 +315,13 @@ impl Clients {
     }
 
     fn begin(&mut self, now_ms: i64) -> ProcessResult<Outcome> {
-        if let Some(failure) = self.before_begin(now_ms)? {
+        if let Some(Checks { commits, io, .. }) = &mut self.checks
+            && let Err(failure) = commits.before_begin(io, now_ms)?
+        {
             return Ok(Outcome::Failed(failure));
         }
         let begun = self.producer()?.begin();
         Ok(ended(begun.map(|epoch| self.producer_epoch = epoch)))
-    }
-
-    fn lost_markers(&mut self, change: fn(&mut LostMarkers)) {
-        self.checks.iter_mut().for_each(|checks| change(&mut checks.lost));
     }
 
     /// Creates the producer if there is none. A non-transactional producer needs no further initialization.

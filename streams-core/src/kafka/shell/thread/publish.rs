@@ -70,6 +70,9 @@ impl StreamThread {
             .count_dropped(reported, &status.counters, refused, now_ms);
         self.publish_clients();
         self.report_clock_skew();
+        if let Some(checks) = &mut self.clients.checks {
+            checks.publish(&self.uncaught.recent.conditions, now_ms);
+        }
         self.publish_activity(now_ms);
         let stores = self.clients.restorer.stores();
         self.metrics.publish_standbys(&status, &stores);

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_engine::__private::{Commit, Prober, survey_group};
+use streams_core_engine::__private::{Commit, End, Survey};
 
 use super::cluster::{READ, may};
 use super::{InspectError, Inspector};
@@ -14,7 +14,6 @@ use crate::kafka::group::{
     cluster_metadata, describe_transactions, list_transactions, producers_of, write_abort_marker,
 };
 use crate::kafka::producer::TransactionalProducer;
-use crate::kafka::transaction_logs::ClusterTransactions;
 use crate::membership::codec::Request as _;
 use crate::membership::codec::metadata::Broker;
 use crate::membership::codec::transactions::DescribeTransactionsRequest;
@@ -89,20 +88,17 @@ impl Inspector {
         Ok(BlockingProducer::all_of(partition, &producers, &open))
     }
 
-    /// Returns a finding for each torn commit of the application, and adds what cannot be checked to `skipped`.
-    pub(in crate::kafka) fn torn_commits(&self, facts: &Facts, skipped: &mut Vec<String>) -> Vec<Finding> {
+    /// Adds a finding for each commit that needs a repair, and adds what cannot be checked to `skipped`.
+    pub(in crate::kafka) fn torn_commits(&self, facts: &Facts, findings: &mut Vec<Finding>, skipped: &mut Vec<String>) {
         const CHECK: &str = "torn commits and lost markers";
-        let (mut logs, mut prober) = (
-            ClusterTransactions::new(&self.clients.config, &self.clients.target),
-            Prober::default(),
-        );
-        let found = match logs.find_copy(&self.clients.admin) {
-            Ok(Some(copy)) => survey_group(&copy, &mut prober, &mut logs).map_err(|missing| missing.to_string()),
-            Ok(None) if facts.is_exactly_once => Ok(Default::default()),
-            Ok(None) => return Vec::new(),
-            Err(error) => Err(error.to_string()),
+        let survey = match self.clients.survey() {
+            Ok(None) if !facts.is_exactly_once => return,
+            Ok(survey) => survey.unwrap_or_default(),
+            Err(cause) => {
+                skipped.push(format!("{CHECK}: {cause}"));
+                Survey::default()
+            }
         };
-        let id = &facts.application_id;
         let describes = |broker: &BrokerFacts| {
             (broker.requests.iter()).any(|(key, _)| *key == DescribeTransactionsRequest::API_KEY)
         };
@@ -112,26 +108,47 @@ impl Inspector {
         let outputs = Vec::from_iter(facts.topics.iter().map(|topic| &*topic.name));
         let outputs = cluster_metadata(&self.clients.target, &outputs, true).map(|metadata| metadata.topics);
         let unreadable = outputs.into_iter().flatten().filter(|topic| !may(topic, READ));
-        let unreadable = unreadable
-            .map(|topic| topic.name)
-            .chain(prober.skipped().keys().cloned());
-        let unreadable = Vec::from_iter(BTreeSet::from_iter(unreadable));
+        let unreadable = Vec::from_iter(BTreeSet::from_iter(unreadable.map(|topic| topic.name)));
         if !unreadable.is_empty() {
             skipped.push(format!("{CHECK} (needs Read): {}", unreadable.join(", ")));
         }
-        let (commits, _) = found.unwrap_or_else(|cause| {
-            skipped.push(format!("{CHECK}: {cause}"));
-            Default::default()
-        });
-        let finding = |commit: &Commit| Finding {
+        for (topic, cause) in survey.skipped() {
+            if !unreadable.contains(&topic) {
+                skipped.push(format!("{CHECK} (needs Read): {topic} ({cause})"));
+            }
+        }
+        let finding = |reason: String, advice: &str| Finding {
             rule: "torn-commit",
             severity: Severity::Error,
-            subject: id.clone(),
-            reason: format!("torn commit: {commit}"),
-            remedy: "stop all instances, run `streams txn repair --apply`, and start them again".to_owned(),
+            subject: facts.application_id.clone(),
+            reason,
+            remedy: format!("stop all instances, run `streams txn repair --apply`, and start them again{advice}"),
             link: "runbooks.md#torn-commit",
         };
-        Commit::torn(&commits).map(finding).collect()
+        for commit in survey.torn() {
+            findings.push(finding(format!("torn commit: {commit}"), commit.rewind_advice()));
+        }
+        for commit in survey.unfinished() {
+            for at in commit
+                .partitions(End::Open)
+                .filter(|at| self.has_lost_marker(commit, at))
+            {
+                // That finding advises an abort, which would lose committed records.
+                findings.retain(|other| other.rule != "held-back" || other.subject != at.to_string());
+                findings.push(finding(format!("a lost commit marker blocks {at}: {commit}"), ""));
+            }
+        }
+    }
+
+    /// Returns whether a commit's producer has a transaction open in a partition that no coordinator will end.
+    fn has_lost_marker(&self, commit: &Commit, at: &TopicPartition) -> bool {
+        let hanging_from = || {
+            let mut holders = self.holders(at).ok()?.into_iter();
+            let own = holders.find(|holder| Some(holder.producer_id) == commit.producer_id())?;
+            own.transactional_id.is_none().then_some(own.start_offset)
+        };
+        // A transaction that ends between the requests for producers and for transactions looks the same, but only once.
+        hanging_from().is_some_and(|offset| hanging_from() == Some(offset))
     }
 
     /// Aborts a transaction, so that its records are never committed. Without `apply`, only reports which one.

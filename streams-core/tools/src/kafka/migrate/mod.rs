@@ -80,6 +80,7 @@ impl Migrate {
         let clients = Clients::new(&self.config, "migrate")?;
         // Rejects a group with members, and waits for the transactions of departed members.
         clients.group_now()?;
+        clients.check_commits()?;
         self.stores(&clients, Some(Writer::new(&clients, self.transaction_bytes)?))
     }
 

@@ -40,6 +40,7 @@ impl<'a> ClusterState<'a> {
             instead_of: asked.instead_of.clone(),
         };
         UpgradeError::check_metadata(&facts.offsets)?;
+        old.check_commits()?;
         // The topics of an earlier attempt are not inputs.
         let topics = facts.partitions.keys().map(String::as_str);
         let topics = topics.filter(|topic| !is_reserved(&asked.topology, &config, topic));

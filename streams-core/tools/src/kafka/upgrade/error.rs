@@ -47,6 +47,17 @@ pub enum UpgradeError {
         /// The partition.
         partition: i32,
     },
+    /// Kafka has applied only a part of a commit.
+    #[error(
+        "{transaction}. Continuing would lose or repeat its records; run `streams txn repair --apply` first{advice}"
+    )]
+    #[non_exhaustive]
+    TornCommit {
+        /// How the transaction has ended in each partition.
+        transaction: String,
+        /// Further advice, or nothing.
+        advice: &'static str,
+    },
     /// Blockers must be resolved first.
     #[error(
         "cannot upgrade:\n{}",

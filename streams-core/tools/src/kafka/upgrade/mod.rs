@@ -205,7 +205,10 @@ impl Upgrade {
         let upgrade = self.with_deployed(&clients)?;
         let (saved, group, next) = upgrade.look(&clients)?;
         let plan = match next {
-            Step::Save | Step::Delete => upgrade.plan(&clients, &group, saved.as_ref())?,
+            Step::Save | Step::Delete => {
+                clients.check_commits()?;
+                upgrade.plan(&clients, &group, saved.as_ref())?
+            }
             Step::Commit(_) | Step::Done(_) => Plan::default(),
         };
         Ok(Preview {
@@ -249,6 +252,7 @@ impl Upgrade {
             let (saved, group, step) = self.look(&clients)?;
             match step {
                 Step::Save => {
+                    clients.check_commits()?;
                     let plan = self.checked_plan(&clients, &group, saved.as_ref())?;
                     let mut saved = self.saved(&group, &plan);
                     for begin in &plan.begun {
@@ -261,6 +265,7 @@ impl Upgrade {
                 }
                 // The application may have run until just now, so copy its changelogs as of its latest offsets.
                 Step::Delete if copied.as_ref() != Some(&group.offsets) => {
+                    clients.check_commits()?;
                     let plan = self.checked_plan(&clients, &group, saved.as_ref())?;
                     for carry in &plan.carried {
                         let records = clients.copy(&carry.from, &carry.to)?;

@@ -1,6 +1,6 @@
 //! The audit state that the stream threads of an instance share.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -16,8 +16,6 @@ pub(crate) struct SharedHistory {
     directory: Arc<StateDirectory>,
     history: Mutex<Option<InputHistory>>,
     stops_application: AtomicBool,
-    /// The topics whose transactions are not checked, as far as that was logged.
-    unchecked: Mutex<BTreeSet<String>>,
     pub(crate) inputs: InputCheck,
 }
 
@@ -27,7 +25,6 @@ impl SharedHistory {
             history: Mutex::new(directory.input_history()),
             directory,
             stops_application: AtomicBool::new(false),
-            unchecked: Mutex::default(),
             inputs,
         }
     }
@@ -60,21 +57,6 @@ impl SharedHistory {
     fn store(&self, history: &InputHistory) {
         if let Err(error) = self.directory.store_input_history(history) {
             tracing::warn!(%error, "failed to store the input history; a later loss of the group's offsets may go unnoticed");
-        }
-    }
-
-    /// Warns once of each topic whose transactions cannot be checked.
-    pub(crate) fn warn_of_unchecked<'t>(&self, topics: impl Iterator<Item = &'t String>) {
-        let new = Vec::from_iter(
-            topics
-                .filter(|topic| lock(&self.unchecked).insert((*topic).clone()))
-                .cloned(),
-        );
-        if !new.is_empty() {
-            tracing::warn!(
-                unchecked = new.join(", "),
-                "a torn commit or a lost marker can go unnoticed; the checks need Read on every written topic, and Kafka 3.0"
-            );
         }
     }
 

@@ -21,7 +21,9 @@ impl Clients {
     /// Sends every output buffer. A record that the client rejects as too large never reached the broker, so the
     /// production handler may skip it.
     pub(super) fn send(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
-        if let Some(failure) = self.before_send(core) {
+        if let Some(checks) = &mut self.checks
+            && let Err(failure) = checks.commits.before_send(core, &mut checks.io)
+        {
             return Ok(Some(Outcome::Failed(failure)));
         }
         let producer = self.producer.as_mut().ok_or_else(no_producer)?;
@@ -128,7 +130,7 @@ impl Clients {
             core.on_broker_time(*broker_ms, now_ms);
         }
         if let Some(checks) = &mut self.checks {
-            outputs_of(&reports).clone_into(&mut checks.outputs);
+            checks.commits.on_flushed(outputs_of(&reports));
         }
         let flushed = Outcome::Flushed(offsets::reports_of(&reports));
         Ok(Some(hooked("after-flush-before-offsets", flushed)))

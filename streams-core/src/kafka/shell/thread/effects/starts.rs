@@ -37,7 +37,7 @@ impl Clients {
             };
             core.set_offset_copy(topic_id, self.auditor.topics());
             if let Some((checks, id)) = self.checks.as_mut().zip(topic_id) {
-                checks.commits.set_copy(Some(LogCopy::new(&self.group_id, id)));
+                checks.commits.set_copy(LogCopy::new(&self.group_id, id));
             }
             self.auditor.recover_metadata(&mut offsets);
             core.set_stored_cutover(self.auditor.stored_cutover_ms(&offsets));

@@ -1,0 +1,205 @@
+//! A lost marker is written only with a proven outcome.
+
+use super::*;
+
+impl Writer {
+    /// Loses a commit marker while the output may not be read, and lets the checks and the offsets' marks pass that commit.
+    fn lose_marker_unnoticed(&mut self) {
+        self.logs().deny_read(["out"]);
+        self.run(Commits, Lost);
+        assert!(!self.check_after(CHECK_MS));
+        self.commit(Vec::new(), Written);
+        self.logs().deny_read([]);
+    }
+
+    /// Aborts a transaction before it has a manifest, and loses the marker.
+    fn lose_early_abort(&mut self) {
+        self.send(&self.out.clone(), vec![record("key", "aborted")]);
+        self.end(Abort, Lost);
+    }
+
+    fn compact_copy(&mut self) {
+        assert!(self.log(&copy().at).compact(i64::MAX, true) > 0);
+    }
+
+    #[track_caller]
+    fn assert_restart_stops(&mut self, reason: &str) {
+        let lost = self.logs().lost().len();
+        let stop = self.restart();
+        assert!(
+            matches!(&stop, Err(Blocked::Unproven(text)) if text.contains(reason)),
+            "{stop:?}"
+        );
+        assert_eq!(self.logs().lost().len(), lost);
+    }
+}
+
+#[test]
+fn a_lost_marker_is_written_with_its_true_outcome() {
+    for at in [TopicPartition::new("out", 0), copy().at] {
+        for (decision, visible) in [(Abort, 1), (Commits, 2)] {
+            let mut writer = Writer::new();
+            writer.faulty = vec![Some(at.clone())];
+            writer.run(Commits, Written);
+            writer.run(decision, Lost);
+            writer.restart().unwrap();
+            assert_eq!((writer.visible().len(), writer.logs().lost().len()), (visible, 0));
+            assert_eq!(writer.torn(), [""; 0]);
+        }
+    }
+}
+
+#[test]
+fn a_transaction_that_never_wrote_its_manifest_is_aborted() {
+    for commits in [0, 3] {
+        let mut writer = Writer::new();
+        for _ in 0..commits {
+            writer.run(Commits, Written);
+        }
+        writer.log(&copy().at).compact(i64::MAX, true);
+        writer.restart().unwrap();
+        writer.lose_early_abort();
+        writer.restart().unwrap();
+        assert_eq!((writer.visible().len(), writer.logs().lost().len()), (commits, 0));
+    }
+}
+
+#[test]
+fn a_running_producer_proves_its_abort_without_the_copy() {
+    let mut writer = Writer::new();
+    writer.commit(Vec::new(), Written);
+    writer.commit(Vec::new(), Written);
+    writer.compact_copy();
+    writer.lose_early_abort();
+    writer.settle().unwrap();
+    assert_eq!((writer.visible().len(), writer.logs().lost().len()), (0, 0));
+}
+
+#[test]
+fn a_commit_that_the_checks_have_passed_gets_a_commit_marker() {
+    for other_records in [0, 25_000] {
+        let mut writer = Writer::new();
+        writer.lose_marker_unnoticed();
+        for _ in 0..other_records {
+            writer.log(&copy().at).append(record("other:0", ""), None);
+        }
+        writer.restart().unwrap();
+        assert_eq!(writer.visible(), ["0"]);
+    }
+}
+
+#[test]
+fn granting_read_replaces_a_lost_marker_without_a_restart() {
+    let mut writer = Writer::new();
+    writer.lose_marker_unnoticed();
+    assert!(!writer.check_after(REFRESH_MS));
+    assert!(writer.checks.lost.is_due(&writer.checks.unchecked, writer.now_ms));
+    writer.settle().unwrap();
+    assert_eq!(writer.visible(), ["0"]);
+}
+
+#[test]
+fn a_compacted_manifest_is_no_proof_of_an_abort() {
+    let mut writer = Writer::new();
+    writer.lose_marker_unnoticed();
+    writer.compact_copy();
+    assert!(!writer.check_after(REFRESH_MS));
+    assert!(matches!(writer.settle(), Err(Blocked::Unproven(_))));
+    writer.assert_restart_stops("compaction has removed");
+}
+
+#[test]
+fn a_commit_of_a_release_without_manifests_is_not_aborted() {
+    let mut writer = Writer::new();
+    writer.run(Commits, Written);
+    let marked = writer.broker.committed(&input()).cloned();
+    writer.restart().unwrap();
+    writer.has_manifests = false;
+    writer.run(Commits, Lost);
+    // Marks vouch only for the producer that has written them.
+    writer.broker.set_committed(&input(), marked);
+    writer.assert_restart_stops("without a manifest");
+}
+
+#[test]
+fn a_commit_from_before_the_copy_is_not_aborted() {
+    let mut writer = Writer::new();
+    writer.run(Commits, Lost);
+    writer.logs().recreate(&copy().at.topic);
+    writer.assert_restart_stops("without a manifest");
+}
+
+#[test]
+fn an_unreadable_copy_is_no_proof_of_an_abort() {
+    let mut writer = Writer::new();
+    writer.run(Commits, Lost);
+    writer.logs().deny_read([&*copy().at.topic]);
+    writer.assert_restart_stops("cannot be read");
+}
+
+#[test]
+fn a_transaction_that_lost_all_markers_gets_none() {
+    let mut writer = Writer::new();
+    writer.faulty.extend([None, Some(copy().at)]);
+    writer.run(Commits, Written);
+    writer.run(Commits, Lost);
+    writer.assert_restart_stops("none of its other parts");
+    writer
+        .checks
+        .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
+    assert!(!writer.broker.is_stable(&input()));
+}
+
+#[test]
+fn an_aborted_transaction_joined_to_a_commit_never_becomes_visible() {
+    let mut writer = Writer::new();
+    writer.run(Commits, Lost);
+    writer.run(Abort, Lost);
+    writer.restart().unwrap();
+    assert_eq!((writer.visible().len(), writer.torn().len()), (0, 1));
+}
+
+#[test]
+fn an_abort_never_tears_a_commit_that_the_checks_have_passed() {
+    let mut writer = Writer::new();
+    writer.lose_marker_unnoticed();
+    writer.run(Abort, Lost);
+    writer.assert_restart_stops("others aborted");
+}
+
+#[test]
+fn offsets_that_lost_their_marker_get_their_true_outcome() {
+    for (earlier, decision, offset) in [
+        (1, Abort, Some(1)),
+        (1, Commits, Some(2)),
+        (0, Abort, None),
+        (0, Commits, Some(1)),
+    ] {
+        let mut writer = Writer::new();
+        writer.faulty = vec![None];
+        for _ in 0..earlier {
+            writer.run(Commits, Written);
+        }
+        writer.run(decision, Lost);
+        writer.restart().unwrap();
+        assert!(!writer.broker.is_stable(&input()));
+        writer
+            .checks
+            .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
+        assert!(writer.broker.is_stable(&input()));
+        assert_eq!(writer.broker.committed(&input()).map(|(offset, _)| *offset), offset);
+    }
+}
+
+#[test]
+fn pending_offsets_of_a_release_without_manifests_are_not_aborted() {
+    let mut writer = Writer::new();
+    (writer.faulty, writer.has_manifests) = (vec![None], false);
+    writer.run(Commits, Written);
+    writer.run(Commits, Lost);
+    writer.restart().unwrap();
+    writer
+        .checks
+        .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
+    assert!(!writer.broker.is_stable(&input()));
+}

@@ -1,0 +1,153 @@
+//! The operator who runs the shipped repair, and the oracle of what that repair reports.
+//!
+//! After a repair that is called exact, the run continues and must give the results of a run without faults. Any other report must
+//! have its cause in the injected fault, and ends the run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use streams_core::__private::{
+    IfUnknown, Marker, MemoryRepair, MemoryTransactions, RepairError, RepairOptions, RepairReport, repair,
+};
+use streams_core::test_driver::LogRecord;
+use streams_core::{Error, TopicPartition};
+
+use super::scenario::APPLICATION_ID;
+use super::world::World;
+
+const APPLY: RepairOptions = RepairOptions {
+    applies: true,
+    if_unknown: IfUnknown::Stop,
+};
+
+/// What the repairs of a run have reported.
+#[derive(Debug, Default)]
+pub(super) struct Repairs {
+    /// The first offset of each record that was written again, by its partition and new offset.
+    origins: BTreeMap<(TopicPartition, i64), i64>,
+    /// The partitions whose records are out of order.
+    reordered: BTreeSet<String>,
+    /// Whether the results may be wrong.
+    pub(super) is_inexact: bool,
+}
+
+impl Repairs {
+    /// Returns a partition's records to their original order, if a repair has reported that it changed it.
+    pub(super) fn restore_order(&self, at: &TopicPartition, records: &mut [LogRecord]) {
+        if self.reordered.contains(&at.to_string()) {
+            records.sort_by_key(|record| self.origin(at, record.offset));
+        }
+    }
+
+    fn origin(&self, at: &TopicPartition, offset: i64) -> i64 {
+        self.origins.get(&(at.clone(), offset)).copied().unwrap_or(offset)
+    }
+}
+
+impl World<'_> {
+    /// Repairs the commit that an instance has reported.
+    pub(super) fn on_torn_commit(&mut self, error: &Error) {
+        if self.torn_markers().is_empty() {
+            return self.fail(format!("a false alarm: {error}"));
+        }
+        self.repair();
+    }
+
+    fn torn_markers(&mut self) -> Vec<Marker> {
+        let transactions = MemoryTransactions(&mut self.broker);
+        transactions.wrong().cloned().collect()
+    }
+
+    /// Stops all instances, and runs `streams txn repair --apply` as its messages advise.
+    pub(super) fn repair(&mut self) {
+        for instance in 0..self.instances.len() {
+            self.crash(instance);
+        }
+        self.calls.clear();
+        let drawn = self.markers.rng.as_mut().map(|rng| rng.below(24));
+        let mut result = self.run_repair(drawn.and_then(|records| usize::try_from(records).ok()));
+        if let Err(RepairError::Write(_)) = result {
+            self.profile.count("repair killed");
+            result = self.run_repair(None);
+        }
+        if let Err(RepairError::Blocked { at, offset, .. }) = &result
+            && self
+                .broker
+                .log(at)
+                .is_some_and(|log| log.last_stable_offset() == *offset && *offset < log.high_watermark())
+        {
+            self.profile.count("repair blocked by an open transaction");
+            self.end_foreign();
+            self.broker.end_overdue(self.now_ms, 0);
+            MemoryTransactions(&mut self.broker).abort_lost();
+            result = self.run_repair(None);
+        }
+        match result {
+            Ok(report) => self.take_report(report),
+            Err(RepairError::Unknown { reason, .. }) => self.accept_problem(&reason),
+            Err(error) => self.fail(format!("the repair failed: {error}")),
+        }
+    }
+
+    fn run_repair(&mut self, killed_after: Option<usize>) -> Result<RepairReport, RepairError> {
+        let mut client = MemoryRepair::new(&mut self.broker);
+        client.killed_after = killed_after;
+        let result = repair(APPLICATION_ID, APPLY, &mut client);
+        for ((at, offset), from) in client.origins {
+            let origin = self.repairs.origin(&at, from);
+            self.repairs.origins.insert((at, offset), origin);
+        }
+        self.note(|| format!("the repair returns {result:?}"));
+        result
+    }
+
+    fn take_report(&mut self, report: RepairReport) {
+        if report.torn.is_empty() {
+            return self.profile.count("lost marker written by the repair");
+        }
+        for commit in report.torn {
+            for problem in &commit.problems {
+                self.accept_problem(problem);
+            }
+            self.repairs.reordered.extend(commit.reordered);
+        }
+        if !self.repairs.is_inexact {
+            self.profile.count("torn commit repaired");
+            for marker in self.torn_markers() {
+                self.profile.count(self.name_of_repair(&marker));
+            }
+        }
+        MemoryTransactions(&mut self.broker).forget_torn();
+    }
+
+    fn name_of_repair(&self, marker: &Marker) -> &'static str {
+        let Some(at) = &marker.at else {
+            return "repaired: offsets";
+        };
+        match self.scenario.changelogs.iter().find(|log| *log.topic == *at.topic) {
+            Some(log) if log.keeps_versions => "repaired: versioned changelog",
+            Some(log) if log.store.starts_with("metering") => "repaired: changelog of metering",
+            Some(_) if self.group.standbys() => "repaired: changelog with standbys",
+            Some(_) => "repaired: changelog",
+            None if self.scenario.sources.contains(&at.topic) => "repaired: repartition topic",
+            None if self.scenario.outputs.contains(&at.topic) => "repaired: output",
+            None => "repaired: copy of the offsets",
+        }
+    }
+
+    /// Ends the run, because the repair has reported that it is not exact. Fails unless the injected fault explains that.
+    fn accept_problem(&mut self, problem: &str) {
+        let explains = |marker: &Marker| match &marker.at {
+            Some(at) => self.scenario.sources.contains(&at.topic) && problem.contains(&format!("reader of {at} ")),
+            None if marker.commits => problem.contains("input was processed again"),
+            // Only the offsets are committed, so the transaction is aborted in all its topics.
+            None => problem.contains("reader of "),
+        };
+        if !MemoryTransactions(&mut self.broker).wrong().any(explains) {
+            return self.fail(format!("the repair reports a problem without a cause: {problem}"));
+        }
+        if !self.repairs.is_inexact {
+            self.profile.count("repair reported as not exact");
+        }
+        (self.repairs.is_inexact, self.done) = (true, true);
+    }
+}
