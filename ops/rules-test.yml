@@ -36,6 +36,20 @@ tests:
         eval_time: 8m
         exp_samples: [{ labels: '{alertname="KafkaStreamsTornCommit", job="ill"}', value: 1 }]
 
+  - name: commits that are not checked
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_thread_unchecked_topics{job="ill", instance="a", thread_id="a-1"}', values: '1x10' }
+      - { series: 'kafka_streams_thread_unchecked_topics{job="well", instance="b", thread_id="b-1"}', values: '0x6 1x4' }
+      - { series: 'kafka_streams_thread_unchecked_commit_age_seconds{job="ill", instance="a", thread_id="a-1"}', values: '0+60x10' }
+      - { series: 'kafka_streams_thread_unchecked_commit_age_seconds{job="well", instance="b", thread_id="b-1"}', values: '1x7 70 1 1' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsTopicUnchecked", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsCommitChecksStalled", job="ill"}', value: 1 }
+
   - name: a stream thread that failed and was replaced
     interval: 1m
     input_series:

@@ -25,6 +25,24 @@ groups:
           description: "Kafka has committed only part of a transaction. The application stays stopped until `streams txn repair` has run."
           runbook_url: docs/guide/src/runbooks.md#torn-commit
 
+      - alert: KafkaStreamsTopicUnchecked
+        expr: max by (job) (kafka_streams_thread_unchecked_topics) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} cannot check its commits in {{ $value }} topics"
+          description: "A torn commit or a lost marker there goes unnoticed. The status page names the topics; grant Read on them."
+          runbook_url: docs/guide/src/runbooks.md#unchecked-commits
+
+      - alert: KafkaStreamsCommitChecksStalled
+        expr: max by (job, instance) (kafka_streams_thread_unchecked_commit_age_seconds) > 60
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "a commit of {{ $labels.job }} on {{ $labels.instance }} has been unchecked for {{ $value | humanizeDuration }}"
+          description: "The checks for torn commits fail or are throttled. The status page gives the cause."
+          runbook_url: docs/guide/src/runbooks.md#unchecked-commits
+
       - alert: KafkaStreamsThreadFails
         expr: sum by (job, instance) (increase(kafka_streams_failed_stream_threads[10m])) > 0
         for: 0m
