@@ -1,15 +1,17 @@
 //! The current code reads what the releases stored (docs/compatibility.md).
 
 #[path = "../../examples/release/application.rs"]
-mod application;
+pub(crate) mod application;
 #[path = "compatibility/billing.rs"]
 mod billing;
 #[path = "compatibility/database.rs"]
 mod database;
 #[path = "compatibility/files.rs"]
 mod files;
+#[path = "compatibility/import.rs"]
+mod import;
 #[path = "../../examples/release-billing/log_time.rs"]
-mod log_time;
+pub(crate) mod log_time;
 #[path = "compatibility/metering.rs"]
 mod metering;
 #[path = "compatibility/resume.rs"]

@@ -19,7 +19,7 @@ fn fixture(file: &str) -> String {
 
 /// Asserts that `exists` holds for every line of the first release's list and of the later ones' additions.
 fn assert_kept(file: &str, exists: impl Fn(&str) -> bool) {
-    let lists = ["", "cc7ad39a/", "c7a3ad34/"].map(|release| fixture(&format!("{release}{file}")));
+    let lists = ["", "cc7ad39a/", "c7a3ad34/", "92ef3085/"].map(|release| fixture(&format!("{release}{file}")));
     assert_all_exist(&lists.concat(), exists);
 }
 
@@ -43,8 +43,8 @@ fn released_commands_and_flags_exist() {
 #[test]
 fn released_flags_and_defaults_of_app_and_billing_exist() {
     let current = interface::app_flags(Path::new(env!("CARGO_BIN_EXE_tutorial")));
-    let released = fixture("cc7ad39a/app-flags.txt") + &fixture("c7a3ad34/app-flags.txt");
-    assert_all_exist(&released, |line| current.contains(line));
+    let released = ["cc7ad39a", "c7a3ad34", "92ef3085"].map(|release| fixture(&format!("{release}/app-flags.txt")));
+    assert_all_exist(&released.concat(), |line| current.contains(line));
 
     let app = streams_app::App::new("billing", StreamsBuilder::new().build());
     let config = app.args(streams_app::AppArgs::default()).config().unwrap();
@@ -175,8 +175,10 @@ fn released_http_routes_exist() {
 fn released_billing_routes_keep_their_parameters_and_fields() {
     let current = std::fs::read_to_string(project_file("streams-billing/src/api/openapi.json")).unwrap();
     let current = openapi_facts(&current.parse().unwrap());
-    let released = openapi_facts(&fixture("c7a3ad34/openapi.json").parse().unwrap());
-    assert_all_exist(&released.join("\n"), |fact| current.iter().any(|it| it == fact));
+    for file in ["c7a3ad34/openapi.json", "92ef3085/openapi.json"] {
+        let released = openapi_facts(&fixture(file).parse().unwrap());
+        assert_all_exist(&released.join("\n"), |fact| current.iter().any(|it| it == fact));
+    }
 }
 
 /// Returns the path to each value, without the texts. Elements of a list are identified by their name, if they have one.

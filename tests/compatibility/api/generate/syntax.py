@@ -14,6 +14,7 @@ MODULES = [
     (r"(jiff(?=::tz)|openssl|opentelemetry|rdkafka)::(\w+)::.*", r"\1::\2"),
     (r"std::(\w+)::.*", r"std::\1"),
     (r"clap_builder::.*", "clap"),
+    (r"axum_core::(\w+)::.*", r"axum::\1"),
     (r"(\w+)::.*", r"\1"),
 ]
 

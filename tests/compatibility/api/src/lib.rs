@@ -68,6 +68,27 @@ mod c7a3ad34 {
     }
 }
 
+#[rustfmt::skip]
+#[path = "92ef3085"]
+mod commit_92ef3085 {
+    mod no_features {
+        mod paths;
+        mod signatures;
+    }
+
+    #[cfg(feature = "default")]
+    mod default_features {
+        mod paths;
+        mod signatures;
+    }
+
+    #[cfg(feature = "all")]
+    mod all_features {
+        mod paths;
+        mod signatures;
+    }
+}
+
 mod derive;
 
 /// Stands for an application's type that implements a library trait.

@@ -1,12 +1,12 @@
-//! The current code continues a billing service in log-time order that commit c7a3ad34 was running when it was killed. It must
-//! emit what that commit emits.
+//! The current code continues a billing service in log-time order that a release was running when it was killed. It must
+//! emit what that release emits.
 
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy::CopyReader;
-use streams_testkit::{ChildApp, Kafka, Record, RunningApp, is_child_of_test, wait_until};
+use streams_testkit::{ChildApp, Kafka, Record, is_child_of_test, wait_until};
 use streams_tests::prometheus::get;
 use tempfile::TempDir;
 
@@ -20,8 +20,8 @@ use super::unpack_file;
 const CHILD: &str = "compatibility::billing::current_service";
 const ADDRESS_VARIABLE: &str = "BILLING_ADDRESS";
 
-/// Every released route, with every parameter except `after`.
-const REQUESTS: [&str; 7] = [
+/// The released routes that need no id, with every parameter of 0.1.2 except `after`.
+const REQUESTS: [&str; 9] = [
     "/billing",
     "/billing/openapi.json",
     "/billing/customers/c0/allowance?limit=quota&prepaid=true",
@@ -29,7 +29,25 @@ const REQUESTS: [&str; 7] = [
     "/billing/customers/c0/bill",
     "/billing/customers/c0/statements?limit=5",
     "/billing/customers/c0/rejects",
+    "/billing/customers/c0/subscriptions",
+    "/billing/customers?prefix=c",
 ];
+
+/// A release that has written a fixture of the service.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+enum Release {
+    V0_1_2,
+    V0_1_3,
+}
+
+impl Release {
+    fn file(self, name: &str) -> String {
+        match self {
+            Release::V0_1_2 => format!("c7a3ad34/{name}"),
+            Release::V0_1_3 => format!("92ef3085/{name}"),
+        }
+    }
+}
 
 #[test]
 #[ignore = "run by continues_with_the_disk"]
@@ -40,12 +58,22 @@ fn current_service() {
     }
 }
 
-/// Starts the current code without a cut-over in its settings. Returns it with its HTTP address.
-fn start_current(service: &Service<'_>, state_dir: &Path) -> (RunningApp, String) {
+/// Returns the current code without a cut-over in its settings, and its HTTP address.
+pub(super) fn current_program() -> (ChildApp, String) {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let program = ChildApp::this_test(CHILD).unwrap();
-    let app = service.start(program.env(ADDRESS_VARIABLE, address.to_string()), state_dir);
-    (app, address.to_string())
+    (program.env(ADDRESS_VARIABLE, address.to_string()), address.to_string())
+}
+
+/// Starts a broker on an unpacked fixture, and waits until its partitions can be read.
+pub(super) fn start_stored_broker(stored: &TempDir) -> Kafka {
+    let kafka = Kafka::start(broker_options().data_dir(stored.path().join("broker"))).unwrap();
+    let has_leaders = || {
+        let topics = kafka.topics();
+        Ok(topics.list()?.iter().all(|topic| topics.end_offsets(topic).is_ok()))
+    };
+    wait_until("the stored partitions", LIMIT, has_leaders).unwrap();
+    kafka
 }
 
 fn assert_has_cutover(service: &Service<'_>) {
@@ -54,8 +82,8 @@ fn assert_has_cutover(service: &Service<'_>) {
     }
 }
 
-/// Asserts that the stored broker has each format that the release added. Otherwise the tests could pass without reading it.
-fn assert_has_every_format(service: &Service<'_>) {
+/// Asserts that the stored broker has each format that 0.1.2 added. Otherwise the tests could pass without reading it.
+fn assert_has_formats_of_0_1_2(service: &Service<'_>) {
     let records = |name: &str| service.kafka.collect(&service.topic(name)).unwrap();
     let accounts = records("metering-accounts-changelog");
     let has_format_2 = |account: &Record| account.value.as_ref().is_some_and(|row| row[0] == 2);
@@ -85,26 +113,47 @@ fn assert_has_every_format(service: &Service<'_>) {
     assert!(log_time::has_waiting_correction(service).unwrap(), "the correction");
 }
 
+fn assert_has_formats_of_0_1_3(service: &Service<'_>) {
+    let has_record = |topic: &str, key: &[u8], value: &[u8]| {
+        let records = service.kafka.collect(&service.topic(topic)).unwrap();
+        let mut pairs = records.iter().filter_map(|it| it.key.as_ref().zip(it.value.as_ref()));
+        pairs.any(|pair| pair.0.starts_with(key) && pair.1.starts_with(value))
+    };
+    assert!(has_record("committed-offsets", b"manifest ", &[1, 1]), "manifests");
+    assert!(has_record("metering-ledger-changelog", b"c0\0e", &[]), "outcomes");
+    for (_, metadata) in service.committed("usage") {
+        for mark in ["commit:", "checked:", "topic:"] {
+            assert!(metadata.entries.keys().any(|name| name.starts_with(mark)), "{mark}");
+        }
+    }
+}
+
 /// Starts the stored broker and the current code with this state directory. Returns the number of restored records.
-fn continue_from_fixture(state_dir: &str) -> u64 {
-    let stored = unpack_file("c7a3ad34/billing.tar.gz");
-    let kafka = Kafka::start(broker_options().data_dir(stored.path().join("broker"))).unwrap();
+fn continue_from_fixture(release: Release, state_dir: &str) -> u64 {
+    let stored = unpack_file(&release.file("billing.tar.gz"));
+    let kafka = start_stored_broker(&stored);
     let service = Service {
         kafka: &kafka,
         id: FIXTURE_ID,
     };
-    let topics = kafka.topics();
-    let has_leaders = || Ok(topics.list()?.iter().all(|topic| topics.end_offsets(topic).is_ok()));
-    wait_until("the stored partitions", LIMIT, has_leaders).unwrap();
-    assert_has_every_format(&service);
+    assert_has_formats_of_0_1_2(&service);
+    if release >= Release::V0_1_3 {
+        assert_has_formats_of_0_1_3(&service);
+    }
 
-    let (mut app, address) = start_current(&service, &stored.path().join(state_dir));
+    let (program, address) = current_program();
+    let mut app = service.start(program, &stored.path().join(state_dir));
     log_time::wait_for_timers(&service, &mut app);
     for request in REQUESTS {
         let (head, body) = get(&address, request);
         assert!(head.contains(" 200 "), "{request}: {head}\n{body}");
     }
-    let expected = released_outputs("c7a3ad34/billing-outputs.txt");
+    if release >= Release::V0_1_3 {
+        // The release has processed this grant.
+        let (_, body) = get(&address, "/billing/customers/c0/commands?id=trial");
+        assert!(body.contains(r#""outcome":"applied""#), "{body}");
+    }
+    let expected = released_outputs(&release.file("billing-outputs.txt"));
     assert_extends(&service.finish(&mut app), &expected);
     assert_has_cutover(&service);
     restored_records(&mut app)
@@ -112,12 +161,22 @@ fn continue_from_fixture(state_dir: &str) -> u64 {
 
 #[test]
 fn continues_with_the_disk() {
-    assert_eq!(continue_from_fixture("state"), 0, "the state directory was not used");
+    assert_eq!(continue_from_fixture(Release::V0_1_2, "state"), 0, "restored records");
 }
 
 #[test]
 fn continues_without_the_disk() {
-    assert!(continue_from_fixture("empty") > 0);
+    assert!(continue_from_fixture(Release::V0_1_2, "empty") > 0);
+}
+
+#[test]
+fn continues_manifests_and_outcomes_with_the_disk() {
+    assert_eq!(continue_from_fixture(Release::V0_1_3, "state"), 0, "restored records");
+}
+
+#[test]
+fn continues_manifests_and_outcomes_without_the_disk() {
+    assert!(continue_from_fixture(Release::V0_1_3, "empty") > 0);
 }
 
 /// Kills the release while it works through a backlog, and compares the current code's output with an uninterrupted run.
@@ -138,7 +197,8 @@ pub(super) fn upgrade_under_load(program: &Path) {
         let (old_state, empty_state) = (TempDir::new().unwrap(), TempDir::new().unwrap());
         let (service, mut release) = start(id, &old_state);
         kill_after_first_statement(&service, &mut release);
-        let (mut app, _) = start_current(&service, if keeps_state { &old_state } else { &empty_state }.path());
+        let (program, _) = current_program();
+        let mut app = service.start(program, if keeps_state { &old_state } else { &empty_state }.path());
         assert_extends(&log_time::finish(&service, &mut app), &expected);
     }
 }

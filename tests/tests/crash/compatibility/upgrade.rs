@@ -1,5 +1,5 @@
-//! Each release is killed under load, and the current code takes over its group, topics and state. The last release
-//! also shares a group with it.
+//! Each release is killed under load, and the current code takes over its group, topics and state. The last two
+//! releases also share a group with it.
 
 use std::path::{Path, PathBuf};
 
@@ -63,11 +63,41 @@ fn from_c7a3ad34_with_billing() {
     super::billing::upgrade_under_load(&program("release-billing-c7a3ad34"));
 }
 
-/// The oldest member leads the group: first the current code, then the release.
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_92ef3085_in_arrival_order() {
+    upgrade(Release("92ef3085", None), &["streams"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_92ef3085_in_event_time_order() {
+    upgrade(Release("92ef3085", Some("event_time")), &["classic"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_92ef3085_with_billing() {
+    super::billing::upgrade_under_load(&program("release-billing-92ef3085"));
+}
+
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn c7a3ad34_shares_a_group_under_either_leader() {
-    let (kafka, release) = (start_broker(), Release("c7a3ad34", None));
+    // This release cannot warm up, so no task moves to it until the other member leaves.
+    share_a_group(Release("c7a3ad34", None), 1);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn release_92ef3085_shares_a_group_under_either_leader() {
+    share_a_group(Release("92ef3085", None), 2);
+}
+
+/// The oldest member leads the group: first the current code, then the release. `owners` is the number of members that have
+/// tasks after the release has joined.
+fn share_a_group(release: Release, owners: usize) {
+    let kafka = start_broker();
     let expected = uninterrupted(&kafka, release);
     let app = Application {
         kafka: &kafka,
@@ -98,8 +128,7 @@ fn c7a3ad34_shares_a_group_under_either_leader() {
     let first = start_current(&first_state);
     process(1, 1);
     let mut old = start_release(release, &app, old_state.path(), "classic");
-    // The release cannot warm up, so no task moves to it until the other member leaves.
-    process(2, 1);
+    process(2, owners);
     local::stop(&first);
     process(1, 1);
     let last = start_current(&last_state);
