@@ -125,11 +125,16 @@ impl Aging {
         let write = |transactional_id| {
             let transaction = Transaction::begin(kafka.bootstrap(), transactional_id)?;
             for topic in &self.compacted {
-                let partitions = logs.iter().filter(|log| log.topic == topic);
-                transaction.send(
-                    topic,
-                    partitions.map(|log| NewRecord::new("aborted", "").partition(log.partition)),
-                )?;
+                let mut records = Vec::new();
+                for log in logs.iter().filter(|log| log.topic == topic) {
+                    // The cleaner takes the dirtiest log first, so writes to finished logs could starve the others.
+                    if !segments::has_old_marker(kafka, log, self.markers)? {
+                        records.push(NewRecord::new("aborted", "").partition(log.partition));
+                    }
+                }
+                if !records.is_empty() {
+                    transaction.send(topic, records)?;
+                }
             }
             Ok::<_, Error>(transaction)
         };
