@@ -109,7 +109,7 @@ pub(crate) fn upgrade() -> Result<()> {
         programs = build(release)?;
     }
     let call = test::test_binary_call("crash")
-        .args(["compatibility::upgrade::", "--", "--ignored", "--nocapture"])
+        .args(["::upgrade::", "--", "--ignored", "--nocapture"])
         .env("RELEASE_PROGRAMS", &programs.display().to_string());
     call.run()
 }

@@ -1,0 +1,108 @@
+//! Applications whose topics have been through compaction and retention, and whose producer ids have expired.
+
+#[path = "aged/commands.rs"]
+mod commands;
+#[path = "aged/service.rs"]
+mod service;
+#[path = "aged/upgrade.rs"]
+mod upgrade;
+
+use streams_testkit::{Aging, Kafka, OldMarkers, wait_until};
+use streams_tests::classic_groups::members;
+
+use crate::application::LIMIT;
+use service::{Kind, Service};
+
+const MARKERS: [OldMarkers; 2] = [OldMarkers::Expiring, OldMarkers::Deleted];
+
+/// The new partition has no committed marks, so the start reads the compacted part of the logs.
+fn add_a_partition(markers: OldMarkers) {
+    let mut service = Service::aged(Kind::Counts, markers);
+    service.add_partition();
+    service.run_round("a");
+    service.command("txn repair", 0, "nothing to repair");
+    service.command("read meter-counts-changelog --beginning", 0, "committed");
+    service.run_round("empty");
+}
+
+#[test]
+fn starts_with_a_new_partition_and_expiring_markers() {
+    add_a_partition(OldMarkers::Expiring);
+}
+
+#[test]
+fn starts_with_a_new_partition_and_empty_markers() {
+    add_a_partition(OldMarkers::Deleted);
+}
+
+/// Each step is the first to read a newly aged log.
+fn start_restore_and_warm_up(kind: Kind, markers: OldMarkers) {
+    let mut service = Service::aged(kind, markers);
+    service.run_round("a");
+    service.age(markers);
+    service.run_round("b");
+    service.age(markers);
+
+    let start = |disk| service.start(service.program().env("STREAMS_ACCEPTABLE_RECOVERY_LAG", "0"), disk);
+    let mut first = start("b");
+    first.wait_for_log("task running");
+    let mut second = start("c");
+    let mut seen = None;
+    let balanced = wait_until("a balanced group", LIMIT, || {
+        seen = members(&service.kafka, service.id);
+        let all = Vec::from_iter(seen.iter().flat_map(|members| members.values()));
+        Ok(all.len() == 2
+            && all
+                .iter()
+                .all(|member| member.standby.is_empty() && member.active.iter().any(|task| task.subtopology > 0)))
+    });
+    balanced.unwrap_or_else(|error| panic!("{error}: {seen:?}\n{}", second.log()));
+    second.wait_for_log("standby store caught up");
+    service.round(&mut second);
+    first.stop();
+    service.round(&mut second);
+    second.stop();
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_counts_start_restore_and_warm_up() {
+    for markers in MARKERS {
+        start_restore_and_warm_up(Kind::Counts, markers);
+    }
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_billing_starts_restores_and_warms_up() {
+    for markers in MARKERS {
+        start_restore_and_warm_up(Kind::Billing, markers);
+    }
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_counts_take_a_rolling_deploy() {
+    let mut service = Service::aged(Kind::Counts, OldMarkers::Deleted);
+    let mut old = service.start(service.program(), "a");
+    old.wait_for_log("task running");
+    service.kind = Kind::CountsWithNewStore;
+    let mut new = service.start(service.program(), "b");
+    new.wait_for_log("all tasks are warm");
+    new.wait_for_log("task running");
+    service.round(&mut new);
+    new.stop();
+}
+
+fn start_broker() -> Kafka {
+    Kafka::start(Aging::broker().setting("broker.session.timeout.ms", "120000")).unwrap()
+}
+
+/// Returns all compacted topics except Kafka's own.
+fn compacted_topics(kafka: &Kafka) -> Vec<String> {
+    let mut topics = kafka.topics().list().unwrap();
+    topics.retain(|topic| {
+        !topic.starts_with("__") && kafka.topics().configs(topic).unwrap()["cleanup.policy"].contains("compact")
+    });
+    topics
+}
