@@ -7,8 +7,12 @@
     missing_docs
 )]
 
+#[path = "crash/aged.rs"]
+mod aged;
 #[path = "crash/application.rs"]
 mod application;
+#[path = "crash/authentication.rs"]
+mod authentication;
 #[path = "crash/beyond_the_log.rs"]
 mod beyond_the_log;
 #[path = "crash/billing.rs"]
