@@ -20,6 +20,7 @@ jobs:
           - properties features docs msrv advisories sbom fuzz
           - simulator seeds seeds-classic differential
           - ledger
+          - mutants
           - chaos log-time release-upgrade
           - soak memory
           - example-guarantees examples-dsl examples-beyond browser slow static-binary
@@ -48,6 +49,12 @@ jobs:
           restore-keys: rust-1.95.0-
       - if: contains(matrix.stages, 'browser')
         run: apt-get update -q && apt-get install -y -q --no-install-recommends chromium chromium-driver
+      # The schema registry in `slow` needs Java 21, and Debian 12 has only 17.
+      - if: contains(matrix.stages, 'slow')
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "21"
       - name: Run the stages
         shell: bash
         run: |

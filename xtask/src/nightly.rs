@@ -33,6 +33,9 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         }
     }
     setup::ensure(setup::Needs::Everything)?;
+    if stages.iter().any(|stage| stage.name == "slow") {
+        setup::ensure_python()?;
+    }
     progress::run("nightly", &stages, &metadata.target_dir(), progress::OnFailure::GoOn)
 }
 
@@ -57,6 +60,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(Stage::cargo("seeds", simulate::optimized_call(&seeds)));
     let classic = ["--seeds", "3000", "--classic"].map(str::to_owned);
     stages.push(Stage::cargo("seeds-classic", simulate::optimized_call(&classic)));
+    stages.push(Stage::check("mutants", mutants));
     let histories = Invocation::new(["test", "-p", "streams-metering", "--test", "metering"]);
     let histories = histories.args(["--config", "profile.dev.opt-level=3"]);
     let histories = histories.args(["batch::"]).env("METERING_HISTORIES", "0..10000");
@@ -95,6 +99,13 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(Stage::check("msrv", msrv::check));
     stages.push(lint::deny::advisories());
     Ok(stages)
+}
+
+fn mutants() -> Result<()> {
+    if crate::mutants::command(&[])? != ExitCode::SUCCESS {
+        bail!("a mutant was not detected; see the table above");
+    }
+    Ok(())
 }
 
 /// Returns the call that runs every test whose `#[ignore]` names the stage `slow`.

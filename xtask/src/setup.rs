@@ -139,6 +139,21 @@ pub(crate) fn ensure_valgrind() -> Result<()> {
     ensure_tools(&[&VALGRIND])
 }
 
+/// Finds or installs a Python that can create virtual environments, which only the stage `slow` needs.
+pub(crate) fn ensure_python() -> Result<()> {
+    const PYTHON: Tool = Tool {
+        name: "Python with venv",
+        why: "runs the Python clients that tests compare with",
+        find: || {
+            let output = Command::new("python3").args(["-c", "import ensurepip, venv"]).output();
+            output.ok()?.status.success().then(|| "python3".to_owned())
+        },
+        unless: &[],
+        packages: ["python3-venv", "python3", "python", "python"],
+    };
+    ensure_tools(&[&PYTHON])
+}
+
 fn ensure_tools(tools: &[&'static Tool]) -> Result<()> {
     let missing = report(tools);
     if missing.is_empty() {
