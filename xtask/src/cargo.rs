@@ -33,6 +33,14 @@ pub(crate) const CPP_PACKAGES: [&str; 2] = ["librocksdb-sys", "rdkafka-sys"];
 /// The variables that make the dev profile link a prebuilt RocksDB. They are not set if it compiles RocksDB.
 pub(crate) static ROCKSDB_ENV: OnceLock<Vec<(&str, OsString)>> = OnceLock::new();
 
+/// The niceness of a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Priority {
+    Normal = 0,
+    /// On a busy Linux host, a third of a normal thread's CPU time. Niceness 19 would leave it a seventieth.
+    Low = 5,
+}
+
 /// One call of cargo: subcommand, arguments, environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Invocation {
@@ -146,11 +154,12 @@ impl Invocation {
         Ok(())
     }
 
-    /// Like [`status`](Self::status), but runs at the lowest priority and writes both outputs to the file `log`.
-    pub(crate) fn status_in_background(&self, log: &Path) -> Result<ExitStatus> {
+    /// Like [`status`](Self::status), but writes both outputs to the file `log`, without colors.
+    pub(crate) fn status_logged(&self, log: &Path, priority: Priority) -> Result<ExitStatus> {
         let mut shell = Command::new("sh");
         shell
-            .args(["-c", r#"exec nice -n 19 "$@" >"$0" 2>&1"#])
+            .env("CARGO_TERM_COLOR", "never")
+            .args(["-c", &format!(r#"exec nice -n {} "$@" >"$0" 2>&1"#, priority as u8)])
             .arg(log)
             .arg(program());
         self.status_of(&self.appended_to(shell))

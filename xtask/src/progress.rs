@@ -4,16 +4,17 @@
 #![allow(clippy::disallowed_methods)]
 
 pub(crate) mod bar;
+pub(crate) mod lanes;
 mod rocksdb;
+mod totals;
 
 use std::path::Path;
-use std::process::ExitCode;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::process::{ExitCode, ExitStatus};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
 pub(crate) use self::rocksdb::RocksDb;
 use crate::cargo::Invocation;
@@ -99,43 +100,18 @@ pub(crate) enum OnFailure {
 
 /// Runs the stages in order, then prints the summary.
 pub(crate) fn run(title: &str, stages: &[Stage], target_dir: &Path, on_failure: OnFailure) -> Result<ExitCode> {
-    run_with_background(title, stages, &[], target_dir, on_failure)
-}
-
-/// Like [`run`], while the stages of `background` use the CPU time that the others leave. Cargo locks the target directory while it
-/// compiles, so they should only run what is compiled.
-pub(crate) fn run_with_background(
-    title: &str,
-    stages: &[Stage],
-    background: &[Stage],
-    target_dir: &Path,
-    on_failure: OnFailure,
-) -> Result<ExitCode> {
-    let (start, failed) = (Instant::now(), AtomicBool::new(false));
-    let in_order = |stages: &[Stage], run_call: &dyn Fn(&Invocation) -> Result<()>| {
-        let one = |stage: &Stage| {
-            if failed.load(Ordering::Relaxed) && on_failure == OnFailure::Stop {
-                return Outcome::NotRun;
-            }
-            let outcome = run_stage(title, stage, run_call);
-            failed.fetch_or(matches!(outcome, Outcome::Failed(..)), Ordering::Relaxed);
-            outcome
+    let (start, mut has_failed, mut outcomes) = (Instant::now(), false, Vec::new());
+    for stage in stages {
+        let outcome = if has_failed && on_failure == OnFailure::Stop {
+            Outcome::NotRun
+        } else {
+            run_stage(title, stage, &|call| run_call(call, target_dir))
         };
-        stages.iter().map(one).collect::<Vec<_>>()
-    };
-    let (first, second) = thread::scope(|scope| {
-        let second = scope.spawn(|| in_order(background, &|call| run_in_background(call, target_dir, &failed)));
-        (in_order(stages, &|call| run_call(call, target_dir)), second.join())
-    });
-    let second = second.unwrap_or_else(|panic| std::panic::resume_unwind(panic));
-    let beside: Vec<_> = background
-        .iter()
-        .map(|stage| format!("meanwhile: {}", stage.name))
-        .collect();
-    let names = stages.iter().map(|stage| &stage.name).chain(&beside);
-    let outcomes: Vec<_> = names.map(String::as_str).zip(first.into_iter().chain(second)).collect();
+        has_failed |= matches!(outcome, Outcome::Failed(..));
+        outcomes.push((stage.name.as_str(), outcome));
+    }
     eprint!("{}", summary(title, &outcomes, start.elapsed()));
-    Ok(ExitCode::from(u8::from(failed.into_inner())))
+    Ok(ExitCode::from(u8::from(has_failed)))
 }
 
 fn run_stage(title: &str, stage: &Stage, run_call: &dyn Fn(&Invocation) -> Result<()>) -> Outcome {
@@ -161,40 +137,25 @@ fn run_stage(title: &str, stage: &Stage, run_call: &dyn Fn(&Invocation) -> Resul
 
 /// Runs one call of cargo; its output passes through.
 pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
+    let status = watched(call, target_dir, || call.status())?;
+    anyhow::ensure!(status.success(), "`{}` ended with {status}", call.shown());
+    Ok(())
+}
+
+/// Shows the progress of a call while `work` runs it, and keeps a RocksDB that it has compiled.
+fn watched(call: &Invocation, target_dir: &Path, work: impl FnOnce() -> Result<ExitStatus>) -> Result<ExitStatus> {
     eprintln!("    {}", call.shown());
     let watch = RocksDb::new(target_dir);
     if call.needs_cpp() && !watch.is_compiled() && crate::cargo::ROCKSDB_ENV.get().is_none() {
         eprintln!("    {}", RocksDb::ESTIMATE);
     }
-    let status = with_ticks(&call.shown(), &watch, || call.status())?;
-    if !status.success() {
-        anyhow::bail!("`{}` ended with {status}", call.shown());
-    }
-    if let Err(error) = watch.keep(&crate::cargo::cache_dir()) {
+    let status = with_ticks(&call.shown(), &watch, work)?;
+    if status.success()
+        && let Err(error) = watch.keep(&crate::cargo::cache_dir())
+    {
         eprintln!("    cannot keep RocksDB for other projects, which will compile it again: {error}");
     }
-    Ok(())
-}
-
-/// Runs one call of cargo at the lowest priority, and prints its output when it exits.
-///
-/// Long logs are often cut to their end, which should show why a test failed. So a call that passes after another has
-/// failed prints nothing, and the error of a call that fails has the tests' messages.
-fn run_in_background(call: &Invocation, target_dir: &Path, another_has_failed: &AtomicBool) -> Result<()> {
-    std::fs::create_dir_all(target_dir).with_context(|| format!("cannot create {}", target_dir.display()))?;
-    let log = target_dir.join(format!("background-{}.log", std::process::id()));
-    let status = with_ticks(&call.shown(), &RocksDb::new(target_dir), || {
-        call.status_in_background(&log)
-    })?;
-    let output = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
-    let output = String::from_utf8_lossy(&output);
-    if !status.success() || !another_has_failed.load(Ordering::Relaxed) {
-        eprint!("\n    {}\n{output}", call.shown());
-    }
-    std::fs::remove_file(&log).with_context(|| format!("cannot remove {}", log.display()))?;
-    let failures = &output[output.find("\nfailures:\n").unwrap_or(output.len())..];
-    anyhow::ensure!(status.success(), "`{}` ended with {status}{failures}", call.shown());
-    Ok(())
+    Ok(status)
 }
 
 /// Runs `work` while another thread prints the elapsed time every minute.
@@ -248,23 +209,6 @@ pub(crate) fn shown(took: Duration) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_call_that_fails_in_the_background_fails_the_run() -> Result<()> {
-        let target = std::env::temp_dir().join(format!("xtask-background-{}", std::process::id()));
-        for (argument, code) in [
-            ("--version", ExitCode::SUCCESS),
-            ("--no-such-option", ExitCode::FAILURE),
-        ] {
-            let background = [Stage::cargo("cargo", Invocation::new([argument]))];
-            let fine = [Stage::check("fine", || Ok(()))];
-            assert_eq!(
-                run_with_background("t", &fine, &background, &target, OnFailure::Stop)?,
-                code
-            );
-        }
-        Ok(std::fs::remove_dir_all(target)?)
-    }
 
     #[test]
     fn durations_are_formatted_compactly() {

@@ -1,10 +1,15 @@
 //! `cargo xtask test`: the tests in order of cost.
 
+mod capacity;
+
 use std::process::ExitCode;
+use std::time::Instant;
 
 use anyhow::{Result, bail, ensure};
 
-use crate::cargo::{Invocation, LIBRARIES, Metadata};
+use self::capacity::Capacity;
+use crate::cargo::{Invocation, LIBRARIES, Metadata, Priority};
+use crate::progress::lanes::{self, Lane};
 use crate::progress::{self, Stage};
 use crate::{setup, simulate};
 
@@ -34,20 +39,18 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     if cfg!(target_os = "linux") && matches!(subset, "offline" | "all") {
         setup::ensure_valgrind()?;
     }
-    if subset == "all" {
+    #[allow(clippy::disallowed_methods, reason = "the total time is printed")]
+    let start = Instant::now();
+    let lanes = if subset == "all" {
         progress::run_call(&whole().args(["--tests", "--no-run"]), &metadata.target_dir())?;
-    }
-    // Tests that do not depend on the clock use the CPU time that the others spend waiting for brokers.
-    let can_wait = |stage: &Stage| [OPERATORS, SIMULATOR, DOCTESTS].contains(&stage.name.as_str());
-    let (background, stages): (Vec<_>, Vec<_>) =
-        stages.into_iter().partition(|stage| subset == "all" && can_wait(stage));
-    progress::run_with_background(
-        &format!("test {subset}"),
-        &stages,
-        &background,
-        &metadata.target_dir(),
-        progress::OnFailure::Stop,
-    )
+        Capacity::of_host().lanes(stages)
+    } else {
+        vec![Lane {
+            stages,
+            priority: Priority::Normal,
+        }]
+    };
+    lanes::run(&format!("test {subset}"), &lanes, &metadata.target_dir(), start)
 }
 
 /// The stages of a subset.
@@ -145,12 +148,10 @@ pub(crate) fn test_binary(name: &str, metadata: &Metadata) -> Result<Stage> {
     Ok(Stage::cargo(name, test_binary_call(name)))
 }
 
-/// How one test binary of `streams-tests` is run. Tests with a broker wait for most of their time: more of them run at once
-/// than there are cores.
+/// Returns the call that runs one test binary of `streams-tests`.
 pub(crate) fn test_binary_call(name: &str) -> Invocation {
-    // A crash test is several processes.
-    let at_once = if name == "broker" { "7" } else { "4" };
-    whole().args(["--test", name]).env("RUST_TEST_THREADS", at_once)
+    let threads = Capacity::of_host().threads(name).to_string();
+    whole().args(["--test", name]).env("RUST_TEST_THREADS", &threads)
 }
 
 /// The integration tests of the packages in the folder `examples`. They need no broker.
