@@ -26,6 +26,8 @@ pub(super) struct Repairs {
     origins: BTreeMap<(TopicPartition, i64), i64>,
     /// The partitions whose records are out of order.
     reordered: BTreeSet<String>,
+    /// The wrong markers that the current repair has met.
+    causes: Vec<Marker>,
     /// Whether the results may be wrong.
     pub(super) is_inexact: bool,
 }
@@ -52,6 +54,16 @@ impl World<'_> {
         self.repair();
     }
 
+    /// Returns whether a changelog lacks the rows of a torn commit below a position. The store that wrote them has them.
+    pub(super) fn lacks_torn_rows(&mut self, at: &TopicPartition, position: i64) -> bool {
+        let mut repaired_later = self
+            .repairs
+            .origins
+            .range((at.clone(), position)..(at.clone(), i64::MAX));
+        repaired_later.any(|(_, origin)| *origin < position)
+            || self.torn_markers().iter().any(|marker| marker.at.as_ref() == Some(at))
+    }
+
     fn torn_markers(&mut self) -> Vec<Marker> {
         let transactions = MemoryTransactions(&mut self.broker);
         transactions.wrong().cloned().collect()
@@ -63,6 +75,8 @@ impl World<'_> {
             self.crash(instance);
         }
         self.calls.clear();
+        // The repair replaces the offsets, which hides their wrong markers.
+        self.repairs.causes = self.torn_markers();
         let drawn = self.markers.rng.as_mut().map(|rng| rng.below(24));
         let mut result = self.run_repair(drawn.and_then(|records| usize::try_from(records).ok()));
         if let Err(RepairError::Write(_)) = result {
@@ -80,6 +94,12 @@ impl World<'_> {
             self.broker.end_overdue(self.now_ms, 0);
             MemoryTransactions(&mut self.broker).abort_lost();
             result = self.run_repair(None);
+        }
+        // Ending the open transactions can tear one that has lost its marker.
+        for marker in self.torn_markers() {
+            if self.repairs.causes.iter().all(|known| known.at != marker.at) {
+                self.repairs.causes.push(marker);
+            }
         }
         match result {
             Ok(report) => self.take_report(report),
@@ -112,8 +132,8 @@ impl World<'_> {
         }
         if !self.repairs.is_inexact {
             self.profile.count("torn commit repaired");
-            for marker in self.torn_markers() {
-                self.profile.count(self.name_of_repair(&marker));
+            for marker in &self.repairs.causes {
+                self.profile.count(self.name_of_repair(marker));
             }
         }
         MemoryTransactions(&mut self.broker).forget_torn();
@@ -142,7 +162,7 @@ impl World<'_> {
             // Only the offsets are committed, so the transaction is aborted in all its topics.
             None => problem.contains("reader of "),
         };
-        if !MemoryTransactions(&mut self.broker).wrong().any(explains) {
+        if !self.repairs.causes.iter().any(explains) {
             return self.fail(format!("the repair reports a problem without a cause: {problem}"));
         }
         if !self.repairs.is_inexact {

@@ -201,6 +201,9 @@ impl World<'_> {
         for (task, state, positions) in restorer.restores.standby_states() {
             self.profile.count("standby compared");
             for at in positions {
+                if self.lacks_torn_rows(&at.topic_partition, at.position) {
+                    continue;
+                }
                 let difference = standby_differs(state, &at, self);
                 wrong = wrong.or(difference.map(|what| format!("{key}: the standby of {task} at {at:?}: {what}")));
             }
