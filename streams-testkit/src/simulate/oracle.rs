@@ -164,7 +164,9 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
     let each = partitions.filter_map(|partition| {
         let at = TopicPartition::new(topic, partition);
         let mut records = world.broker.log(&at)?.with_history().read_committed(0, usize::MAX).0;
-        world.repairs.restore_order(&at, &mut records);
+        if world.scenario.outputs.contains(topic) {
+            world.repairs.restore_order(&at, &mut records);
+        }
         if world
             .scenario
             .changelogs

@@ -33,9 +33,14 @@ pub(super) struct Repairs {
 }
 
 impl Repairs {
-    /// Returns a partition's records to their original order, if a repair has reported that it changed it.
+    /// Returns an output's records to their original order, unless a repair has changed a key's order without reporting it.
     pub(super) fn restore_order(&self, at: &TopicPartition, records: &mut [LogRecord]) {
-        if self.reordered.contains(&at.to_string()) {
+        let (mut last, mut keeps_key_order) = (BTreeMap::new(), true);
+        for record in records.iter().filter(|record| record.key.is_some()) {
+            let origin = self.origin(at, record.offset);
+            keeps_key_order &= last.insert(record.key.clone(), origin) < Some(origin);
+        }
+        if keeps_key_order || self.reordered.contains(&at.to_string()) {
             records.sort_by_key(|record| self.origin(at, record.offset));
         }
     }
