@@ -176,8 +176,8 @@ pub(super) const COMMIT_CHECKS: [Mutant; 23] = [
         rule: "2.13",
         what: "a commit from before the copy of the offsets is aborted",
         file: OPEN,
-        old: "self.has_unlisted_progress(",
-        new: "!BROKEN && self.has_unlisted_progress(",
+        old: "self.has_unlisted_progress(before",
+        new: "!BROKEN && self.has_unlisted_progress(before",
     },
     Mutant {
         name: "abort-checked-commit",

@@ -176,7 +176,7 @@ impl<'o> History<'o> {
             if let Some(End::Unknown(reason)) = commit.end_in(&open.at) {
                 return Err(reason);
             }
-            match commit.outcome()? {
+            match self.outcome_of(commit)? {
                 Decision::Commit => committed.push(&commit.manifest),
                 Decision::Abort => has_aborted = true,
             }
@@ -194,6 +194,33 @@ impl<'o> History<'o> {
             return Ok(Decision::Abort);
         }
         Err(Unknown::Mixed)
+    }
+
+    /// Returns the outcome of a transaction. If it has no marker anywhere, the group's offsets can still show an abort.
+    fn outcome_of(&self, commit: &Commit) -> Verdict {
+        let Manifest {
+            position,
+            inputs,
+            outputs,
+            ..
+        } = &commit.manifest;
+        let is_abandoned = match commit.offsets() {
+            // It has written only the copies of offsets that the group does not have.
+            End::Unknown(Unknown::NoOffset) => outputs.len() == 1,
+            // Its input has later commits, and none of them has built on it.
+            End::Unknown(Unknown::Overwritten) => {
+                let mut marks = inputs.iter().filter_map(|input| self.offsets.marks(&input.at));
+                let is_complete = self.intact_from <= *position && self.manifests.refusal.is_none();
+                is_complete
+                    && marks.any(|marks| marks.commit > Some(*position))
+                    && !self.has_unlisted_progress(*position)
+            }
+            _ => false,
+        };
+        match commit.outcome() {
+            Err(_) if is_abandoned => Ok(Decision::Abort),
+            outcome => outcome,
+        }
     }
 
     /// Proves that open records which no manifest lists were never committed.
