@@ -203,3 +203,16 @@ fn pending_offsets_of_a_release_without_manifests_are_not_aborted() {
         .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
     assert!(!writer.broker.is_stable(&input()));
 }
+
+#[test]
+fn a_first_transaction_without_output_gets_its_true_marker() {
+    for (decision, copied) in [(Abort, 0), (Commits, 2)] {
+        let mut writer = Writer::new();
+        writer.faulty = vec![Some(copy().at)];
+        writer.prepare(Vec::new());
+        writer.end(decision, Lost);
+        writer.restart().unwrap();
+        assert!(writer.logs().lost().is_empty());
+        assert_eq!(writer.broker.read_committed(&copy().at.topic).len(), copied);
+    }
+}
