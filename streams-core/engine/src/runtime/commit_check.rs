@@ -133,6 +133,8 @@ pub struct CommitChecks {
     is_checking: bool,
     checked_ms: i64,
     refreshed_ms: i64,
+    /// When the refused requests were last repeated outside a check.
+    retried_ms: i64,
     /// The reason why the last check was incomplete.
     failure: Option<Missing>,
 }
@@ -152,6 +154,7 @@ impl CommitChecks {
             is_checking: false,
             checked_ms: 0,
             refreshed_ms: 0,
+            retried_ms: 0,
             failure: None,
         }
     }
@@ -309,6 +312,13 @@ impl CommitChecks {
     /// # Errors
     /// Fails if a commit is torn, or if a marker is lost and its outcome is unknown.
     pub fn poll(&mut self, core: &mut StreamThreadCore, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
+        // A thread that has never had a task knows no copy, and runs no check. It must still notice a granted permission.
+        if self.unchecked.copy().is_none() && now_ms - self.retried_ms >= REFRESH_MS {
+            self.retried_ms = now_ms;
+            if !self.refusals.retry(io.logs()).is_empty() {
+                self.lost.doubt_again();
+            }
+        }
         if let Some(check) = self.next_check(now_ms) {
             io.submit(check)?;
         }
