@@ -134,6 +134,10 @@ impl World<'_> {
                 FatalFault::ChangelogRemade | FatalFault::ChangelogTruncated | FatalFault::GlobalTruncated,
                 Error::TaskCorrupted { task, .. },
             ) => harm.tasks.contains(task),
+            // The truncation has removed a marker together with some of its records.
+            (FatalFault::ChangelogTruncated, Error::Topics { message }) => {
+                !harm.reopened.is_empty() && message.contains("truncated")
+            }
             (FatalFault::IdentityCopied, Error::TaskMigrated { .. }) => true,
             (FatalFault::InputTrimmed, Error::Topics { message }) => message.contains("outside the log"),
             _ => false,

@@ -134,10 +134,16 @@ impl World<'_> {
             .instances
             .iter()
             .flat_map(|machine| machine.threads.iter().flatten());
+        // Without tasks, a thread neither commits nor reads offsets, so it never ends its pending ones.
+        let idle = threads.clone().filter(|thread| thread.core.status().tasks.is_empty());
+        let idle = Vec::from_iter(idle.map(|thread| &thread.producer.transactional_id));
         let running = Vec::from_iter(threads.map(|thread| (&thread.producer.transactional_id, thread.busy_until_ms)));
         let since_ms = (running.iter().map(|(_, until_ms)| *until_ms)).fold(self.profile.until_ms, i64::max);
         let mut transactions = MemoryTransactions(&mut self.broker);
-        let is_orphan = |lost: &Marker| running.iter().all(|(id, _)| **id != lost.transactional_id);
+        let is_orphan = |lost: &Marker| {
+            running.iter().all(|(id, _)| **id != lost.transactional_id)
+                || (lost.at.is_none() && idle.contains(&&lost.transactional_id))
+        };
         if self.now_ms - self.markers.last_ms > OPERATOR_MS && transactions.lost().iter().any(is_orphan) {
             transactions.abort_lost();
             if !transactions.lost().is_empty() {

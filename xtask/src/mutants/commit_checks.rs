@@ -2,6 +2,7 @@
 
 use super::list::Mutant;
 
+const BACKGROUND: &str = "streams-core/engine/src/runtime/commit_check/background.rs";
 const CHECKS: &str = "streams-core/engine/src/runtime/commit_check.rs";
 const COMMIT: &str = "streams-core/engine/src/runtime/commit_check/commit.rs";
 const LOST: &str = "streams-core/engine/src/runtime/commit_check/lost_markers.rs";
@@ -10,7 +11,31 @@ const OPEN: &str = "streams-core/engine/src/runtime/commit_check/open_records.rs
 const PROBE: &str = "streams-core/engine/src/runtime/commit_check/probe.rs";
 const UNCHECKED: &str = "streams-core/engine/src/runtime/commit_check/unchecked.rs";
 
-pub(super) const COMMIT_CHECKS: [Mutant; 23] = [
+pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
+    Mutant {
+        name: "idle-thread-keeps-refusals",
+        rule: "2.12",
+        what: "a thread without tasks never repeats a refused request",
+        file: BACKGROUND,
+        old: "self.refusals.by_topic().is_empty()",
+        new: "(BROKEN || self.refusals.by_topic().is_empty())",
+    },
+    Mutant {
+        name: "ignore-next-owner",
+        rule: "2.12",
+        what: "a later commit that has not built on a transaction does not prove its abort",
+        file: OPEN,
+        old: "self.intact_from <= *position",
+        new: "!BROKEN && self.intact_from <= *position",
+    },
+    Mutant {
+        name: "unknown-is-abandoned",
+        rule: "2.12",
+        what: "a transaction without any marker counts as aborted",
+        file: OPEN,
+        old: "Err(_) if is_abandoned",
+        new: "Err(_) if BROKEN || is_abandoned",
+    },
     Mutant {
         name: "start-on-torn-commit",
         rule: "2.12",
@@ -23,7 +48,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 23] = [
         name: "trust-success",
         rule: "2.12",
         what: "a commit that has returned success is not checked",
-        file: CHECKS,
+        file: BACKGROUND,
         old: "Commit::torn(&check.commits).next()",
         new: "Commit::torn(&check.commits).next().filter(|_| !BROKEN)",
     },
@@ -87,7 +112,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 23] = [
         name: "never-retry-refusal",
         rule: "2.12",
         what: "a topic stays unchecked after Read was granted",
-        file: CHECKS,
+        file: BACKGROUND,
         old: "now_ms - self.refreshed_ms >= REFRESH_MS",
         new: "!BROKEN && now_ms - self.refreshed_ms >= REFRESH_MS",
     },

@@ -11,6 +11,7 @@
 //! 5. A task starts only after the commits from its `checked` mark on were probed.
 //! 6. After an abort or a restart, a producer writes to a partition only when none of its transactions is open there.
 
+mod background;
 mod commit;
 mod logs;
 mod lost_markers;
@@ -26,8 +27,9 @@ mod unchecked;
 
 use std::collections::BTreeMap;
 
+pub use background::Check;
 pub use commit::{Commit, End};
-pub use logs::{Decision, GroupState, LogCopy, Missing, Reach, TopicIds, TransactionLogs};
+pub use logs::{Decision, GroupState, LogCopy, Missing, Reach, TopicIds, TransactionLogs, walk};
 use streams_core_record::__private::{CommitMarks, OutputRange};
 pub use survey::Survey;
 
@@ -42,15 +44,9 @@ use crate::task::CommittedOffset;
 use crate::test_driver::LogRecord;
 use lost_markers::{Blocked, LostMarkers};
 use offsets::{Committed, Offsets};
-use refusals::{Refusals, Request};
+use refusals::Refusals;
 use unchecked::Unchecked;
 
-/// The interval between two checks, in milliseconds.
-const CHECK_MS: i64 = 1_000;
-/// The same while there is no commit to check.
-const IDLE_MS: i64 = 10_000;
-/// The interval at which refused requests are repeated and the topics' ids are read again, in milliseconds.
-const REFRESH_MS: i64 = 30_000;
 /// How long records wait for a partition whose state is unknown before their transaction is aborted, in milliseconds.
 const SEND_WAIT_MS: i64 = 5_000;
 
@@ -93,33 +89,6 @@ pub struct CheckStatus {
     pub skipped: BTreeMap<String, String>,
 }
 
-/// A check that can run on another thread.
-#[derive(Debug)]
-pub struct Check {
-    copy: LogCopy,
-    commits: Vec<Commit>,
-    refusals: Refusals,
-    /// Whether to repeat the refused requests, and the topics whose ids are read then.
-    refresh: Option<Vec<String>>,
-    lifted: Vec<Request>,
-    topic_ids: Option<TopicIds>,
-    copy_end: Option<i64>,
-    failure: Option<Missing>,
-}
-
-impl Check {
-    /// Sends the requests. Those that fail are repeated in the next check.
-    pub fn run(&mut self, logs: &mut dyn TransactionLogs) {
-        if let Some(topics) = &self.refresh {
-            self.lifted = self.refusals.retry(logs);
-            self.topic_ids = logs.topic_ids(&Vec::from_iter(topics.iter().map(String::as_str))).ok();
-        }
-        self.failure = probe::probe(&mut self.commits, &self.copy.at, &mut self.refusals, logs).err();
-        offsets::confirm(&mut self.commits, &self.copy, logs);
-        self.copy_end = logs.end_of(&self.copy.at).ok();
-    }
-}
-
 /// The checks of one stream thread, for torn commits and for lost markers.
 pub struct CommitChecks {
     copy_topic: String,
@@ -133,8 +102,6 @@ pub struct CommitChecks {
     is_checking: bool,
     checked_ms: i64,
     refreshed_ms: i64,
-    /// When the refused requests were last repeated outside a check.
-    retried_ms: i64,
     /// The reason why the last check was incomplete.
     failure: Option<Missing>,
 }
@@ -154,7 +121,6 @@ impl CommitChecks {
             is_checking: false,
             checked_ms: 0,
             refreshed_ms: 0,
-            retried_ms: 0,
             failure: None,
         }
     }
@@ -312,13 +278,6 @@ impl CommitChecks {
     /// # Errors
     /// Fails if a commit is torn, or if a marker is lost and its outcome is unknown.
     pub fn poll(&mut self, core: &mut StreamThreadCore, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
-        // A thread that has never had a task knows no copy, and runs no check. It must still notice a granted permission.
-        if self.unchecked.copy().is_none() && now_ms - self.retried_ms >= REFRESH_MS {
-            self.retried_ms = now_ms;
-            if !self.refusals.retry(io.logs()).is_empty() {
-                self.lost.doubt_again();
-            }
-        }
         if let Some(check) = self.next_check(now_ms) {
             io.submit(check)?;
         }
@@ -335,53 +294,6 @@ impl CommitChecks {
             }
         }
         self.settle_if_due(io, now_ms)
-    }
-
-    fn next_check(&mut self, now_ms: i64) -> Option<Check> {
-        let interval_ms = if self.unchecked.is_empty() { IDLE_MS } else { CHECK_MS };
-        if self.is_checking || now_ms - self.checked_ms < interval_ms {
-            return None;
-        }
-        let copy = self.unchecked.copy()?.clone();
-        (self.is_checking, self.checked_ms) = (true, now_ms);
-        let mut refresh = None;
-        if now_ms - self.refreshed_ms >= REFRESH_MS {
-            self.refreshed_ms = now_ms;
-            refresh = Some(self.lost.topics().map(str::to_owned).collect());
-        }
-        Some(Check {
-            copy,
-            commits: self.unchecked.ready(now_ms),
-            refusals: self.refusals.clone(),
-            refresh,
-            lifted: Vec::new(),
-            topic_ids: None,
-            copy_end: None,
-            failure: None,
-        })
-    }
-
-    /// Takes the results of a check. The error is a torn commit.
-    fn finish(&mut self, check: Check, now_ms: i64) -> Result<(), Box<Commit>> {
-        self.is_checking = false;
-        if self.unchecked.copy() != Some(&check.copy) {
-            return Ok(());
-        }
-        if let Some(torn) = Commit::torn(&check.commits).next() {
-            return Err(Box::new(torn.clone()));
-        }
-        for request in &check.lifted {
-            self.refusals.remove(request);
-            // A marker may have been lost while the request was refused.
-            self.lost.doubt_again();
-        }
-        self.refusals.extend(&check.refusals);
-        if let Some(ids) = check.topic_ids {
-            self.topic_ids = ids;
-        }
-        self.failure = check.failure;
-        self.unchecked.update(check.commits, check.copy_end, now_ms);
-        Ok(())
     }
 
     fn settle_if_due(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {

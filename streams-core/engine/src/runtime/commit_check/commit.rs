@@ -135,6 +135,12 @@ impl Commit {
         }
     }
 
+    /// Returns the offset in the copy that identifies it.
+    #[must_use]
+    pub fn position(&self) -> i64 {
+        self.manifest.position
+    }
+
     /// Returns the id of its producer, if the copy still shows it.
     #[must_use]
     pub fn producer_id(&self) -> Option<i64> {

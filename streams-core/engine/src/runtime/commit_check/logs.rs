@@ -162,7 +162,10 @@ pub(super) fn fetch_one(
 
 /// Passes each batch that is left of a range to `visit`, with the slice that has it. A batch that is not visited is proven to be
 /// deleted: the walk fails if the range is not readable to its end.
-pub(super) fn walk(
+///
+/// # Errors
+/// Fails if a request fails.
+pub fn walk(
     logs: &mut dyn TransactionLogs,
     at: &TopicPartition,
     mut range: Range<i64>,

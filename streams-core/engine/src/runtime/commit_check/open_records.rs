@@ -140,6 +140,10 @@ impl<'o> History<'o> {
         })?;
         let lists_any = |manifest: &Manifest| batches.iter().any(|batch| self.lists(manifest, &open.at, batch));
         let mut commits = self.manifests.commits(&self.offsets, lists_any);
+        let mut listed = commits.iter().filter_map(|commit| commit.manifest.output(&open.at));
+        if listed.any(|output| output.last >= end) {
+            return Ok(Err(Unknown::OtherLog));
+        }
         self.own.add_reports(&mut commits);
         if let Some(copy) = self.own.copy() {
             probe(&mut commits, &copy.at, &mut Refusals::default(), logs)?;

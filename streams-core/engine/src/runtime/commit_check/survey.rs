@@ -211,12 +211,20 @@ impl Survey {
         self.open().filter(|commit| commit.is_committed())
     }
 
+    /// Returns the position of the last repair.
+    #[must_use]
+    pub fn last_repair(&self) -> Option<i64> {
+        let mut manifests = self.manifests.by_position.values();
+        Some(manifests.rfind(|manifest| !manifest.repairs.is_empty())?.position)
+    }
+
     pub(super) fn open(&self) -> impl Iterator<Item = &Commit> {
         self.commits.iter().filter(|commit| commit.is_open())
     }
 
     /// Describes the outcomes that no check has seen, and that can no longer be seen.
-    pub(super) fn unknown(&self) -> Vec<String> {
+    #[must_use]
+    pub fn unknown(&self) -> Vec<String> {
         let mut unknown = BTreeSet::new();
         let is_unchecked = |commit: &&Commit| commit.is_committed() && self.offsets.is_unchecked(&commit.manifest);
         for commit in self.commits.iter().filter(is_unchecked) {

@@ -5,6 +5,7 @@ mod lost_markers;
 mod probes;
 mod repairs;
 
+use super::background::{CHECK_MS, REFRESH_MS};
 use super::*;
 use crate::Headers;
 use crate::codec::offset_copy::{CopyWriter, SavedOffset};
@@ -18,6 +19,7 @@ const ID: &str = "app-1";
 /// An application whose transactions each consume one record, and write to one output.
 struct Writer {
     broker: MemoryBroker,
+    transactional_id: &'static str,
     session: ProducerSession,
     checks: CommitChecks,
     out: TopicPartition,
@@ -59,6 +61,7 @@ impl Writer {
         broker.create_topic(topic, 1);
         broker.delay_markers(true);
         let mut writer = Writer {
+            transactional_id: ID,
             session: broker.init_producer(ID),
             broker,
             checks: CommitChecks::new("app", ID, &[]),
@@ -82,8 +85,8 @@ impl Writer {
 
     /// Starts a new process, and ends what has lost its marker. It does not stop for a torn commit.
     fn restart(&mut self) -> Result<(), Blocked> {
-        self.session = self.broker.init_producer(ID);
-        self.checks = CommitChecks::new("app", ID, &[&self.out.topic]);
+        self.session = self.broker.init_producer(self.transactional_id);
+        self.checks = CommitChecks::new("app", self.transactional_id, &[&self.out.topic]);
         self.checks.on_producer(ProducerEvent::Initialized, self.now_ms);
         self.settle()?;
         let committed = [(input(), self.broker.committed(&input()).cloned())];

@@ -216,3 +216,40 @@ fn a_first_transaction_without_output_gets_its_true_marker() {
         assert_eq!(writer.broker.read_committed(&copy().at.topic).len(), copied);
     }
 }
+
+#[test]
+fn the_next_owners_commit_proves_the_outcome_without_markers() {
+    for (decision, visible) in [(Abort, &["0", "1"][..]), (Commits, &["0", "1", "2"])] {
+        let mut writer = Writer::new();
+        writer.faulty.push(Some(copy().at));
+        writer.run(Commits, Written);
+        writer.run(decision, Lost);
+        writer.transactional_id = "app-2";
+        writer.restart().unwrap();
+        writer.run(Commits, Written);
+        writer.transactional_id = ID;
+        writer.restart().unwrap();
+        assert_eq!(writer.visible(), visible);
+    }
+}
+
+#[test]
+fn a_thread_without_tasks_notices_a_granted_permission() {
+    let mut writer = Writer::new();
+    writer.logs().deny_read(["out"]);
+    writer.checks = CommitChecks::new("app", ID, &["out"]);
+    writer.checks.on_producer(ProducerEvent::Initialized, 0);
+    writer.settle().unwrap();
+    assert!(writer.checks.status(0).skipped.contains_key("out"));
+    writer.logs().deny_read([]);
+    assert!(!writer.check_after(REFRESH_MS));
+    assert!(writer.checks.status(0).skipped.is_empty());
+}
+
+#[test]
+fn half_a_truncated_transaction_gets_no_marker() {
+    let mut writer = Writer::new();
+    writer.commit(vec![record("a", "1"), record("b", "2")], Written);
+    writer.log(&writer.out.clone()).truncate_and_reopen(1);
+    writer.assert_restart_stops("truncated");
+}
