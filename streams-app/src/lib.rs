@@ -37,7 +37,6 @@ mod error;
 mod extension;
 mod logging;
 mod memory;
-mod progress;
 #[cfg(feature = "kafka")]
 mod service;
 mod topology;
@@ -48,10 +47,10 @@ pub use error::{AppError, Exit, exit_code};
 pub use extension::Extension;
 pub use logging::init_logging;
 pub use memory::{Event, EventsRun};
-#[doc(hidden)]
-pub use progress::ProgressBar;
 #[cfg(feature = "kafka")]
 pub use service::Companion;
+#[doc(hidden)]
+pub use streams_core::__private::ProgressBar;
 /// Implements [`dsl::DefaultSerde`](trait@dsl::DefaultSerde) with JSON, or with the serde in `#[default_serde(TYPE)]`.
 ///
 /// ```

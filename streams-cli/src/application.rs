@@ -60,6 +60,9 @@ pub(crate) struct Target {
     /// A topic that the application writes outside its topology.
     #[arg(long, global = true, hide = true)]
     pub(crate) also_writes: Vec<String>,
+    /// An output that the application also reads, outside its topology.
+    #[arg(long, global = true, hide = true)]
+    pub(crate) also_reads: Vec<String>,
     /// The suffix of a second application id that runs in the same process, and reads the outputs.
     #[arg(long, global = true, hide = true)]
     pub(crate) also_runs: Option<String>,
@@ -101,6 +104,7 @@ impl Target {
             config: self.config.clone(),
             timeout: self.timeout,
             also_writes: Vec::new(),
+            also_reads: Vec::new(),
             also_runs: None,
             rolling_deploys: self.rolling_deploys,
         };

@@ -29,6 +29,7 @@ pub mod __private {
     pub use streams_core_engine::__private::*;
     pub use streams_core_group::__private::*;
     pub use streams_core_record::__private::*;
+    pub use streams_core_tools::__private::*;
     #[cfg(feature = "kafka")]
     pub use streams_core_tools::kafka::__private::*;
 }
@@ -49,7 +50,7 @@ pub use streams_core_record::{
     Windowed, murmur2, serde,
 };
 #[doc(inline)]
-pub use streams_core_tools::{inspect, reshard, upgrade};
+pub use streams_core_tools::{inspect, reshard, savepoint, upgrade};
 #[cfg(feature = "rocksdb")]
 #[doc(inline)]
 pub use streams_state::{StoredRow, StoredStore, StoredTask};

@@ -1,6 +1,7 @@
 //! State snapshots in S3, Google Cloud Storage, Azure, a shared directory or any other [`object_store`] backend.
 //!
 //! An instance without local state loads the latest snapshot and replays only the tail of the changelogs.
+//! [`savepoint_storage`] opens the same stores for savepoints.
 //!
 //! ```
 //! # fn main() -> Result<(), streams_snapshots::SnapshotError> {
@@ -50,6 +51,7 @@ mod load;
 mod manifest;
 mod place;
 mod save;
+mod savepoints;
 mod stop;
 #[cfg(test)]
 mod tests;
@@ -67,6 +69,7 @@ use tokio::runtime::Runtime;
 pub use error::SnapshotError;
 use files::Hashes;
 pub use object_store;
+pub use savepoints::savepoint_storage;
 
 /// The default number of snapshots to keep per task.
 const RETAIN: usize = 2;

@@ -11,7 +11,7 @@ use super::files::Files;
 use super::lines::Lines;
 use super::run::LARGE_BYTES;
 use super::{Event, formats};
-use crate::progress::ProgressBar;
+use crate::ProgressBar;
 
 /// A line of a file that is given without a topic.
 #[derive(Deserialize)]

@@ -9,9 +9,9 @@ use streams_dsl::{BoxError, DriverOptions, Error, StreamsConfig, TopicPartition,
 use super::files::{Files, NO_TIMESTAMP};
 use super::spool::Spool;
 use super::{driver, formats, note};
+use crate::ProgressBar;
 use crate::args::AppArgs;
 use crate::error::AppError;
-use crate::progress::ProgressBar;
 
 /// Larger input shows its progress.
 pub(super) const LARGE_BYTES: u64 = 32 << 20;

@@ -20,7 +20,7 @@ use crate::serde::Utf8;
 use crate::stores::{Layout, WindowLayout};
 use crate::upgrade::{GroupOffset, SavedGroup};
 use crate::{Headers, TaskId, Window, Windowed};
-use streams_core_record::__private::{Manifest, OutputRange};
+use streams_core_record::__private::{ChunkDecoder, ChunkEncoder, Manifest, OutputRange};
 use streams_core_record::packed_headers::{HeaderIter, append};
 
 macro_rules! targets {
@@ -42,6 +42,7 @@ pub(super) const TARGETS: &[Target] = targets! {
     "commit_metadata" commit_metadata, commit_metadata_seeds;
     "offset_copy" offset_copy, offset_copy_seeds;
     "manifest" manifest, manifest_seeds;
+    "savepoint_chunk" savepoint_chunk, savepoint_chunk_seeds;
     "pack" packed_records, || vec![vec![10, 12, 2, 4, 2, b'k', 1, 2, 2, b'h', 0, 1, 4, 2, 4, 1, 2, b'v', 0]];
     "row_pack" packed_rows, || vec![vec![10, 40, 2, b'a', 2, b'v', 2, 3, 2, b'b', 2, b'v']];
     "subscription" subscription, subscription_seeds;
@@ -268,6 +269,34 @@ fn manifest_seeds() -> Vec<Vec<u8>> {
         ..Manifest::default()
     };
     vec![manifest.encode().1]
+}
+
+fn savepoint_chunk(bytes: &[u8]) -> Result<(), String> {
+    let encoded_again = |bytes: &[u8]| {
+        let (mut decoder, mut encoder) = (ChunkDecoder::new(bytes), ChunkEncoder::default());
+        while let Some(record) = decoder.next_record().ok()? {
+            let (mut batch, headers) = (PartitionBatch::new(PartitionId(0), 0), record.headers.iter().copied());
+            batch
+                .push(
+                    record.offset,
+                    record.timestamp_ms,
+                    -1,
+                    record.key,
+                    record.value,
+                    headers,
+                )
+                .then_some(())?;
+            encoder.push(record.topic, record.partition, &batch.get(0)?);
+        }
+        Some(encoder.bytes().to_vec())
+    };
+    read_back(encoded_again(bytes), |first| encoded_again(first))
+}
+
+fn savepoint_chunk_seeds() -> Vec<Vec<u8>> {
+    super::valid(&[b"\x02\x04\x0e\x12\x02k\x01\x02\x02h\x02v"], |seed| {
+        ChunkDecoder::new(seed).next_record().is_ok()
+    })
 }
 
 fn packed_records(bytes: &[u8]) -> Result<(), String> {

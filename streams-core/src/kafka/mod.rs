@@ -10,7 +10,7 @@ pub use streams_core_client::{admin, consumer, errors, producer, properties, sec
 #[doc(hidden)]
 pub use streams_core_client::{defaults, group};
 #[doc(inline)]
-pub use streams_core_tools::kafka::{inspect, migrate, redrive, reset, reshard, restore_offsets, upgrade};
+pub use streams_core_tools::kafka::{inspect, migrate, redrive, reset, reshard, restore_offsets, savepoint, upgrade};
 
 #[doc(inline)]
 pub use crate::restore::{StandbyUpdateListener, StateRestoreListener, StorePosition};

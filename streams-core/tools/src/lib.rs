@@ -7,11 +7,19 @@
 pub mod inspect;
 #[cfg(feature = "kafka")]
 pub mod kafka;
+mod progress_bar;
 pub mod reshard;
+pub mod savepoint;
 #[cfg(test)]
 #[allow(dead_code, reason = "shared with the tests of the engine")]
 mod test_support;
 pub mod upgrade;
+
+/// Items that are public only for the other crates of this workspace. They may change in any release.
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::progress_bar::ProgressBar;
+}
 
 // The lower layers, under the paths that `streams-core` gives them.
 use streams_core_engine::*;

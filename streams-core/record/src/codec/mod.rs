@@ -30,6 +30,7 @@ mod property_tests;
 pub mod record_size;
 #[doc(hidden)]
 pub mod row_pack;
+pub(crate) mod savepoint;
 mod source_time;
 mod value;
 

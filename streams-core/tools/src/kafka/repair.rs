@@ -30,7 +30,7 @@ pub fn repair_cluster(config: &StreamsConfig, options: RepairOptions) -> Result<
 }
 
 impl Clients {
-    fn transactions(&self) -> ClusterTransactions {
+    pub(super) fn transactions(&self) -> ClusterTransactions {
         ClusterTransactions::new(&self.config, &self.target, &self.admin)
     }
 

@@ -39,7 +39,20 @@ impl<'a> Copier<'a> {
         value: Option<&[u8]>,
         headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
     ) -> Result<(), UpgradeError> {
-        let topic = self.outbox.topic(self.to);
+        self.push_to(self.to, partition, timestamp_ms, key, value, headers)
+    }
+
+    /// Like [`push`](Self::push), for a copy to several topics.
+    pub(in crate::kafka) fn push_to<'h>(
+        &mut self,
+        topic: &str,
+        partition: i32,
+        timestamp_ms: i64,
+        key: Option<&[u8]>,
+        value: Option<&[u8]>,
+        headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
+    ) -> Result<(), UpgradeError> {
+        let topic = self.outbox.topic(topic);
         let pushed = self.outbox.push(topic, partition, timestamp_ms, key, value, headers, 0);
         pushed.map_err(|error| self.failed(error))?;
         self.records += 1;

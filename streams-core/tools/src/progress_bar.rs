@@ -3,7 +3,6 @@
 use std::io::{IsTerminal as _, Write as _};
 
 /// Shows how far a step has come, and erases itself when it is dropped. Without a terminal, it writes a line for each tenth.
-#[doc(hidden)]
 pub struct ProgressBar {
     step: String,
     is_terminal: bool,
@@ -15,7 +14,7 @@ impl ProgressBar {
     #[must_use]
     pub fn new(step: &str) -> Self {
         ProgressBar {
-            step: crate::error::one_line(step),
+            step: crate::text::Printable(step).to_string(),
             is_terminal: std::io::stderr().is_terminal(),
             percent: None,
         }

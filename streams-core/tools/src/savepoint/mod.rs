@@ -1,0 +1,45 @@
+//! Savepoints: an application's state and offsets at one consistent point, stored outside Kafka.
+//!
+//! [`Savepoints`] lists, checks and removes them. `Save` and `Restore` in `kafka::savepoint` work on a cluster.
+
+mod anchor;
+mod catalog;
+mod chunks;
+mod cluster;
+mod error;
+mod index;
+mod layout;
+mod restore;
+mod save;
+#[cfg(test)]
+mod tests;
+
+pub use catalog::{SavepointInfo, SavepointKind, SavepointStorage, Savepoints};
+pub use error::SavepointError;
+pub use restore::RestoreReport;
+
+/// Items that are public only for the other crates of this workspace. They may change in any release.
+#[doc(hidden)]
+pub mod __private {
+    pub use super::catalog::MemoryStorage;
+    pub use super::cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
+    pub use super::index::TopicSettings;
+    pub use super::layout::Layout;
+    pub use super::restore::{InputStart, RestoreOptions, RestorePlan};
+    pub use super::save::{Purpose, save};
+}
+
+/// How far a step of a long operation has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Progress {
+    /// What is being done, such as `saving`.
+    pub step: &'static str,
+    /// The work that is done, in the unit of `total`.
+    pub done: u64,
+    /// All the work of this step.
+    pub total: u64,
+}
+
+type Result<T> = std::result::Result<T, SavepointError>;
+type OnProgress<'p> = &'p mut dyn FnMut(&Progress);

@@ -1,0 +1,232 @@
+//! Finds where a restored application continues in each input: in the original topic, or in a mirror with other offsets.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use streams_core_engine::__private::Reach;
+
+use super::{InputStart, RestorePlan};
+use crate::TopicPartition;
+use crate::runtime::Ranges;
+use crate::savepoint::anchor::{Digest, Miss, Search, Target};
+use crate::savepoint::cluster::{ClusterTopic, Edge, SaveCluster, list_one, offset_in, partitions_of};
+use crate::savepoint::index::SavedTopic;
+use crate::savepoint::{OnProgress, Progress, Result};
+use crate::topics::alter_command;
+
+/// The number of records between two reports of progress.
+const REPORT_EVERY: u64 = 16_384;
+
+/// Where the application continues in an input partition.
+#[derive(Clone, Debug)]
+pub(super) struct Start {
+    pub(super) offset: i64,
+    /// The partition's start and end offsets.
+    pub(super) log: Range<i64>,
+    /// Whether its offsets are unrelated to the saved ones.
+    pub(super) is_renumbered: bool,
+}
+
+impl RestorePlan<'_> {
+    pub(super) fn find_starts(&mut self, cluster: &mut dyn SaveCluster, progress: OnProgress<'_>) -> Result<()> {
+        let mut inputs = self.index.topics.clone();
+        inputs.retain(|topic| !topic.role.is_internal());
+        for saved in &inputs {
+            let name = &saved.name;
+            match self.existing.get(name).cloned() {
+                Some(found) if self.target.topics.contains_key(name) => self.find_in(cluster, saved, &found, progress)?,
+                _ if self.target.topics.contains_key(name) => self.blockers.push(format!(
+                    "the input {name} does not exist. Mirror it or, if it is lost, create it and pass --new-input {name}"
+                )),
+                _ => self.notes.push(format!("The application no longer reads {name}.")),
+            }
+        }
+        for (name, _) in self.target.topics.iter().filter(|(_, role)| !role.is_internal()) {
+            if inputs.iter().all(|saved| saved.name != *name) {
+                self.notes.push(format!(
+                    "The savepoint has no offsets of {name}, so auto.offset.reset applies."
+                ));
+            }
+        }
+        for (name, start) in &self.options.inputs {
+            match inputs.iter().find(|saved| saved.name == *name) {
+                None => self
+                    .blockers
+                    .push(format!("{name} is not an input of the savepoint; check its name")),
+                Some(saved) if *start == InputStart::Own && !saved.role.is_written() => {
+                    self.blockers
+                        .push(format!("the application does not write {name}; remove --own {name}"));
+                }
+                Some(_) => {}
+            }
+        }
+        if self.blockers.is_empty() {
+            for at in self.options.offsets.keys().filter(|at| !self.starts.contains_key(at)) {
+                self.blockers
+                    .push(format!("{at} is not a partition of an input; check --offset"));
+            }
+            if self.starts.is_empty() {
+                self.blockers
+                    .push("the application reads none of the savepoint's inputs; mirror them first".to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    fn find_in(
+        &mut self,
+        cluster: &mut dyn SaveCluster,
+        saved: &SavedTopic,
+        found: &ClusterTopic,
+        progress: OnProgress<'_>,
+    ) -> Result<()> {
+        let (name, count) = (&saved.name, found.settings.partitions);
+        let (is_original, decision) = (
+            found.id == saved.id && found.id != [0; 16],
+            self.options.inputs.get(name),
+        );
+        if count < saved.settings.partitions {
+            let had = saved.settings.partitions;
+            self.blockers.push(format!(
+                "{name} has {count} partitions instead of {had}; copy it with the same partitions"
+            ));
+            return Ok(());
+        }
+        if count > saved.settings.partitions {
+            self.notes.push(format!(
+                "{name} has gained partitions, so the application may need `streams reshard`."
+            ));
+        }
+        if !is_original && decision.is_none() {
+            self.check_copy_is_complete(saved, found);
+        }
+        let partitions = Vec::from_iter(partitions_of(name, count));
+        let (starts, ends) = (
+            cluster.list(&partitions, Edge::Start)?,
+            cluster.list(&partitions, Edge::End)?,
+        );
+        let log_of = |at: &TopicPartition| offset_in(&starts, at)..offset_in(&ends, at);
+        let (mut offsets, mut searched) = (BTreeMap::new(), Ranges::new());
+        for at in partitions {
+            let offset = match (self.options.offsets.get(&at), decision, saved.position(at.partition)) {
+                (_, Some(InputStart::Own), _) => log_of(&at).end,
+                (Some(offset), ..) => *offset,
+                (_, Some(InputStart::Beginning), _) => log_of(&at).start,
+                (.., None) => 0,
+                (.., Some(position)) if is_original => position.offset,
+                (.., Some(_)) => {
+                    searched.insert(at.clone(), log_of(&at));
+                    continue;
+                }
+            };
+            offsets.insert(at, Ok(offset));
+        }
+        offsets.extend(self.search(cluster, saved, found, &searched, progress)?);
+        for (at, offset) in offsets {
+            let log = log_of(&at);
+            let problem = match offset {
+                Ok(offset) if offset < log.start => format!(
+                    "retention has removed offsets {offset} to {}, which were not processed. Restore a newer savepoint",
+                    log.start - 1
+                ),
+                Ok(offset) if offset > log.end => {
+                    format!("it ends at offset {}, before the position {offset}", log.end)
+                }
+                Ok(offset) => {
+                    let is_renumbered = !is_original;
+                    self.starts.insert(
+                        at,
+                        Start {
+                            offset,
+                            log,
+                            is_renumbered,
+                        },
+                    );
+                    continue;
+                }
+                Err(miss) => miss.to_string(),
+            };
+            let partition = at.partition;
+            self.blockers.push(format!(
+                "{at}: {problem}. To choose the position yourself, pass --offset {name}:{partition}=N"
+            ));
+        }
+        Ok(())
+    }
+
+    /// At the end of an input, time follows the clock. Records that a mirror delivered after that would be late.
+    fn check_copy_is_complete(&mut self, saved: &SavedTopic, found: &ClusterTopic) {
+        if !self.options.needs_complete_copy || (saved.has_append_time && found.has_append_time()) {
+            return;
+        }
+        let signal = if saved.has_append_time {
+            format!(
+                "run {}",
+                alter_command(&saved.name, &[("message.timestamp.type", "LogAppendTime")])
+            )
+        } else {
+            "pass --copy-complete".to_owned()
+        };
+        self.blockers.push(format!(
+            "{} may still be copied, and records that arrive after the start would be late. Let the mirror finish, stop it, and \
+             then {signal}",
+            saved.name
+        ));
+    }
+
+    /// Reads these partitions of a mirror from shortly before the savepoint to their ends.
+    fn search(
+        &self,
+        cluster: &mut dyn SaveCluster,
+        saved: &SavedTopic,
+        found: &ClusterTopic,
+        logs: &Ranges,
+        progress: OnProgress<'_>,
+    ) -> Result<BTreeMap<TopicPartition, std::result::Result<i64, Miss>>> {
+        let retention_ms = saved.retention_ms.into_iter().chain(found.retention_ms()).min();
+        let (mut searches, mut end_searches, mut ranges) = (BTreeMap::new(), BTreeMap::new(), Ranges::new());
+        for (at, log) in logs {
+            let Some(position) = saved.position(at.partition) else {
+                continue;
+            };
+            let mut target = Target {
+                log: log.clone(),
+                from: log.end,
+                is_compacted: saved.is_compacted || found.is_compacted(),
+                has_append_time: saved.has_append_time,
+                saved_ms: self.index.time_ms,
+                expired_ms: retention_ms.map_or(i64::MIN, |retention_ms| cluster.now_ms() - retention_ms),
+            };
+            for anchor in position.anchor.iter().chain(&position.end) {
+                target.from = target.from.min(list_one(cluster, at, anchor.search_from())?);
+            }
+            ranges.insert(at.clone(), target.from..log.end);
+            for (anchor, searches) in [(&position.anchor, &mut searches), (&position.end, &mut end_searches)] {
+                searches.extend(
+                    anchor
+                        .as_ref()
+                        .map(|anchor| (at.clone(), Search::new(anchor, target.clone()))),
+                );
+            }
+        }
+        let total = ranges.values().map(|range| range.end.abs_diff(range.start)).sum();
+        let (step, mut done) = ("searching the inputs", 0_u64);
+        cluster.read(&ranges, Reach::Stable, &mut |at, record| {
+            for search in searches.get_mut(at).into_iter().chain(end_searches.get_mut(at)) {
+                search.push(record.offset, Digest::of(record));
+            }
+            done += 1;
+            if done.is_multiple_of(REPORT_EVERY) {
+                progress(&Progress { step, done, total });
+            }
+            Ok(())
+        })?;
+        let mut offsets = BTreeMap::new();
+        for at in logs.keys() {
+            let offset = searches.remove(at).map_or(Err(Miss::Differs), Search::finish);
+            let end = end_searches.remove(at).map_or(Ok(0), Search::finish);
+            offsets.insert(at.clone(), end.and(offset));
+        }
+        Ok(offsets)
+    }
+}
