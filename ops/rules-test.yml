@@ -397,6 +397,18 @@ tests:
           - { labels: '{alertname="KafkaStreamsTopicUnderMinIsr", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsTopicUnderReplicated", job="ill"}', value: 1 }
 
+  - name: a missed savepoint
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_savepoint_age_seconds{job="ill", instance="a"}', values: '93000+60x40' }
+      # The daily savepoint takes an hour.
+      - { series: 'kafka_streams_savepoint_age_seconds{job="well", instance="b"}', values: '87600+60x40' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsSavepointOld", job="ill"}', value: 1 }
+
   - name: unbilled usage
     interval: 1m
     input_series:

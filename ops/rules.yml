@@ -357,6 +357,15 @@ groups:
           description: "{{ $value }} partitions have been under-replicated for 15 minutes. One more broker failure may stop the application."
           runbook_url: docs/guide/src/runbooks.md#replicas-are-missing
 
+      - alert: KafkaStreamsSavepointOld
+        expr: min by (job) (kafka_streams_savepoint_age_seconds) > 26 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} has no recent savepoint"
+          description: "The newest savepoint is {{ $value | humanizeDuration }} old. A restore needs all input since then."
+          runbook_url: docs/guide/src/runbooks.md#old-savepoint
+
       # Metering
       - alert: KafkaStreamsUsageRejected
         expr: sum by (job) (kafka_streams_task_problems{problem="rejected"}) > 0

@@ -160,10 +160,13 @@ struct Stored {
     topic_id: Option<String>,
     /// Whether the table has the column `topic_id`, which migration 0004 adds.
     has_id_column: bool,
+    /// The time of the last write, in milliseconds since the Unix epoch.
+    updated_ms: i64,
 }
 
 impl Stored {
-    const SELECT: &str = "select partition, next_offset, to_jsonb(stored) ->> 'topic_id', to_jsonb(stored) ? 'topic_id' \
+    const SELECT: &str = "select partition, next_offset, to_jsonb(stored) ->> 'topic_id', to_jsonb(stored) ? 'topic_id', \
+                          (extract(epoch from updated_at) * 1000)::bigint \
                           from streams_sink_offset stored where sink = $1 and topic = $2";
 
     fn of(row: &Row) -> Result<Self, tokio_postgres::Error> {
@@ -172,6 +175,7 @@ impl Stored {
             next_offset: row.try_get(1)?,
             topic_id: row.try_get(2)?,
             has_id_column: row.try_get(3)?,
+            updated_ms: row.try_get(4)?,
         })
     }
 

@@ -1,6 +1,7 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
 pub use crate::directory::files::DEPLOYED_TOPOLOGY;
+pub use crate::directory::restored::LastRestore;
 #[cfg(feature = "rocksdb")]
 pub use crate::rocks::positions::stored_positions;
 

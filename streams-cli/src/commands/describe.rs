@@ -35,6 +35,9 @@ pub(crate) struct Args {
     /// Print commands that grant the minimum ACLs the application needs
     #[arg(long, conflicts_with_all = ["from", "card"])]
     acls: bool,
+    /// With --acls, print the ACLs for creating and restoring savepoints instead
+    #[arg(long, requires = "acls")]
+    savepoints: bool,
     /// The principal to grant the ACLs to
     #[arg(long, value_name = "PRINCIPAL", default_value = "User:NAME")]
     principal: String,
@@ -73,6 +76,10 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         }
         return Ok(stores(&lockfile(file)?.stores_of(&config.application_id)));
     };
+    if args.savepoints {
+        let needed = Permission::for_savepoints(application.topology(), &config).map_err(Failure::of)?;
+        return grants(&needed, &config.bootstrap_servers, &args.principal);
+    }
     if args.acls {
         let mut needed = Permission::all_of(application.topology(), &config).map_err(Failure::of)?;
         for permission in needed
@@ -82,6 +89,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
             let is_read = target.also_runs.is_some() && permission.operations.contains("Write");
             permission.operations.extend(is_read.then_some("Read"));
             (permission.operations).extend(target.also_writes.contains(&permission.name).then_some("Write"));
+            (permission.operations).extend(target.also_reads.contains(&permission.name).then_some("Read"));
         }
         // The prefixes of its topics and transactional ids cover the second application.
         needed.extend(target.also_runs.iter().map(|suffix| Permission {
@@ -90,11 +98,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
             is_prefix: false,
             operations: ["Read"].into(),
         }));
-        let bootstrap = &config.bootstrap_servers;
-        let commands = needed
-            .iter()
-            .map(|one: &Permission| one.command(bootstrap, &args.principal));
-        return Report::of(&needed, commands.collect::<Vec<_>>().join("\n"), true);
+        return grants(&needed, &config.bootstrap_servers, &args.principal);
     }
     if args.card {
         let mut card = Card::of(application.topology(), &config).map_err(Failure::of)?;
@@ -110,6 +114,11 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         text,
         is_fine: true,
     })
+}
+
+fn grants(needed: &[Permission], bootstrap: &str, principal: &str) -> Result<Report, Failure> {
+    let commands = Vec::from_iter(needed.iter().map(|one| one.command(bootstrap, principal)));
+    Report::of(&needed, commands.join("\n"), true)
 }
 
 fn no_topology(what: &str) -> Failure {

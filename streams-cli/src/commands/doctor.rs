@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use streams_core::__private::{examine_recovery, torn_commits};
 use streams_core::text::Printable;
 use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspector, Severity};
 
@@ -57,7 +58,14 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     for count in inspector.problems(facts.now_ms).unwrap_or_default() {
         findings.push(Finding::of_problem(&count, examination.topology.as_ref(), facts.now_ms));
     }
-    streams_core::__private::torn_commits(&inspector, &facts, &mut findings, &mut skipped);
+    findings.extend(examine_recovery(&inspector, &examination, &facts, &mut skipped));
+    // Mirrored manifests describe the transactions of another cluster.
+    if findings
+        .iter()
+        .all(|finding| finding.rule != "mirrored" || finding.severity != Severity::Error)
+    {
+        torn_commits(&inspector, &facts, &mut findings, &mut skipped);
+    }
     findings.extend(inspector.examine_inputs(&examination, &facts, &mut skipped));
     findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));

@@ -34,6 +34,9 @@ pub(crate) struct Args {
     /// An additional internal topic to delete; may be repeated
     #[arg(long, value_name = "TOPIC")]
     own: Vec<String>,
+    /// Reset even if the state depends on input records that were deleted. Prefer `streams savepoint restore`
+    #[arg(long)]
+    accept_missing_history: bool,
     /// Perform the reset
     #[arg(long)]
     apply: bool,
@@ -54,6 +57,12 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         reset = reset.lock(lockfile(file)?);
     } else if let Some(application) = application {
         reset = reset.lock(application.lock()?);
+    }
+    if let Some(application) = application {
+        reset = reset.topology(application.topology());
+    }
+    if args.accept_missing_history {
+        reset = reset.accept_missing_history();
     }
     let plan = if args.apply { reset.apply() } else { reset.plan() };
     let plan = plan.map_err(Failure::of)?;

@@ -1,8 +1,11 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
+pub use crate::dead_letters::generation::{GENERATION_HEADER, place_in_generation};
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::progress::clock_lead_ms;
+pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
+pub use crate::publish::savepoints::SavepointMetrics;
 pub use crate::publish::warm_ups::WarmUpMetrics;
 pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable_lag};
 pub use crate::runtime::clock_skew::{clock_skew_ms, on_system_clock};
@@ -11,14 +14,18 @@ pub use crate::runtime::commit_check::repair::{
 };
 pub use crate::runtime::commit_check::{
     Check, CheckIo, CheckStatus, Commit, CommitChecks, Decision, End, GroupState, LogCopy, Missing, ProducerEvent,
-    Reach, Survey, TopicIds, TransactionLogs,
+    Reach, Survey, TopicIds, TransactionLogs, walk,
 };
 pub use crate::runtime::copy_tracker::CopyTracker;
+pub use crate::runtime::guards::{mirror_error, retired_reason};
 pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
+pub use crate::runtime::startup::set_known_restores;
+pub use crate::task::lineage::restore_marks;
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
 pub use crate::test_driver::broker::repair::MemoryRepair;
+pub use crate::topology::history::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::matching::{
-    check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
+    check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,
 };
 pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};

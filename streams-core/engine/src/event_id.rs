@@ -1,6 +1,7 @@
 //! Event ids that are stable across replays.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::str::FromStr;
 use std::sync::Arc;
 
@@ -19,21 +20,23 @@ use crate::{BoxError, TopicPartition};
 /// different record may close the window in a replay. Rows downstream of a cache or `suppress` take the id of their
 /// last update, which several rows may share. For such results, the key and window are a safer id.
 ///
-/// The string form is `<topic>-<partition>@<offset>`, followed by `#<part>` unless the part is 0. The serialized form
-/// is that string in UTF-8.
+/// The string form is `<topic>-<partition>@<offset>`, followed by `#<part>` unless the part is 0. A
+/// [generation](Self::generation) other than 0 precedes the offset, with a colon. The serialized form is that string in UTF-8.
 ///
 /// ```
 /// use streams_core::EventId;
 /// let id = EventId::of("orders", 3, 1041);
 /// assert_eq!(id.to_string(), "orders-3@1041");
 /// assert_eq!(id.part(2).to_string(), "orders-3@1041#2");
+/// assert_eq!(id.in_generation(77).to_string(), "orders-3@77:1041");
 /// assert_eq!("orders-3@1041#2".parse::<EventId>()?, id.part(2));
 /// # Ok::<(), streams_core::BoxError>(())
 /// ```
-#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EventId {
     topic: Arc<str>,
     partition: i32,
+    generation: i64,
     offset: i64,
     part: u32,
 }
@@ -44,6 +47,7 @@ impl EventId {
         EventId {
             topic: topic.into(),
             partition,
+            generation: 0,
             offset,
             part: 0,
         }
@@ -55,6 +59,7 @@ impl EventId {
         let is_record = context.partition >= 0 && context.offset >= 0;
         is_record.then(|| EventId {
             part: context.part,
+            generation: context.generation(),
             ..EventId::of(Arc::clone(&context.topic), context.partition, context.offset)
         })
     }
@@ -63,6 +68,22 @@ impl EventId {
     #[must_use]
     pub fn part(&self, part: u32) -> Self {
         EventId { part, ..self.clone() }
+    }
+
+    /// Returns the generation of the offset. It is 0 until the restore of a savepoint gives the partition other offsets, as
+    /// on another cluster. It is then the time of that restore, in milliseconds since the Unix epoch.
+    #[must_use]
+    pub fn generation(&self) -> i64 {
+        self.generation
+    }
+
+    /// Returns the id with the same offset in another [generation](Self::generation).
+    #[must_use]
+    pub fn in_generation(&self, generation: i64) -> Self {
+        EventId {
+            generation,
+            ..self.clone()
+        }
     }
 
     /// Returns the record's partition.
@@ -78,9 +99,23 @@ impl EventId {
     }
 }
 
+/// Generation 0 is left out, so that such ids hash as in releases without generations.
+impl Hash for EventId {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.topic, self.partition, self.offset, self.part).hash(state);
+        if self.generation != 0 {
+            self.generation.hash(state);
+        }
+    }
+}
+
 impl fmt::Display for EventId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}@{}", self.topic, self.partition, self.offset)?;
+        write!(f, "{}-{}@", self.topic, self.partition)?;
+        if self.generation != 0 {
+            write!(f, "{}:", self.generation)?;
+        }
+        write!(f, "{}", self.offset)?;
         match self.part {
             0 => Ok(()),
             part => write!(f, "#{part}"),
@@ -101,12 +136,14 @@ impl FromStr for EventId {
         // form.
         let (place, rest) = text.rsplit_once('@').ok_or_else(no_id)?;
         let (topic, partition) = place.rsplit_once('-').ok_or_else(no_id)?;
+        let (generation, rest) = rest.split_once(':').unwrap_or(("0", rest));
         let (offset, part) = rest
             .split_once('#')
             .map_or((rest, "0"), |(offset, part)| (offset, part));
         let id = EventId {
             topic: topic.into(),
             partition: partition.parse().map_err(|_| no_id())?,
+            generation: generation.parse().map_err(|_| no_id())?,
             offset: offset.parse().map_err(|_| no_id())?,
             part: part.parse().map_err(|_| no_id())?,
         };
@@ -163,6 +200,7 @@ mod tests {
         for topic in ["a", "orders-by-day", "a.b_c-0", "1-2"] {
             for id in [
                 EventId::of(topic, 0, 0),
+                EventId::of(topic, 0, 0).in_generation(7).part(1),
                 EventId::of(topic, 17, i64::MAX).part(u32::MAX),
             ] {
                 assert_eq!(id.to_string().parse::<EventId>().unwrap(), id);
@@ -174,6 +212,7 @@ mod tests {
     fn text_that_no_id_has_is_refused() {
         let texts = [
             "", "orders", "orders-1", "orders@1", "-1@1", "o-01@1", "o-1@+1", "o-1@-1", "o-1@1#0", "o-1@1#x", "o-1@",
+            "o-1@0:1", "o-1@:1",
         ];
         for text in texts {
             let read = text.parse::<EventId>();

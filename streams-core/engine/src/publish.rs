@@ -11,6 +11,7 @@ pub(crate) mod commit_checks;
 mod database;
 mod global;
 mod order;
+pub(crate) mod savepoints;
 mod standbys;
 mod start_up;
 mod stores;

@@ -143,7 +143,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
         let context = BufferedContext {
             timestamp_ms: record.timestamp_ms,
             offset: context.offset,
-            topic: context.topic.to_string(),
+            topic: streams_core::__private::stored_topic(context),
             partition: context.partition,
             headers: record.headers.clone(),
         };

@@ -75,7 +75,8 @@ impl<K, V> Downstream<K, V> for Body<K, V> {
         let place = cx.record_context();
         let mut transaction = LoopTransaction {
             queues: &mut queues,
-            event_id: EventId::of(Arc::clone(&place.topic), place.partition, place.offset),
+            event_id: EventId::of(Arc::clone(&place.topic), place.partition, place.offset)
+                .in_generation(place.generation()),
             timestamp_ms: record.timestamp_ms,
             headers: record.headers,
             wants_commit: false,

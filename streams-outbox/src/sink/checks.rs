@@ -8,7 +8,9 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use streams_core::__private::RestoreMarks;
 use streams_core::TopicPartition;
+use streams_core::codec::CommitMetadata;
 use streams_core::codec::pack::Address;
 use streams_core::external::{self, SinkCluster, SinkMark};
 use streams_core::record::GroupOffset;
@@ -176,6 +178,7 @@ impl Checks<'_> {
         let stored = rows.and_then(|rows| rows.iter().map(Stored::of).collect::<Result<Vec<_>, _>>());
         let stored = stored.map_err(OutboxError::database(READING))?;
         let topic_id = self.check_topic(&stored, writing)?;
+        self.check_generations(&stored, &committed)?;
         if self.has_one_database() {
             self.check_marks(&stored, &committed, writing)?;
         }
@@ -240,6 +243,21 @@ impl Checks<'_> {
         Ok(id)
     }
 
+    /// Fails if the restore of a savepoint has renumbered a partition whose row has no topic id to reveal that.
+    fn check_generations(&self, stored: &[Stored], committed: &[GroupOffset]) -> Result<(), OutboxError> {
+        for row in stored
+            .iter()
+            .filter(|row| row.topic_id.is_none() && row.next_offset > 0)
+        {
+            let offset = committed.iter().find(|offset| offset.partition == row.partition);
+            let marks = offset.and_then(|offset| RestoreMarks::of(&CommitMetadata::decode(&offset.metadata).ok()?));
+            if marks.is_some_and(|marks| row.updated_ms < marks.generation) {
+                return Err(self.recreated(row, "its offsets are from before the restore of a savepoint"));
+            }
+        }
+        Ok(())
+    }
+
     fn recreated(&self, row: &Stored, found: &str) -> OutboxError {
         let rows = format!(
             "where sink = '{}' and topic = '{}'",
@@ -249,7 +267,8 @@ impl Checks<'_> {
         self.mismatch(format!(
             "{found}. The topic was recreated or truncated, or this is another cluster, so new records would be skipped as \
              already written. If all its records are new, run `delete from streams_sink_offset {rows}` and start again. \
-             Otherwise set `next_offset` in those rows to each partition's first unwritten offset{}",
+             Otherwise set `next_offset` in those rows to each partition's first unwritten offset, `updated_at` to \
+             `now()`{}",
             if row.has_id_column { ", and `topic_id` to null" } else { "" }
         ))
     }

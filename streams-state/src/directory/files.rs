@@ -15,7 +15,12 @@ const LOCK: &str = "lock";
 /// The file that holds the topology that last ran in the directory.
 pub const DEPLOYED_TOPOLOGY: &str = "deployed-topology";
 /// The files that identify the directory as this library's, even without its marker.
-const DATA_FILES: [&str; 3] = [super::identity::NAME, super::history::NAME, DEPLOYED_TOPOLOGY];
+const DATA_FILES: [&str; 4] = [
+    super::identity::NAME,
+    super::restored::NAME,
+    super::history::NAME,
+    DEPLOYED_TOPOLOGY,
+];
 
 /// Rejects a `state.dir` that is an application directory of Kafka Streams for Java (`StateDirectory`).
 pub(super) fn reject_java_directory(state_dir: &Path) -> Result<(), StateError> {
@@ -94,6 +99,7 @@ fn check_unmarked(folder: &Path) -> Result<bool, StateError> {
         [MARKER, LOCK].contains(&file)
             || DATA_FILES.contains(&file)
             || TaskFolder::parse(name).is_some()
+            || name.starts_with(super::restored::BEFORE)
             || name.starts_with('.')
     };
     match names.into_iter().find(|name| !is_known(name)) {

@@ -6,6 +6,7 @@ pub(crate) mod files;
 mod history;
 pub(crate) mod identity;
 mod incoming;
+pub(crate) mod restored;
 mod task_folder;
 
 use std::collections::BTreeSet;

@@ -4,10 +4,18 @@
 mod changelogs;
 #[path = "guards/copy.rs"]
 mod copy;
+#[path = "guards/history.rs"]
+mod history;
 #[path = "guards/inputs.rs"]
 mod inputs;
+#[path = "guards/mirrors.rs"]
+mod mirrors;
 #[path = "guards/offsets.rs"]
 mod offsets;
+#[path = "guards/restored.rs"]
+mod restored;
+#[path = "guards/service.rs"]
+mod service;
 #[path = "guards/versions.rs"]
 mod versions;
 

@@ -19,7 +19,7 @@ use streams_tests::unique;
 
 /// A broker that allows anonymous clients everything that is not denied, and authenticated clients only what is
 /// granted.
-fn strict_broker() -> &'static Kafka {
+pub(crate) fn strict_broker() -> &'static Kafka {
     static BROKER: OnceLock<Kafka> = OnceLock::new();
     BROKER.get_or_init(|| {
         let users = "org.apache.kafka.common.security.plain.PlainLoginModule required user_app=\"hunter2\";";

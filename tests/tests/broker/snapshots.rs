@@ -110,7 +110,7 @@ impl Application {
 }
 
 /// Returns the position of the newest snapshot in a directory, from its name, or -1 if there is none.
-fn newest(folder: &Path) -> i64 {
+pub(crate) fn newest(folder: &Path) -> i64 {
     let mut newest = -1;
     for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
         let path = entry.path();

@@ -73,15 +73,18 @@ fn every_panel_shows_something_and_only_the_damaged_records_fire_alerts() {
     });
     all.unwrap_or_else(|error| panic!("{error}\nnothing for {missing:#?}"));
 
-    for alert in prometheus.alerts() {
-        let name = alert["name"].as_str().unwrap();
-        assert_eq!(alert["health"], "ok", "{alert}");
-        let state = alert["state"].as_str().unwrap();
-        assert!(
-            state == "inactive" || FIRES.contains(&name) || MAY_FIRE.contains(&name),
-            "{name} is {state}: {}",
-            alert["alerts"]
-        );
-    }
+    // An alert can be pending for a moment, for example during the first rebalance.
+    let mut unsettled = Vec::new();
+    let settled = wait_until("the other alerts to be inactive", LIMIT, || {
+        unsettled = prometheus.alerts();
+        unsettled.retain(|alert| {
+            let name = alert["name"].as_str().unwrap();
+            let may_fire = FIRES.contains(&name) || MAY_FIRE.contains(&name);
+            assert!(may_fire || alert["state"] != "firing", "{alert}");
+            alert["health"] != "ok" || !(may_fire || alert["state"] == "inactive")
+        });
+        Ok(unsettled.is_empty())
+    });
+    settled.unwrap_or_else(|error| panic!("{error}: {unsettled:#?}"));
     assert!(running.terminate(LIMIT).unwrap().is_success());
 }

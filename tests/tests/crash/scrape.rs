@@ -11,7 +11,7 @@ use streams_core::metrics::{
     STORE_RESTORE_LATENCY, SUPPRESSION_BUFFER_COUNT, SUPPRESSION_BUFFER_SIZE, SUPPRESSION_EMIT_TOTAL,
     TASK_PUNCTUATE_LATENCY, UPDATE_TOTAL, WARM_UP_LEFT, WARM_UP_REMAINING, WARM_UP_RESTORED,
 };
-use streams_testkit::{ChildApp, Exit, Kafka, RunningApp, wait_until};
+use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, wait_until};
 use streams_tests::prometheus::get;
 use streams_tests::{broker, unique};
 use usage_billing::data::DataDir;
@@ -77,6 +77,8 @@ fn a_serving_process_shows_every_metric_and_stops_gracefully() {
     });
     billed.unwrap_or_else(|error| panic!("{error}; not shown: {:?}\n{}", missing(&page), without_buckets(&page)));
     assert_only_known_metrics(&page);
+    let age = sum(&page, "kafka_streams_savepoint_age_seconds");
+    assert!((3_600.0..3_900.0).contains(&age), "{age}");
     let written = kafka.topics().end_offsets(&names.raw()).unwrap().values().sum::<i64>();
     let consumed = of(&page, "kafka_streams_topic_records_consumed_total", &raw);
     assert!(
@@ -139,6 +141,13 @@ pub(crate) fn fed(kafka: &Kafka, name: &str) -> (String, Names, Feed) {
     names.create(kafka).unwrap();
     feed.write_tables(kafka, &names).unwrap();
     feed.write_departures(kafka, &names).unwrap();
+    // A savepoint is an hour old.
+    let savepoints = streams_core::__private::savepoints_topic(&names.application_id());
+    let now_ms = i64::try_from(std::time::UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap();
+    kafka.create_topic(&savepoints, 1, &[]).unwrap();
+    kafka
+        .produce(&savepoints, [NewRecord::new("newest", "name").at(now_ms - 3_600_000)])
+        .unwrap();
     (prefix, names, feed)
 }
 

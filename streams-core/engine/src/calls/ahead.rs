@@ -46,6 +46,7 @@ pub(crate) struct CallsAhead {
     step: Rc<CallStep>,
     source: Rc<dyn SourceNode>,
     input: TopicPartition,
+    generation: i64,
     runner: Option<Arc<dyn CallRunner>>,
     /// The first records of the queue.
     records: VecDeque<Waiting>,
@@ -70,6 +71,7 @@ impl CallsAhead {
         step: Rc<CallStep>,
         source: Rc<dyn SourceNode>,
         input: TopicPartition,
+        generation: i64,
         partition_time_ms: i64,
         runner: Option<Arc<dyn CallRunner>>,
     ) -> Self {
@@ -77,6 +79,7 @@ impl CallsAhead {
             step,
             source,
             input,
+            generation,
             runner,
             records: VecDeque::new(),
             first: 0,
@@ -277,7 +280,8 @@ impl CallsAhead {
         };
         let offset = record.batch.offset(record.index);
         let attempt = Attempt {
-            event_id: EventId::of(Arc::clone(&self.input.topic), self.input.partition, offset),
+            event_id: EventId::of(Arc::clone(&self.input.topic), self.input.partition, offset)
+                .in_generation(self.generation),
             number: u32::try_from(record.failures + 1).unwrap_or(u32::MAX),
         };
         let call = || typed.map_or_else(|| failed(UNREAD.into()), |typed| (self.step.call)(typed, attempt));

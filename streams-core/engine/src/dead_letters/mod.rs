@@ -6,6 +6,7 @@
 pub mod deduplication;
 mod filter;
 mod fit;
+pub(crate) mod generation;
 mod redriven;
 mod sort;
 
@@ -109,6 +110,7 @@ impl FailedRecord {
             self.place.partition,
             self.offset,
         )
+        .in_generation(generation::generation_of(self).unwrap_or(0))
     }
 }
 

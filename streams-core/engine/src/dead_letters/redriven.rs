@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use super::FailedRecord;
+use super::generation::place_in_generation;
 use crate::{Headers, TopicPartition};
 
 /// The header of a note in a dead-letter topic that lists redriven records as `<topic>-<partition>@<offsets>`, such as
-/// `orders-3@17-19,25`. A note has no key or value, and readers of the topic should skip it.
+/// `orders-3@17-19,25`. A note has no key or value, and readers of the topic should skip it. A
+/// [generation](crate::EventId::generation) other than 0 follows the topic: `orders@77-3@17`.
 pub const REDRIVEN_HEADER: &str = "__streams.redriven";
 
 /// A note is a record and must fit in its topic. This many runs take at most 40 kB.
@@ -52,7 +54,7 @@ impl Redriven {
     /// Returns `true` if the set contains the original record of `letter`.
     #[must_use]
     pub fn holds_letter(&self, letter: &FailedRecord) -> bool {
-        self.holds(&letter.place, letter.offset)
+        self.holds(&place_in_generation(letter), letter.offset)
     }
 
     /// Returns `true` if the set is empty.

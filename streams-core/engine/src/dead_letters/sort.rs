@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::generation::place_in_generation;
 use super::{FailedRecord, LetterFilter, Redriven};
 use crate::murmur2::partition_for_key;
 use crate::output::ANY_PARTITION;
@@ -54,7 +55,7 @@ impl<'f> RedrivePlanner<'f> {
         let Some(count) = self.topics.get(&*letter.place.topic).copied() else {
             return RedriveDecision::NoTopic;
         };
-        self.sent.insert(&letter.place, letter.offset);
+        self.sent.insert(&place_in_generation(letter), letter.offset);
         let partition = match (letter.place.partition, &letter.key) {
             (partition, _) if (0..count).contains(&partition) => partition,
             (_, Some(key)) => partition_for_key(key, count),

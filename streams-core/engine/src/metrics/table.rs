@@ -43,6 +43,8 @@ metrics! {
     UNDER_MIN_ISR_PARTITIONS: Client "under-min-isr-partitions" Gauge Count Ours "topic"
         => "Partitions with fewer in-sync replicas than `min.insync.replicas`, checked once a minute. Writes to them cannot be committed. Absent if the application may not read the topic's configs.";
 
+    SAVEPOINT_AGE_SECONDS: Client "savepoint-age-seconds" Gauge Seconds Ours
+        => "Age of the application's newest savepoint, checked once a minute. Absent before the first savepoint, and without Read on `<application.id>-savepoints`.";
     SNAPSHOT_AGE_SECONDS: Client "snapshot-age-seconds" Gauge Seconds Ours
         => "Age of each running task's latest snapshot, as the maximum over the tasks; -1 if a task has no snapshot or snapshots are disabled.";
     SNAPSHOT_BYTES_TOTAL: Client "snapshot-bytes-total" Counter Bytes Ours "direction"

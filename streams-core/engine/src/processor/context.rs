@@ -9,6 +9,7 @@ mod source_time;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core_record::__private::RestoreMarks;
 use streams_state::TaskState;
 
 use super::bad_records::BadRecords;
@@ -51,6 +52,7 @@ pub struct TaskContext {
     pub(crate) now_ms: i64,
     pub(crate) stream_time_ms: i64,
     pub(crate) current: RecordContext,
+    pub(crate) restore: Option<RestoreMarks>,
     pub(crate) state: TaskState,
     pub(crate) traces: TaskTraces,
     pub(crate) outbox: OutputBuffer,
@@ -94,6 +96,7 @@ impl TaskContext {
             now_ms,
             stream_time_ms: -1,
             current: RecordContext::of_punctuation(-1),
+            restore: None,
             state,
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),

@@ -11,7 +11,7 @@ mod fixed_key;
 mod handlers;
 mod node;
 mod punctuation;
-mod record_context;
+pub(crate) mod record_context;
 mod rejected;
 mod rows;
 mod sink;

@@ -19,6 +19,7 @@ pub struct RecordContext {
     pub timestamp_ms: i64,
     /// The headers of the source record.
     pub headers: Headers,
+    generation: i64,
     pub(super) raw: Option<(Rc<PartitionBatch>, usize)>,
     /// The index of the current result among those that the record has released. 0 is the record itself.
     pub(crate) part: u32,
@@ -26,12 +27,33 @@ pub struct RecordContext {
     pub(super) released: u32,
 }
 
+/// Returns the topic as a buffer stores it, for [`RecordContext::of_kept`].
+#[must_use]
+pub fn stored_topic(context: &RecordContext) -> String {
+    with_generation(&context.topic, context.generation)
+}
+
+/// Appends `@<generation>` to a topic, unless the generation is 0. No topic name has that character.
+pub(crate) fn with_generation(topic: &str, generation: i64) -> String {
+    match generation {
+        0 => topic.to_owned(),
+        _ => format!("{topic}@{generation}"),
+    }
+}
+
 impl RecordContext {
+    /// Returns the [generation](crate::EventId::generation) of the offset.
+    #[must_use]
+    pub fn generation(&self) -> i64 {
+        self.generation
+    }
+
     /// Moves to a source record's position. Usually that is the next record of the same run, in which case no name or
     /// reference count changes.
     pub(crate) fn move_to_record(
         &mut self,
         at: &TopicPartition,
+        generation: i64,
         batch: &Rc<PartitionBatch>,
         index: usize,
         timestamp_ms: i64,
@@ -40,6 +62,7 @@ impl RecordContext {
             self.topic = Arc::clone(&at.topic);
         }
         self.partition = at.partition;
+        self.generation = generation;
         self.offset = batch.offset(index);
         (self.part, self.released) = (0, 0);
         self.timestamp_ms = timestamp_ms;
@@ -70,6 +93,7 @@ impl RecordContext {
             self.topic = Arc::clone(&newer.topic);
         }
         self.partition = newer.partition;
+        self.generation = newer.generation;
         self.offset = newer.offset;
         (self.part, self.released) = (newer.part, newer.released);
         self.timestamp_ms = timestamp_ms;
@@ -78,11 +102,17 @@ impl RecordContext {
         }
     }
 
-    /// Creates the context for forwarding a buffered record. Its source bytes are no longer available.
+    /// Creates the context for forwarding a buffered record. Its source bytes are no longer available. To keep a
+    /// [generation](Self::generation) other than 0, pass `<topic>@<generation>` as the topic.
     #[must_use]
     pub fn of_kept(topic: Arc<str>, partition: i32, offset: i64, timestamp_ms: i64, headers: Headers) -> Self {
+        let (topic, generation) = match topic.split_once('@').map(|(name, number)| (name, number.parse())) {
+            Some((name, Ok(generation))) => (Arc::from(name), generation),
+            _ => (topic, 0),
+        };
         RecordContext {
             topic,
+            generation,
             partition,
             offset,
             timestamp_ms,
@@ -99,6 +129,7 @@ impl RecordContext {
             topic: Arc::from(""),
             partition: -1,
             offset: -1,
+            generation: 0,
             timestamp_ms,
             headers,
             raw: None,

@@ -32,7 +32,7 @@ impl ReplicaMetrics {
     }
 }
 
-fn labels(level: RecordingLevel, client_id: &str, application_id: &str) -> Labels {
+pub(super) fn labels(level: RecordingLevel, client_id: &str, application_id: &str) -> Labels {
     Labels::new(level, &[("client_id", client_id), ("application_id", application_id)])
 }
 

@@ -18,7 +18,7 @@ use streams_core_record::__private::MetadataKind;
 use streams_state::InputHistory;
 
 use super::effect::CallFailure;
-use super::guards::GuardSettings;
+use super::guards::{GuardSettings, retired_reason};
 use crate::GroupOffset;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::SavedOffsets;
@@ -213,11 +213,7 @@ impl Audit<'_> {
 
     fn retired(&self, task: TaskId) -> Option<Finding> {
         let successor = self.offsets.metadata().find_map(CommitMetadata::successor)?;
-        let reason = format!(
-            "the application id {} is retired: `streams reshard` has moved its state, and results computed from the old state \
-             would overwrite newer ones. Start the new version with `application.id={successor}`",
-            self.plan.application_id
-        );
+        let reason = retired_reason(&self.plan.application_id, successor);
         Some(Finding::new(Evidence::Group, task, reason))
     }
 

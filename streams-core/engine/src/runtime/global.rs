@@ -138,6 +138,7 @@ impl GlobalCore {
         let task = Task::new(TaskSeed {
             order: None,
             cutover_ms: None,
+            known_restores: &std::collections::BTreeMap::new(),
             id: TaskId::GLOBAL,
             // Every instance reads these records, again at each restore.
             tracing: None,

@@ -24,6 +24,7 @@ use crate::codec::offset_copy;
 use crate::error::{Error, ProcessResult};
 use crate::partitioning::JoinChecks;
 use crate::stores::GlobalStores;
+use crate::task::lineage::KnownRestores;
 use crate::topology::{SubtopologyPlan, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
@@ -60,6 +61,7 @@ pub(super) struct StartUps {
     opener: Box<dyn StateOpener>,
     globals: Arc<GlobalStores>,
     guards: GuardSettings,
+    known_restores: KnownRestores,
     copy_topic: Option<crate::task::CopyTopic>,
     join_checks: Arc<JoinChecks>,
     /// No request of a start-up is made before this time.
@@ -86,6 +88,7 @@ impl StartUps {
             opener,
             globals,
             guards: GuardSettings::default(),
+            known_restores: KnownRestores::new(),
             copy_topic: None,
             join_checks: Arc::new(join_checks),
             after_ms: 0,
@@ -299,6 +302,12 @@ impl StreamThreadCore {
             .subtopology(task.subtopology)
             .ok_or_else(|| Error::bug(format!("task {task} belongs to no sub-topology")))
     }
+}
+
+/// Sets the restore marks for inputs whose offsets have lost their metadata. Without them, new records would get the
+/// event ids of old ones.
+pub fn set_known_restores(core: &mut StreamThreadCore, marks: KnownRestores) {
+    core.start_ups.known_restores = marks;
 }
 
 /// Returns the request that a step makes, identified by its effect's name.

@@ -222,7 +222,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         let context = StoredContext {
             timestamp_ms: record.timestamp_ms,
             offset: from.offset,
-            topic: from.topic.to_string(),
+            topic: crate::processor::record_context::stored_topic(from),
             partition: from.partition,
             headers: record.headers.clone(),
         };

@@ -39,6 +39,7 @@ pub(super) fn connect(
                 step,
                 Rc::clone(source),
                 input.clone(),
+                queue.lineage.generation(),
                 queue.partition_time_ms,
                 runner.cloned(),
             )

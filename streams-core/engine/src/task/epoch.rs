@@ -129,6 +129,9 @@ impl Task {
             entries: clocks.map(|(key, time)| (key.into(), time)).collect(),
         };
         metadata.before_reports(|metadata| {
+            if let Some(marks) = queue.lineage.restore {
+                marks.add_to(metadata);
+            }
             self.progress()
                 .into_iter()
                 .for_each(|progress| metadata.set_progress(progress));
@@ -149,6 +152,9 @@ impl Task {
             }
             self.kept_records
                 .save(&queue.topic_partition, offset, self.cx.now_ms, metadata);
+            if let Some(mark) = queue.lineage.history {
+                mark.add_to(metadata);
+            }
         });
         metadata
     }

@@ -53,11 +53,13 @@ impl Task {
         let (batch, index) = queue.head().ok_or_else(no_record)?;
         let source = sources.get(queue.source).ok_or_else(no_source)?;
         let (topic_partition, record_ms) = (&queue.topic_partition, batch.timestamp_ms(index));
+        let generation = queue.lineage.generation();
         // The usual case reads only the timestamp.
         let mut time_ms = source.own_timestamp(record_ms);
         let extract = |cx: &mut TaskContext| {
             let record = &batch.get(index).ok_or_else(no_record)?;
-            cx.current.move_to_record(topic_partition, batch, index, record_ms);
+            cx.current
+                .move_to_record(topic_partition, generation, batch, index, record_ms);
             let raw = RawRecord {
                 record,
                 topic_partition,
@@ -82,12 +84,14 @@ impl Task {
             time_ms = queue.is_changelog.then_some(written_ms);
             if time_ms.is_none() {
                 // Brokers would reject a dead letter with the event time.
-                cx.current.move_to_record(topic_partition, batch, index, written_ms);
+                cx.current
+                    .move_to_record(topic_partition, generation, batch, index, written_ms);
                 cx.reject_future_record(event_ms)?;
             }
         }
         if let Some(event_ms) = time_ms.filter(|_| cx.screens_input) {
-            cx.current.move_to_record(topic_partition, batch, index, event_ms);
+            cx.current
+                .move_to_record(topic_partition, generation, batch, index, event_ms);
             time_ms = cx.admits_input()?.then_some(event_ms);
         }
         if time_ms.is_none() {

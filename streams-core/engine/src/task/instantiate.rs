@@ -8,6 +8,7 @@ use streams_state::{StoreId, StoreKind, TaskState};
 
 use super::choice::{IdleClock, Ties};
 use super::fences::{Fences, LOAD_FIRST_POLL_MS};
+use super::lineage::{KnownRestores, Lineage};
 use super::order::Order;
 use super::purge::ChangelogPurge;
 use super::queue::PartitionQueue;
@@ -80,6 +81,7 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) order: Option<(&'a Arc<OrderPlan>, &'a TopologyPlan)>,
     /// `None` unless the order is log time.
     pub(crate) cutover_ms: Option<i64>,
+    pub(crate) known_restores: &'a KnownRestores,
 }
 
 impl Task {
@@ -109,6 +111,7 @@ impl Task {
             join_checks,
             order: order_plan,
             cutover_ms,
+            known_restores,
         } = seed;
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
@@ -118,6 +121,9 @@ impl Task {
         cx.source.plan = order_plan.map(|(order, _)| Arc::clone(order));
         cx.source.cutover_ms = cutover_ms;
         cx.source.max_time_ahead_ms = topology.time.max_time_ahead_ms;
+        let lineages = Vec::from_iter(inputs.iter().map(|input| Lineage::of(input, topology, known_restores)));
+        let restores = lineages.iter().filter_map(|lineage| lineage.restore);
+        cx.restore = restores.max_by_key(|marks| (marks.restored_ms, marks.generation));
         let (mut partition_times, operator_times) = committed_times(&inputs, &cx.state)?;
         Order::forget_future_times(&cx, &inputs, &mut partition_times);
         let stream_time_ms = partition_times.iter().copied().max().unwrap_or(-1);
@@ -139,7 +145,8 @@ impl Task {
         if claims {
             queues.iter_mut().for_each(PartitionQueue::claim_first);
         }
-        for queue in &mut queues {
+        for (queue, lineage) in queues.iter_mut().zip(lineages) {
+            queue.lineage = lineage;
             if sources.get(queue.source).is_some_and(|source| source.waits_until_due()) {
                 queue.wait_until_due();
                 queue.set_wall_clock(now_ms);

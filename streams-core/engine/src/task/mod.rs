@@ -11,6 +11,7 @@ mod horizon;
 mod instantiate;
 mod kept_records;
 mod lifetimes;
+pub(crate) mod lineage;
 mod offset_copy;
 mod order;
 mod purge;
@@ -249,8 +250,13 @@ impl Task {
         }
         self.touched = true;
         cx.counters.processed_records += 1;
-        cx.current
-            .move_to_record(&queue.topic_partition, &batch, index, time_ms);
+        cx.current.move_to_record(
+            &queue.topic_partition,
+            queue.lineage.generation(),
+            &batch,
+            index,
+            time_ms,
+        );
         measure(cx, queue, time_ms, &record);
         let raw = RawRecord {
             record: &record,

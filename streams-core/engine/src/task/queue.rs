@@ -22,6 +22,7 @@ pub(crate) type Head<'q> = (&'q Rc<PartitionBatch>, usize);
 pub(crate) struct PartitionQueue {
     pub(crate) topic_partition: TopicPartition,
     pub(crate) id: PartitionId,
+    pub(super) lineage: super::lineage::Lineage,
     /// Which source node reads it.
     pub(crate) source: usize,
     /// The meters of the source node and of this topic.
@@ -93,6 +94,7 @@ impl PartitionQueue {
         PartitionQueue {
             topic_partition,
             id,
+            lineage: super::lineage::Lineage::default(),
             source,
             meters,
             elements: VecDeque::new(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::Topology;
+use super::{Attachment, Topology};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
@@ -13,9 +13,33 @@ pub(crate) struct History {
     pub(crate) loaded_first: BTreeSet<Arc<str>>,
 }
 
+struct CumulativeInput(String);
+
+/// Returns the declaration that the state depends on every record of an input topic. Unlike with
+/// [`Topology::require_history`], the topic may have finite retention, because savepoints replace its old records.
+#[must_use]
+pub fn cumulative_input(topic: &str) -> Attachment {
+    Arc::new(CumulativeInput(topic.to_owned()))
+}
+
+/// Returns the topics that were declared with [`cumulative_input`].
+pub fn cumulative_inputs(topology: &Topology) -> impl Iterator<Item = &str> {
+    topology.attachments::<CumulativeInput>().map(|input| &*input.0)
+}
+
+/// Returns the input topics that must be complete for the state to be computed again.
+#[must_use]
+pub fn inputs_of_state(topology: &Topology) -> BTreeSet<&str> {
+    if topology.stores.is_empty() {
+        return BTreeSet::new();
+    }
+    cumulative_inputs(topology).chain(topology.required_history()).collect()
+}
+
 impl Topology {
     /// Declares that a replay needs every record that was ever written to an input topic. Start-up and `streams doctor` then
-    /// report finite retention and compaction, and `streams reprocess` does not skip the topic's beginning.
+    /// report finite retention and compaction, and `streams reprocess` does not skip the topic's beginning. `streams reset`
+    /// keeps the state if the topic has lost records.
     pub fn require_history(&mut self, topic: &str) -> &mut Self {
         self.history.required.insert(topic.into());
         self

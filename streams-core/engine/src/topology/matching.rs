@@ -18,6 +18,12 @@ pub fn matches_pattern(topology: &Topology, topic: &str) -> bool {
     topology.source_patterns().any(|(_, pattern)| pattern.matches(topic))
 }
 
+/// Returns the topic in which `streams savepoint create` records an application's newest savepoint.
+#[must_use]
+pub fn savepoints_topic(application_id: &str) -> String {
+    format!("{application_id}-savepoints")
+}
+
 /// Returns whether no pattern may read a topic, because the application writes it or it is one of Kafka's own.
 pub fn is_reserved(topology: &Topology, config: &StreamsConfig, topic: &str) -> bool {
     let id = &*config.application_id;
@@ -31,6 +37,7 @@ pub fn is_reserved(topology: &Topology, config: &StreamsConfig, topic: &str) -> 
     name.is_some_and(|name| name.ends_with("-changelog") || name == "-topology-history" || is_planned(name))
         || is_repartition_name(id, topic)
         || topic == offset_copy::topic_name(id)
+        || topic == savepoints_topic(id)
         || topic.starts_with("__")
         || config.errors_dead_letter_queue_topic_name.as_deref() == Some(topic)
         || topology.outputs().contains(topic)

@@ -13,7 +13,7 @@ mod described;
 mod error;
 mod groups;
 mod growth;
-mod history;
+pub(crate) mod history;
 mod joins;
 mod lock;
 pub(crate) mod matching;

@@ -1,9 +1,11 @@
 //! The metadata of a committed offset (`TopicPartitionMetadata`, `ProcessorMetadata`): the partition's stream time and
 //! named operator times, in base64.
 
+pub(crate) mod history;
 pub(crate) mod kind;
 pub(crate) mod marks;
 pub mod reports;
+pub(crate) mod restored;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -11,6 +11,7 @@ pub(super) mod operate;
 pub(super) mod overview;
 pub(super) mod queries;
 pub(super) mod replicas;
+pub(super) mod restores;
 mod rolling;
 mod scale_in;
 pub(super) mod stale_members;
@@ -21,9 +22,10 @@ pub(super) mod threads;
 use super::sync::lock;
 use inner::Inner;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Sender, channel};
 
-use streams_state::{MemoryBudget, StateDirectory, StateDirectoryConfig};
+use streams_state::{IdentityOrigin, MemoryBudget, StateDirectory, StateDirectoryConfig};
 
 use super::clock::Clock;
 use super::cluster::admin;
@@ -32,7 +34,7 @@ use super::cluster::{Cluster, topics_of};
 use super::restore::global::{self};
 use super::restore::snapshots::{Opener, Snapshots};
 use super::state::State;
-use super::target::with_tokens;
+use super::target::{group_target, with_tokens};
 use super::thread::ThreadEvent;
 use super::thread::client_queues::ClientQueues;
 use super::thread::committed::{InputCheck, SharedHistory};
@@ -46,7 +48,8 @@ use crate::runtime::{CoreParts, GlobalState, ResetTo, RuntimeSettings};
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
 use launch::Launcher;
-use replicas::ReplicaWatch;
+use replicas::{ReplicaWatch, SavepointAge};
+use restores::Restores;
 use rolling::Rollout;
 use streams_core_engine::partitioning::JoinChecks;
 use streams_core_engine::publish::{ClientMetrics, ReplicaMetrics};
@@ -94,6 +97,7 @@ impl Inner {
             &ids,
             short_session_ms,
         ));
+        let restores = self.follow_restores(&directory, &ids)?;
         // One reads the disk while the other waits for the brokers.
         let rollout = std::thread::scope(|scope| {
             let finder = std::thread::Builder::new().name(format!("{}-state", ids.client_id()));
@@ -123,6 +127,7 @@ impl Inner {
             history: Arc::new(SharedHistory::new(
                 Arc::clone(&directory),
                 InputCheck::new(&inputs.topology, &inputs.plan),
+                restores,
             )),
             joined_tables: Arc::new(JoinedTables::new(
                 JoinChecks::new(&inputs.topology, &inputs.plan),
@@ -151,6 +156,26 @@ impl Inner {
         Ok(())
     }
 
+    /// Checks for a restore before the global stores and a rolling deploy use the directory. If the brokers do not respond, the
+    /// stream threads check later.
+    fn follow_restores(&self, directory: &Arc<StateDirectory>, ids: &ClientIds) -> ProcessResult<Arc<Restores>> {
+        /// How long a start that needs no brokers waits for them, in milliseconds.
+        const WAIT_MS: u64 = 2_000;
+        let restores = Arc::new(Restores::new(&self.config, directory));
+        let mut target = group_target(&self.config, ids, 1)?;
+        target.request_timeout_ms = WAIT_MS;
+        if directory.identity().origin == IdentityOrigin::Created && !self.rolling_deploys.load(Ordering::Relaxed) {
+            return Ok(restores);
+        }
+        if let Err(failure) = restores.check_once(&target)? {
+            tracing::debug!(
+                cause = failure.message,
+                "failed to check for the restore of a savepoint"
+            );
+        }
+        Ok(restores)
+    }
+
     fn watch_replicas(&self, cluster: &Cluster, ids: &ClientIds) -> ReplicaWatch {
         let config = &self.config;
         let dead_letters = config.errors_dead_letter_queue_topic_name.clone();
@@ -165,6 +190,7 @@ impl Inner {
             cluster.admin().clone(),
             topics.collect(),
             metrics,
+            SavepointAge::new(config, ids),
         )
     }
 

@@ -111,6 +111,26 @@ impl Permission {
         Ok(all)
     }
 
+    /// Returns the permissions for creating and restoring an application's savepoints, one per resource.
+    ///
+    /// # Errors
+    /// As [`all_of`](Self::all_of).
+    pub fn for_savepoints(topology: &Topology, config: &StreamsConfig) -> Result<Vec<Self>, TopologyError> {
+        // The commands write in transactions, whatever the application's guarantee is.
+        let mut all = Self::all_of(
+            topology,
+            &config.clone().processing_guarantee(ProcessingGuarantee::ExactlyOnceV2),
+        )?;
+        for permission in &mut all {
+            if permission.resource == Resource::Group {
+                permission.operations.insert("Delete");
+            } else if !permission.is_prefix {
+                permission.operations = ["DescribeConfigs", "Read"].into();
+            }
+        }
+        Ok(all)
+    }
+
     /// Returns the permission on an application's internal topics. These include its progress and the history of rolling
     /// deploys, so a topology without stores needs it too.
     #[doc(hidden)]

@@ -4,6 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
+use streams_core_engine::__private::{GENERATION_HEADER, place_in_generation};
+use streams_core_record::__private::RestoreMarks;
+
 use crate::codec::CommitMetadata;
 use crate::codec::reports::{DEDUPLICATES_FROM, LATE_BEFORE};
 use crate::dead_letters::FailedRecord;
@@ -24,6 +27,8 @@ pub enum RedriveRisk {
     Late(String),
     /// The application's committed offsets cannot be read, or do not say which records are late.
     Unknown,
+    /// The record failed before the restore of a savepoint replaced its partition, so it may have been processed again since.
+    BeforeRestore,
 }
 
 impl fmt::Display for RedriveRisk {
@@ -35,6 +40,9 @@ impl fmt::Display for RedriveRisk {
                 "will be discarded as duplicates if they failed after passing `{step}`, which cannot be determined"
             ),
             Self::Late(step) => write!(f, "are late for `{step}`, and will be dropped if they reach it"),
+            Self::BeforeRestore => f.write_str(
+                "may be processed twice: they failed before a restore, which repeats the input after its savepoint",
+            ),
             Self::Unknown => f.write_str(
                 "may be dropped as late or as duplicates: the application's committed offsets are unreadable or have no cutoffs",
             ),
@@ -73,7 +81,7 @@ impl RedriveCheck {
     /// Registers a dead-letter record. All of them must be registered before the first is checked.
     pub fn add(&mut self, letter: &FailedRecord) {
         for id in listed(&letter.headers, DEDUPLICATED_HEADER).into_iter().flatten() {
-            let origin = (letter.place.clone(), letter.offset);
+            let origin = (place_in_generation(letter), letter.offset);
             self.passed.entry(origin).or_default().insert(id.to_owned());
         }
     }
@@ -85,6 +93,7 @@ impl RedriveCheck {
         let mut headers = letter.headers.clone();
         headers.remove(DEDUPLICATED_HEADER);
         headers.remove(BYPASS_HEADER);
+        headers.remove(GENERATION_HEADER);
         let ids = self.passed_ids(letter);
         let steps: BTreeSet<&str> = ids.iter().filter_map(|id| id.split('/').next()).collect();
         let duplicate = steps
@@ -98,11 +107,42 @@ impl RedriveCheck {
             let value = ids.iter().map(String::as_str).collect::<Vec<_>>().join(" ");
             headers.add(BYPASS_HEADER, Some(value.as_bytes()));
         }
+        if self
+            .restore_of(&letter.place)
+            .is_some_and(|marks| marks.generation != letter.origin().generation())
+        {
+            return (Some(RedriveRisk::BeforeRestore), headers);
+        }
         (duplicate.or_else(|| self.lateness(letter, &steps)), headers)
     }
 
+    fn restore_of(&self, at: &TopicPartition) -> Option<RestoreMarks> {
+        RestoreMarks::of(self.committed.as_ref()?.get(at)?)
+    }
+
+    /// Returns whether the last restore has discarded the records that a note of this time lists: those that were sent to an
+    /// internal topic after the savepoint.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn is_undone(&self, note: &Headers, time_ms: i64) -> bool {
+        let Some(note) = note
+            .last(crate::dead_letters::REDRIVEN_HEADER)
+            .and_then(|header| header.value.as_deref())
+        else {
+            return false;
+        };
+        let note = String::from_utf8_lossy(note);
+        let place = note.rsplit_once('@').and_then(|(place, _)| place.rsplit_once('-'));
+        let Some((Some(topic), Ok(partition))) = place.map(|(topic, number)| (topic.split('@').next(), number.parse()))
+        else {
+            return false;
+        };
+        let marks = self.restore_of(&TopicPartition::new(topic, partition));
+        topic.starts_with(&format!("{}-", self.application_id))
+            && marks.is_some_and(|marks| (marks.saved_ms..marks.generation).contains(&time_ms))
+    }
+
     fn passed_ids(&self, letter: &FailedRecord) -> BTreeSet<String> {
-        if let Some(ids) = self.passed.get(&(letter.place.clone(), letter.offset)) {
+        if let Some(ids) = self.passed.get(&(place_in_generation(letter), letter.offset)) {
             return ids.clone();
         }
         if letter.headers.last(DEDUPLICATED_HEADER).is_some() || letter.stage == Some(ErrorStage::Deserialization) {

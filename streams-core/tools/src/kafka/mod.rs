@@ -3,11 +3,14 @@
 mod appender;
 pub mod inspect;
 pub mod migrate;
+mod mirrored;
+mod newest_savepoint;
 pub mod redrive;
 mod repair;
 pub mod reset;
 pub mod reshard;
 pub mod restore_offsets;
+pub mod savepoint;
 mod transaction_logs;
 pub mod upgrade;
 mod writer;
@@ -19,6 +22,9 @@ use streams_core_client::*;
 pub mod __private {
     pub use super::appender::Appender;
     pub use super::inspect::new_topics::{NewTopics, create_topics};
+    pub use super::inspect::recovery::examine_recovery;
+    pub use super::mirrored::{Mirrored, TOPIC_MARK, copied_offsets, topic_mark_prefix};
+    pub use super::newest_savepoint::NewestSavepoint;
     pub use super::repair::repair_cluster;
     pub use super::transaction_logs::ClusterTransactions;
     pub use super::writer::{NewRecord, WriteError, Writer, Written};

@@ -1,18 +1,21 @@
 //! Resets an application, so that it restarts without any of its state.
 
+mod history;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use streams_core_engine::__private::inputs_of_state;
 use streams_state::{InputHistory, StateDirectory, StateDirectoryConfig};
 
+use self::history::Past;
 use super::admin::OffsetSpec;
 use super::at_time::offsets_at;
 use super::group::{BOUNDED_RUN_SUFFIX, EmptyGroupOutcome, delete_group, set_offsets};
 use super::upgrade::{Clients, Topics as _, UpgradeError};
-use crate::codec::CommitMetadata;
+use crate::TopicPartition;
 use crate::config::StreamsConfig;
-use crate::runtime::GroupOffsets;
-use crate::topology::TopologyLock;
+use crate::topology::{Topology, TopologyLock};
 use crate::upgrade::{GroupOffset, GroupType};
 
 pub use crate::inspect::{MovedOffset, OwnTopics, ResetPlan};
@@ -50,6 +53,9 @@ pub struct Reset {
     to: ResetTo,
     lock: Option<TopologyLock>,
     own: BTreeSet<String>,
+    /// The inputs that the state depends on, if the topology is known.
+    needed_inputs: Option<BTreeSet<String>>,
+    accepts_missing_history: bool,
 }
 
 /// A reset error.
@@ -62,6 +68,13 @@ pub enum ResetError {
     /// The state on this host cannot be removed.
     #[error(transparent)]
     State(#[from] streams_state::StateError),
+    /// The state depends on input records that may no longer exist.
+    #[error(
+        "the state depends on all records of its inputs, but {0}. A reset could delete the only correct state, so nothing was \
+         changed. To go back to a savepoint, run `streams savepoint restore --replace --apply` with the application's binary. To \
+         compute the state from the remaining records only, add `--accept-missing-history`"
+    )]
+    MissingHistory(String),
     /// The reset stopped partway.
     #[error("the reset did not finish; run it again before starting any instance. Cause: {0}")]
     Unfinished(Box<ResetError>),
@@ -76,6 +89,8 @@ impl Reset {
             to: ResetTo::default(),
             lock: None,
             own: BTreeSet::new(),
+            needed_inputs: None,
+            accepts_missing_history: false,
         }
     }
 
@@ -94,6 +109,21 @@ impl Reset {
         self
     }
 
+    /// Sets the topology that declares which inputs must be [complete](Topology::require_history). Without it, they are
+    /// known from the application's last commits.
+    #[must_use]
+    pub fn topology(mut self, topology: &Topology) -> Self {
+        self.needed_inputs = Some(inputs_of_state(topology).into_iter().map(str::to_owned).collect());
+        self
+    }
+
+    /// Resets the application even if its state cannot be computed again; see [`ResetError::MissingHistory`].
+    #[must_use]
+    pub fn accept_missing_history(mut self) -> Self {
+        self.accepts_missing_history = true;
+        self
+    }
+
     /// Declares `topic` an internal topic, so that it is deleted.
     #[must_use]
     pub fn own(mut self, topic: impl Into<String>) -> Self {
@@ -104,13 +134,25 @@ impl Reset {
     /// Returns what [`apply`](Self::apply) would do, without changing anything.
     ///
     /// # Errors
-    /// Fails if instances are running, a broker request fails or the state cannot be read.
+    /// Fails if instances are running, a broker request fails or the state cannot be read; also with
+    /// [`ResetError::MissingHistory`].
     pub fn plan(&self) -> Result<ResetPlan, ResetError> {
-        Ok(self.plan_with(&Clients::new(&self.config, "reset")?)?.0)
+        Ok(self.checked_plan(&Clients::new(&self.config, "reset")?)?.0)
     }
 
-    /// Also returns the stored cut-over to log time.
-    fn plan_with(&self, clients: &Clients) -> Result<(ResetPlan, Option<i64>), ResetError> {
+    fn checked_plan(&self, clients: &Clients) -> Result<(ResetPlan, Past), ResetError> {
+        let (plan, offsets) = self.plan_with(clients)?;
+        let past = Past::read(clients, offsets)?;
+        if !self.accepts_missing_history
+            && let Some(cause) = past.missing_history(clients, &plan, self.needed_inputs.as_ref())?
+        {
+            return Err(ResetError::MissingHistory(cause));
+        }
+        Ok((plan, past))
+    }
+
+    /// Also returns the group's offsets.
+    fn plan_with(&self, clients: &Clients) -> Result<(ResetPlan, Vec<GroupOffset>), ResetError> {
         let application_id = &self.config.application_id;
         let group = clients.group_now()?;
         let outline = match (&self.lock, &group.kind) {
@@ -151,7 +193,7 @@ impl Reset {
             doubtful_topics: topics.doubtful,
             local_tasks: state.map_or_else(|| Ok(Vec::new()), |state| tasks(&state))?,
         };
-        Ok((plan, GroupOffsets::new(&group.offsets).cutover_ms()))
+        Ok((plan, group.offsets))
     }
 
     /// Resets the application and returns the changes.
@@ -160,8 +202,8 @@ impl Reset {
     /// As [`plan`](Self::plan); [`ResetError::Unfinished`] if the reset may be partly applied.
     pub fn apply(&self) -> Result<ResetPlan, ResetError> {
         let clients = Clients::new(&self.config, "reset")?;
-        let (plan, cutover_ms) = self.plan_with(&clients)?;
-        let done = self.execute(&clients, &plan, cutover_ms);
+        let (plan, past) = self.checked_plan(&clients)?;
+        let done = self.execute(&clients, &plan, &past);
         done.map_err(|error| ResetError::Unfinished(Box::new(error)))?;
         Ok(plan)
     }
@@ -187,7 +229,7 @@ impl Reset {
 
     /// Applies the plan, changelogs first. Local state left by a crash then does not match the new changelogs, so an
     /// instance that starts too early stops with an error.
-    fn execute(&self, clients: &Clients, plan: &ResetPlan, cutover_ms: Option<i64>) -> Result<(), ResetError> {
+    fn execute(&self, clients: &Clients, plan: &ResetPlan, past: &Past) -> Result<(), ResetError> {
         for topic in &plan.deleted_topics {
             clients.delete_everywhere(topic)?;
         }
@@ -201,19 +243,15 @@ impl Reset {
         if delete_group(&clients.target).map_err(UpgradeError::from)? == EmptyGroupOutcome::HasMembers {
             return Err(live().into());
         }
-        // This tells the start-up guards that the offsets were moved, and the stores emptied, on purpose.
-        let mut metadata = CommitMetadata::default();
-        metadata.account_for_stores();
-        // The replay must order the history as the first run did.
-        if let Some(cutover_ms) = cutover_ms {
-            metadata.set_cutover_ms(cutover_ms);
-        }
         let offset = |moved: &MovedOffset| GroupOffset {
             topic: moved.topic.clone(),
             partition: moved.partition,
             offset: moved.to,
             leader_epoch: -1,
-            metadata: metadata.encode().unwrap_or_default(),
+            metadata: past
+                .metadata_after(&TopicPartition::new(&*moved.topic, moved.partition))
+                .encode()
+                .unwrap_or_default(),
         };
         let offsets: Vec<GroupOffset> = plan.offsets.iter().map(offset).collect();
         if set_offsets(&clients.target, &offsets).map_err(UpgradeError::from)? == EmptyGroupOutcome::HasMembers {

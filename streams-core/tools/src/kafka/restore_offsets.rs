@@ -43,7 +43,8 @@ pub enum RestoreError {
     /// The topic is missing or empty.
     #[error(
         "found no copy of the offsets in {0}. An application writes it under exactly_once_v2, if it may create and write the \
-         topic. Check application.id; otherwise set the offsets manually, or process all input again with `streams reset`"
+         topic. Check application.id; otherwise set the offsets manually, use `streams savepoint restore`, or \
+         process all input again with `streams reset`"
     )]
     NoCopy(String),
     /// The topic has a record that this version cannot read.
@@ -51,8 +52,8 @@ pub enum RestoreError {
     Unreadable(#[from] CodecError),
     /// The topics have changed since the copy was written.
     #[error(
-        "the copy of the offsets is outdated: {0}. Restoring it would skip or repeat records. Set the offsets manually, or \
-         process all input again with `streams reset`"
+        "the copy of the offsets is outdated: {0}. Restoring it would skip or repeat records. Set the offsets manually, \
+         use `streams savepoint restore`, or process all input again with `streams reset`"
     )]
     Outdated(String),
 }
@@ -82,7 +83,7 @@ impl RestoreOffsets {
 
     fn run(&self, applies: bool) -> Result<Vec<MovedOffset>, RestoreError> {
         let clients = Clients::new(&self.config, "restore-offsets")?;
-        let group = clients.group_now()?;
+        let group = clients.whole_group()?;
         let mut copies = clients.saved_offsets()?;
         if copies.is_empty() {
             return Err(RestoreError::NoCopy(topic_name(&self.config.application_id)));
@@ -134,6 +135,25 @@ impl Clients {
         }
     }
 
+    /// Reads the copy without waiting for open transactions. One that is missing or cannot be decoded is empty.
+    pub(super) fn saved_offsets_so_far(&self) -> Result<SavedOffsets, UpgradeError> {
+        let mut at = self.partitions_of([&*topic_name(&self.config.application_id)].into_iter())?;
+        at.truncate(1);
+        if at.is_empty() {
+            return Ok(SavedOffsets::new());
+        }
+        let offset = |which| {
+            let listed = self
+                .admin
+                .list_offsets(&at, which, super::admin::Isolation::ReadCommitted, self.timeout_ms);
+            listed.map(|listed| listed.first().map_or(0, |(_, found)| found.offset))
+        };
+        match self.read_saved_offsets(offset(OffsetSpec::Earliest)?..offset(OffsetSpec::Latest)?) {
+            Err(RestoreError::Brokers(error)) => Err(error),
+            read => Ok(read.unwrap_or_default()),
+        }
+    }
+
     /// Reads this range of the copy.
     #[doc(hidden)]
     pub fn read_saved_offsets(&self, range: std::ops::Range<i64>) -> Result<SavedOffsets, RestoreError> {
@@ -159,7 +179,7 @@ impl Clients {
     }
 
     /// Returns the ids of those topics that exist.
-    fn topic_ids<'p>(
+    pub(super) fn topic_ids<'p>(
         &self,
         partitions: impl Iterator<Item = &'p TopicPartition>,
     ) -> Result<BTreeMap<String, [u8; 16]>, UpgradeError> {

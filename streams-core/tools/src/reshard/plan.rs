@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core_record::__private::MetadataKind;
+use streams_core_engine::__private::inputs_of_state;
+use streams_core_record::__private::{HistoryMark, MetadataKind, RestoreMarks};
 
 use super::{Counts, Move, ReshardBlocker};
 use crate::TopicPartition;
@@ -237,11 +238,19 @@ impl Planner<'_> {
         let (old, new) = (instead_of.map_or(topic, |old| old), partitions.copied().unwrap_or(0));
         let counts = tasks.unwrap_or(Counts { old: new, new });
         let inherited = |partition| {
-            latest(
+            let mut clocks = latest(
                 counts
                     .parents_of(partition)
                     .map(|parent| self.facts.clocks(old, parent)),
-            )
+            );
+            // The offsets of an input that stays keep their generation.
+            if let Some(marks) = RestoreMarks::of(&self.facts.clocks(topic, partition)) {
+                marks.add_to(&mut clocks);
+            }
+            if instead_of.is_some() && inputs_of_state(self.topology).contains(topic) {
+                HistoryMark::EarlierTopic.add_to(&mut clocks);
+            }
+            clocks
         };
         Input {
             topic: topic.to_owned(),

@@ -140,6 +140,34 @@ fn printed_permissions_suffice_and_doctor_reports_each_missing_one() {
 }
 
 #[test]
+fn printed_permissions_suffice_for_savepoints() {
+    let app = application()
+        .with("bootstrap.servers", strict_broker().bootstrap())
+        .with("security.protocol", "PLAINTEXT");
+    let commands = run_command(&app, "describe --acls --savepoints --principal User:app");
+    grant(&app, &Vec::from_iter(commands.lines().flat_map(Rule::of_command)));
+    app.produce("in", &[("a", Some("x"), now_ms())]);
+    let streams = app.start_running();
+    app.kafka()
+        .collector()
+        .wait_for_count(app.name("out"), 1, LIMIT)
+        .unwrap();
+    let location = tempfile::tempdir().unwrap();
+    let savepoint = |command: &str| {
+        run_command(
+            &app,
+            &format!("savepoint {command} --location {}", location.path().display()),
+        )
+    };
+    assert!(savepoint("create").starts_with("Saved"));
+    assert_eq!(app.kafka().collect(&format!("{}-savepoints", app.id)).unwrap().len(), 1);
+    stop(&streams);
+    app.kafka().topics().delete(&app.changelog("c")).unwrap();
+    savepoint("restore --replace --apply");
+    assert_eq!(app.stored_counts("c")["x"], "1");
+}
+
+#[test]
 fn an_application_runs_without_read_on_its_output() {
     let app = application();
     let mut rules = printed_rules(&app);

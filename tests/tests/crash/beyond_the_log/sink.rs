@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use streams_core::__private::RestoreMarks;
+use streams_core::codec::CommitMetadata;
 use streams_core::config::{GroupProtocol, ProcessingGuarantee};
 use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group, set_offsets};
 use streams_core::kafka::restore_offsets::RestoreOffsets;
@@ -224,6 +226,35 @@ fn a_recreated_topic_stops_the_sink_even_if_it_is_longer() {
     export.delete_offsets_as_advised(&error);
     export.run().unwrap();
     assert_eq!(export.numbers(), Vec::from_iter(0..30));
+}
+
+#[test]
+fn renumbered_offsets_stop_a_sink_without_topic_ids() {
+    let server = postgres();
+    let mut export = Export::new(&server, 3);
+    export.send(0, 0..5);
+    export.run().unwrap();
+    export.move_to_new_cluster();
+    export.send(0, 5..25);
+    let now_ms = i64::try_from(std::time::UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap();
+    let mut metadata = CommitMetadata::default();
+    RestoreMarks {
+        restored_ms: now_ms,
+        saved_ms: now_ms,
+        generation: now_ms,
+    }
+    .add_to(&mut metadata);
+    let restored = GroupOffset {
+        topic: export.topic.clone(),
+        partition: 0,
+        offset: 0,
+        leader_epoch: -1,
+        metadata: metadata.encode().unwrap(),
+    };
+    set_offsets(&GroupTarget::new(broker().bootstrap(), &*export.id), &[restored]).unwrap();
+    export.delete_offsets_as_advised(&export.run().unwrap_err());
+    export.run().unwrap();
+    assert_eq!(export.numbers(), Vec::from_iter(0..25));
 }
 
 #[test]

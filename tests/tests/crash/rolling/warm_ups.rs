@@ -1,6 +1,7 @@
 //! Tasks keep running while their large state moves. A fetch quota makes a restore take about a minute; each test lifts it
 //! only after it has seen output for every key during that restore.
 
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
@@ -62,6 +63,14 @@ fn is_warming_up(status: &Value) -> bool {
 fn tasks_in(status: &Value, phase: &str) -> usize {
     let tasks = status["tasks"].as_array().unwrap().iter();
     tasks.filter(|task| task["phase"] == phase).count()
+}
+
+/// Returns the ids of the tasks with stores, in any phase or in one.
+fn stateful_tasks(status: &Value, phase: Option<&str>) -> BTreeSet<String> {
+    let tasks = status["tasks"].as_array().unwrap().iter();
+    let tasks = tasks.filter(|task| phase.is_none_or(|phase| task["phase"] == phase));
+    let ids = tasks.map(|task| task["id"].as_str().unwrap().to_owned());
+    ids.filter(|id| id.starts_with("1_")).collect()
 }
 
 impl Service<'_> {
@@ -205,12 +214,24 @@ fn restoring_tasks_go_back_to_an_instance_that_returns_with_its_disk() {
         service.wait_for_output("rl", &[&a.app, &b.app]);
         service.throttle(&["a", "b"], true);
         let logged = a.app.lines().len();
+        let moved = stateful_tasks(&b.status(), None);
         stop(b.app);
-        a.wait("a restore", |status| tasks_in(status, "restoring") > 0);
+        a.wait("a restore", |status| {
+            !moved.is_disjoint(&stateful_tasks(status, Some("restoring")))
+        });
         let b = service.instance("b", "rl", "");
+        b.wait("its tasks", |status| {
+            moved.is_subset(&stateful_tasks(status, Some("running")))
+        });
+        // If a rebalance has aborted a transaction, a's own tasks must read the ends of their changelogs.
+        service.throttle(&["a"], false);
         service.wait_for_output("rl", &[&a.app, &b.app]);
         let lines = a.app.lines().split_off(logged);
-        let has_waited = |line: &String| line.contains("store restored") && line.contains("store=\"large\"");
+        let has_waited = |line: &String| {
+            line.contains("store restored")
+                && line.contains("store=\"large\"")
+                && moved.iter().any(|task| line.contains(&format!("task_id={task}")))
+        };
         assert!(!lines.iter().any(has_waited), "{lines:#?}");
         service.wait_for_balance(2);
         running = vec![a, b];

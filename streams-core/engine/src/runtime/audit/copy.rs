@@ -131,10 +131,10 @@ impl Audit<'_> {
     fn unknown_cursor(&self, at: &TopicPartition) -> Finding {
         let reason = format!(
             "the offset of {at} was set manually, without the metadata that identifies the processed records above it, so \
-             they could be counted twice. To continue, {}. If it finds no copy of the offsets, {}. If none of those records \
+             they could be counted twice. To continue, {}. That needs a copy of the offsets. {}. If none of those records \
              was processed, start once with `allow.input.replay=true`",
             self.restore_offsets(),
-            self.settings.reset(self.plan)
+            self.settings.start_over(self.plan)
         );
         Finding::new(Evidence::Records, self.task_of(at), reason)
     }

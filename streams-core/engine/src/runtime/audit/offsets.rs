@@ -269,9 +269,9 @@ impl Audit<'_> {
             ),
             _ => format!(
                 "{found}. The group was deleted or its offsets expired, so input would be skipped or counted twice. To \
-                 continue, {}. To process all input again, {}{}",
+                 continue, {}. {}{}",
                 self.set_offsets(),
-                self.settings.reset(self.plan),
+                self.settings.start_over(self.plan),
                 match self.has_stores() {
                     true => "",
                     false => ". To start where auto.offset.reset specifies, start once with `allow.input.replay=true`",
@@ -290,11 +290,11 @@ impl Audit<'_> {
     pub(super) fn moved_back(&self, kind: Evidence, at: &TopicPartition, evidence: &str) -> Finding {
         let reason = format!(
             "the offset of {at} was set to {}, but {evidence}, so downstream stores would count input twice. To \
-             continue, {}. To process all input again, {}. If the input from that offset on is new to the stores, start once with \
+             continue, {}. {}. If the input from that offset on is new to the stores, start once with \
              `allow.input.replay=true`",
             self.offsets.0.get(at).map_or(0, |committed| committed.offset),
             self.set_offsets(),
-            self.settings.reset(self.plan)
+            self.settings.start_over(self.plan)
         );
         Finding::new(kind, self.task_of(at), reason)
     }

@@ -179,9 +179,8 @@ impl Audit<'_> {
             .map(|topic| &*topic.name);
         Ok(topics.find(is_deleted).map(|topic| {
             let reason = format!(
-                "the repartition topic {topic} was deleted, together with any records that were not processed yet. To process \
-                 all input again, {}{}",
-                self.settings.reset(self.plan),
+                "the repartition topic {topic} was deleted, together with any records that were not processed yet. {}{}",
+                self.settings.start_over(self.plan),
                 match self.has_stores() {
                     true => "",
                     false => ". To continue without those records, start once with `allow.input.replay=true`",

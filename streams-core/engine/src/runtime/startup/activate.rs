@@ -152,7 +152,7 @@ impl StreamThreadCore {
         let plan = self.plan.subtopology(id.subtopology).filter(|_| atomic);
         let checked = plan.map_or(Ok(()), |plan| {
             check_rows(id, plan, &mut state, &inputs, || {
-                self.start_ups.guards.reset(&self.plan)
+                self.start_ups.guards.start_over(&self.plan)
             })
         });
         match checked {
@@ -214,6 +214,7 @@ impl StreamThreadCore {
             repeats: self.is_at_least_once(),
             order: self.order.as_ref().map(|order| (order, &*self.plan)),
             cutover_ms: self.cutover_ms(),
+            known_restores: &self.start_ups.known_restores,
         })?;
         task.set_clock_skew(clock_skew_ms(self));
         if let Some((topic, inputs)) = copy {

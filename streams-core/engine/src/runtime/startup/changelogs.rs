@@ -109,7 +109,7 @@ impl StreamThreadCore {
         let is_left_over = self.is_left_over(id, &state, &inputs, facts);
         let checked = match is_left_over {
             true => Ok(()),
-            false => check_inputs(id, &state, &inputs, || self.start_ups.guards.reset(&self.plan)),
+            false => check_inputs(id, &state, &inputs, || self.start_ups.guards.start_over(&self.plan)),
         };
         let compared = checked.and_then(|()| self.compare_changelogs(id, &mut state, &inputs, facts, now_ms));
         let changelogs = match compared {
@@ -322,7 +322,7 @@ impl StreamThreadCore {
 }
 
 /// Fails if inputs would be read again over state that already contains them.
-fn check_inputs(id: TaskId, state: &TaskState, inputs: &[TaskInput], reset: impl Fn() -> String) -> ProcessResult {
+fn check_inputs(id: TaskId, state: &TaskState, inputs: &[TaskInput], start_over: impl Fn() -> String) -> ProcessResult {
     let committed = inputs.iter().map(|input| {
         let key = (input.topic_partition.topic.to_string(), input.topic_partition.partition);
         (key, input.committed.as_ref().map(|(offset, _)| *offset))
@@ -333,9 +333,9 @@ fn check_inputs(id: TaskId, state: &TaskState, inputs: &[TaskInput], reset: impl
     }
     let list: Vec<String> = found.iter().map(ToString::to_string).collect();
     let reason = format!(
-        "the group's offsets expired or were reset, so input would be counted twice ({}). To continue, stop all instances and set the group's offsets back to where the application was. To process all input again, {}",
+        "the group's offsets expired or were reset, so input would be counted twice ({}). To continue, stop all instances and set the group's offsets back to where the application was. {}",
         list.join("; "),
-        reset()
+        start_over()
     );
     Err(Box::new(Error::TaskCorrupted {
         task: id,

@@ -21,7 +21,7 @@ pub(super) fn check_rows(
     plan: &SubtopologyPlan,
     state: &mut TaskState,
     inputs: &[TaskInput],
-    reset: impl Fn() -> String,
+    start_over: impl Fn() -> String,
 ) -> ProcessResult {
     if inputs.iter().any(|input| input.committed.is_some()) {
         return Ok(());
@@ -32,10 +32,10 @@ pub(super) fn check_rows(
         if !is_input && has_rows(state, &changelog.store).map_err(|source| Error::state(id, source))? {
             let topics: Vec<_> = inputs.iter().map(|input| input.topic_partition.to_string()).collect();
             let reason = format!(
-                "its changelog {} has rows, and the group has no committed offset of {}: the group was deleted or its offsets expired, so input would be counted twice. To continue, stop all instances and set the group's offsets to where the application was. To process all input again, {}",
+                "its changelog {} has rows, and the group has no committed offset of {}: the group was deleted or its offsets expired, so input would be counted twice. To continue, stop all instances and set the group's offsets to where the application was. {}",
                 changelog.topic.name,
                 topics.join(", "),
-                reset()
+                start_over()
             );
             return Err(Box::new(Error::TaskCorrupted {
                 task: id,

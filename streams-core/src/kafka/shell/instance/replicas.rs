@@ -2,15 +2,20 @@
 //! first symptom is aborted transactions.
 //!
 //! In between, it sends a request whenever the brokers have been quiet, so that an idle instance can detect an outage.
+//! The same thread publishes the age of the newest savepoint.
 
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
+use crate::config::{ClientIds, StreamsConfig};
 use crate::kafka::admin::{AdminClient, PartitionReplicas};
 use crate::kafka::errors::ClientError;
+use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 use streams_core_client::deadline::Deadline;
+use streams_core_engine::__private::SavepointMetrics;
 use streams_core_engine::publish::{ReplicaMetrics, TopicReplicas};
+use streams_core_tools::kafka::__private::NewestSavepoint;
 
 /// The delay before the first check, in milliseconds. By then the internal topics exist, and startup is not slowed down.
 const FIRST_CHECK_MS: u64 = 5_000;
@@ -29,7 +34,13 @@ pub(super) struct ReplicaWatch {
 
 impl ReplicaWatch {
     /// Starts monitoring these topics on a dedicated thread, because requests may take seconds.
-    pub(crate) fn start(name: String, admin: AdminClient, topics: Vec<String>, metrics: ReplicaMetrics) -> Self {
+    pub(crate) fn start(
+        name: String,
+        admin: AdminClient,
+        topics: Vec<String>,
+        metrics: ReplicaMetrics,
+        mut savepoint: SavepointAge,
+    ) -> Self {
         let (alive, gone) = channel::<()>();
         let (ending, ended) = channel::<()>();
         let look = move || {
@@ -49,8 +60,9 @@ impl ReplicaWatch {
                 if let Err(error) = look(&admin, &topics, &metrics) {
                     tracing::debug!(%error, "failed to check for under-replicated topics; retrying in one minute");
                 }
+                savepoint.publish(&admin);
             }
-            drop((admin, ending));
+            drop((admin, savepoint, ending));
         };
         if let Err(error) = std::thread::Builder::new().name(name).spawn(look) {
             tracing::warn!(
@@ -66,6 +78,32 @@ impl ReplicaWatch {
     pub(crate) fn end(self) {
         drop(self.alive);
         let _ = self.ended.recv_timeout(END_WAIT);
+    }
+}
+
+/// The age of the application's newest savepoint.
+pub(super) struct SavepointAge {
+    config: StreamsConfig,
+    newest: NewestSavepoint,
+    metrics: SavepointMetrics,
+}
+
+impl SavepointAge {
+    pub(super) fn new(config: &StreamsConfig, ids: &ClientIds) -> Self {
+        SavepointAge {
+            config: config.clone(),
+            newest: NewestSavepoint::default(),
+            metrics: SavepointMetrics::new(config.metrics_recording_level, ids.client_id(), &config.application_id),
+        }
+    }
+
+    fn publish(&mut self, admin: &AdminClient) {
+        if let Err(error) = self.newest.refresh(admin, &self.config, PROBE_MS) {
+            tracing::debug!(%error, "failed to read the time of the newest savepoint; retrying in one minute");
+        }
+        if let Some(time_ms) = self.newest.time_ms {
+            self.metrics.publish(Clock::new().now_ms() - time_ms);
+        }
     }
 }
 

@@ -9,6 +9,7 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use streams_state::__private::LastRestore;
 use streams_state::{ChangelogFacts, IncomingState, StateDirectory, StateError, StoreSpec, TaskState};
 
 use crate::TaskId;
@@ -213,7 +214,11 @@ impl Snapshots {
             self.store
                 .load(wanted, incoming.folder(), Transfer::new(&goes_on, &moved))
         });
-        let kept = match loaded {
+        // The changelogs do not reveal a snapshot from before a restore if they are all source topics.
+        let restored_ms = LastRestore::of(&self.directory).map(|last| last.restored_ms);
+        let is_current =
+            |loaded: &LoadedSnapshot| restored_ms <= loaded.stores.iter().map(|mark| mark.metadata.applied_at_ms).max();
+        let kept = match loaded.map(|loaded| loaded.filter(is_current)) {
             Ok(Some(LoadedSnapshot {
                 fetched_bytes,
                 bytes,

@@ -115,10 +115,10 @@ impl Clients {
             }
             Effect::FetchCommitted { partitions } => self.committed(&partitions, core, now_ms)?,
             Effect::ResolveReset { partitions } => self.starts(&partitions, core),
-            Effect::ListChangelogs { partitions } => self
-                .cluster
-                .changelogs(&partitions)
-                .map_or_else(|e| failed(&e), Outcome::Changelogs),
+            Effect::ListChangelogs { partitions } => match self.auditor.check_local_state()? {
+                Ok(()) => (self.cluster.changelogs(&partitions)).map_or_else(|e| failed(&e), Outcome::Changelogs),
+                Err(failure) => Outcome::Failed(failure),
+            },
             Effect::ListEnds { partitions } => self
                 .cluster
                 .offsets(&partitions, OffsetSpec::Latest, Isolation::ReadUncommitted)

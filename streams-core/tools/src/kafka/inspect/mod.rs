@@ -8,6 +8,7 @@ mod log_time;
 pub(super) mod new_topics;
 mod partitioning;
 mod read;
+pub(super) mod recovery;
 mod transactions;
 mod watermarks;
 

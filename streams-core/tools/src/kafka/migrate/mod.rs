@@ -79,7 +79,7 @@ impl Migrate {
     pub fn run(&self) -> Result<MigrateReport, MigrateError> {
         let clients = Clients::new(&self.config, "migrate")?;
         // Rejects a group with members, and waits for the transactions of departed members.
-        clients.group_now()?;
+        clients.whole_group()?;
         clients.check_commits()?;
         self.stores(&clients, Some(Writer::new(&clients, self.transaction_bytes)?))
     }

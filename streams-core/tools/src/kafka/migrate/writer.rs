@@ -66,7 +66,7 @@ impl<'a> Writer<'a> {
         self.appender.send().map_err(sending)?;
         // An instance that restored during the migration would keep the old rows on its disk. One that starts later
         // waits for this transaction.
-        self.clients.group_now()?;
+        self.clients.whole_group()?;
         match end_of(self.clients, to)? == end {
             true => Ok(()),
             false => Err(MigrateError::Disturbed(to.clone())),

@@ -5,6 +5,8 @@ mod report;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core_engine::__private::place_in_generation;
+
 use super::admin::OffsetSpec;
 use super::appender::Appender;
 use super::clock::Clock;
@@ -188,7 +190,7 @@ impl Redrive {
             visit(letter, fate, risk.as_ref());
             if let Some(risk) = risk {
                 if !self.force && risk != RedriveRisk::Unknown {
-                    held.insert(&letter.place, letter.offset);
+                    held.insert(&place_in_generation(letter), letter.offset);
                     *outcome.held_back.entry(risk).or_default() += 1;
                     return Ok(());
                 }
@@ -239,7 +241,8 @@ impl DeadLetterLog {
         let (mut sent, mut names) = (Redriven::default(), BTreeSet::new());
         clients.read(&starts, |_, record| {
             let headers: Headers = record.headers.clone().collect();
-            if !sent.read(&headers)
+            if !check.is_undone(&headers, record.timestamp_ms)
+                && !sent.read(&headers)
                 && let Some(letter) = letter(&record, &headers)
             {
                 names.insert(letter.place.topic.to_string());
@@ -320,7 +323,7 @@ impl Sender {
         self.appender
             .push((&to, letter.timestamp_ms), content, headers)
             .map_err(sending)?;
-        self.sent.insert(&letter.place, letter.offset);
+        self.sent.insert(&place_in_generation(letter), letter.offset);
         match self.appender.bytes() > TRANSACTION_BYTES {
             true => self.commit(),
             false => Ok(()),

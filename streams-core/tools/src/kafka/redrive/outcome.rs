@@ -45,6 +45,7 @@ fn remedy(risk: &RedriveRisk) -> &'static str {
         RedriveRisk::PossibleDuplicate(_) => {
             "Pass --bypass-deduplication if they failed after that step, or --force if they failed before it"
         }
+        RedriveRisk::BeforeRestore => "Select those that failed before the savepoint, and pass --force",
         _ => {
             "Pass --force to send them anyway, if they do not reach that step or the application reads its `late` stream"
         }

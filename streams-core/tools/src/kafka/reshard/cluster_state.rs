@@ -35,7 +35,7 @@ impl<'a> ClusterState<'a> {
         );
         let mut facts = Facts {
             application_id: asked.config.application_id.clone(),
-            offsets: old.group_now()?.offsets,
+            offsets: old.whole_group()?.offsets,
             partitions: old.admin.list_topics(old.timeout_ms)?.into_iter().collect(),
             instead_of: asked.instead_of.clone(),
         };
@@ -111,7 +111,7 @@ impl<'a> ClusterState<'a> {
             .filter(|topic| self.facts.partitions.contains_key(*topic));
         let there: Vec<String> = there.cloned().collect();
         let partitions: usize = self.plan.inputs.iter().map(|input| input.clocks.len()).sum();
-        Ok(match self.new.group_now()?.offsets.len() {
+        Ok(match self.new.whole_group()?.offsets.len() {
             _ if self.asked.new_id == self.facts.application_id => Some(ReshardBlocker::SameId),
             0 if there.is_empty() || self.asked.replace => None,
             0 => Some(ReshardBlocker::TopicsExist(there)),

@@ -2,7 +2,8 @@
 
 use std::path::PathBuf;
 
-use streams_core_record::__private::MetadataKind;
+use streams_core_engine::__private::retired_reason;
+use streams_core_record::__private::{MetadataKind, UNFINISHED_RESTORE};
 
 use crate::kafka::errors::{ClientError, TxnError};
 use crate::membership::MembershipError;
@@ -34,6 +35,13 @@ pub enum UpgradeError {
         partitions: Vec<String>,
         /// The time waited, in milliseconds.
         waited_ms: u64,
+    },
+    /// The restore of a savepoint has not finished.
+    #[error("{}", retired_reason(.group, UNFINISHED_RESTORE))]
+    #[non_exhaustive]
+    UnfinishedRestore {
+        /// The group.
+        group: String,
     },
     /// The metadata of a committed offset cannot be decoded.
     #[error(

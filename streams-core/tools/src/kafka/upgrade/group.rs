@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use streams_core_record::__private::UNFINISHED_RESTORE;
+
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
 use crate::kafka::deadline::Deadline;
@@ -10,6 +12,7 @@ use crate::kafka::group::{
     CommittedOffsets, EmptyGroupOutcome, committed_offsets, describe_classic_group, describe_consumer_group,
     describe_group, set_offsets,
 };
+use crate::kafka::mirrored::metadata_of;
 use crate::membership::{GroupTopology, MembershipError};
 use crate::upgrade::{GroupNow, GroupOffset, GroupType, outline, topics};
 
@@ -37,6 +40,20 @@ impl Clients {
             kind => kind,
         };
         Ok(GroupNow { kind, offsets })
+    }
+
+    /// Like [`group_now`](Self::group_now), but fails if the restore of a savepoint has not finished.
+    pub(in crate::kafka) fn whole_group(&self) -> Result<GroupNow, UpgradeError> {
+        let group = self.group_now()?;
+        if group
+            .offsets
+            .iter()
+            .any(|offset| metadata_of(offset).successor() == Some(UNFINISHED_RESTORE))
+        {
+            let group = self.target.group_id.clone();
+            return Err(UpgradeError::UnfinishedRestore { group });
+        }
+        Ok(group)
     }
 
     pub(in crate::kafka) fn type_without_members(&self) -> Result<GroupType, UpgradeError> {
@@ -137,7 +154,7 @@ impl Clients {
         Ok(())
     }
 
-    pub(super) fn live(&self) -> UpgradeError {
+    pub(in crate::kafka) fn live(&self) -> UpgradeError {
         UpgradeError::Live {
             group: self.config.application_id.clone(),
             members: vec!["a member that just joined".to_owned()],

@@ -342,7 +342,7 @@ impl Upgrade {
     /// Reads the saved file and the group's state, and derives the next step.
     fn look(&self, clients: &Clients) -> Result<(Option<SavedGroup>, GroupNow, Step), UpgradeError> {
         let mut saved = file::read(&self.file, &self.config.application_id)?;
-        let group = clients.group_now()?;
+        let group = clients.whole_group()?;
         UpgradeError::check_metadata(&group.offsets)?;
         if let Some(saved) = &mut saved {
             // Offsets of a topic that has since been deleted cannot be committed and are not needed.

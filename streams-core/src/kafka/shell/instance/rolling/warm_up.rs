@@ -102,6 +102,8 @@ impl Rollout {
                 format!("failed to describe the topics to warm up; the deployed version is unaffected: {cause}");
             Box::new(Error::Topics { message })
         };
+        let checked = (launcher.history.restores).check_once(&group_target(&self.config, &self.ids, 1)?)?;
+        checked.map_err(|failure| unknown(failure.message))?;
         let layout = match self.topics.look(REQUEST_TIMEOUT_MS) {
             TopicsReport::Ready(layout) => layout,
             TopicsReport::NotReady(all) => return Err(unknown(all.into_iter().map(|status| status.detail).collect())),

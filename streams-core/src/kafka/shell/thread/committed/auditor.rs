@@ -1,5 +1,6 @@
 //! Runs the [audit](crate::runtime::Audit) of the application before a stream thread starts tasks.
 
+mod moved;
 mod recreated;
 mod starts;
 
@@ -59,6 +60,8 @@ pub(crate) struct Auditor {
     recovered: SavedOffsets,
     awaited_copy_end: Option<i64>,
     has_warned_of_copy: bool,
+    /// Whether the copy of the offsets is known not to be mirrored.
+    has_own_copy: bool,
     /// The inputs for which this thread has warned that they start without an offset.
     reset_topics: BTreeSet<Arc<str>>,
     /// The cut-over to log time that the application has stored.
@@ -95,6 +98,7 @@ impl Auditor {
             recovered: SavedOffsets::new(),
             awaited_copy_end: None,
             has_warned_of_copy: false,
+            has_own_copy: false,
             reset_topics: BTreeSet::new(),
             cutover_ms: None,
         }
@@ -268,6 +272,10 @@ impl Auditor {
         }
         self.topics = self.describe(cluster, &offsets)?;
         self.ids.find_cluster(&self.target)?;
+        if let Err(error) = self.check_origin(task, &found) {
+            let evidence = Evidence::Group;
+            return Ok(Some(Finding { evidence, error }));
+        }
         self.recreated = self.remove_stale(&mut found);
         let replaced = self.replaced_inputs(&found, history.as_ref(), &SavedOffsets::new());
         self.recreated.extend(replaced);

@@ -2,40 +2,48 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use streams_state::{InputHistory, StateDirectory};
 
 use super::InputCheck;
 use crate::TopicPartition;
+use crate::kafka::shell::instance::restores::Restores;
 use crate::kafka::shell::sync::lock;
 use crate::runtime::TopicFacts;
 
 /// The input history of an instance. The file is written when a partition has its first offset, and when a thread ends.
 pub(crate) struct SharedHistory {
     directory: Arc<StateDirectory>,
-    history: Mutex<Option<InputHistory>>,
+    /// It is read on first use, because [`Restores`] can replace the file until then.
+    history: OnceLock<Mutex<Option<InputHistory>>>,
+    pub(crate) restores: Arc<Restores>,
     stops_application: AtomicBool,
     pub(crate) inputs: InputCheck,
 }
 
 impl SharedHistory {
-    pub(crate) fn new(directory: Arc<StateDirectory>, inputs: InputCheck) -> Self {
+    pub(crate) fn new(directory: Arc<StateDirectory>, inputs: InputCheck, restores: Arc<Restores>) -> Self {
         SharedHistory {
-            history: Mutex::new(directory.input_history()),
+            history: OnceLock::new(),
+            restores,
             directory,
             stops_application: AtomicBool::new(false),
             inputs,
         }
     }
 
+    fn history(&self) -> MutexGuard<'_, Option<InputHistory>> {
+        lock(self.history.get_or_init(|| Mutex::new(self.directory.input_history())))
+    }
+
     pub(super) fn get(&self) -> Option<InputHistory> {
-        lock(&self.history).clone()
+        self.history().clone()
     }
 
     /// Records committed offsets of the given topics.
     pub(super) fn record(&self, topics: &BTreeMap<String, TopicFacts>, offsets: &[(TopicPartition, i64)]) {
-        let mut history = lock(&self.history);
+        let mut history = self.history();
         let mut is_new = history.is_none();
         let history = history.get_or_insert_default();
         for (at, offset) in offsets {
@@ -49,7 +57,9 @@ impl SharedHistory {
     }
 
     pub(super) fn flush(&self) {
-        if let Some(history) = &*lock(&self.history) {
+        if let Some(history) = self.history.get()
+            && let Some(history) = &*lock(history)
+        {
             self.store(history);
         }
     }

@@ -9,17 +9,15 @@
 use std::collections::BTreeMap;
 
 use streams_core_client::deadline::Deadline;
+use streams_core_tools::kafka::__private::{TOPIC_MARK, topic_mark_prefix};
 
 use super::logs::retry;
 use crate::codec::CommitMetadata;
 use crate::kafka::admin::AdminClient;
 use crate::kafka::group::{GroupTarget, cluster_metadata};
 use crate::membership::MembershipError;
-use crate::murmur2::murmur2;
 use crate::runtime::{CallFailure, CommittedOffset};
 
-/// The start of a mark's name; see `commit_metadata/marks.rs`.
-const MARK: &str = "topic:";
 /// The longest time between two comparisons, in milliseconds. Brokers before Kafka 3.1 are fetched from by name.
 const INTERVAL_MS: u64 = 30_000;
 /// The timeout of a comparison, and the pause after one that has failed, in milliseconds. The thread waits for it.
@@ -31,7 +29,7 @@ type TopicId = [u8; 16];
 /// The ids of the topics that a thread reads, except repartition topics.
 pub(super) struct TopicIds {
     /// Empty if the brokers report none.
-    cluster_id: Option<String>,
+    pub(super) cluster_id: Option<String>,
     /// The topics that the tasks' offsets refer to.
     known: BTreeMap<String, TopicId>,
     /// The topics that have another id by now.
@@ -114,7 +112,7 @@ impl TopicIds {
     fn mark_of(&self, topic: &str) -> Option<(String, String)> {
         let cluster_id = self.cluster_id.as_ref().filter(|id| !id.is_empty())?;
         let id = crate::codec::offset_copy::short_id(*self.known.get(topic)?);
-        let prefix = format!("{MARK}{:08x}:", murmur2(format!("{cluster_id}:{topic}").as_bytes()));
+        let prefix = topic_mark_prefix(cluster_id, topic);
         let name = format!("{prefix}{id:016x}");
         Some((prefix, name))
     }
@@ -149,7 +147,7 @@ pub(super) fn remove_marks(text: &mut String) {
         return;
     };
     let entries = metadata.entries.len();
-    metadata.entries.retain(|name, _| !name.starts_with(MARK));
+    metadata.entries.retain(|name, _| !name.starts_with(TOPIC_MARK));
     if let Some(unmarked) = metadata.encode().ok().filter(|_| metadata.entries.len() < entries) {
         *text = unmarked;
     }

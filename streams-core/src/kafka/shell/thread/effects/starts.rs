@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use streams_core_engine::__private::{CommitChecks, LogCopy};
+use streams_core_engine::__private::{CommitChecks, LogCopy, set_known_restores};
 
 use super::{Auditor, Clients, SLICE_MS, failed, offsets};
 use crate::TopicPartition;
@@ -26,12 +26,18 @@ impl Clients {
             }
         };
         if let Some(task) = core.starting_task() {
-            // The audit would take the effects of a torn commit for lost offsets.
-            let mut checked = self.check_start(&offsets, core, now_ms)?;
-            if checked.is_ok() {
-                checked = self.auditor.check(&self.cluster, task, &mut offsets)?;
+            if let Err(failure) = self.auditor.check_local_state()? {
+                return Ok(Outcome::Failed(failure));
             }
-            let topic_id = match checked.and_then(|()| self.auditor.copy_topic(&self.cluster)) {
+            // The audit would take the effects of a torn commit for lost offsets.
+            let mut checked = self.check_start(&offsets, core, now_ms);
+            if matches!(checked, Ok(Ok(()))) {
+                checked = self.auditor.check(&self.cluster, task, &mut offsets);
+            }
+            if !matches!(checked, Ok(Ok(()))) {
+                self.auditor.blame_mirror(task)?;
+            }
+            let topic_id = match checked?.and_then(|()| self.auditor.copy_topic(&self.cluster)) {
                 Ok(topic_id) => topic_id,
                 Err(failure) => return Ok(Outcome::Failed(failure)),
             };
@@ -39,6 +45,7 @@ impl Clients {
             if let Some((checks, id)) = self.checks.as_mut().zip(topic_id) {
                 checks.commits.set_copy(LogCopy::new(&self.group_id, id));
             }
+            set_known_restores(core, self.auditor.history.restores.marks());
             self.auditor.recover_metadata(&mut offsets);
             core.set_stored_cutover(self.auditor.stored_cutover_ms(&offsets));
             self.auditor.history.inputs.warn_once(&self.cluster);

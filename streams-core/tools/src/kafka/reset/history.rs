@@ -1,0 +1,149 @@
+//! Determines whether the inputs still have the records from which the state was computed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use streams_core_record::__private::{HistoryMark, RestoreMarks};
+
+use crate::TopicPartition;
+use crate::codec::CommitMetadata;
+use crate::inspect::ResetPlan;
+use crate::kafka::admin::OffsetSpec;
+use crate::kafka::errors::ClientErrorKind;
+use crate::kafka::mirrored::{Mirrored, metadata_of};
+use crate::kafka::upgrade::{Clients, UpgradeError};
+use crate::runtime::GroupOffsets;
+use crate::upgrade::GroupOffset;
+
+/// Metering of 0.1.3 and earlier commits no [`HistoryMark`]. It is recognized by these internal topics.
+const METERING_TOPICS: [&str; 2] = ["metering-ledger-changelog", "metering-by-customer-repartition"];
+
+/// What an application has committed before a reset.
+pub(super) struct Past {
+    offsets: Vec<GroupOffset>,
+    /// The metadata of those offsets, or of their copy where the group has lost it.
+    metadata: BTreeMap<TopicPartition, CommitMetadata>,
+    cutover_ms: Option<i64>,
+}
+
+impl Past {
+    pub(super) fn read(clients: &Clients, offsets: Vec<GroupOffset>) -> Result<Self, UpgradeError> {
+        let mut metadata = BTreeMap::new();
+        for offset in &offsets {
+            metadata.insert(
+                TopicPartition::new(&*offset.topic, offset.partition),
+                metadata_of(offset),
+            );
+        }
+        if metadata.is_empty() || metadata.values().any(|found| found.entries.is_empty()) {
+            metadata.retain(|_, found| !found.entries.is_empty());
+            for (at, saved) in if_permitted(clients.saved_offsets_so_far())? {
+                metadata.entry(at).or_insert_with(|| saved.metadata());
+            }
+        }
+        let cutover_ms = GroupOffsets::new(&offsets).cutover_ms();
+        Ok(Past {
+            offsets,
+            metadata,
+            cutover_ms,
+        })
+    }
+
+    /// Returns the metadata of an input's offset after the reset.
+    pub(super) fn metadata_after(&self, at: &TopicPartition) -> CommitMetadata {
+        // This tells the start-up guards that the offsets were moved, and the stores emptied, on purpose.
+        let mut metadata = CommitMetadata::default();
+        metadata.account_for_stores();
+        // The replay must order the history as the first run did.
+        if let Some(cutover_ms) = self.cutover_ms {
+            metadata.set_cutover_ms(cutover_ms);
+        }
+        // The records must keep their event ids.
+        if let Some(marks) = self.metadata.get(at).and_then(RestoreMarks::of) {
+            marks.add_to(&mut metadata);
+        }
+        metadata
+    }
+
+    /// Describes why the state cannot be computed again, if it cannot. `declared` has the inputs that the state depends on,
+    /// if the topology is known.
+    pub(super) fn missing_history(
+        &self,
+        clients: &Clients,
+        plan: &ResetPlan,
+        declared: Option<&BTreeSet<String>>,
+    ) -> Result<Option<String>, UpgradeError> {
+        let marked = self
+            .metadata
+            .iter()
+            .filter(|(_, found)| HistoryMark::of(found).is_some());
+        let mut needed = BTreeSet::from_iter(marked.map(|(at, _)| &*at.topic));
+        if let Some(declared) = declared {
+            needed = declared.iter().map(String::as_str).collect();
+        } else if needed.is_empty() && is_metering(plan) {
+            needed.extend(plan.offsets.iter().map(|offset| &*offset.topic));
+            if needed.is_empty() {
+                let cause =
+                    "the inputs are unknown, so they cannot be checked without --lock or the application's binary";
+                return Ok(Some(cause.to_owned()));
+            }
+        }
+        let partitions = clients.partitions_of(needed.iter().copied())?;
+        if partitions.is_empty() {
+            return Ok(None);
+        }
+        let is_mirror = if_permitted(Mirrored::find(clients, &self.offsets))?.is_some();
+        for (at, start) in clients.offsets(&partitions, OffsetSpec::Earliest)? {
+            let metadata = self.metadata.get(&at);
+            if start > 0 {
+                return Ok(Some(format!("the records of {at} below offset {start} were deleted")));
+            }
+            if metadata.and_then(HistoryMark::of) == Some(HistoryMark::EarlierTopic) {
+                return Ok(Some(format!(
+                    "{} has replaced another input, whose records it lacks",
+                    at.topic
+                )));
+            }
+            if is_mirror
+                || metadata
+                    .and_then(RestoreMarks::of)
+                    .is_some_and(|marks| marks.generation != 0)
+            {
+                return Ok(Some(format!(
+                    "{at} is a copy, which starts at offset 0 even if the original had lost records"
+                )));
+            }
+        }
+        for topic in BTreeSet::from_iter(partitions.iter().map(|at| &*at.topic)) {
+            let configs = if_permitted(
+                clients
+                    .admin
+                    .describe_configs(topic, clients.timeout_ms)
+                    .map_err(Into::into),
+            )?;
+            let policy = configs.get("cleanup.policy").and_then(|config| config.value.as_deref());
+            if policy.is_some_and(|policy| policy.contains("compact")) {
+                return Ok(Some(format!("{topic} is compacted")));
+            }
+        }
+        Ok(None)
+    }
+}
+
+fn is_metering(plan: &ResetPlan) -> bool {
+    let names = METERING_TOPICS.map(|name| format!("{}-{name}", plan.application_id));
+    names
+        .iter()
+        .any(|name| plan.deleted_topics.contains(name) || plan.doubtful_topics.contains(name))
+}
+
+/// A reset does not need permission to read the copy of the offsets or the inputs' settings.
+fn if_permitted<T: Default>(result: Result<T, UpgradeError>) -> Result<T, UpgradeError> {
+    match result {
+        Err(UpgradeError::Topics(error)) if matches!(error.kind, ClientErrorKind::Denied(_)) => Ok(T::default()),
+        Err(error @ UpgradeError::Read { .. }) => {
+            tracing::warn!(%error, "the reset ignores the copy of the offsets");
+            Ok(T::default())
+        }
+        result => result,
+    }
+}

@@ -1,0 +1,125 @@
+//! Retention has cut an input from which the state was computed.
+
+use streams_core::__private::{cumulative_input, is_reserved, savepoints_topic};
+use streams_core::TopicPartition;
+use streams_core::kafka::admin::AdminClient;
+use streams_dsl::StreamsBuilder;
+use streams_testkit::NewRecord;
+use streams_tests::local::wait_error;
+
+use super::service::{Build, Service, assert_fails, assert_succeeds, count};
+use super::{finish, lose_offsets, offsets_of, printed, run, send, totals};
+
+const CUT: &str = "below offset 1 were deleted";
+
+pub(super) fn cumulative(builder: &StreamsBuilder, id: &str) {
+    count(builder.attach(cumulative_input(&format!("{id}.in"))), id);
+}
+
+/// Counts a=2.
+fn counted(build: Build) -> Service {
+    let app = Service::new(build);
+    send(&app, 0, &["a", "a"]);
+    finish(&app, &app.start(), 2);
+    app
+}
+
+fn cut(app: &Service) {
+    let admin = AdminClient::new(vec![(
+        "bootstrap.servers".to_owned(),
+        app.kafka().bootstrap().to_owned(),
+    )]);
+    admin
+        .unwrap()
+        .delete_records(&[(TopicPartition::new(app.name("in"), 0), 1)], 60_000)
+        .unwrap();
+}
+
+#[test]
+fn a_reset_keeps_state_that_cannot_be_recomputed() {
+    let app = counted(cumulative);
+    assert_succeeds(app.own("reset"));
+    app.savepoint("create");
+    cut(&app);
+    let offsets = offsets_of(&app);
+    assert_fails(app.own("reset --apply"), CUT);
+    assert_fails(app.plain("reset --apply"), CUT);
+    assert_eq!(lose_offsets(&app), offsets);
+
+    let error = wait_error(&app.start());
+    let (restore, reset) = (
+        printed(&error, "streams savepoint restore"),
+        printed(&error, "streams reset"),
+    );
+    assert!(error.find(restore) < error.find(reset), "{error}");
+    assert_fails(run(reset), CUT);
+    assert_eq!(app.stored_counts("c")["a"], "2");
+    app.savepoint(restore);
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 3);
+    assert_eq!(totals(&app), "a=3");
+
+    assert_succeeds(run(&format!("{reset} {}", printed(&run(reset).1, "--accept"))));
+    finish(&app, &app.start(), 5);
+    assert_eq!(totals(&app), "a=2");
+}
+
+#[test]
+fn only_metering_is_kept_without_a_declaration() {
+    let app = counted(count);
+    cut(&app);
+    assert_succeeds(app.plain("reset"));
+    assert_succeeds(app.own("reset"));
+    app.kafka()
+        .create_topic(&app.changelog("metering-ledger"), 1, &[])
+        .unwrap();
+    assert_fails(app.plain("reset --apply"), CUT);
+}
+
+#[test]
+fn the_doctor_compares_retention_with_the_newest_savepoint() {
+    let app = Service::new(cumulative);
+    let now_ms = i64::try_from(std::time::UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap();
+    app.produce("in", &[("a", Some("a"), now_ms)]);
+    finish(&app, &app.start(), 1);
+    assert_eq!(app.findings("savepoint"), [""; 0]);
+    app.kafka()
+        .topics()
+        .replace_configs(app.name("in"), &[("retention.ms", "36000000")])
+        .unwrap();
+    let topic = savepoints_topic(&app.id);
+    assert!(
+        is_reserved(&app.topology(), &app.config(), &topic),
+        "a pattern could match it"
+    );
+    app.kafka().create_topic(&topic, 1, &[]).unwrap();
+    assert_eq!(app.findings("savepoint"), ["warning"]);
+    for (hours, expected) in [(11, "error"), (6, "warning"), (4, "")] {
+        app.kafka()
+            .produce(
+                &topic,
+                [NewRecord::new("newest", "name").at(now_ms - hours * 3_600_000)],
+            )
+            .unwrap();
+        assert_eq!(app.findings("savepoint").concat(), expected, "{hours} h");
+    }
+}
+
+#[test]
+fn a_reset_keeps_state_from_a_replaced_input() {
+    let old = counted(cumulative);
+    let new = Service::new(cumulative);
+    crate::topics::grow(new.name("in"), 2);
+    let line = format!(
+        "reshard --as {} --input {}={} --apply",
+        new.id,
+        old.name("in"),
+        new.name("in")
+    );
+    let printed = streams_cli::ask(line.split(' '), Some((&old.config(), &new.topology())));
+    assert_succeeds((printed.exit_code, printed.out + &printed.err));
+    send(&new, 0, &["a"]);
+    finish(&new, &new.start(), 1);
+    assert_eq!(totals(&new), "a=3");
+    assert_fails(new.plain("reset --apply"), "has replaced another input");
+}
