@@ -1,19 +1,22 @@
 //! `explain`: the events on a statement's lines. It reads the statements, the ledger's changelogs and the usage topic.
 
 mod format;
+mod ids;
 
 use std::collections::BTreeMap;
 use std::io::Write;
 
 use streams_dsl::inspect::ReadRecord;
-use streams_dsl::{BoxError, Headers, partition_for_key};
-use streams_metering::__private as metering;
+use streams_dsl::{BoxError, partition_for_key};
+use streams_metering::__private::{self as metering, Issued, number_of};
 use streams_metering::inspect::{CopiedRows, ExplainedUsage, LEDGER_STORE, split_id};
-use streams_metering::{ACCOUNTS_STORE, LINES_STORE, Line, LinePage, Statement, StatementKind, Time};
+use streams_metering::{ACCOUNTS_STORE, LINES_STORE, Line, LinePage, Statement, Time};
 
 use self::format::Format;
-use crate::replay::{Replay, Watermarks};
+use crate::issued::approvals;
+use crate::replay::{Replay, StartArgs, Watermarks};
 use crate::service::Service;
+use crate::verify::scan;
 
 /// The last part of the id with which a period that is not final is explained.
 const OPEN: &str = "open";
@@ -35,6 +38,8 @@ pub(crate) struct Args {
     /// Recompute the events of an expired period from the input topics, as a temporary application like `verify`
     #[arg(id = "builtin-replay", long = "replay")]
     replay: bool,
+    #[command(flatten)]
+    start: StartArgs,
     /// The output format
     #[arg(long, value_enum, default_value_t)]
     format: Format,
@@ -85,6 +90,25 @@ fn explain_open(args: &Args, service: &Service<'_>, period: &str) -> Result<Expl
     metering::explain_open(&mut reader, period, &|line| args.is_wanted(line))
 }
 
+/// Plans a replay that ends soon after the statement was `issued`.
+fn plan_replay(args: &Args, service: &Service<'_>, issued: Time) -> Result<Replay, BoxError> {
+    let until = Watermarks::read(service)?.highest().min(Time(issued.0 + 60_000));
+    let mut replay = Replay::up_to(service, until)?;
+    args.start.choose(service, &mut replay, Some(issued))?;
+    metering::keep_facts(&replay.pipeline);
+    // The replay must number the statements of a reconciled period as the service has.
+    if let Some(approval) = approvals(&service.inspector, service.pipeline)?.remove(split_id(&args.id).0) {
+        let mut approved = Issued::new(&replay.config.application_id, until, [approval.clone()]);
+        scan(service, &service.statements, |statement, time| {
+            if approval.covers(&statement.id) {
+                approved.add(statement, time);
+            }
+        })?;
+        metering::compare_with(&replay.pipeline, approved);
+    }
+    Ok(replay)
+}
+
 fn explain_issued(args: &Args, service: &Service<'_>) -> Result<Explained, BoxError> {
     let ((mut statement, issued), mut earlier) = find(service, &args.id)?;
     let customer = statement.customer.clone();
@@ -103,12 +127,8 @@ fn explain_issued(args: &Args, service: &Service<'_>) -> Result<Explained, BoxEr
         reader.explain(&statement, &earlier, &|line| args.is_wanted(line))
     };
     let usage = if args.replay {
-        let replay = Replay::new(
-            service,
-            Watermarks::read(service)?.highest().min(Time(issued.0 + 60_000)),
-        )?;
-        metering::keep_facts(&replay.pipeline);
-        replay.run(|| read(&replay.config.application_id))?
+        let replay = plan_replay(args, service, issued)?;
+        replay.run(|_| read(&replay.config.application_id))?
     } else {
         read(&service.config.application_id)?
     };
@@ -125,7 +145,7 @@ pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Re
     if !statement.lines.is_empty() && !statement.lines.iter().any(is_wanted) {
         return Err("the statement has no line with this meter and group; leave out --meter and --group".into());
     }
-    identify(service, &mut usage)?;
+    ids::identify(service, &mut usage)?;
 
     let fixed = Vec::from_iter(
         statement
@@ -172,10 +192,10 @@ fn find(service: &Service<'_>, id: &str) -> Result<((Statement, Time), Vec<State
         if let Some(Ok(statement)) = statement
             && split_id(&statement.id).0 == period
         {
-            if statement.id == id {
+            if statement.id == id && !found.contains_key(id) {
                 issued = Time(record.timestamp_ms);
             }
-            found.insert(statement.id.clone(), statement);
+            found.entry(statement.id.clone()).or_insert(statement);
         }
     };
     service.inspector.scan(&service.statements, |_, all| all, visit)?;
@@ -186,21 +206,13 @@ fn find(service: &Service<'_>, id: &str) -> Result<((Statement, Time), Vec<State
         };
         return Err(format!("the topic {} has no statement {id:?}; {hint}", service.statements).into());
     };
-    let number = |statement: &Statement| match statement.kind {
-        StatementKind::Final => Some(0),
-        StatementKind::Correction => split_id(&statement.id)
-            .1
-            .strip_prefix("correction-")?
-            .parse::<usize>()
-            .ok(),
-        _ => None,
-    };
+    let number = |statement: &Statement| number_of(&statement.id);
     let count = number(&statement).unwrap_or(0);
     let numbered = found
         .into_values()
         .filter_map(|other| Some((number(&other).filter(|it| *it < count)?, other)));
     let earlier = Vec::from_iter(BTreeMap::from_iter(numbered).into_values());
-    if earlier.len() < count {
+    if earlier.len() < count as usize {
         let topic = &service.statements;
         return Err(
             format!("the topic {topic} has lost statements that {id:?} corrects; set its retention.ms=-1").into(),
@@ -283,35 +295,4 @@ impl Changelogs<'_> {
         }
         Ok(())
     }
-}
-
-/// Reads the ids that the ledger has not stored from the usage topic.
-fn identify(service: &Service<'_>, usage: &mut [ExplainedUsage]) -> Result<(), BoxError> {
-    let mut wanted = BTreeMap::<_, Vec<_>>::new();
-    for event in usage
-        .iter_mut()
-        .flat_map(|it| &mut it.events)
-        .filter(|event| event.id.is_none())
-    {
-        wanted.entry((event.partition, event.offset)).or_default().push(event);
-    }
-    let mut ranges = BTreeMap::new();
-    for (partition, offset) in wanted.keys() {
-        ranges.entry(*partition).or_insert(*offset..0).end = offset + 1;
-    }
-    let ([topic, _], range) = (service.pipeline.topics(), |partition, _| {
-        ranges.remove(&partition).unwrap_or(0..0)
-    });
-    Ok(service.inspector.scan(topic, range, |partition, record| {
-        for event in wanted.remove(&(partition, record.offset)).unwrap_or_default() {
-            let headers: Headers = record
-                .headers
-                .iter()
-                .map(|(name, value)| (&**name, value.as_deref()))
-                .collect();
-            service
-                .pipeline
-                .identify(event, record.value.as_deref(), &headers, Time(record.timestamp_ms));
-        }
-    })?)
 }

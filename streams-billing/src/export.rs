@@ -36,6 +36,15 @@ const INSERT: &str = "insert into statements (id, customer, kind, due, body)
 /// # Errors
 /// Fails if the database cannot be reached.
 pub fn export_statements(url: &str, topic: &str) -> Result<Topology, BoxError> {
+    topology(url, topic, 0)
+}
+
+/// The offsets in the database are those of one cluster, so each generation has its own sink. The ids prevent duplicates.
+fn topology(url: &str, topic: &str, generation: i64) -> Result<Topology, BoxError> {
+    let sink = match generation {
+        0 => OffsetSink::new(SINK),
+        _ => OffsetSink::new(format!("{SINK}-{generation}")),
+    };
     let database = Database::new(url)?;
     let connection = Arc::new(BlockingDatabase::new(database.clone()));
     connection.run(async |client| {
@@ -47,6 +56,7 @@ pub fn export_statements(url: &str, topic: &str) -> Result<Topology, BoxError> {
     let _: KStream<(), ()> = statements.process(move || Export {
         database: Arc::clone(&connection),
         topic: topic.clone(),
+        sink: sink.clone(),
     });
     Ok(builder.build()?)
 }
@@ -54,6 +64,7 @@ pub fn export_statements(url: &str, topic: &str) -> Result<Topology, BoxError> {
 struct Export {
     database: Arc<BlockingDatabase>,
     topic: String,
+    sink: OffsetSink,
 }
 
 async fn insert(transaction: &Transaction<'_>, statement: &Statement) -> Result<(), BoxError> {
@@ -92,10 +103,9 @@ impl Processor<String, Statement, (), ()> for Export {
 
     /// Detects a restored database without waiting for the next statement, which may be a month away.
     fn punctuate(&mut self, _: &mut ProcessorContext<'_, (), ()>, _: PunctuatorId, _: i64) -> Result<(), BoxError> {
-        let sink = OffsetSink::new(SINK);
         Ok(self
             .database
-            .run(async |client| sink.verify(client, &self.topic).await)?)
+            .run(async |client| self.sink.verify(client, &self.topic).await)?)
     }
 
     fn process(
@@ -103,7 +113,7 @@ impl Processor<String, Statement, (), ()> for Export {
         cx: &mut ProcessorContext<'_, (), ()>,
         record: Record<'_, String, Statement>,
     ) -> Result<(), BoxError> {
-        let (sink, position) = (OffsetSink::new(SINK), cx.record_context());
+        let (sink, position) = (&self.sink, cx.record_context());
         let (partition, offsets) = ((&*position.topic, position.partition), [position.offset]);
         self.database.run(async |client| {
             let work = async |transaction: &Transaction<'_>, _: &[i64]| insert(transaction, record.value).await;

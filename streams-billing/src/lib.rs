@@ -22,7 +22,8 @@
 //! | the sorting of `--events`, and their summary, with `--close` and `--strict` | none |
 //! | the customer page at `/billing`, and the HTTP API below it | `kafka` |
 //! | `--accept-writes`, with which that API takes events and commands | `kafka` |
-//! | the commands `explain`, `import` and `verify` | `kafka` |
+//! | the commands `explain`, `import`, `reconcile` and `verify` | `kafka` |
+//! | the comparison of a replay with the issued statements | `kafka` |
 //! | `--database`, which copies statements to PostgreSQL | `kafka` |
 //!
 //! The guide's chapter "Metering" describes them.
@@ -31,12 +32,18 @@
 #[cfg(feature = "kafka")]
 mod api;
 #[cfg(feature = "kafka")]
+mod committed;
+#[cfg(feature = "kafka")]
 mod explain;
 #[cfg(feature = "kafka")]
 mod export;
 #[cfg(feature = "kafka")]
 mod import;
+#[cfg(feature = "kafka")]
+mod issued;
 mod order;
+#[cfg(feature = "kafka")]
+mod reconcile;
 #[cfg(feature = "kafka")]
 mod replay;
 #[cfg(feature = "kafka")]

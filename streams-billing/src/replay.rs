@@ -1,5 +1,7 @@
 //! Reprocesses the input of a service's pipeline as a temporary application.
 
+mod start;
+
 use std::collections::BTreeSet;
 use std::io::Write as _;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,6 +14,7 @@ use streams_app::ProgressBar;
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::reset::Reset;
+use streams_dsl::savepoint::{Restore, SavepointError, SavepointInfo, Savepoints};
 use streams_dsl::{
     BoxError, KafkaStreams, ProcessingOrder, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, State,
     StreamsConfig, TopicPartition, Topology, partition_for_key,
@@ -21,7 +24,8 @@ use streams_metering::Time;
 use streams_metering::inspect::{LEDGER_INPUT, Pipeline};
 use tempfile::TempDir;
 
-use crate::service::{Service, now};
+pub(crate) use self::start::{StartArgs, progress_bars};
+use crate::service::{Service, TIMEOUT_MS, now};
 use crate::verify::ALL_TIME;
 
 /// The exit code after a signal.
@@ -32,21 +36,29 @@ pub(crate) struct Watermarks(Vec<Time>);
 
 impl Watermarks {
     pub(crate) fn read(service: &Service<'_>) -> Result<Self, BoxError> {
-        let (topic, id) = (service.topic(LEDGER_INPUT), &service.config.application_id);
-        let mut inputs = service.inspector.watermarks()?;
-        inputs.retain(|input| input.topic == topic);
-        inputs.sort_by_key(|input| input.partition);
-        if inputs.iter().all(|input| input.watermark_ms.is_none()) {
-            let remedy = "check --application-id, and run the service in log-time or event-time order";
+        let watermarks = Self::of_application(service.config)?;
+        if watermarks.highest() == Time(0) {
+            let (id, remedy) = (
+                &service.config.application_id,
+                "check --application-id, and run the service in log-time or event-time order",
+            );
             return Err(format!("{id} has committed no watermark, so there is nothing to recompute; {remedy}").into());
         }
+        Ok(watermarks)
+    }
+
+    fn of_application(config: &StreamsConfig) -> Result<Self, BoxError> {
+        let topic = format!("{}-{LEDGER_INPUT}", config.application_id);
+        let mut inputs = Inspector::new(config)?.within_ms(TIMEOUT_MS).watermarks()?;
+        inputs.retain(|input| input.topic == topic);
+        inputs.sort_by_key(|input| input.partition);
         Ok(Watermarks(
             inputs.iter().map(|it| Time(it.watermark_ms.unwrap_or(0))).collect(),
         ))
     }
 
     pub(crate) fn of(&self, customer: &str) -> Time {
-        let partition = partition_for_key(customer.as_bytes(), self.0.len() as i32);
+        let partition = partition_for_key(customer.as_bytes(), self.0.len().max(1) as i32);
         self.0.get(partition as usize).copied().unwrap_or_default()
     }
 
@@ -78,22 +90,32 @@ pub(crate) struct Replay {
     pub(crate) pipeline: Pipeline,
     topology: Topology,
     reprocess: Reprocess,
-    preview: ReprocessPreview,
+    /// The savepoint from which it starts, if any.
+    pub(crate) savepoint: Option<SavepointInfo>,
+    restore: Option<Restore>,
     state: TempDir,
 }
 
+/// Returns the service's cut-over, or `None` unless it runs in log-time order.
+pub(crate) fn cutover(service: &Service<'_>) -> Result<Option<Time>, BoxError> {
+    if service.config.processing_order != ProcessingOrder::LogTime {
+        return Ok(None);
+    }
+    Ok(match service.inspector.stored_cutover()? {
+        Some(stored) => Some(Time(stored.duration_since(UNIX_EPOCH)?.as_millis() as i64)),
+        // The service has yet to start.
+        None if service.inspector.watermarks()?.is_empty() => {
+            Some(Time(service.config.log_time_cutover_ms().unwrap_or(0)))
+        }
+        None => None,
+    })
+}
+
 impl Replay {
-    /// Plans a replay up to `watermark`.
-    pub(crate) fn new(service: &Service<'_>, watermark: Time) -> Result<Self, BoxError> {
-        let cutover = service
-            .inspector
-            .stored_cutover()?
-            .map(|time| time.duration_since(UNIX_EPOCH));
-        let cutover = cutover.transpose()?.map(|since| Time(since.as_millis() as i64));
-        let cutover = cutover.filter(|_| service.config.processing_order == ProcessingOrder::LogTime);
-        let id = service.topic(&format!("verify-{}", now().0));
-        let (topic, inputs) = (format!("{id}-statements"), service.pipeline.topics());
-        let until = match cutover.filter(|cutover| *cutover <= now()) {
+    /// Plans a replay of the input that the service has processed, up to `watermark`.
+    pub(crate) fn up_to(service: &Service<'_>, watermark: Time) -> Result<Self, BoxError> {
+        let inputs = service.pipeline.topics();
+        let until = match cutover(service)?.filter(|cutover| *cutover <= now()) {
             Some(cutover) => RunUntil::time_ms(watermark.max(cutover).0 + 1),
             // The watermark is an event time, and says nothing about the records' timestamps.
             None => {
@@ -105,7 +127,14 @@ impl Replay {
                 RunUntil::offsets(ends)
             }
         };
-        let state = tempfile::Builder::new().prefix("verify-").tempdir()?;
+        Self::new(service, until)
+    }
+
+    pub(crate) fn new(service: &Service<'_>, until: RunUntil) -> Result<Self, BoxError> {
+        let id = service.topic(&format!("verify-{}", now().0));
+        let (topic, inputs) = (format!("{id}-statements"), service.pipeline.topics());
+        let state = tempfile::Builder::new().prefix("verify-").tempdir();
+        let state = state.map_err(|error| format!("cannot create a temporary directory: {error}; set TMPDIR"))?;
         let mut config = service.config.clone().state_dir(state.path()).num_standby_replicas(0);
         (config.application_server, config.errors_dead_letter_queue_topic_name) = (None, None);
         let topology = service.pipeline.alone(&service.statements)?;
@@ -125,11 +154,15 @@ impl Replay {
         let (preview, mut lost) = (reprocess.preview()?, Vec::new());
         for warning in &preview.warnings {
             let until = match warning {
-                ReprocessWarning::InputGone { partition, .. } if *partition.topic == *inputs[0] => {
+                ReprocessWarning::InputGone { partition, .. } | ReprocessWarning::InputReplaced { partition }
+                    if *partition.topic == *inputs[0] =>
+                {
                     let ahead_ms = config.effective_max_time_ahead_ms();
                     Time(first_time(&service.inspector, partition)?.0.saturating_add(ahead_ms))
                 }
-                ReprocessWarning::InputGone { .. } | ReprocessWarning::InputCompacted { .. } => ALL_TIME,
+                ReprocessWarning::InputGone { .. }
+                | ReprocessWarning::InputReplaced { .. }
+                | ReprocessWarning::InputCompacted { .. } => ALL_TIME,
                 _ => continue,
             };
             lost.push((warning.to_string(), until));
@@ -142,15 +175,25 @@ impl Replay {
             too_old,
             topology,
             reprocess,
-            preview,
-            cutover,
+            savepoint: None,
+            restore: None,
+            cutover: cutover(service)?,
             pipeline,
             state,
         })
     }
 
-    /// Runs it, calls `read`, and deletes it. A signal also deletes it, and then ends the process.
-    pub(crate) fn run<T>(&self, read: impl FnOnce() -> Result<T, BoxError>) -> Result<T, BoxError> {
+    /// Makes it start from a savepoint, if that is intact and the inputs have all records since.
+    pub(crate) fn start_from(&mut self, savepoints: &Savepoints, info: SavepointInfo) -> Result<(), SavepointError> {
+        let restore = Restore::new(savepoints, &info.name, &self.topology, &self.config).subset();
+        restore.plan(progress_bars())?;
+        self.reprocess = self.reprocess.clone().from_savepoint(savepoints, &info.name);
+        (self.restore, self.savepoint, self.lost) = (Some(restore), Some(info), Vec::new());
+        Ok(())
+    }
+
+    /// Runs it, calls `read` with the watermarks at its start, and deletes it. A signal also deletes it, and then ends the process.
+    pub(crate) fn run<T>(&self, read: impl FnOnce(&Watermarks) -> Result<T, BoxError>) -> Result<T, BoxError> {
         let [is_interrupted, is_done] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
         for signal in [SIGINT, SIGTERM] {
             signal_hook::flag::register_conditional_default(signal, Arc::clone(&is_done))?;
@@ -175,13 +218,18 @@ impl Replay {
                     signal_hook::low_level::exit(INTERRUPTED);
                 }
             });
-            let start = || -> Result<_, BoxError> {
+            let run = || {
                 let mut locked = lock();
-                Ok(Arc::clone(locked.insert(Arc::new(self.reprocess.start()?))))
+                if let Some(restore) = &self.restore {
+                    restore.apply(progress_bars())?;
+                }
+                let (start, preview) = (Watermarks::of_application(&self.config)?, self.reprocess.preview()?);
+                let streams = Arc::clone(locked.insert(Arc::new(self.reprocess.start()?)));
+                drop(locked);
+                self.wait_for(&streams, &preview)?;
+                read(&start)
             };
-            let result = start()
-                .and_then(|streams| self.wait_for(&streams))
-                .and_then(|()| read());
+            let result = run();
             let mut locked = lock();
             self.delete(locked.take());
             is_done.store(true, Ordering::SeqCst);
@@ -191,8 +239,8 @@ impl Replay {
     }
 
     /// Shows how much of the input is committed, until the run has ended.
-    fn wait_for(&self, streams: &KafkaStreams) -> Result<(), BoxError> {
-        let (id, inputs) = (&self.config.application_id, &self.preview.inputs);
+    fn wait_for(&self, streams: &KafkaStreams, preview: &ReprocessPreview) -> Result<(), BoxError> {
+        let (id, inputs) = (&self.config.application_id, &preview.inputs);
         let total: i64 = inputs.values().map(|part| part.end - part.begin).sum();
         writeln!(
             std::io::stderr(),

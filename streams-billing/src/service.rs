@@ -9,10 +9,11 @@ use streams_app::{App, AppError, Exit};
 use streams_core::topology::{NodeKind, SinkTopic};
 use streams_dsl::inspect::Inspector;
 use streams_dsl::{BoxError, StreamsConfig, Topology};
+use streams_metering::__private::generation;
 use streams_metering::Time;
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
-use crate::{api, explain, export, import, verify};
+use crate::{api, explain, export, import, issued, reconcile, verify};
 
 /// The timeout of a command's requests to the brokers, in milliseconds.
 pub(crate) const TIMEOUT_MS: u64 = 15_000;
@@ -25,13 +26,15 @@ pub(crate) struct Args {
     /// Copy statements to the table `statements` of this PostgreSQL database
     #[arg(long, value_name = "URL", env = "APP_DATABASE", hide_env_values = true)]
     database: Option<String>,
-    /// The topic of statements, for --database, explain and verify [default: the one that the pipeline writes]
+    /// The topic of statements, for --database, explain, reconcile and verify [default: the one that the pipeline writes]
     #[arg(long, value_name = "TOPIC", global = true)]
     statements: Option<String>,
     #[command(subcommand)]
     command: Option<Command>,
     #[command(flatten)]
     import: Chosen<import::Args>,
+    #[command(flatten)]
+    reconcile: Chosen<reconcile::Args>,
 }
 
 #[derive(Clone, Default)]
@@ -54,11 +57,13 @@ enum Command {
     Explain(explain::Args),
     #[command(skip)]
     Import(import::Args),
+    #[command(skip)]
+    Reconcile(reconcile::Args),
     /// Recompute the statements from the input topics, and compare them with those that were issued
     ///
     /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
     /// release would do to the bills. Exits with 0 only if there is no difference.
-    Verify,
+    Verify(verify::Args),
 }
 
 /// The running application, as a command sees it.
@@ -87,8 +92,14 @@ impl Args {
         let statements = statements
             .ok_or("the pipeline's statements are not written to a topic as they are; pass --statements TOPIC");
         let pipeline = pipeline.clone();
-        let Some(command) = self.command.or(self.import.0.map(Command::Import)) else {
-            let app = serve(app, pipeline, self.accept_writes.is_on);
+        let added = self
+            .import
+            .0
+            .map(Command::Import)
+            .or(self.reconcile.0.map(Command::Reconcile));
+        let Some(command) = self.command.or(added) else {
+            let app = guard(app, pipeline.clone(), statements.clone().ok());
+            let app = serve(app, pipeline.clone(), self.accept_writes.is_on);
             let Some(url) = self.database else { return app };
             let supervisor = export::Supervisor::default();
             let watched = supervisor.clone();
@@ -97,7 +108,7 @@ impl Args {
                 add_finding(server, "Export failing", move || watched.fault())
             });
             let app = command_flag(app, format!("--also-runs={}", export::SUFFIX));
-            return app.companion(move |billing| supervisor.start(billing, url, statements?));
+            return app.companion(move |billing| supervisor.start(billing, url, statements?, generation(&pipeline)));
         };
         let reader = file_reader(&app);
         app.run_instead(move |config, topology| {
@@ -116,7 +127,8 @@ impl Args {
                     Command::Import(args) => args
                         .run((topology, config), (&pipeline, &reader), &mut out)
                         .map(|()| true)?,
-                    Command::Verify => verify::run(&service()?, &mut out)?,
+                    Command::Reconcile(args) => args.run(&service()?, topology, &mut out)?,
+                    Command::Verify(args) => verify::run(args, &service()?, &mut out)?,
                 };
                 out.flush()?;
                 Ok(is_fine)
@@ -132,6 +144,14 @@ impl Args {
             }
         })
     }
+}
+
+/// Keeps a replay from contradicting the statements in `topic`.
+fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
+    if let Some(topic) = &topic {
+        app = command_flag(app, format!("--also-reads={topic}"));
+    }
+    app.before_start(move |streams| issued::prepare(streams.config(), &pipeline, topic.as_deref()))
 }
 
 /// Adds the HTTP API.

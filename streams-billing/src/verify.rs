@@ -9,20 +9,42 @@ use std::sync::PoisonError;
 
 use streams_core::text::Printable;
 use streams_dsl::BoxError;
+use streams_metering::__private::{Setting, number_of};
 use streams_metering::inspect::{LEDGER_STORE, migration, split_id};
 use streams_metering::{Statement, StatementKind, Time};
 
 pub(crate) use self::compare::ALL_TIME;
-use self::compare::{Doubts, Verdict};
-use crate::replay::{Replay, Watermarks};
+use self::compare::{Doubts, Verdict, differences};
+use crate::committed::Committed;
+use crate::issued::{approvals, remembered};
+use crate::replay::{Replay, StartArgs, Watermarks};
 use crate::service::Service;
 
 /// The most periods whose statements are in memory at once.
 const BATCH: usize = 50_000;
 
+#[derive(Clone, clap::Args)]
+#[group(id = "billing-verify")]
+pub(crate) struct Args {
+    /// Start from the newest savepoint before this time, such as the start of the last period [default: as early as possible]
+    #[arg(
+        id = "builtin-since",
+        long = "since",
+        value_name = "TIME",
+        requires = "builtin-location"
+    )]
+    since: Option<Time>,
+    #[command(flatten)]
+    start: StartArgs,
+}
+
 /// Passes the final statements and corrections in a topic to `visit`, with the times at which they became due, which the
 /// replay has in its keys. Returns the records that are no statements.
-fn scan(service: &Service<'_>, topic: &str, mut visit: impl FnMut(Statement, Time)) -> Result<Vec<String>, BoxError> {
+pub(crate) fn scan(
+    service: &Service<'_>,
+    topic: &str,
+    mut visit: impl FnMut(Statement, Time),
+) -> Result<Vec<String>, BoxError> {
     let mut unreadable = Vec::new();
     let read = |partition, record: streams_dsl::inspect::ReadRecord| match serde_json::from_slice::<Statement>(
         &record.value.unwrap_or_default(),
@@ -45,9 +67,19 @@ fn scan(service: &Service<'_>, topic: &str, mut visit: impl FnMut(Statement, Tim
     Ok(unreadable)
 }
 
+/// Removes the offsets, which differ in a copy of the input.
+fn without_offsets(mut statement: Statement) -> Statement {
+    for line in &mut statement.lines {
+        line.offsets.clear();
+    }
+    statement
+}
+
 fn digest(statement: &Statement) -> u64 {
     let mut hasher = DefaultHasher::new();
-    serde_json::to_vec(statement).unwrap_or_default().hash(&mut hasher);
+    serde_json::to_vec(&without_offsets(statement.clone()))
+        .unwrap_or_default()
+        .hash(&mut hasher);
     hasher.finish()
 }
 
@@ -59,11 +91,18 @@ struct Screening {
     suspects: BTreeSet<String>,
     /// The statements that only one side has, because they are beyond the watermark.
     later: BTreeSet<String>,
+    /// The issued statements that the replay does not give, because they precede its savepoint.
+    earlier: BTreeSet<String>,
     issued_later: usize,
     unreadable: Vec<String>,
 }
 
-fn screen(service: &Service<'_>, replay: &Replay, watermarks: &Watermarks) -> Result<Screening, BoxError> {
+fn screen(
+    service: &Service<'_>,
+    replay: &Replay,
+    start: &Watermarks,
+    watermarks: &Watermarks,
+) -> Result<Screening, BoxError> {
     let (mut recomputed, mut found) = (BTreeMap::new(), Screening::default());
     scan(service, &replay.topic, |statement, due| {
         // The service may have stopped between two statements that are due at its watermark.
@@ -75,6 +114,10 @@ fn screen(service: &Service<'_>, replay: &Replay, watermarks: &Watermarks) -> Re
             Some((expected, _, is_issued)) => {
                 *is_issued = true;
                 *expected == digest(&statement)
+            }
+            None if due < start.of(&statement.customer) || found.earlier.contains(&statement.id) => {
+                found.earlier.insert(statement.id);
+                return;
             }
             None if due > watermarks.of(&statement.customer) => {
                 found.issued_later += usize::from(found.later.insert(statement.id));
@@ -98,27 +141,97 @@ fn screen(service: &Service<'_>, replay: &Replay, watermarks: &Watermarks) -> Re
     Ok(found)
 }
 
+/// The issued and the recomputed statements of periods, by their ids.
+type Periods<'a> = BTreeMap<&'a str, [Vec<Statement>; 2]>;
+
+fn read_periods<'a>(
+    service: &Service<'_>,
+    replay: &Replay,
+    found: &Screening,
+    ids: &[&'a String],
+) -> Result<Periods<'a>, BoxError> {
+    let mut periods: Periods<'_> = ids.iter().map(|id| (id.as_str(), Default::default())).collect();
+    for (side, topic) in [&service.statements, &replay.topic].into_iter().enumerate() {
+        scan(service, topic, |statement, _| {
+            let statement = without_offsets(statement);
+            let own = periods
+                .get_mut(split_id(&statement.id).0)
+                .and_then(|sides| sides.get_mut(side));
+            if let Some(own) = own.filter(|own| !found.later.contains(&statement.id) && !own.contains(&statement)) {
+                own.push(statement);
+            }
+        })?;
+    }
+    if replay.savepoint.is_some() {
+        add_saved(service, replay, found, &mut periods)?;
+    }
+    for statements in periods.values_mut().flatten() {
+        statements.sort_by_key(|statement| number_of(&statement.id));
+    }
+    Ok(periods)
+}
+
+/// Adds the statements from before the savepoint to the recomputed ones.
+fn add_saved(
+    service: &Service<'_>,
+    replay: &Replay,
+    found: &Screening,
+    periods: &mut Periods<'_>,
+) -> Result<(), BoxError> {
+    let customers = BTreeSet::from_iter(periods.values().flatten().flatten().map(|it| it.customer.clone()));
+    let accounts = remembered(service, &replay.config.application_id, |name| customers.contains(name))?;
+    for [issued, recomputed] in periods.values_mut() {
+        for statement @ Statement { id, customer, .. } in &*issued {
+            let Some(account) = accounts
+                .get(customer)
+                .filter(|_| recomputed.iter().all(|other| other.id != *id))
+            else {
+                continue;
+            };
+            if let Some(saved) = account.statements.get(id) {
+                recomputed.push(without_offsets(saved.clone()));
+            } else if found.earlier.contains(id) && account.has_forgotten(id, statement.start..statement.end) {
+                recomputed.push(statement.clone());
+            }
+        }
+    }
+    Ok(())
+}
+
 /// Returns whether there is no difference.
-pub(crate) fn run(service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
+pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
     let watermarks = Watermarks::read(service)?;
-    let replay = Replay::new(service, watermarks.highest())?;
-    replay.run(|| report(service, &replay, &watermarks, out))
+    let mut replay = Replay::up_to(service, watermarks.highest())?;
+    args.start.choose(service, &mut replay, args.since)?;
+    replay.run(|start| {
+        let found = screen(service, &replay, start, &watermarks)?;
+        report(service, &replay, &found, &watermarks, out)
+    })
 }
 
 fn report(
     service: &Service<'_>,
     replay: &Replay,
+    found: &Screening,
     watermarks: &Watermarks,
     out: &mut dyn Write,
 ) -> Result<bool, BoxError> {
-    let (found, cutover) = (screen(service, replay, watermarks)?, replay.cutover);
+    let (committed, cutover) = (Committed::read(service.config)?, replay.cutover);
+    let saved = replay.savepoint.as_ref().map(|info| Time(info.time_ms));
+    let changed = |setting| committed.last_change(setting).filter(|time| Some(*time) > saved);
     let mut doubts = Doubts {
         pipeline: service.pipeline,
         cutover,
         lost_until: replay.lost.iter().map(|(_, until)| *until).max(),
         migrations: BTreeMap::new(),
+        reconciled: BTreeSet::new(),
+        horizon_changed: changed(Setting::Horizon),
+        grace_changed: changed(Setting::Grace),
     };
     if !found.suspects.is_empty() {
+        doubts
+            .reconciled
+            .extend(approvals(&service.inspector, service.pipeline)?.into_keys());
         service.inspector.scan(
             &service.topic(&format!("{LEDGER_STORE}-changelog")),
             |_, all| all,
@@ -131,29 +244,24 @@ fn report(
     }
     let mut write = |text: String| writeln!(out, "{}", Printable(text));
     let (mut different, mut unknown, mut by_sum) = (found.unreadable.len(), 0, 0);
+    let mut explained = 0;
     found
         .unreadable
         .iter()
         .try_for_each(|text| write(format!("DIFFERENT {text}")))?;
     for batch in Vec::from_iter(&found.suspects).chunks(BATCH) {
-        let mut periods: BTreeMap<&str, [Vec<Statement>; 2]> =
-            batch.iter().map(|id| (&***id, Default::default())).collect();
-        for (side, topic) in [&service.statements, &replay.topic].into_iter().enumerate() {
-            scan(service, topic, |statement, _| {
-                let own = periods
-                    .get_mut(split_id(&statement.id).0)
-                    .and_then(|sides| sides.get_mut(side));
-                if let Some(own) = own.filter(|own| !found.later.contains(&statement.id) && !own.contains(&statement)) {
-                    own.push(statement);
-                }
-            })?;
-        }
-        for (period, [issued, recomputed]) in &periods {
+        for (period, [issued, recomputed]) in &read_periods(service, replay, found, batch)? {
             match doubts.compare(issued, recomputed) {
+                Verdict::Equal => explained += 1,
                 Verdict::EqualInSum => by_sum += 1,
                 Verdict::Unknown(reason) => {
                     unknown += 1;
                     write(format!("NOT VERIFIED {period}: {reason}"))?;
+                    if doubts.horizon_changed.is_some() {
+                        differences(issued, recomputed)
+                            .iter()
+                            .try_for_each(|line| write(format!("  {line}")))?;
+                    }
                 }
                 Verdict::Different(lines) => {
                     different += 1;
@@ -167,6 +275,14 @@ fn report(
         .lost
         .iter()
         .try_for_each(|(warning, _)| write(format!("Expired input: {warning}.")))?;
+    if let Some(info) = &replay.savepoint {
+        let (name, earlier) = (&info.name, found.earlier.len());
+        write(format!(
+            "Started from the savepoint {name}. The {earlier} statement(s) before it are not compared."
+        ))?;
+    } else if unknown > 0 {
+        write("A replay from a savepoint needs no earlier input or settings; pass --location and --since.".to_owned())?;
+    }
     if by_sum > 0 {
         let when = cutover.map_or("without log-time order".to_owned(), |time| {
             format!("before the cut-over at {time}")
@@ -192,7 +308,7 @@ fn report(
     // Without log-time order, they can also be from a late sender, whose rejects are ordinary.
     let is_unsorted = too_old.first.is_some() && cutover.is_some();
     let (periods, watermark) = (found.periods.len(), watermarks.highest());
-    let equal = periods - found.suspects.len() + by_sum;
+    let equal = periods - found.suspects.len() + by_sum + explained;
     write(format!(
         "Compared {periods} period(s) up to {watermark}: {equal} equal, {different} different, {unknown} not verified."
     ))?;

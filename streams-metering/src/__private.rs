@@ -9,10 +9,12 @@ use streams_dsl::{BoxError, Headers};
 
 pub use crate::history::{CommandOrder, FileRecord, Placement, UNSORTED, UsageOrder, UsagePlace, WRITTEN_HEADER};
 use crate::inspect::{AccountReader, Pipeline};
+pub use crate::issued::{APPROVAL_HEADER, APPROVAL_VERSION, Approval, Issued, Settlement, amounts, number_of, settle};
 pub use crate::ledger::{
-    CORRECTION_DELAY_MS, Change, CommandRecord, LevelRow, Outcome, SubscriptionHistory, command_records, explain_open,
-    levels_at, statement_by_id, subscriptions,
+    COMPARED, CORRECTION_DELAY_MS, Change, CommandRecord, LevelRow, Outcome, Remembered, SubscriptionHistory,
+    command_records, compared_mark, explain_open, levels_at, remembered, statement_by_id, subscriptions,
 };
+pub use crate::pipeline::revisions::Setting;
 use crate::{AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Message, Meter, Time, UsageEvent};
 
 /// Tells a pipeline that its input comes from files.
@@ -91,4 +93,34 @@ pub fn line_page(task: &mut TaskRows<'_>, statement: &str, number: usize) -> Res
 /// Keeps the facts of expired periods, so that they can be explained.
 pub fn keep_facts(pipeline: &Pipeline) {
     pipeline.settings().readers.keeps_facts.get_or_init(|| ());
+}
+
+/// Makes the ledger compare its statements with `issued` until it has caught up with them.
+pub fn compare_with(pipeline: &Pipeline, issued: Issued) {
+    pipeline.settings().readers.issued.get_or_init(|| issued.into());
+}
+
+/// Declares that a pipeline runs as a service, whose accounts topic has offsets of this generation.
+pub fn serve(pipeline: &Pipeline, generation: i64) {
+    pipeline.settings().readers.generation.get_or_init(|| generation);
+}
+
+/// Returns the generation that was passed to [`serve`].
+#[must_use]
+pub fn generation(pipeline: &Pipeline) -> i64 {
+    pipeline.settings().readers.generation.get().copied().unwrap_or(0)
+}
+
+/// Returns the grace period in milliseconds.
+#[must_use]
+pub fn grace_ms(pipeline: &Pipeline) -> i64 {
+    pipeline.settings().grace_ms
+}
+
+/// Returns the digest of the source and id in a record of the usage topic.
+#[must_use]
+pub fn event_key(pipeline: &Pipeline, value: Option<&[u8]>, headers: &Headers, time: Time) -> Option<[u8; 12]> {
+    Some(crate::pipeline::key_of(
+        pipeline.message(value, headers, time).ok()?.event(),
+    ))
 }

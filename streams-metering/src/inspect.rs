@@ -30,7 +30,6 @@ pub type RejectObserver = Box<dyn Fn(&Origin, &str) + Send + Sync>;
 #[derive(Clone)]
 pub struct Pipeline {
     settings: Arc<Metering>,
-    accounts_topic: String,
     /// Whether the usage topic has `CloudEvents`.
     pub(crate) reads_cloud_events: bool,
     attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
@@ -52,10 +51,9 @@ impl Processor<String, Statement, String, Statement> for KeyByTime {
 }
 
 impl Pipeline {
-    pub(crate) fn new<E: UsageEvent>(settings: &Arc<Metering>, accounts_topic: &str) -> Self {
+    pub(crate) fn new<E: UsageEvent>(settings: &Arc<Metering>) -> Self {
         Pipeline {
             settings: Arc::clone(settings),
-            accounts_topic: accounts_topic.to_owned(),
             reads_cloud_events: TypeId::of::<E>() == TypeId::of::<CloudEvent>(),
             attach: Metering::attach::<E>,
             decode: |topic, value, headers, time| E::shared().deserialize(topic, value)?.to_message(headers, time),
@@ -84,7 +82,7 @@ impl Pipeline {
 
     /// Returns the usage topic and the accounts topic.
     pub fn topics(&self) -> [&str; 2] {
-        [&self.settings.usage_topic, &self.accounts_topic]
+        [&self.settings.usage_topic, &self.settings.accounts_topic]
     }
 
     /// Returns the names of the meters.

@@ -32,6 +32,7 @@ pub mod fuzzing;
 mod history;
 #[doc(hidden)]
 pub mod inspect;
+mod issued;
 mod ledger;
 mod level;
 mod lines;
@@ -78,4 +79,5 @@ pub use time::Time;
 #[doc = include_str!("../.docs/guide/src/metering-changes.md")]
 #[doc = include_str!("../.docs/guide/src/metering-history.md")]
 #[doc = include_str!("../.docs/guide/src/metering-api.md")]
+#[doc = include_str!("../.docs/guide/src/metering-recovery.md")]
 pub struct Guide;

@@ -10,7 +10,8 @@ use crate::{Decimal, Group, Item, Message, Time};
 #[non_exhaustive]
 pub struct Statement {
     /// `CUSTOMER/START/` followed by `draft`, `final`, `correction-N` or `preview-PARTITION-OFFSET`. A named subscription
-    /// has `START@NAME`. A replay gives the same ids.
+    /// has `START@NAME`. A replay gives the same ids. After a restore on another cluster, a preview's id ends with the
+    /// generation of its offset.
     pub id: String,
     /// The kind.
     pub kind: StatementKind,

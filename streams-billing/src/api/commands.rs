@@ -11,7 +11,7 @@ use streams_app::http::__private::Views;
 use streams_app::http::ViewError;
 use streams_core::__private::NewRecord;
 use streams_dsl::Headers;
-use streams_metering::__private::{Outcome, check_command, command_records};
+use streams_metering::__private::{Outcome, check_command, command_records, generation};
 use streams_metering::inspect::Pipeline;
 
 use super::parameters::{Parameters, invalid};
@@ -104,9 +104,12 @@ pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> Vie
         Err(ViewError::Status(404, _)) => Vec::new(),
         records => records?,
     };
-    let mut wanted = records
-        .iter()
-        .skip_while(|record| position.is_some_and(|position| position != (record.partition, record.offset)));
+    // Offsets from before a move are unrelated to the position.
+    let generation = generation(request.pipeline);
+    let mut wanted = records.iter().skip_while(|record| {
+        position
+            .is_some_and(|position| position != (record.partition, record.offset) || record.generation != generation)
+    });
     match (wanted.next(), position) {
         (Some(record), _) => Ok(json!({
             "customer": customer, "id": id, "outcome": record.outcome, "message": record.message, "time": record.time,
@@ -115,7 +118,7 @@ pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> Vie
         (None, Some(position))
             if records
                 .iter()
-                .all(|it| it.partition != position.0 || it.offset < position.1) =>
+                .all(|it| it.generation != generation || it.partition != position.0 || it.offset < position.1) =>
         {
             Ok(pending(customer, &id, position))
         }

@@ -8,7 +8,7 @@ use streams_dsl::inspect::{InspectError, Inspector};
 use streams_dsl::prelude::*;
 use streams_outbox::{BlockingDatabase, Database};
 
-use super::export_statements;
+use super::topology;
 
 /// What the export's application id adds to the service's, after a hyphen.
 pub(crate) const SUFFIX: &str = "export";
@@ -42,7 +42,13 @@ impl Supervisor {
     }
 
     /// Fails only if the URL is invalid.
-    pub(crate) fn start(self, billing: &KafkaStreams, url: String, topic: String) -> Result<Self, BoxError> {
+    pub(crate) fn start(
+        self,
+        billing: &KafkaStreams,
+        url: String,
+        topic: String,
+        generation: i64,
+    ) -> Result<Self, BoxError> {
         let database = BlockingDatabase::new(Database::new(&url)?).timeout(CHECK_TIMEOUT);
         let mut config = billing.config().clone();
         config.application_id = format!("{}-{SUFFIX}", config.application_id);
@@ -53,7 +59,7 @@ impl Supervisor {
         let config = config
             .deserialization_exception_handler(streams_dsl::OnError::Fail)
             .processing_exception_handler(streams_dsl::OnError::Fail);
-        let create = move || Ok(KafkaStreams::new(export_statements(&url, &topic)?, config.clone())?);
+        let create = move || Ok(KafkaStreams::new(topology(&url, &topic, generation)?, config.clone())?);
         let (own, thread) = (self.clone(), std::thread::Builder::new().name(SUFFIX.to_owned()));
         thread.spawn(move || own.supervise(&database, &create))?;
         Ok(self)

@@ -2,8 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_metering::__private::{grace_ms, horizon_ms};
 use streams_metering::inspect::{Pipeline, split_id};
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
+
+use crate::service::now;
 
 /// Commands are lost, on which every period can depend.
 pub(crate) const ALL_TIME: Time = Time(i64::MAX);
@@ -17,10 +20,18 @@ pub(super) struct Doubts<'a> {
     pub(super) lost_until: Option<Time>,
     /// Until when each customer has totals of an earlier release.
     pub(super) migrations: BTreeMap<String, Time>,
+    /// The ids of the periods that `reconcile` has settled.
+    pub(super) reconciled: BTreeSet<String>,
+    /// When the service last changed its horizon, if the replay starts before that.
+    pub(super) horizon_changed: Option<Time>,
+    /// The same for its grace period.
+    pub(super) grace_changed: Option<Time>,
 }
 
 #[derive(Debug, PartialEq)]
 pub(super) enum Verdict {
+    /// The bill is the same. It is divided differently only by `reconcile` or by a changed grace period.
+    Equal,
     /// The same bill is divided differently between the final statement and its corrections.
     EqualInSum,
     Unknown(&'static str),
@@ -66,9 +77,27 @@ fn figures<'s>(statements: impl IntoIterator<Item = &'s Statement>, lines: Optio
 
 impl Doubts<'_> {
     pub(super) fn compare(&self, issued: &[Statement], recomputed: &[Statement]) -> Verdict {
-        let Some(Statement { customer, start, .. }) = issued.first().or(recomputed.first()) else {
+        let Some(Statement {
+            id,
+            customer,
+            start,
+            end,
+            ..
+        }) = issued.first().or(recomputed.first())
+        else {
             return Verdict::EqualInSum;
         };
+        let (is_reconciled, mut first_of_each) = (self.reconciled.contains(split_id(id).0), issued.to_vec());
+        if is_reconciled {
+            // `reconcile` has counted only the first record with each id.
+            first_of_each.dedup_by(|later, first| later.id == first.id);
+        }
+        let issued = &first_of_each[..];
+        let grace_changed = self.grace_changed.filter(|changed| end <= changed);
+        // A timer keeps the grace period under which it was set, and that is shorter than the horizon.
+        let has_ended_within = |duration_ms: i64| now().0 < end.0 + duration_ms;
+        let is_closing = (recomputed.is_empty() && has_ended_within(grace_ms(self.pipeline)))
+            || (issued.is_empty() && has_ended_within(horizon_ms(self.pipeline)));
         let ids = BTreeSet::from_iter(issued.iter().map(|statement| &statement.id));
         let is_equal_in = |lines| figures(issued, lines) == figures(recomputed, lines);
         // A line in format 1 does not name its charge.
@@ -89,13 +118,19 @@ impl Doubts<'_> {
         // Nor does lost usage explain these.
         let has_wrong_terms = !ids.iter().any(|id| id.ends_with("/final")) || !is_equal_in(Some(&is_fee));
         let is_lost = |until: Time| until == ALL_TIME || (*start <= until && !has_wrong_terms);
-        let has_lost_past = self.lost_until.is_some() || migrated_until.is_some();
+        let has_lost_past = self.lost_until.is_some() || migrated_until.is_some() || self.horizon_changed.is_some();
         if is_wrong {
             return Verdict::Different(differences(issued, recomputed));
+        } else if issued == recomputed || ((is_reconciled || grace_changed.is_some()) && is_equal_in(None)) {
+            return Verdict::Equal;
+        } else if grace_changed.is_some() && is_closing {
+            return Verdict::Unknown("the grace period has changed, and it is final under only one of them");
         } else if !is_repeatable && !issued.is_empty() && is_equal_in(None) {
             return Verdict::EqualInSum;
         } else if self.lost_until.is_some_and(is_lost) {
             return Verdict::Unknown("some of its input has expired");
+        } else if self.horizon_changed.is_some_and(|changed| *start <= changed) && !has_wrong_terms {
+            return Verdict::Unknown("it was billed under another horizon");
         } else if is_migrated {
             return Verdict::Unknown("an earlier release has billed it, before the migration");
         } else if has_lost_past && !issued.is_empty() && !is_equal_in(None) && is_equal_in(Some(&is_own)) {
@@ -113,7 +148,7 @@ fn is_consistent(statement: &Statement) -> bool {
         && statement.due == &statement.total - &statement.credits
 }
 
-fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
+pub(super) fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
     let mut found = Vec::new();
     for statement in issued {
         let (name, total) = (split_id(&statement.id).1, &statement.total);
@@ -131,7 +166,7 @@ fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
         }
         if found.len() == before && statement != other {
             found.push(format!(
-                "{name}: the amounts are equal, but not the customers, times, plans, tiers or offsets"
+                "{name}: the amounts are equal, but not the customers, times, plans or tiers"
             ));
         }
     }
@@ -177,12 +212,16 @@ mod tests {
                 pipeline,
                 cutover: Some(Time(cutover)),
                 lost_until: lost.map(Time),
+                reconciled: BTreeSet::new(),
+                horizon_changed: None,
+                grace_changed: None,
                 migrations: migrated
                     .map(|until| ("acme".to_owned(), Time(until)))
                     .into_iter()
                     .collect(),
             };
             match doubts.compare(issued, &[statement("final", 120, 0)]) {
+                Verdict::Equal => '=',
                 Verdict::EqualInSum => 's',
                 Verdict::Unknown(_) => '?',
                 Verdict::Different(lines) => char::from_digit(lines.len() as u32, 10).unwrap(),

@@ -16,6 +16,7 @@ mod reprocess;
 mod reset;
 mod reshard;
 mod restore_offsets;
+mod savepoint;
 mod state;
 mod tasks;
 mod topics;
@@ -56,6 +57,7 @@ enum Command {
     Explain(explain::Args),
     Dlq(dlq::Args),
     Outbox(outbox::Args),
+    Savepoint(savepoint::Args),
     Reset(reset::Args),
     RestoreOffsets(restore_offsets::Args),
     Reprocess(reprocess::Args),
@@ -84,8 +86,9 @@ impl Cli {
             Command::Txn(args) => txn::run(args, target, application),
             Command::State(args) => state::run(args, target, application),
             Command::Changelog(args) => changelog::run(args, target, application),
-            Command::Reprocess(args) => reprocess::run(args, target, application),
+            Command::Reprocess(args) => reprocess::run(args, target, application, console),
             Command::Reshard(args) => reshard::run(args, target, application, console),
+            Command::Savepoint(args) => savepoint::run(args, target, application, console),
             Command::Reset(args) => reset::run(args, target, application),
             Command::RestoreOffsets(args) => restore_offsets::run(args, target, application),
             Command::Explain(args) => explain::run(args, target, application),

@@ -1,11 +1,13 @@
 //! `streams reprocess`: processes old input again while the application keeps running.
 
 use serde_json::{Map, Value, json};
+use streams_core::__private::{cumulative_inputs, inputs_of_state};
 use streams_dsl::inspect::Inspector;
-use streams_dsl::{DropReason, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil};
+use streams_dsl::savepoint::Savepoints;
+use streams_dsl::{DropReason, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, Topology};
 
 use crate::application::{Application, Target, own};
-use crate::report::{Failure, Report};
+use crate::report::{Console, Failure, Report};
 use crate::time::{moment, time_ms};
 
 /// Reprocesses old input with separate state, then exits. Dry run unless --apply is given
@@ -23,6 +25,15 @@ pub(crate) struct Args {
     /// Start at this record timestamp, such as 2026-12-01T00:00:00Z, or milliseconds since 1970 [default: the oldest record]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
+    /// Start with the state and the offsets of this savepoint
+    #[arg(long, value_name = "NAME", conflicts_with = "from", requires = "location")]
+    savepoint: Option<String>,
+    /// Where the savepoints are: a directory, or a URL such as s3://bucket/prefix
+    #[arg(long, value_name = "PLACE", env = "SAVEPOINT_LOCATION", hide_env_values = true)]
+    location: Option<String>,
+    /// Run although an input lacks records that the results depend on
+    #[arg(long)]
+    accept_missing_history: bool,
     /// Stop before this record timestamp [default: the current log end]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     until: Option<i64>,
@@ -42,7 +53,12 @@ pub(super) fn old_and_new(text: &str) -> Result<(String, String), String> {
     parts.ok_or_else(|| "expected OLD=NEW".to_owned())
 }
 
-pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
+pub(crate) fn run(
+    args: &Args,
+    target: &Target,
+    application: Option<&Application>,
+    console: &Console,
+) -> Result<Report, Failure> {
     let topology = own(application, "streams reprocess")?.topology();
     let mut until = args.until.map_or_else(RunUntil::now, RunUntil::time_ms);
     if let Some(from) = args.from {
@@ -60,31 +76,61 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         }
         until = until.from_time_ms(from);
     }
-    let mut run = Reprocess::new(topology, &target.config(application)?, &args.id, until);
+    let config = target.config(application)?;
+    let mut run = Reprocess::new(topology, &config, &args.id, until);
+    if let (Some(name), Some(location)) = (&args.savepoint, &args.location) {
+        let storage = streams_snapshots::savepoint_storage(location).map_err(Failure::of)?;
+        run = run.from_savepoint(
+            &Savepoints::new(storage, &config.application_id),
+            name.trim_end_matches('/'),
+        );
+    }
     if let Some(suffix) = &args.output_suffix {
         run = run.output_suffix(suffix);
     }
     let outputs = args.output_topic.iter();
     let run = outputs.fold(run, |run, (old, new)| run.output(old, new));
     let planned = run.preview().map_err(Failure::of)?;
+    let lost = Vec::from_iter(
+        planned
+            .warnings
+            .iter()
+            .filter(|warning| loses_history(topology, warning)),
+    );
+    if let Some(warning) = lost.first()
+        && !args.accept_missing_history
+        && cumulative_inputs(topology).next().is_some()
+    {
+        return Err(Failure::of(format!(
+            "the results depend on all records of the inputs, but {warning}. Nothing was changed. Start from a savepoint with \
+             --savepoint NAME, or add --accept-missing-history to use only the remaining records"
+        )));
+    }
     if !args.apply {
         return Ok(preview(&planned));
     }
+    run.restore(super::savepoint::progress_bars(console))
+        .map_err(Failure::of)?;
     let done = run.run().map_err(Failure::of)?;
     let mut report = finished(done.records, &done.dropped);
     add_outputs(&mut report, &planned, &target.inspector(application)?);
-    for warning in &planned.warnings {
-        let topic = match warning {
-            ReprocessWarning::InputGone { partition, .. } => &*partition.topic,
-            ReprocessWarning::InputCompacted { topic } => topic,
-            _ => continue,
-        };
-        if topology.required_history().any(|required| required == topic) {
-            report.text += &format!("\nThe results depend on history that may be lost: {warning}.");
-            report.is_fine = false;
-        }
+    for warning in lost {
+        report.text += &format!("\nThe results depend on history that may be lost: {warning}.");
+        report.is_fine &= args.accept_missing_history;
     }
     Ok(report)
+}
+
+/// Returns whether a warning is about an input whose every record the state depends on.
+fn loses_history(topology: &Topology, warning: &ReprocessWarning) -> bool {
+    let topic = match warning {
+        ReprocessWarning::InputGone { partition, .. } | ReprocessWarning::InputReplaced { partition } => {
+            &*partition.topic
+        }
+        ReprocessWarning::InputCompacted { topic } => topic,
+        _ => return false,
+    };
+    inputs_of_state(topology).contains(topic)
 }
 
 /// Returns the command for the same run from the oldest records.

@@ -64,6 +64,8 @@ pub(super) struct Book<'a> {
     pub(super) has_timer_fired: bool,
     /// Whether the headroom belongs to a period that has ended.
     pub(super) has_old_headroom: bool,
+    /// The generation of the current command's offset.
+    pub(super) generation: i64,
     pub(super) memo: Option<&'a mut Memo>,
     // Most events need neither of these.
     progress: Option<Loaded<Progress>>,
@@ -96,6 +98,7 @@ impl<'a> Book<'a> {
             can_wait: false,
             has_timer_fired: false,
             has_old_headroom: false,
+            generation: 0,
             memo: None,
             progress: None,
             contract: None,

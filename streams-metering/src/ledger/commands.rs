@@ -16,6 +16,27 @@ use crate::{AccountAction, AccountCommand, Error, GrantTerms, Origin, RejectReas
 /// The JSON of a command that waits, with its record's position and timestamp.
 pub(super) type Deferred = (Vec<u8>, Origin, Time);
 
+/// Precedes a generation in the key of a deferred command, and so sorts it after those of generation 0.
+const LATER_GENERATION: u8 = 0x80;
+
+/// Returns the key of a deferred command, without its table.
+fn deferred_key(written: Time, origin: &Origin, generation: i64) -> Vec<u8> {
+    let mut key = [&time_key(written)[..], &origin.partition.to_be_bytes()].concat();
+    if generation != 0 {
+        key.push(LATER_GENERATION);
+        key.extend(generation.to_be_bytes());
+    }
+    key.extend(origin.offset.to_be_bytes());
+    key
+}
+
+fn generation_of(key: &[u8]) -> i64 {
+    match key.get(size_of::<Time>() + size_of::<i32>()..) {
+        Some([LATER_GENERATION, rest @ ..]) => rest.first_chunk().map_or(0, |bytes| i64::from_be_bytes(*bytes)),
+        _ => 0,
+    }
+}
+
 impl Book<'_> {
     /// Applies a command, or defers it. A customer's commands keep their order.
     pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time, is_history: bool) -> Fallible {
@@ -38,8 +59,9 @@ impl Book<'_> {
             now.plus(STEP_INTERVAL_MS)
         };
         self.keep_outcome(id.as_deref(), origin, (Outcome::Pending, ""))?;
-        let position = [&origin.partition.to_be_bytes()[..], &origin.offset.to_be_bytes()].concat();
-        let key = self.tables.key(Table::Deferred, &[&time_key(written), &position]);
+        let key = self
+            .tables
+            .key(Table::Deferred, &[&deferred_key(written, origin, self.generation)]);
         self.tables.put(&key, &(json, origin, written))?;
         let deferred_at = &mut self.progress()?.deferred_at;
         *deferred_at = Some(deferred_at.map_or(due, |known| known.min(due)));
@@ -186,6 +208,7 @@ impl Book<'_> {
             if written > self.now() {
                 break Some(written);
             }
+            self.generation = generation_of(&key);
             if !self.apply(AccountCommand::parse(&json)?, &origin, written, None)? {
                 break Some(self.now().plus(STEP_INTERVAL_MS));
             }
@@ -207,11 +230,37 @@ impl Book<'_> {
             Ok(period.ok_or("the period to preview is not rated")?)
         });
         let (old, new) = (old?, new?);
-        let name = format!("preview-{}-{}", origin.partition, origin.offset);
+        let name = match self.generation {
+            0 => format!("preview-{}-{}", origin.partition, origin.offset),
+            generation => format!("preview-{}-{}-{generation}", origin.partition, origin.offset),
+        };
         let (lines, credits) = (
             lines::difference(&old.lines, &new.lines),
             &new.drawn.credits() - &old.drawn.credits(),
         );
         self.emit(&PeriodRow::new(&old), (StatementKind::Preview, &name), &lines, &credits)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn deferred_commands_sort_by_generation_first() {
+        let key = |generation, offset| {
+            deferred_key(
+                Time(1),
+                &Origin {
+                    offset,
+                    ..Origin::default()
+                },
+                generation,
+            )
+        };
+        let keys = [key(0, 9), key(7, 2), key(7, 9), key(8, 0)];
+        assert!(keys.is_sorted_by(|a, b| a < b));
+        assert_eq!(keys.each_ref().map(|key| generation_of(key)), [0, 7, 7, 8]);
+        assert_eq!(keys[1][12..], *b"\x80\0\0\0\0\0\0\0\x07\0\0\0\0\0\0\0\x02");
     }
 }

@@ -13,12 +13,15 @@ use super::window::{PeriodRow, period_key};
 use crate::digest::{LineDigest, group_digest};
 use crate::meter::Aggregation;
 use crate::output::split_id;
-use crate::pipeline::wire::EventKey;
-use crate::rating::{Extent, Extents, Fact, FactKind, without_voided};
+use crate::pipeline::wire::{EventKey, encode};
+use crate::rating::{Extent, Extents, Fact, without_voided};
 use crate::{Decimal, Group, Line, Statement, StatementKind, Time};
 
 const EXPIRED: &str = "the period's events have expired from the ledger; repeat this command with --replay, which recomputes them \
                        from the input topics";
+
+const REPLACED: &str = "the statement was issued from state that a replay has replaced; explain the correction that `reconcile` \
+                        has issued, which lists all events of its lines, or else the period's last correction";
 
 /// The lines of a statement that have the same meter and group, with their events.
 #[derive(Debug, Default)]
@@ -50,7 +53,8 @@ pub struct ExplainedEvent {
     pub partition: i32,
     /// The offset of its record.
     pub offset: i64,
-    pub(crate) key: EventKey,
+    /// The digest of its source and id.
+    pub key: EventKey,
 }
 
 type Key = (String, Group);
@@ -150,6 +154,7 @@ impl Book<'_> {
         let readings = self.readings(&slices, wanted.keys())?;
         let earlier = Vec::from_iter(earlier.iter().map(|it| (it, by_key(&it.lines))));
 
+        let is_adopted = self.is_adopted(statement)?;
         let mut explained = Vec::new();
         for ((key, lines), facts) in wanted.into_iter().zip(readings.values()) {
             let meter = self.settings.meters.iter().find(|meter| meter.name() == key.0);
@@ -160,7 +165,7 @@ impl Book<'_> {
             // A preview changes only prices.
             if statement.kind != StatementKind::Preview {
                 let earlier = Vec::from_iter(earlier.iter().filter_map(|(it, lines)| Some((*it, lines.get(&key)?))));
-                if let Some((last, _)) = earlier.last() {
+                if let Some((last, _)) = earlier.last().filter(|_| !is_adopted) {
                     before = self.billed(last, &key, (&slices, facts))?;
                 }
                 after = match extents {
@@ -173,7 +178,11 @@ impl Book<'_> {
                     .map(|it| &it.quantity)
                     .sum();
                 let new = &old + &lines.iter().map(|it| &it.quantity).sum();
-                is_consistent = [&before, &after].map(|it| it.extent.quantity(&it.events, aggregation)) == [old, new];
+                let quantity = |billed: &Billed<'_>| billed.extent.quantity(&billed.events, aggregation);
+                is_consistent = quantity(&after) == new && (is_adopted || quantity(&before) == old);
+                if is_adopted && !is_consistent {
+                    return Err(REPLACED.into());
+                }
             }
             let reversed = difference(&before.events, &after.events).map(|fact| event(fact, true));
             let added = difference(&after.events, &before.events).map(|fact| event(fact, false));
@@ -200,7 +209,8 @@ impl Book<'_> {
         for slice in slices {
             // In a copy, the account's row can be older than the pages, and still have some of their facts.
             let mut seen = BTreeSet::new();
-            let is_new = |it: &Fact| seen.insert((it.partition, it.offset, it.kind == FactKind::Voided));
+            // Offsets alone do not identify a fact, because they repeat in a new topic.
+            let is_new = |fact: &Fact| seen.insert(encode(fact).unwrap_or_default());
             for mut fact in self.slices().facts(slice)?.into_iter().filter(is_new) {
                 for reading in std::mem::take(&mut fact.readings) {
                     if let Some(facts) = found.get_mut(&(reading.meter.clone(), reading.group.clone())) {
@@ -247,8 +257,8 @@ impl Book<'_> {
 }
 
 fn difference<'f>(facts: &[&'f Fact], others: &[&Fact]) -> impl Iterator<Item = &'f Fact> + use<'f> {
-    let others = BTreeSet::from_iter(others.iter().map(|fact| (fact.partition, fact.offset)));
-    let is_missing = move |fact: &&Fact| !others.contains(&(fact.partition, fact.offset));
+    let others = BTreeSet::from_iter(others.iter().map(|fact| std::ptr::from_ref(*fact).addr()));
+    let is_missing = move |fact: &&Fact| !others.contains(&std::ptr::from_ref(*fact).addr());
     Vec::from(facts).into_iter().filter(is_missing)
 }
 

@@ -1,4 +1,4 @@
-//! A customer's past statements and last rejects, which only queries read.
+//! A customer's past statements and last rejects.
 
 use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
@@ -41,12 +41,31 @@ impl RecentReject {
     }
 }
 
+/// Returns until when the statements of a period that ends at `end` are kept.
+pub(super) fn statement_expiry(end: Time, horizon_ms: i64) -> Time {
+    end.plus(STATEMENTS_MS.max(2 * horizon_ms))
+}
+
 impl Book<'_> {
     /// Keeps a final statement or a correction, by the end and key of its period and its number.
     pub(super) fn keep_statement(&mut self, row: &PeriodRow, statement: &Statement) -> Fallible {
         let parts = [&time_key(row.end), &*row.key(), &row.corrections.to_be_bytes()];
         let key = self.tables.key(Table::Statements, &parts);
         self.tables.put_uncached(&key, serde_json::to_vec(statement)?)
+    }
+
+    /// Removes the statements of the period with this key.
+    pub(super) fn forget_statements(&mut self, period: &[u8]) -> Fallible {
+        for (key, _) in self.tables.all(Table::Statements, &[])? {
+            if key
+                .get(size_of::<Time>()..)
+                .is_some_and(|rest| rest.starts_with(period))
+            {
+                self.tables
+                    .put_bytes(&self.tables.key(Table::Statements, &[&key]), None)?;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the statements before the position `before`, newest first, and the position of the next page.
@@ -116,7 +135,7 @@ impl Book<'_> {
         self.tables
             .scan(Table::Statements, (&[], &[]), Direction::Forward, |key, _| {
                 let end = Time(i64::from_be_bytes(*key.first_chunk().ok_or("a key is too short")?));
-                let expiry = end.plus(STATEMENTS_MS).max(settings.expiry(end));
+                let expiry = statement_expiry(end, settings.horizon_ms);
                 next = (expiry > now).then(|| expiry.plus(settings.closing_delay_ms(customer, end)));
                 expired.extend(next.is_none().then(|| key.to_vec()));
                 Ok(next.is_none())

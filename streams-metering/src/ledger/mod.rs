@@ -2,6 +2,7 @@
 //!
 //! The stores and their keys are described in [`rows`].
 
+mod adoption;
 mod alerts;
 mod align;
 mod allowance;
@@ -15,11 +16,13 @@ mod counted;
 mod decision;
 mod expiry;
 mod explain;
+mod guard;
 mod head;
 mod history;
 mod migration;
 mod outcomes;
 mod query;
+mod replay;
 mod rows;
 mod series;
 mod settle;
@@ -27,9 +30,11 @@ mod slices;
 mod statements;
 mod subscriptions;
 mod unbilled;
+mod update;
 mod usage;
 mod window;
 
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,20 +43,21 @@ use streams_dsl::prelude::*;
 use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
 
+pub use self::adoption::Remembered;
 pub use self::allowance::{Allowance, Limit};
 use self::assignment::KnownSelectors;
-use self::book::Book;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
+use self::guard::Guard;
+pub use self::guard::{COMPARED, compared_mark};
 pub(crate) use self::head::{AccountRow, AccountRowSerde};
 pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
 pub use self::outcomes::{CommandRecord, Outcome};
 pub use self::query::{
-    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, statement_by_id,
-    subscriptions,
+    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, remembered,
+    statement_by_id, subscriptions,
 };
 pub use self::rows::LEDGER_STORE;
-use self::rows::StoreRows;
 pub use self::series::{LevelRow, Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
 pub use self::slices::Memo;
@@ -59,10 +65,10 @@ pub use self::subscriptions::{Change, SubscriptionHistory};
 use self::unbilled::{PENDING_PREFIX, Pending};
 pub use self::usage::CORRECTION_DELAY_MS;
 use crate::meter::Reading;
-use crate::pipeline::wire::{COMMAND_HEADER, Entry, Usage};
-use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
+use crate::pipeline::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Usage};
+use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now, revisions};
 use crate::rating::{Fact, FactKind};
-use crate::{Account, Alert, CountedUsage, Counts, LinePage, Period, Reject, RejectReason, Statement, Time, problems};
+use crate::{Account, Alert, CountedUsage, Counts, LinePage, Period, Reject, Statement, Time, problems};
 
 pub(crate) const ALERTS: SideOutput<String, Alert> = SideOutput::new("metering-alerts");
 pub(crate) const REJECTS: SideOutput<String, Reject> = SideOutput::new("metering-rejects");
@@ -74,6 +80,8 @@ const TIMERS_STORE: &str = "metering-timers";
 const CORRECTIONS_TIMER: i64 = 1;
 /// The id of the timer that continues to move counted usage to other periods.
 const RECOUNT_TIMER: i64 = 2;
+/// The id of the timer at which a reconciled period adopts the issued statements.
+const ADOPTION_TIMER: i64 = 3;
 /// The log time between two steps of work that reads many facts. It leaves the task time for other customers.
 const STEP_INTERVAL_MS: i64 = 500;
 
@@ -152,6 +160,14 @@ fn usage_clock(cx: &mut Context<'_>, time_ms: i64) -> Time {
     Time(cx.advance_clock(clock, time_ms))
 }
 
+/// Returns the generation of a command's offset.
+fn generation(headers: &Headers) -> i64 {
+    let bytes = headers
+        .last(GENERATION_HEADER)
+        .and_then(|header| header.value.as_deref()?.first_chunk());
+    bytes.map_or(0, |bytes| i64::from_be_bytes(*bytes))
+}
+
 struct Handles {
     accounts: Rc<KeyValueStore<String, AccountRow>>,
     ledger: Rc<KeyValueStore<Vec<u8>, Vec<u8>>>,
@@ -166,6 +182,10 @@ struct Handles {
 pub(crate) struct Ledger {
     settings: Arc<Metering>,
     stores: Option<Rc<Handles>>,
+    /// Present if the task has started behind the topic of statements.
+    guard: Option<RefCell<Guard>>,
+    /// Whether the guard has examined its first accounts.
+    has_stepped: Cell<bool>,
 }
 
 impl Processor<String, Entry, String, Statement> for Ledger {
@@ -192,6 +212,16 @@ impl Processor<String, Entry, String, Statement> for Ledger {
         cx.watch_problem(&problems::OVERDUE, move |cx| {
             stores.overdue_accounts(cx, &timers, &settings)
         });
+        if self.settings.readers.generation.get().is_some() {
+            revisions::record(cx, &self.settings);
+        }
+        self.open_guard(cx)
+    }
+
+    fn punctuate(&mut self, cx: &mut Context<'_>, id: PunctuatorId, _: i64) -> Fallible {
+        if self.examine_next(cx)? {
+            cx.cancel(id);
+        }
         Ok(())
     }
 
@@ -210,6 +240,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 self.update(cx, customer, now, |book| {
                     book.output.push(Output::Reject(reject.clone()));
                     let id = id.map(str::from_utf8).transpose()?;
+                    book.generation = generation(record.headers);
                     book.keep_outcome(id, &reject.origin, (Outcome::Rejected, &reject.message))
                 })
             }
@@ -258,6 +289,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             Entry::WrittenCommand(json, origin, written) => {
                 let is_history = self.settings.is_history(cx);
                 self.update(cx, customer, now, |book| {
+                    book.generation = generation(record.headers);
                     book.execute(json, origin, *written, is_history)
                 })
             }
@@ -265,6 +297,9 @@ impl Processor<String, Entry, String, Statement> for Ledger {
     }
 
     fn on_timer(&mut self, cx: &mut Context<'_>, timer: Record<'_, String, Timer>) -> Fallible {
+        if timer.value.id == ADOPTION_TIMER {
+            return self.catch_up(cx, timer.key, Time(timer.value.at_ms));
+        }
         let usage_until = usage_clock(cx, -1);
         self.update(cx, timer.key, Time(timer.value.at_ms), |book| {
             // The statements must not depend on whether the stream of counted usage is used.
@@ -305,8 +340,12 @@ impl Processor<String, Entry, String, Statement> for Ledger {
 
 impl Ledger {
     pub(crate) fn new(settings: &Arc<Metering>) -> Self {
-        let (settings, stores) = (Arc::clone(settings), None);
-        Ledger { settings, stores }
+        Ledger {
+            settings: Arc::clone(settings),
+            stores: None,
+            guard: None,
+            has_stepped: Cell::new(false),
+        }
     }
 
     fn stores(&self) -> Fallible<&Handles> {
@@ -327,104 +366,5 @@ impl Ledger {
             let added = facts.last().filter(|fact| billed > 0 && fact.kind == FactKind::Added);
             added.map_or(Ok(()), |fact| book.check_prices(&stores.charges, || Ok(&fact.readings)))
         })
-    }
-
-    fn reject(&self, cx: &mut Context<'_>, record: Record<'_, String, Reject>) -> Fallible {
-        let Reject {
-            reason,
-            origin,
-            message,
-            ..
-        } = record.value;
-        if *reason != RejectReason::Adjusted {
-            self.settings.report(cx, &problems::REJECTED, origin, message);
-        }
-        cx.forward_side(&REJECTS, record)
-    }
-
-    /// Publishes the counts of final periods. Those of many retries share one write.
-    fn note_counts(&self, cx: &mut Context<'_>, customer: &String, (time, now): (Time, Time)) -> Fallible {
-        let (timers, id) = (cx.timers(TIMERS_STORE)?, !time.0);
-        if timers.get(cx, customer, id)?.is_some() {
-            return Ok(());
-        }
-        // Only log time passes without input. In the other orders, the first retry does not wait.
-        let reached = cx.log_time_ms().is_none().then(|| Time(timers.reached_ms()));
-        let due = now.max(reached.unwrap_or(now)).plus(CORRECTION_DELAY_MS);
-        timers.set(cx, customer, Timer::event_time(due.0).with_id(id))?;
-        match reached {
-            Some(_) => self.update(cx, customer, now, |book| book.publish_counts(time)),
-            None => Ok(()),
-        }
-    }
-
-    /// Changes an account at the time `now`, and emits what results.
-    fn update(
-        &self,
-        cx: &mut Context<'_>,
-        customer: &String,
-        now: Time,
-        change: impl FnOnce(&mut Book<'_>) -> Fallible,
-    ) -> Fallible {
-        let (stores, mut result) = (self.stores()?, Ok(Vec::new()));
-        let (record, can_wait) = (Record::new(customer, &(), now.0), cx.log_time_ms().is_some());
-        stores.accounts.update(cx, customer, record, |cx, row| {
-            let (mut head, json) = match row.map(|row| row.value) {
-                Some(AccountRow::Head(head)) => (head, None),
-                Some(AccountRow::Json(json)) => (Box::default(), Some(json)),
-                None => (Box::default(), None),
-            };
-            head.as_of = head.as_of.max(now);
-            let old = json
-                .as_ref()
-                .map(|json| stores.old.take(cx, &stores.periods, (customer, json)));
-            let store = &stores.ledger;
-            let mut rows = StoreRows { cx, store, now };
-            let mut book = Book::open(&mut rows, &self.settings, customer, &mut head);
-            book.can_wait = can_wait;
-            let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
-            let json = json.filter(|_| migrated.is_err());
-            result = migrated
-                .and_then(|()| change(&mut book))
-                .and_then(|()| book.keep_rejects())
-                .and_then(|()| book.save());
-            let (timestamp_ms, value) = (head.as_of.0, json.map_or(AccountRow::Head(head), AccountRow::Json));
-            Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
-        })?;
-        for output in &result? {
-            match output {
-                Output::Statement(statement) => cx.forward(record.with_value(statement))?,
-                Output::Alert(alert) => cx.forward_side(&ALERTS, record.with_value(alert))?,
-                Output::Reject(reject) => self.reject(cx, record.with_value(reject))?,
-                Output::Usage(moved) => {
-                    let mut records = moved.records(customer);
-                    records.try_for_each(|usage| cx.forward_side(&USAGE, record.with_value(&usage)))?;
-                }
-                Output::Unpriced(events) => cx.count_problem(&problems::UNPRICED, *events),
-                Output::Pending(events) => stores.pending.add(*events),
-                Output::Timer(timer) => cx.timers(TIMERS_STORE)?.set(cx, customer, *timer)?,
-                Output::Period(id, period, until) => {
-                    stores.periods.put_until(cx, id, period.as_deref(), until.0, record)?;
-                }
-                Output::Counts(id, counts, until) => {
-                    let period = stores.periods.get(cx, id)?.map(|row| row.value);
-                    if let Some(mut period) = period.filter(|period| period.counts != *counts) {
-                        period.counts = *counts;
-                        stores.periods.put_until(cx, id, Some(&period), until.0, record)?;
-                    }
-                }
-                Output::Counted(time) => self.note_counts(cx, customer, (*time, now))?,
-                Output::Page(key, page, until) => {
-                    let until = self
-                        .settings
-                        .readers
-                        .keeps_facts
-                        .get()
-                        .map_or(*until, |()| Time(i64::MAX / 2));
-                    stores.lines.put_until(cx, key, Some(page), until.0, record)?;
-                }
-            }
-        }
-        Ok(())
     }
 }

@@ -39,6 +39,9 @@ pub struct CommandRecord {
     pub partition: i32,
     /// Its offset.
     pub offset: i64,
+    /// The generation of that offset. A row lists these after its records, unless all are 0.
+    #[serde(skip)]
+    pub generation: i64,
 }
 
 impl Book<'_> {
@@ -48,7 +51,16 @@ impl Book<'_> {
 
     /// Returns the last records with this id, newest first.
     pub(super) fn command_records(&mut self, id: &str) -> Fallible<Vec<CommandRecord>> {
-        Ok(self.tables.get(&self.outcomes_key(id))?.unwrap_or_default())
+        let Some(row) = self.tables.get_bytes(&self.outcomes_key(id))? else {
+            return Ok(Vec::new());
+        };
+        let (mut records, rest) = postcard::take_from_bytes::<Vec<CommandRecord>>(&row)?;
+        if !rest.is_empty() {
+            for (record, generation) in records.iter_mut().zip(postcard::from_bytes::<Vec<i64>>(rest)?) {
+                record.generation = generation;
+            }
+        }
+        Ok(records)
     }
 
     pub(super) fn keep_outcome(
@@ -66,10 +78,11 @@ impl Book<'_> {
             time: self.now(),
             partition,
             offset,
+            generation: self.generation,
         };
         match records
             .iter_mut()
-            .find(|it| (it.partition, it.offset) == (partition, offset))
+            .find(|it| (it.generation, it.partition, it.offset) == (self.generation, partition, offset))
         {
             Some(pending) => *pending = record,
             None => records.insert(0, record),
@@ -77,6 +90,10 @@ impl Book<'_> {
         if records.len() > MAX_RECORDS {
             let oldest = records.iter().rposition(|it| it.outcome != Outcome::Applied);
             records.remove(oldest.filter(|index| *index > 0).unwrap_or(MAX_RECORDS));
+        }
+        let generations = Vec::from_iter(records.iter().map(|record| record.generation));
+        if generations.iter().any(|generation| *generation != 0) {
+            return self.tables.put(&self.outcomes_key(id), &(records, generations));
         }
         self.tables.put(&self.outcomes_key(id), &records)
     }

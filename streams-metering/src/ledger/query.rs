@@ -6,6 +6,7 @@ use streams_dsl::queries::TaskRows;
 use streams_dsl::{Direction, Serde};
 
 use super::Fallible;
+use super::adoption::Remembered;
 use super::allowance::Allowance;
 use super::assignment::Assignment;
 use super::book::Book;
@@ -187,6 +188,11 @@ pub fn levels_at(account: &mut AccountReader<'_>, time: Time, meter: Option<&Str
 /// Returns the final statement or correction with this id, if it is still kept.
 pub fn statement_by_id(account: &mut AccountReader<'_>, id: &str) -> Fallible<Option<Statement>> {
     account.read(None, |book| book.statement(id), |_| Ok(None))
+}
+
+/// Returns what an account knows about its statements.
+pub fn remembered(account: &mut AccountReader<'_>) -> Fallible<Remembered> {
+    account.read(None, |book| book.remembered(), |_| Ok(Remembered::in_format_1()))
 }
 
 /// Returns the subscriptions as of `now`.

@@ -34,6 +34,8 @@ pub(super) enum Table {
     Statements = b'h',
     /// The lines of a final statement with its corrections, by period and page, as JSON.
     Issued = b'i',
+    /// The number of statements and the time of the last approval that a period has adopted. Earlier releases do not read them.
+    Adopted = b'j',
     /// The value of each level after all changes, by the digest of its line.
     Levels = b'l',
     /// The periods under which each slice was emitted as counted usage.

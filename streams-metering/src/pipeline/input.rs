@@ -7,11 +7,12 @@ use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Bytes, OptionSerde};
 use streams_dsl::{SharedSerde, TaskContext};
 
-use super::wire::{COMMAND_HEADER, Entry, Received};
+use super::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Received};
 use super::{Metering, counter, dedupe, now, step};
 use crate::error::check_name;
 use crate::event::Details;
 use crate::history::written;
+use crate::issued::APPROVAL_HEADER;
 use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
 
 const EXCERPT_BYTES: usize = 4 * 1024;
@@ -53,7 +54,7 @@ pub(super) fn usage<E: UsageEvent>(
             .value
             .decode(record.headers, written(record.headers, Time(record.timestamp_ms)))?;
         decoded.check(&settings.meters)?;
-        Ok((decoded.message.time(), (decoded.message, decoded.details)))
+        Ok((decoded.message.time(), Some((decoded.message, decoded.details))))
     };
     // The application installs its recorder after it has built the topology.
     let received = OnceLock::new();
@@ -75,12 +76,16 @@ pub(super) fn usage<E: UsageEvent>(
 pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Metering>) -> KStream<String, Entry> {
     let (own, settings) = (settings, Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, Vec<u8>>| {
+        // The service reads approvals when it starts. They must not advance event time.
+        if record.headers.last(APPROVAL_HEADER).is_some() {
+            return Ok((Time(0), None));
+        }
         let command = AccountCommand::parse(record.value)?;
         let written = written(record.headers, Time(record.timestamp_ms));
         command.check(&settings.meters)?;
         Ok((
             command.processing_time(written),
-            (command.customer, record.value.clone(), written),
+            Some((command.customer, record.value.clone(), written)),
         ))
     };
     let accept = |(customer, json, written), origin| (customer, Entry::WrittenCommand(json, origin, written));
@@ -103,11 +108,11 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     builder: &StreamsBuilder,
     (name, topic): (&str, &str),
     settings: &Arc<Metering>,
-    decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, T), BoxError> + Send + Sync + 'static,
+    decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, Option<T>), BoxError> + Send + Sync + 'static,
     accept: impl Fn(T, Origin) -> (K2, V2) + Clone + Send + Sync + 'static,
     reject: impl Fn(Reject, &Record<'_, Raw, Raw>, &mut Headers) -> (K2, V2) + Copy + Send + Sync + 'static,
 ) -> KStream<K2, V2> {
-    let consumed = Consumed::<Raw, Decoded<V, T>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
+    let consumed = Consumed::<Raw, Decoded<V, Option<T>>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
         .with_name(&format!("metering-{name}"))
         .try_timestamps_by_record(move |record| {
             let (time, result) = decode(&record.with_value(&record.value.value))?;
@@ -115,7 +120,11 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
             Ok::<_, BoxError>(time.0)
         });
     let source = builder.stream_with(topic, consumed);
-    let good = source.process_with(move || Accept(accept.clone()), step(&format!("read-{name}")));
+    let shared = Arc::clone(settings);
+    let good = source.process_with(
+        move || Accept(accept.clone(), Arc::clone(&shared)),
+        step(&format!("read-{name}")),
+    );
     let (bad, settings) = (source.bad_records(), Arc::clone(settings));
     good.merge(&bad.process_with(
         move || RejectUnreadable(reject, Arc::clone(&settings)),
@@ -132,22 +141,30 @@ fn origin(cx: &TaskContext) -> Origin {
     }
 }
 
-struct Accept<F>(F);
+/// Returns the headers for the current record's entry. Only commands are identified by their offsets.
+fn headers(cx: &TaskContext, settings: &Metering) -> Headers {
+    let (record, mut headers) = (cx.record_context(), Headers::default());
+    if record.generation() != 0 && *record.topic == *settings.accounts_topic {
+        headers.add(GENERATION_HEADER, Some(&record.generation().to_be_bytes()));
+    }
+    headers
+}
 
-impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decoded<V, T>, K2, V2> for Accept<F> {
+struct Accept<F>(F, Arc<Metering>);
+
+impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decoded<V, Option<T>>, K2, V2> for Accept<F> {
     fn process(
         &mut self,
         cx: &mut ProcessorContext<'_, K2, V2>,
-        record: Record<'_, Raw, Decoded<V, T>>,
+        record: Record<'_, Raw, Decoded<V, Option<T>>>,
     ) -> Result<(), BoxError> {
-        let result = record.value.result.take().ok_or("the record was not decoded")?;
+        let Some(result) = record.value.result.take().ok_or("the record was not decoded")? else {
+            return Ok(());
+        };
         let (key, value) = self.0(result, origin(cx));
         // In log-time order, only the times inside the value matter.
-        Ok(cx.forward(Record::new(
-            &key,
-            &value,
-            cx.log_time_ms().unwrap_or(record.timestamp_ms),
-        ))?)
+        let (time_ms, headers) = (cx.log_time_ms().unwrap_or(record.timestamp_ms), headers(cx, &self.1));
+        Ok(cx.forward(Record::new(&key, &value, time_ms).with_headers(&headers))?)
     }
 }
 
@@ -173,7 +190,7 @@ where
             excerpt: record.value.as_deref().map(excerpt),
             ..Reject::new(RejectReason::Invalid, excerpt(message), "", &origin(cx))
         };
-        let mut headers = Headers::default();
+        let mut headers = headers(cx, &self.1);
         let (key, value) = self.0(reject, &record, &mut headers);
         // The record's own timestamp may be in the future, where it would expire ids downstream.
         Ok(cx.forward(Record::new(&key, &value, now(cx).0).with_headers(&headers))?)

@@ -3,6 +3,7 @@
 mod dedupe;
 mod horizon;
 mod input;
+pub(crate) mod revisions;
 pub(crate) mod wire;
 
 use std::collections::BTreeMap;
@@ -20,6 +21,7 @@ use self::dedupe::{CONFLICTS, Dedupe, IDS_STORE, Seen};
 use crate::digest::digest;
 use crate::error::ensure;
 use crate::inspect::{Pipeline, RejectObserver};
+use crate::issued::Issued;
 use crate::ledger::{self, Ledger};
 use crate::{Alert, Conflict, CountedUsage, Error, Meter, Origin, Reject, Statement, Time, UsageEvent, problems};
 
@@ -43,6 +45,7 @@ pub struct Metering {
     spreads_ms: BTreeMap<Time, i64>,
     pub(crate) slice_facts: u32,
     pub(crate) usage_topic: String,
+    pub(crate) accounts_topic: String,
     pub(crate) readers: Arc<Readers>,
     warning: Arc<Once>,
 }
@@ -58,6 +61,10 @@ pub(crate) struct Readers {
     pub(crate) keeps_facts: OnceLock<()>,
     /// The time at which those files end. Periods that start later are not billed.
     pub(crate) end: OnceLock<Time>,
+    /// Set if the ledger may be behind the topic of statements.
+    pub(crate) issued: OnceLock<Arc<Issued>>,
+    /// The generation of the accounts topic's offsets. It is set in a billing service.
+    pub(crate) generation: OnceLock<i64>,
 }
 
 /// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic.
@@ -95,6 +102,7 @@ impl Default for Metering {
             spreads_ms: BTreeMap::new(),
             slice_facts: 32_768,
             usage_topic: String::new(),
+            accounts_topic: String::new(),
             readers: Arc::default(),
             warning: Arc::new(Once::new()),
         }
@@ -194,9 +202,12 @@ impl Metering {
             .pack_by_default("metering-by-id-repartition")
             .pack_by_default("metering-by-customer-repartition");
         usage_topic.clone_into(&mut self.usage_topic);
+        accounts_topic.clone_into(&mut self.accounts_topic);
+        // Levels and credits depend on all usage.
+        builder.attach(streams_core::__private::cumulative_input(usage_topic));
         self.readers = Arc::default();
         let (readers, settings) = (Arc::clone(&self.readers), Arc::new(self));
-        builder.attach(Arc::new(Pipeline::new::<E>(&settings, accounts_topic)));
+        builder.attach(Arc::new(Pipeline::new::<E>(&settings)));
         for problem in problems::ALL {
             builder.add_problem(problem);
         }

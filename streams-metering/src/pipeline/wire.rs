@@ -14,6 +14,9 @@ use crate::{Message, Origin, Reject, Time};
 /// The header of an [`Entry::Reject`] whose record is a command that names its customer. Its value is the command's id, if it has one.
 pub(crate) const COMMAND_HEADER: &str = "metering-command";
 
+/// The header of a command's entry with the generation of its offset, in eight big-endian bytes. It is left out for generation 0.
+pub(crate) const GENERATION_HEADER: &str = "metering-generation";
+
 /// The first 96 bits of the SHA-256 of an event's source and id.
 pub(crate) type EventKey = [u8; 12];
 

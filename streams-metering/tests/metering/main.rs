@@ -14,6 +14,7 @@ mod functions;
 mod guide;
 mod harness;
 mod releases;
+mod replays;
 mod reports;
 mod statements;
 mod stored;

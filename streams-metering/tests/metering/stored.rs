@@ -108,6 +108,41 @@ fn headers_keep_their_names() {
     assert_eq!(streams_metering::__private::WRITTEN_HEADER, "metering-written");
 }
 
+#[test]
+fn equal_offsets_of_two_generations_stay_apart() {
+    const TOPIC: &str = "billing-metering-by-customer-repartition";
+    let metering = Metering::new().meter(Meter::sum("units", "units"));
+    let mut service = Service::partitioned(metering, ProcessingOrder::Arrival, 1);
+    service.command(
+        "01-01",
+        &with(subscribe("01-01", per_unit("1")), json!({"id": "first"})),
+    );
+    let preview = json!({"customer": "acme", "action": "rerate", "period": time("01-02"), "plan": per_unit("2")});
+    service.command("01-03", &preview);
+    let headers = Headers::from_iter([("metering-generation", Some(&7_i64.to_be_bytes()[..]))]);
+    for (_, record) in service.driver.broker().read_committed(TOPIC) {
+        let (key, value) = (record.key.as_deref(), record.value.as_deref());
+        service
+            .driver
+            .pipe(TOPIC, key, value, record.timestamp_ms, &headers)
+            .unwrap();
+    }
+    assert_eq!(service.totals(), ["01-01/preview-0-1 0.00", "01-01/preview-0-1-7 0.00"]);
+    let records = service.inspect("acme", |account| {
+        streams_metering::__private::command_records(account, "first").unwrap()
+    });
+    assert_eq!(
+        Vec::from_iter(records.iter().map(|it| (it.generation, it.offset))),
+        [(7, 0), (0, 0)]
+    );
+    let rows = service
+        .driver
+        .key_values::<Vec<u8>, Vec<u8>>("metering-ledger")
+        .unwrap();
+    let (_, outcomes) = rows.iter().find(|(key, _)| key[5] == b'e').unwrap();
+    assert!(outcomes.value.ends_with(&[2, 14, 0]));
+}
+
 /// Starts with the changelogs that commit `cc7ad39a` had written by 20 February, and returns the rest of the fixture. That has
 /// the later input, and what that commit emits for it.
 fn migrated() -> (Service, Vec<Value>) {

@@ -94,6 +94,44 @@ fn aged_counts_take_a_rolling_deploy() {
     new.stop();
 }
 
+/// The first savepoint is of a stopped application, and the second of a running one. Both follow input that has expired.
+fn save_and_restore(kind: Kind, markers: OldMarkers) {
+    let mut service = Service::aged(kind, markers);
+    let location = service.disks.path().join("savepoints");
+    let [create, restore] = ["create", "restore --replace --apply"]
+        .map(|words| format!("savepoint {words} --location {}", location.display()));
+    service.command(&create, 0, "Saved");
+    service.run_round("a");
+    service.command(&restore, 0, "meter-usage");
+    service.run_round("a");
+
+    service.age(markers);
+    let mut instance = service.start(service.program(), "a");
+    service.round(&mut instance);
+    service.command(&create, 0, "Saved");
+    service.round(&mut instance);
+    instance.stop();
+    service.command(&format!("{restore} --as restored"), 0, "meter-usage");
+    service.id = "restored";
+    service.run_round("empty");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_counts_are_saved_and_restored() {
+    for markers in MARKERS {
+        save_and_restore(Kind::Counts, markers);
+    }
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_billing_is_saved_and_restored() {
+    for markers in MARKERS {
+        save_and_restore(Kind::Billing, markers);
+    }
+}
+
 fn start_broker() -> Kafka {
     Kafka::start(Aging::broker().setting("broker.session.timeout.ms", "120000")).unwrap()
 }

@@ -12,6 +12,8 @@ mod export;
 mod failover;
 #[path = "billing_service/import.rs"]
 mod import;
+#[path = "billing_service/recovery.rs"]
+mod recovery;
 #[path = "billing_service/writes.rs"]
 mod writes;
 

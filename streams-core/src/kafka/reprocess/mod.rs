@@ -2,6 +2,7 @@
 
 mod outputs;
 mod report;
+mod start;
 mod warnings;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +15,7 @@ use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConf
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::inspect::Inspector;
+use crate::kafka::savepoint::{Progress, Savepoints};
 use crate::kafka::shell::{KafkaStreams, RunReport, RunUntil, admin, ranges};
 use crate::runtime::{EndingInputs, feeding_windows};
 use crate::topology::{InternalTopicDefaults, Topology};
@@ -58,6 +60,7 @@ pub struct Reprocess {
     allows_dynamic_sinks: bool,
     /// Whether there are windows downstream of a repartition topic, in arrival order.
     needs_one_thread: bool,
+    start: Option<start::Start>,
 }
 
 impl Reprocess {
@@ -92,7 +95,26 @@ impl Reprocess {
             suffix: None,
             allows_dynamic_sinks: false,
             needs_one_thread,
+            start: None,
         }
+    }
+
+    /// Starts with the state and the offsets of a savepoint, instead of the start of the range. Earlier input is then not needed.
+    #[must_use]
+    pub fn from_savepoint(mut self, savepoints: &Savepoints, name: &str) -> Self {
+        let (savepoints, name) = (savepoints.clone(), name.to_owned());
+        (self.start, self.until.begin) = (Some(start::Start { savepoints, name }), None);
+        self
+    }
+
+    /// Restores the run's [savepoint](Self::from_savepoint), unless that is done. Call it before the run to follow its progress.
+    ///
+    /// # Errors
+    /// Fails if the savepoint cannot be restored, or if the run's application has started from other state.
+    pub fn restore(&self, progress: impl FnMut(&Progress)) -> ProcessResult {
+        let Some(start) = &self.start else { return Ok(()) };
+        self.checked()?;
+        start.apply(&self.topology, &self.config, progress)
     }
 
     /// Appends `suffix` to every output and dead-letter topic, except those redirected with [`output`](Self::output).
@@ -130,12 +152,21 @@ impl Reprocess {
         let plan = topology.plan(&self.config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let ranges = ranges(admin, topology, &EndingInputs::of(&plan), &self.until)?;
+        let saved = match &self.start {
+            Some(start) => start.offsets(&self.topology, &self.config)?,
+            None => BTreeMap::new(),
+        };
         let parts: BTreeMap<TopicPartition, InputPart> = ranges
             .iter()
             .map(|(partition, range)| {
                 let part = InputPart {
                     oldest: range.oldest,
-                    begin: range.begin.unwrap_or(range.oldest),
+                    begin: saved
+                        .get(partition)
+                        .copied()
+                        .or(range.begin)
+                        .unwrap_or(range.oldest)
+                        .min(range.end),
                     end: range.end,
                 };
                 (partition.clone(), part)
@@ -158,6 +189,7 @@ impl Reprocess {
     /// # Errors
     /// As [`KafkaStreams::new`]; also if the `application.id` is the live one or an output cannot be redirected.
     pub fn streams(&self) -> ProcessResult<KafkaStreams> {
+        self.restore(|_| {})?;
         KafkaStreams::new(self.checked()?, self.run_config()?)
     }
 
@@ -184,6 +216,7 @@ impl Reprocess {
 
     fn instance(&self) -> ProcessResult<KafkaStreams> {
         let (topology, admin) = (self.checked()?, self.admin()?);
+        self.restore(|_| {})?;
         outputs::make(&admin, &self.renamed())?;
         for warning in self.preview_of(&topology, &admin)?.warnings {
             tracing::warn!("{warning}");

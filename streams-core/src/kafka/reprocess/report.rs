@@ -67,6 +67,11 @@ pub enum ReprocessWarning {
     OneProcess,
     /// The live application runs in log-time order, but this run does not.
     OtherOrder,
+    /// The state depends on all records of an input, and the application has read the earlier ones from another topic or cluster.
+    InputReplaced {
+        /// The input partition.
+        partition: TopicPartition,
+    },
 }
 
 impl fmt::Display for ReprocessWarning {
@@ -77,6 +82,7 @@ impl fmt::Display for ReprocessWarning {
                 "{partition} now starts at offset {oldest}; earlier records were deleted and will be missing from the \
                  results"
             ),
+Self::InputReplaced { partition } => write!(f, "{partition} has replaced another topic in a move or a reshard, and may lack its records"),
             Self::InputCompacted { topic } => write!(
                 f,
                 "{topic} is compacted and is read from the beginning; it holds the latest value of each key, not the \

@@ -4,12 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{InputPart, Reprocess, ReprocessWarning};
 use crate::TopicPartition;
+use crate::codec::CommitMetadata;
 use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::topics::retention::retention_ms;
 use streams_core_client::clock::Clock;
+use streams_core_engine::__private::inputs_of_state;
+use streams_core_record::__private::{HistoryMark, RestoreMarks};
 
 /// The timeout of each request, in milliseconds.
 const REQUEST_TIMEOUT_MS: u64 = 30_000;
@@ -44,6 +47,7 @@ pub(super) fn of(
         })
         .collect();
     warnings.extend(gone);
+    warnings.extend(replaced_inputs(run));
     let renamed = run.renamed();
     let age_ms = run.until.oldest_ms().map(|oldest_ms| Clock::new().now_ms() - oldest_ms);
     for (topic, configs) in configs_of(admin, outputs.iter().map(String::as_str))? {
@@ -70,6 +74,25 @@ pub(super) fn of(
         warnings.push(ReprocessWarning::OtherOrder);
     }
     Ok(warnings)
+}
+
+fn replaced_inputs(run: &Reprocess) -> Vec<ReprocessWarning> {
+    let (needed, mut warnings) = (inputs_of_state(&run.topology), Vec::new());
+    if needed.is_empty() || run.start.is_some() {
+        return warnings;
+    }
+    // A run needs no permission on the live application's group.
+    for offset in super::start::committed(&run.config.clone().application_id(&run.running)).unwrap_or_default() {
+        let metadata = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
+        let has_moved = RestoreMarks::of(&metadata).is_some_and(|marks| marks.generation != 0);
+        if needed.contains(&*offset.topic)
+            && (has_moved || HistoryMark::of(&metadata) == Some(HistoryMark::EarlierTopic))
+        {
+            let partition = TopicPartition::new(offset.topic, offset.partition);
+            warnings.push(ReprocessWarning::InputReplaced { partition });
+        }
+    }
+    warnings
 }
 
 fn value<'c>(configs: &'c Configs, key: &str) -> Option<&'c str> {

@@ -1,0 +1,89 @@
+//! Chooses the state from which a replay starts.
+
+use std::io::Write as _;
+
+use streams_app::ProgressBar;
+use streams_dsl::BoxError;
+use streams_dsl::savepoint::{Progress, SavepointError, SavepointInfo, SavepointKind, Savepoints};
+use streams_metering::Time;
+
+use super::Replay;
+use crate::committed::Committed;
+use crate::service::Service;
+
+#[derive(Clone, Default, clap::Args)]
+#[group(id = "billing-savepoints")]
+pub(crate) struct StartArgs {
+    /// Where the savepoints are from which a replay can start: a directory, or a URL such as s3://bucket/prefix
+    #[arg(
+        id = "builtin-location",
+        long = "location",
+        value_name = "PLACE",
+        env = "SAVEPOINT_LOCATION",
+        hide_env_values = true
+    )]
+    location: Option<String>,
+    /// Start the replay from this savepoint
+    #[arg(
+        id = "builtin-savepoint",
+        long = "savepoint",
+        value_name = "NAME",
+        requires = "builtin-location"
+    )]
+    savepoint: Option<String>,
+}
+
+impl StartArgs {
+    /// Takes the newest usable savepoint from before `since`. Without one, it takes the beginning of complete inputs, or else the
+    /// oldest usable savepoint.
+    pub(crate) fn choose(
+        &self,
+        service: &Service<'_>,
+        replay: &mut Replay,
+        since: Option<Time>,
+    ) -> Result<(), BoxError> {
+        let Some(location) = &self.location else { return Ok(()) };
+        if self.savepoint.is_none() && since.is_none() && replay.lost.is_empty() {
+            return Ok(());
+        }
+        let storage = streams_snapshots::savepoint_storage(location)?;
+        let savepoints = Savepoints::new(storage, &service.config.application_id);
+        let mut all = savepoints.list()?;
+        if let Some(name) = &self.savepoint {
+            let named = all.into_iter().find(|info| info.name == name.trim_end_matches('/'));
+            return Ok(replay.start_from(
+                &savepoints,
+                named.ok_or_else(|| SavepointError::NotFound(name.clone()))?,
+            )?);
+        }
+        // The state between a savepoint and its restore was given up.
+        let restore = Committed::read(service.config)?.last_restore();
+        let abandoned = restore.map_or(0..0, |marks| marks.saved_ms + 1..marks.restored_ms);
+        all.retain(|info| info.kind == SavepointKind::Regular && !abandoned.contains(&info.time_ms));
+        let (earlier, mut later): (Vec<SavepointInfo>, _) =
+            all.into_iter().partition(|info| Some(Time(info.time_ms)) <= since);
+        if replay.lost.is_empty() {
+            later.clear();
+        }
+        for info in earlier.into_iter().rev().chain(later) {
+            match replay.start_from(&savepoints, info) {
+                Err(error @ (SavepointError::Refused(_) | SavepointError::Damaged { .. })) => {
+                    writeln!(std::io::stderr(), "Skipping a savepoint: {error}")?;
+                }
+                result => return Ok(result?),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns a function that shows one bar for each step.
+pub(crate) fn progress_bars() -> impl FnMut(&Progress) {
+    let (mut step, mut bar) = ("", ProgressBar::new(""));
+    move |progress| {
+        if step != progress.step {
+            (step, bar) = (progress.step, ProgressBar::new(progress.step));
+        }
+        bar.set(progress.done, progress.total);
+    }
+}

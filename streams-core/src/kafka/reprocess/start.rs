@@ -1,0 +1,92 @@
+//! Starts a reprocessing run from a savepoint.
+
+use std::collections::BTreeMap;
+
+use streams_core_client::target::group_target;
+use streams_core_record::__private::RestoreMarks;
+
+use crate::TopicPartition;
+use crate::codec::CommitMetadata;
+use crate::config::{ClientIds, StreamsConfig};
+use crate::error::{Error, ProcessResult};
+use crate::kafka::group::offsets_so_far;
+use crate::kafka::savepoint::{Progress, Restore, SavepointError, Savepoints};
+use crate::record::GroupOffset;
+use crate::topology::Topology;
+
+type Offsets = BTreeMap<TopicPartition, i64>;
+
+#[derive(Clone)]
+pub(super) struct Start {
+    pub(super) savepoints: Savepoints,
+    pub(super) name: String,
+}
+
+pub(super) fn committed(config: &StreamsConfig) -> ProcessResult<Vec<GroupOffset>> {
+    let offsets = offsets_so_far(&group_target(config, &ClientIds::new(config, "reprocess"), 1)?);
+    Ok(offsets.map_err(|error| Error::Membership {
+        message: error.to_string(),
+    })?)
+}
+
+fn failed(error: impl ToString) -> Error {
+    Error::Config {
+        message: error.to_string(),
+    }
+}
+
+impl Start {
+    /// Returns the offsets from which the run would continue.
+    pub(super) fn offsets(&self, topology: &Topology, config: &StreamsConfig) -> ProcessResult<Offsets> {
+        if let Some(offsets) = self.restored(config)? {
+            return Ok(offsets);
+        }
+        let offsets = self.restore(topology, config).plan(|_| {}).map_err(failed)?.offsets;
+        Ok(offsets
+            .into_iter()
+            .map(|it| (TopicPartition::new(it.topic, it.partition), it.to))
+            .collect())
+    }
+
+    /// Restores the savepoint, unless an earlier attempt has.
+    pub(super) fn apply(
+        &self,
+        topology: &Topology,
+        config: &StreamsConfig,
+        progress: impl FnMut(&Progress),
+    ) -> ProcessResult {
+        if self.restored(config)?.is_none() {
+            self.restore(topology, config).apply(progress).map_err(failed)?;
+        }
+        Ok(())
+    }
+
+    fn restore(&self, topology: &Topology, config: &StreamsConfig) -> Restore {
+        // A bounded run reads what the inputs have now.
+        Restore::new(&self.savepoints, &self.name, topology, config).copy_complete()
+    }
+
+    /// Returns the run's offsets if it has already restored this savepoint.
+    fn restored(&self, config: &StreamsConfig) -> ProcessResult<Option<Offsets>> {
+        let all = self.savepoints.list().map_err(failed)?;
+        let info = all.iter().find(|info| info.name == self.name);
+        let info = info.ok_or_else(|| failed(SavepointError::NotFound(self.name.clone())))?;
+        let (mut offsets, mut saved_ms) = (Offsets::new(), None);
+        for offset in committed(config)? {
+            let metadata = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
+            if metadata.successor().is_some() {
+                return Ok(None);
+            }
+            saved_ms = saved_ms.or(RestoreMarks::of(&metadata).map(|marks| marks.saved_ms));
+            offsets.insert(TopicPartition::new(offset.topic, offset.partition), offset.offset);
+        }
+        if !offsets.is_empty() && saved_ms != Some(info.time_ms) {
+            let (id, name) = (&config.application_id, &self.name);
+            return Err(failed(format!(
+                "{id} has already run from another start than {name}; choose another application id"
+            ))
+            .into());
+        }
+        Ok(saved_ms.map(|_| offsets))
+    }
+}

@@ -1,0 +1,124 @@
+//! Changes one account in its task's stores, and emits the result.
+
+use streams_dsl::prelude::*;
+
+use super::book::Book;
+use super::rows::StoreRows;
+use super::{ALERTS, AccountRow, CORRECTION_DELAY_MS, Context, Fallible, Ledger, Output, REJECTS, TIMERS_STORE, USAGE};
+use crate::{Reject, RejectReason, Time, problems};
+
+impl Ledger {
+    pub(super) fn reject(&self, cx: &mut Context<'_>, record: Record<'_, String, Reject>) -> Fallible {
+        let Reject {
+            reason,
+            origin,
+            message,
+            ..
+        } = record.value;
+        if *reason != RejectReason::Adjusted {
+            self.settings.report(cx, &problems::REJECTED, origin, message);
+        }
+        cx.forward_side(&REJECTS, record)
+    }
+
+    /// Publishes the counts of final periods. Those of many retries share one write.
+    fn note_counts(&self, cx: &mut Context<'_>, customer: &String, (time, now): (Time, Time)) -> Fallible {
+        let (timers, id) = (cx.timers(TIMERS_STORE)?, !time.0);
+        if timers.get(cx, customer, id)?.is_some() {
+            return Ok(());
+        }
+        // Only log time passes without input. In the other orders, the first retry does not wait.
+        let reached = cx.log_time_ms().is_none().then(|| Time(timers.reached_ms()));
+        let due = now.max(reached.unwrap_or(now)).plus(CORRECTION_DELAY_MS);
+        timers.set(cx, customer, Timer::event_time(due.0).with_id(id))?;
+        match reached {
+            Some(_) => self.update(cx, customer, now, |book| book.publish_counts(time)),
+            None => Ok(()),
+        }
+    }
+
+    /// Changes an account at the time `now`, and emits what results.
+    pub(super) fn update(
+        &self,
+        cx: &mut Context<'_>,
+        customer: &String,
+        now: Time,
+        change: impl FnOnce(&mut Book<'_>) -> Fallible,
+    ) -> Fallible {
+        self.catch_up(cx, customer, now)?;
+        self.change(cx, customer, now, change)
+    }
+
+    pub(super) fn change(
+        &self,
+        cx: &mut Context<'_>,
+        customer: &String,
+        now: Time,
+        change: impl FnOnce(&mut Book<'_>) -> Fallible,
+    ) -> Fallible {
+        let (stores, mut result) = (self.stores()?, Ok(Vec::new()));
+        let (record, can_wait) = (Record::new(customer, &(), now.0), cx.log_time_ms().is_some());
+        stores.accounts.update(cx, customer, record, |cx, row| {
+            let (mut head, json) = match row.map(|row| row.value) {
+                Some(AccountRow::Head(head)) => (head, None),
+                Some(AccountRow::Json(json)) => (Box::default(), Some(json)),
+                None => (Box::default(), None),
+            };
+            head.as_of = head.as_of.max(now);
+            let old = json
+                .as_ref()
+                .map(|json| stores.old.take(cx, &stores.periods, (customer, json)));
+            let store = &stores.ledger;
+            let mut rows = StoreRows { cx, store, now };
+            let mut book = Book::open(&mut rows, &self.settings, customer, &mut head);
+            book.can_wait = can_wait;
+            let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
+            let json = json.filter(|_| migrated.is_err());
+            result = migrated
+                .and_then(|()| change(&mut book))
+                .and_then(|()| book.keep_rejects())
+                .and_then(|()| book.save());
+            let (timestamp_ms, value) = (head.as_of.0, json.map_or(AccountRow::Head(head), AccountRow::Json));
+            Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
+        })?;
+        let mut outputs = result?;
+        if let Some(guard) = &self.guard {
+            guard.borrow_mut().screen(customer, now, &mut outputs)?;
+        }
+        for output in &outputs {
+            match output {
+                Output::Statement(statement) => cx.forward(record.with_value(statement))?,
+                Output::Alert(alert) => cx.forward_side(&ALERTS, record.with_value(alert))?,
+                Output::Reject(reject) => self.reject(cx, record.with_value(reject))?,
+                Output::Usage(moved) => {
+                    let mut records = moved.records(customer);
+                    records.try_for_each(|usage| cx.forward_side(&USAGE, record.with_value(&usage)))?;
+                }
+                Output::Unpriced(events) => cx.count_problem(&problems::UNPRICED, *events),
+                Output::Pending(events) => stores.pending.add(*events),
+                Output::Timer(timer) => cx.timers(TIMERS_STORE)?.set(cx, customer, *timer)?,
+                Output::Period(id, period, until) => {
+                    stores.periods.put_until(cx, id, period.as_deref(), until.0, record)?;
+                }
+                Output::Counts(id, counts, until) => {
+                    let period = stores.periods.get(cx, id)?.map(|row| row.value);
+                    if let Some(mut period) = period.filter(|period| period.counts != *counts) {
+                        period.counts = *counts;
+                        stores.periods.put_until(cx, id, Some(&period), until.0, record)?;
+                    }
+                }
+                Output::Counted(time) => self.note_counts(cx, customer, (*time, now))?,
+                Output::Page(key, page, until) => {
+                    let until = self
+                        .settings
+                        .readers
+                        .keeps_facts
+                        .get()
+                        .map_or(*until, |()| Time(i64::MAX / 2));
+                    stores.lines.put_until(cx, key, Some(page), until.0, record)?;
+                }
+            }
+        }
+        Ok(())
+    }
+}

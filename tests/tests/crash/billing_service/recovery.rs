@@ -1,0 +1,183 @@
+//! Bills after a bad release, after retention and after a move.
+
+#[path = "recovery/moves.rs"]
+mod moves;
+#[path = "recovery/program.rs"]
+mod program;
+#[path = "recovery/verify.rs"]
+mod verify;
+
+use streams_testkit::KafkaOptions;
+use streams_tests::acls::{Operation, Resource, deny};
+
+use self::program::{Bill, stop};
+use super::*;
+
+const CONTRADICTION: &str = "was issued for 20.00 USD (20.00 due), but this replay gives 29.00 USD";
+const RESTORE: &str = "streams savepoint restore --replace --apply";
+/// A grant of 1,000 pays for ten periods. The last amount is that of half a period.
+const AGED_DUES: [i64; 15] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 100, 100, 100, 100, 50];
+
+/// Runs a release with a horizon of 35 hours, which rejects a late event for 9.
+fn run_a_bad_release(bill: &Bill<'_>) {
+    bill.send("tokens", [bill.day(8)], 9);
+    bill.cancel(10);
+    bill.serve("--horizon-hours 35", &[20]);
+}
+
+/// Returns a service that has imported 435 days, and the flag with its cut-over. A period costs 20, 50 for seats and 30 for tokens.
+fn aged(kafka: &Kafka) -> (Bill<'_>, String) {
+    let bill = Bill::subscribed(kafka, 435, 20);
+    bill.command(json!({"action": "grant", "id": "g", "amount": 1000, "starts": bill.start}));
+    bill.send("seats", [bill.start], 10);
+    bill.send("tokens", (0..430).map(|day| bill.day(day)), 1);
+    let cutover = format!("--set=log.time.cutover={}", now_ms() + 1);
+    bill.serve(&cutover, &AGED_DUES[..14]);
+    (bill, cutover)
+}
+
+/// Sends the rest of the aged service's last half period.
+fn finish(bill: &Bill<'_>) {
+    bill.send("tokens", (430..435).map(|day| bill.day(day)), 1);
+    bill.cancel(435);
+}
+
+#[test]
+fn a_restore_after_a_bad_release_gives_a_correction() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    bill.serve("", &[]);
+    let saved = bill.save("");
+    run_a_bad_release(&bill);
+    bill.expect(RESTORE, 0, "");
+    bill.expect("", 1, CONTRADICTION);
+    bill.wait_for_empty_group();
+    bill.expect("reconcile --apply", 0, "new correction-1: 9.00 USD");
+    bill.serve("", &[20, 9]);
+    bill.expect(&format!("verify --savepoint {saved}"), 0, "1 equal, 0 different");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_reset_after_a_bad_release_gives_a_correction() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    run_a_bad_release(&bill);
+    bill.expect("reconcile --apply", 2, "nothing to reconcile");
+    bill.expect("streams reset --apply", 0, "Done");
+    bill.expect("reconcile", 0, "new correction-1: 9.00 USD");
+    for flags in ["", "--lenient"] {
+        bill.expect(flags, 1, CONTRADICTION);
+        bill.wait_for_empty_group();
+    }
+    assert_eq!(bill.dues(), [20]);
+
+    // The second kill comes as soon as the correction is in the log, committed or not.
+    let mut killed = bill.start("reconcile --apply");
+    killed
+        .wait_for_line(LIMIT, |line| line.contains("Recomputing"))
+        .unwrap();
+    killed.kill().unwrap();
+    let ends = || bill.kafka.topics().end_offsets(&bill.topic("statements")).unwrap();
+    let (before, mut killed) = (ends(), bill.start("reconcile --apply"));
+    wait_until("the correction", LIMIT, || Ok(ends() != before)).unwrap();
+    killed.kill().unwrap();
+    bill.expect("reconcile --apply", 0, "Start the service");
+
+    bill.send("tokens", [bill.day(9)], 2);
+    bill.serve("", &[20, 9, 2]);
+    bill.expect("verify", 0, "1 equal, 0 different");
+    for flags in ["", "--replay"] {
+        let id = format!("tokens-{}", bill.day(9));
+        bill.expect(&format!("explain acme/{}/correction-2 {flags}", bill.start), 0, &id);
+    }
+    bill.save("");
+    for command in ["streams reset --apply", RESTORE] {
+        bill.expect(command, 0, "");
+        bill.serve("", &[20, 9, 2]);
+    }
+    assert_eq!(bill.kafka.collect(&bill.topic("rejects")).unwrap().len(), 1);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn event_time_order_is_reconciled() {
+    let (bill, order) = (Bill::subscribed(broker(), 70, 20), "--set=processing.order=event_time");
+    let serve = |flags: &str, dues: &[i64]| {
+        let mut running = bill.start(&format!("{order} {flags}"));
+        bill.wait_for_dues(&mut running, dues);
+        stop(running);
+    };
+    for (day, tokens) in [(20, 0), (8, 9), (31, 0)] {
+        bill.send("tokens", [bill.day(day)], tokens);
+    }
+    serve("--horizon-hours 35", &[20]);
+    bill.expect(&format!("{order} streams reset --apply"), 0, "Done");
+    bill.expect(order, 1, CONTRADICTION);
+    bill.wait_for_empty_group();
+    bill.expect(&format!("{order} reconcile --apply"), 0, "new correction-1: 9.00 USD");
+    for (day, tokens) in [(32, 0), (9, 2), (61, 0)] {
+        bill.send("tokens", [bill.day(day)], tokens);
+    }
+    serve("", &[20, 9, 2, 20]);
+    bill.expect(&format!("{order} verify"), 0, "2 equal, 0 different");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_savepoint_replaces_usage_that_has_expired() {
+    let (bill, _) = aged(broker());
+    let saved = bill.save("");
+    bill.cut_usage(316);
+    let reprocess = format!(
+        "streams reprocess --as again-{} --output-suffix -again --apply",
+        bill.id
+    );
+    bill.expect("streams reset --apply", 2, "--accept-missing-history");
+    bill.expect(&reprocess, 2, "--savepoint NAME");
+    bill.expect("streams reset --apply --accept-missing-history", 0, "Done");
+    finish(&bill);
+    bill.expect("", 1, "was issued for 100.00 USD");
+    assert_eq!(bill.dues(), AGED_DUES[..14]);
+
+    bill.wait_for_empty_group();
+    bill.expect(RESTORE, 0, "");
+    bill.serve("", &AGED_DUES);
+    bill.expect("verify", 0, "1 equal, 0 different, 0 not verified");
+    for (day, total) in [(420, "total 50.00"), (390, "total 100.00")] {
+        bill.expect(&format!("explain acme/{}/final --replay", bill.day(day)), 0, total);
+    }
+    for _ in 0..2 {
+        bill.expect(&format!("{reprocess} --savepoint {saved}"), 0, "statements-again: 2");
+    }
+    assert_eq!(bill.statements("statements-again")[1].due, 50.into());
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn only_a_replay_needs_to_read_the_statements() {
+    let options = KafkaOptions::own_broker()
+        .setting(
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        )
+        .setting("allow.everyone.if.no.acl.found", "true");
+    let kafka = Kafka::start(options).unwrap();
+    let mut bill = Bill::subscribed(&kafka, 40, 20);
+    deny(
+        kafka.bootstrap(),
+        Resource::Topic,
+        &bill.topic("statements"),
+        Operation::Read,
+    );
+    let serve = |bill: &Bill<'_>| {
+        let mut running = bill.start("");
+        bill.wait_for_present(&mut running);
+        stop(running);
+    };
+    serve(&bill);
+    serve(&bill);
+    bill.expect("streams reshard --as resharded --apply", 0, "Done");
+    bill.id = "resharded".to_owned();
+    serve(&bill);
+    bill.expect("streams reset --apply", 0, "Done");
+    bill.expect("", 3, "needs Read on that topic");
+}

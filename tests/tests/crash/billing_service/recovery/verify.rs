@@ -1,0 +1,93 @@
+//! `verify` after changes that a replay from the first day does not repeat, and its cost after a year.
+
+use super::program::word_after;
+use super::*;
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_longer_horizon_is_no_difference() {
+    let bill = Bill::subscribed(broker(), 70, 20);
+    bill.send("tokens", [bill.day(29)], 9);
+    bill.serve("", &[20, 20]);
+    let longer = "--horizon-hours 1680";
+    bill.send("tokens", [bill.day(59)], 2);
+    bill.serve("", &[20, 20, 2]);
+    bill.expect(&format!("{longer} verify"), 1, "1 equal, 1 different");
+    bill.serve(longer, &[20, 20, 2]);
+    bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn another_grace_period_is_no_difference() {
+    let (bill, longer) = (Bill::subscribed(broker(), 65, 20), "--grace-hours 240");
+    bill.send("tokens", [bill.day(59)], 9);
+    bill.serve(longer, &[20]);
+    bill.serve("", &[20]);
+    bill.expect("verify", 0, "1 equal, 0 different, 1 not verified");
+    // A command makes the account use the new grace period.
+    bill.command(json!({"action": "grant", "id": "g", "amount": 0}));
+    bill.serve("", &[20, 29]);
+    bill.expect("verify", 0, "2 equal, 0 different");
+    bill.serve(longer, &[20, 29]);
+    bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_replaced_input_is_no_difference() {
+    let ((mut bill, _), flag) = (aged(broker()), "--usage new");
+    let (old, new, id) = (bill.topic("usage"), bill.topic("new"), unique("resharded"));
+    bill.send("tokens", (430..435).map(|day| bill.day(day)), 1);
+    bill.serve("", &AGED_DUES[..14]);
+    broker().create_topic(&new, 2, &[APPEND_TIME]).unwrap();
+    bill.expect(
+        &format!("{flag} streams reshard --as {id} --input {old}={new} --apply"),
+        0,
+        "Done",
+    );
+    (bill.id, bill.usage) = (id, "new");
+    bill.serve(flag, &AGED_DUES[..14]);
+    bill.expect(&format!("{flag} verify"), 1, "0 different, 14 not verified");
+    bill.save(flag);
+    bill.cancel(435);
+    bill.serve(flag, &AGED_DUES);
+    bill.expect(&format!("{flag} verify"), 0, "1 equal, 0 different, 0 not verified");
+}
+
+/// Time passes with the events, because the cut-over is tomorrow.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn the_twelfth_period_costs_about_as_much_as_the_first() {
+    const EVENTS: i64 = 10_000;
+    let bill = Bill::subscribed(broker(), 370, 0);
+    let mut running = bill.start(&format!("--set=log.time.cutover={}", now_ms() + DAY_MS));
+    let mut bill_periods = |periods: std::ops::Range<i64>| {
+        for period in periods.clone() {
+            let time = |event| Time(bill.day(30 * period + 2).0 + event * (28 * DAY_MS / EVENTS));
+            bill.send("tokens", (0..EVENTS).map(time), 1);
+            bill.send("tokens", [bill.day(30 * period + 31)], 0);
+            bill.wait_for_dues(&mut running, &vec![EVENTS; period as usize + 1]);
+        }
+    };
+    let measure = || {
+        let output = bill.expect(
+            &format!("verify --since {}", Time(now_ms())),
+            0,
+            ": 1 equal, 0 different",
+        );
+        ["Recomputing ", "CPU ticks "].map(|name| word_after(&output, name).parse::<u64>().unwrap())
+    };
+    bill_periods(0..1);
+    let first = measure();
+    bill_periods(1..11);
+    bill.save("");
+    bill_periods(11..12);
+    let twelfth = measure();
+    println!("offsets and CPU ticks: {first:?} for the first period, {twelfth:?} for the twelfth");
+    assert!(
+        twelfth[0] <= first[0] && twelfth[1] <= 3 * first[1],
+        "{first:?}, {twelfth:?}"
+    );
+    stop(running);
+}
