@@ -71,7 +71,7 @@ impl Service {
         let config = StreamsConfig::new(&self.id, self.kafka().bootstrap()).state_dir(self.state.path());
         SETTINGS
             .iter()
-            .fold(config, |config, (key, value)| config.property(*key, *value).unwrap())
+            .fold(config, |config, (key, value)| config.property(key, value).unwrap())
     }
 
     pub(super) fn topology(&self) -> Topology {
