@@ -105,17 +105,19 @@ pub(crate) fn run(
             )
         }
         Command::List => list(&savepoints),
-        Command::Check { name } => match savepoints.check(&name_or_newest(name.as_deref(), &savepoints)?, progress) {
-            Ok(info) => Report::of(
-                &json!({ "savepoint": info }),
-                format!("Intact: {}.", summary(&info)),
-                true,
-            ),
-            Err(error @ SavepointError::Damaged { .. }) => {
-                Report::of(&json!({ "damage": error.to_string() }), error.to_string(), false)
+        Command::Check { name } => {
+            match name_or_newest(name.as_deref(), &savepoints).and_then(|name| savepoints.check(&name, progress)) {
+                Ok(info) => Report::of(
+                    &json!({ "savepoint": info }),
+                    format!("Intact: {}.", summary(&info)),
+                    true,
+                ),
+                Err(error @ SavepointError::Damaged { .. }) => {
+                    Report::of(&json!({ "damage": error.to_string() }), error.to_string(), false)
+                }
+                Err(error) => Err(error.into()),
             }
-            Err(error) => Err(error.into()),
-        },
+        }
         Command::Prune { keep, apply } => {
             let names = if *apply {
                 savepoints.prune(keep.get(), progress)?
@@ -140,7 +142,7 @@ pub(crate) fn run(
     }
 }
 
-fn name_or_newest(name: Option<&str>, savepoints: &Savepoints) -> Result<String, Failure> {
+fn name_or_newest(name: Option<&str>, savepoints: &Savepoints) -> Result<String, SavepointError> {
     match name {
         // A shell completes a directory's name with a slash.
         Some(name) => Ok(name.trim_end_matches('/').to_owned()),
@@ -153,10 +155,10 @@ fn list(savepoints: &Savepoints) -> Result<Report, Failure> {
     unusable.retain(|name| complete.iter().all(|info| info.name != *name));
     let mut rows = Vec::new();
     for info in &complete {
-        let kind = if info.kind == SavepointKind::Replaced {
-            "replaced state"
-        } else {
-            "regular"
+        let kind = match info.kind {
+            SavepointKind::Replaced => "replaced state",
+            SavepointKind::Superseded => "superseded",
+            _ => "regular",
         };
         rows.push([
             info.name.clone(),

@@ -3,6 +3,7 @@
 //! ```text
 //! <application.id>/<name>/000000.lz4   the chunks
 //! <application.id>/<name>/index        written last, and deleted first
+//! <application.id>/<name>/superseded   empty; see `SavepointKind::Superseded`
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +17,7 @@ use super::{Progress, Result, SavepointError, chunks};
 use crate::BoxError;
 
 const INDEX: &str = "index";
+const SUPERSEDED: &str = "superseded";
 /// A name is the time at which saving began, in this format, then a dash and random digits.
 const NAME_FORMAT: &str = "%Y%m%dT%H%M%SZ";
 /// How long before the newest savepoint an incomplete one must have begun to count as abandoned, in milliseconds.
@@ -46,6 +48,8 @@ pub enum SavepointKind {
     Regular,
     /// It has the state that a restore has replaced. It is never pruned.
     Replaced,
+    /// It was regular until a restore went back to an earlier one, for example because it is from a bad release.
+    Superseded,
 }
 
 /// A complete savepoint.
@@ -107,7 +111,12 @@ impl Savepoints {
         let mut complete = Vec::new();
         for name in self.names()? {
             match self.index(&name) {
-                Ok(index) => complete.push(SavepointInfo::of(&name, &index)),
+                Ok(mut index) => {
+                    if self.get(&name, SUPERSEDED)?.is_some() {
+                        index.kind = SavepointKind::Superseded;
+                    }
+                    complete.push(SavepointInfo::of(&name, &index));
+                }
                 Err(SavepointError::Damaged { .. } | SavepointError::NotFound(_)) => {}
                 Err(error) => return Err(error),
             }
@@ -127,9 +136,16 @@ impl Savepoints {
         Ok(names)
     }
 
-    /// Returns the newest complete savepoint that is [regular](SavepointKind::Regular).
+    /// Returns the newest complete savepoint that is [regular](SavepointKind::Regular). Fails if a later one has a damaged index.
     pub fn newest(&self) -> Result<SavepointInfo> {
         let newest = self.regular()?.pop();
+        for name in self.names()? {
+            if begun_ms(&name) >= newest.as_ref().and_then(|newest| begun_ms(&newest.name))
+                && self.get(&name, INDEX)?.is_some()
+            {
+                self.index(&name)?;
+            }
+        }
         newest.ok_or_else(|| SavepointError::NotFound(format!("of {}", self.application_id)))
     }
 
@@ -142,10 +158,15 @@ impl Savepoints {
 
     /// Returns the savepoints that [`prune`](Self::prune) would remove.
     pub fn prunable(&self, keep: usize) -> Result<Vec<String>> {
-        let mut regular = self.regular()?;
-        let newest_ms = regular.last().map_or(0, |newest| newest.time_ms);
-        regular.truncate(regular.len().saturating_sub(keep.max(1)));
-        let mut names = Vec::from_iter(regular.into_iter().map(|info| info.name));
+        let regular = self.regular()?;
+        let [newest_ms, oldest_kept_ms] =
+            [1, keep.max(1)].map(|count| regular.iter().nth_back(count - 1).map_or(0, |info| info.time_ms));
+        let mut names = Vec::new();
+        for info in self.list()? {
+            if info.time_ms < oldest_kept_ms && info.kind != SavepointKind::Replaced {
+                names.push(info.name);
+            }
+        }
         for name in self.names()? {
             if begun_ms(&name) < Some(newest_ms - ABANDONED_MS) && self.get(&name, INDEX)?.is_none() {
                 names.push(name);
@@ -154,7 +175,7 @@ impl Savepoints {
         Ok(names)
     }
 
-    /// Keeps the newest `keep` regular savepoints, at least one, and removes the others. Also removes incomplete ones that began a
+    /// Keeps the newest `keep` regular savepoints, at least one, and removes the older ones. Also removes incomplete ones that began a
     /// day before the newest. Nothing is removed unless the newest passes its [`check`](Self::check). Returns the removed names.
     pub fn prune(&self, keep: usize, progress: impl FnMut(&Progress)) -> Result<Vec<String>> {
         let names = self.prunable(keep)?;
@@ -171,6 +192,15 @@ impl Savepoints {
     pub fn remove(&self, name: &str) -> Result<()> {
         self.require(name)?;
         self.discard(name)
+    }
+
+    /// Records that the application goes back to this savepoint, so that no later one is restored by default.
+    pub(super) fn supersede_after(&self, name: &str, time_ms: i64) -> Result<()> {
+        for later in self.regular()?.iter().filter(|info| info.time_ms > time_ms) {
+            self.put(&later.name, SUPERSEDED, Vec::new())?;
+        }
+        let own_mark = format!("{}/{SUPERSEDED}", self.directory(name));
+        self.storage.delete(&own_mark).map_err(SavepointError::Storage)
     }
 
     pub(super) fn discard(&self, name: &str) -> Result<()> {

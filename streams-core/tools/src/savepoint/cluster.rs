@@ -71,6 +71,8 @@ impl ClusterTopic {
 pub struct ClusterGroup {
     /// A description of each member.
     pub members: Vec<String>,
+    /// Whether it is a streams group, which rejects any other topology.
+    pub has_topology: bool,
     /// The committed offsets. Without members, none is pending.
     pub offsets: BTreeMap<TopicPartition, GroupOffset>,
 }

@@ -10,7 +10,9 @@ use crate::topology::{InternalTopicDefaults, LockedTopic, Topology, TopologyErro
 #[derive(Clone)]
 pub struct Layout {
     pub(super) application_id: String,
+    /// With the topics that its patterns match now, and as it is declared.
     pub(super) topology: Topology,
+    pub(super) declared: Topology,
     pub(super) lock: TopologyLock,
     pub(super) topics: BTreeMap<String, Role>,
     pub(super) outputs: Vec<String>,
@@ -29,6 +31,7 @@ impl Layout {
         let mut layout = Layout {
             application_id: application_id.to_owned(),
             topology: matched.clone(),
+            declared: topology.clone(),
             lock: TopologyLock::of(topology).map_err(invalid)?,
             topics: BTreeMap::new(),
             outputs: outputs.iter().map(ToString::to_string).collect(),
@@ -102,6 +105,12 @@ impl Layout {
             "another version of {} is deployed; create the savepoint with that version's binary. The differences are {report}",
             self.application_id
         )))
+    }
+
+    /// Returns whether any store has a changelog of its own.
+    #[must_use]
+    pub fn has_changelogs(&self) -> bool {
+        !self.lock.changelogs().is_empty()
     }
 
     pub(super) fn changelog_of(&self, store: &str) -> String {

@@ -233,12 +233,13 @@ impl<'r> RestorePlan<'r> {
             self.current = self.target.clone().with_version(deployed.clone());
         }
         for (at, committed) in &self.group.offsets {
-            if crate::topology::is_repartition_name(&self.target.application_id, &at.topic) {
-                self.current
-                    .topics
-                    .entry(at.topic.to_string())
-                    .or_insert(Role::Repartition);
-            }
+            let is_internal = crate::topology::is_repartition_name(&self.target.application_id, &at.topic);
+            let role = if is_internal {
+                Role::Repartition
+            } else {
+                Role::PLAIN_INPUT
+            };
+            self.current.topics.entry(at.topic.to_string()).or_insert(role);
             for mark in CommitMetadata::decode(&committed.metadata)
                 .unwrap_or_default()
                 .changelog_marks()

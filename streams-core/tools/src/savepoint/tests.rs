@@ -231,3 +231,16 @@ fn pruning_keeps_what_may_be_needed() {
     assert_eq!(savepoints.prune(2, |_| {}).unwrap(), names[1..3]);
     assert_eq!(savepoints.names().unwrap(), [&names[..1], &names[3..]].concat());
 }
+
+#[test]
+fn the_default_is_never_superseded_or_older_than_a_damaged_one() {
+    let storage = Arc::new(MemoryStorage::default());
+    let savepoints = Savepoints::new(storage.clone(), "app");
+    let names = [1, 2].map(|day| write(&savepoints, day, Some(SavepointKind::Regular)));
+    for (name, day) in names.iter().zip(1..) {
+        savepoints.supersede_after(name, day * DAY_MS).unwrap();
+        assert_eq!(savepoints.newest().unwrap().name, *name);
+    }
+    storage.put(&format!("app/{}/index", names[1]), Vec::new()).unwrap();
+    assert!(matches!(savepoints.newest(), Err(SavepointError::Damaged { .. })));
+}

@@ -12,6 +12,7 @@ use crate::kafka::admin::{Isolation, OffsetSpec, TopicSpec, own_settings};
 use crate::kafka::at_time::offsets_at;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::{EmptyGroupOutcome, delete_group, offsets_so_far};
+use crate::kafka::mirrored::Mirrored;
 use crate::kafka::transaction_logs::ClusterTransactions;
 use crate::kafka::upgrade::{Clients, Copier, Topics as _, UpgradeError};
 use crate::membership::codec::fetch::BatchHead;
@@ -69,6 +70,18 @@ impl<'c> KafkaCluster<'c> {
         let mut matched = with_cluster_topics(topology, config, listed.iter().map(|(name, _)| &**name));
         matched.time.max_time_ahead_ms = config.effective_max_time_ahead_ms();
         Layout::new(&config.application_id, topology, &matched)
+    }
+
+    /// Fails if the offsets were copied from another cluster, without the state that belongs to them.
+    pub(super) fn refuse_mirror(&mut self) -> Result<()> {
+        let offsets = Vec::from_iter(self.group()?.offsets.into_values());
+        match Mirrored::find(self.clients, &offsets)? {
+            Some(mirrored) => Err(SavepointError::Refused(format!(
+                "{}. Restore a savepoint instead",
+                mirrored.reason()
+            ))),
+            None => Ok(()),
+        }
     }
 
     /// Tells the instances and `streams doctor` the time of the newest savepoint.
@@ -137,7 +150,11 @@ impl SaveCluster for KafkaCluster<'_> {
     }
 
     fn group(&mut self) -> Result<ClusterGroup> {
-        let (members, offsets) = match self.clients.group_now() {
+        let found = self.clients.group_now();
+        let has_topology = found
+            .as_ref()
+            .is_ok_and(|group| matches!(group.kind, crate::upgrade::GroupType::Streams { .. }));
+        let (members, offsets) = match found {
             Ok(group) => (Vec::new(), group.offsets),
             Err(UpgradeError::Live { members, .. }) => (
                 members,
@@ -150,6 +167,7 @@ impl SaveCluster for KafkaCluster<'_> {
             .map(|it| (TopicPartition::new(&*it.topic, it.partition), it));
         Ok(ClusterGroup {
             members,
+            has_topology,
             offsets: offsets.collect(),
         })
     }

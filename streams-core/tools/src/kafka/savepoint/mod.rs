@@ -70,7 +70,7 @@ impl Save {
         self
     }
 
-    /// Creates the savepoint.
+    /// Creates the savepoint, and reads it back.
     ///
     /// # Errors
     /// Fails if the application's state is damaged, no consistent point is found, or a request fails.
@@ -81,10 +81,14 @@ impl Save {
         if let Some(deployed) = clients.deployed_lock()? {
             layout.check_deployed(&deployed)?;
         }
+        if layout.has_changelogs() {
+            cluster.refuse_mirror()?;
+        }
         let stopped = (self.purpose == Purpose::Move)
             .then(|| clients.group_now())
             .transpose()?;
         let mut info = save(&mut cluster, &layout, &self.savepoints, self.purpose, &mut progress)?;
+        self.savepoints.check(&info.name, progress)?;
         if let Some(mut group) = stopped {
             if clients.group_now()?.offsets != group.offsets {
                 return Err(SavepointError::NoCut(

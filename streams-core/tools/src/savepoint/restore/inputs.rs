@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_engine::__private::Reach;
+use streams_core_engine::__private::{Reach, matches_pattern};
 
 use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
@@ -35,7 +35,7 @@ impl RestorePlan<'_> {
             let name = &saved.name;
             match self.existing.get(name).cloned() {
                 Some(found) if self.target.topics.contains_key(name) => self.find_in(cluster, saved, &found, progress)?,
-                _ if self.target.topics.contains_key(name) => self.blockers.push(format!(
+                _ if self.target.topics.contains_key(name) || matches_pattern(&self.target.declared, name) => self.blockers.push(format!(
                     "the input {name} does not exist. Mirror it or, if it is lost, create it and pass --new-input {name}"
                 )),
                 _ => self.notes.push(format!("The application no longer reads {name}.")),
@@ -96,6 +96,9 @@ impl RestorePlan<'_> {
             self.notes.push(format!(
                 "{name} has gained partitions, so the application may need `streams reshard`."
             ));
+        }
+        if is_original && decision == Some(&InputStart::Beginning) {
+            self.blockers.push(format!("{name} is the original topic, whose records would be counted twice. Remove --new-input, or check --bootstrap"));
         }
         if !is_original && decision.is_none() {
             self.check_copy_is_complete(saved, found);

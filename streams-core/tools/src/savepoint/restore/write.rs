@@ -1,7 +1,7 @@
 //! Replaces an application's state. In this order, it can be killed at any point and run again:
 //!
 //! 1. Keep the present state as a savepoint.
-//! 2. Replace the group by one whose offsets say that a restore is unfinished. No instance starts on those.
+//! 2. Commit offsets which say that a restore is unfinished. No instance starts on those.
 //! 3. Recreate the internal topics, and write the records.
 //! 4. Commit the real offsets, those of the inputs last.
 
@@ -89,7 +89,14 @@ impl RestorePlan<'_> {
         let mut report = self.report();
         if self.has_state {
             let own = self.savepoints.of(&self.target.application_id);
-            report.replaced = Some(save(cluster, &self.current, &own, Purpose::Replace, progress)?.name);
+            let kept = save(cluster, &self.current, &own, Purpose::Replace, progress).map_err(|error| {
+                SavepointError::Refused(format!(
+                    "cannot keep the present state, so nothing was changed: {error}. If a transaction hangs, run `streams txn \
+                     repair`. A restore to a new id with --as does not read that state"
+                ))
+            })?;
+            report.replaced = Some(kept.name);
+            own.supersede_after(self.name, self.index.time_ms)?;
         }
         if cluster.group()? != self.group {
             let refusal = "an instance or another command has run; make sure that none does, and try again";
@@ -103,16 +110,19 @@ impl RestorePlan<'_> {
 
     fn replace_state(&mut self, cluster: &mut dyn RestoreCluster, progress: OnProgress<'_>) -> Result<()> {
         let restored_ms = self.next_restore_ms(cluster.now_ms());
-        if !self.is_resumed() {
-            // A streams group keeps its topology, and any group the offsets of topics that the savepoint does not know.
-            cluster.delete_group()?;
-        }
         let markers = self.markers(restored_ms)?;
         cluster.commit(&markers)?;
         for name in self.current_internal_topics() {
             if !self.created.contains_key(name) {
                 cluster.delete(name)?;
             }
+        }
+        let group = cluster.group()?;
+        let is_restored = |at: &TopicPartition| self.starts.contains_key(at) || self.created.contains_key(&*at.topic);
+        if group.has_topology || !group.offsets.keys().all(is_restored) {
+            // For a moment, only the guards against lost offsets keep an instance from starting.
+            cluster.delete_group()?;
+            cluster.commit(&markers)?;
         }
         for (name, settings) in &self.created {
             cluster.recreate(name, settings)?;
@@ -152,11 +162,10 @@ impl RestorePlan<'_> {
         let mut markers = self.offsets(&Written::default(), restored_ms)?;
         markers.retain(|marker| !self.created.contains_key(&marker.topic));
         for marker in &mut markers {
-            let mut metadata = CommitMetadata::default();
+            // The entries about the whole application stay, because a reset may follow instead of a second attempt.
+            let mut metadata = metadata_of(&marker.metadata);
+            metadata.entries.retain(|name, _| name.ends_with(':'));
             metadata.retire(UNFINISHED_RESTORE);
-            if let Some(marks) = RestoreMarks::of(&metadata_of(&marker.metadata)) {
-                marks.add_to(&mut metadata);
-            }
             for (name, role) in self
                 .current
                 .topics
@@ -282,6 +291,11 @@ impl RestorePlan<'_> {
                     }
                     self.marks(&at, &saved, restored_ms).add_to(metadata);
                     metadata.account_for_stores();
+                    if self.starts.get(&at).is_some_and(|start| !start.is_renumbered) {
+                        for (sink, next_offset) in saved.sink_marks() {
+                            metadata.mark_sink(sink, next_offset);
+                        }
+                    }
                     for mark in saved.changelog_marks() {
                         let changelog = TopicPartition::new(self.target.changelog_of(mark.store), at.partition);
                         if let Some(created) = written.topics.get(&*changelog.topic) {

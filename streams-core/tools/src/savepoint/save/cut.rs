@@ -19,6 +19,7 @@ use streams_core_record::__private::{CommitMarks, Manifest};
 
 use super::follower::{Follower, overtaken};
 use super::{Point, health};
+use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{CopyReader, SavedOffsets, topic_name};
 use crate::membership::codec::fetch::BatchKind;
@@ -47,19 +48,8 @@ pub(super) fn of_running(
             break;
         }
     }
-    let (start, base) = (
-        list_one(cluster, &copy.at, Edge::Start)?,
-        list_one(cluster, &copy.at, Edge::End)?,
-    );
-    let mut copies = CopyReader::default();
-    cluster.read(
-        &Ranges::from([(copy.at.clone(), start..base)]),
-        Reach::Stable,
-        &mut |_, record| {
-            let read = copies.read(record.key.unwrap_or_default(), record.value.unwrap_or_default());
-            read.map_err(SavepointError::unreadable)
-        },
-    )?;
+    let base = list_one(cluster, &copy.at, Edge::End)?;
+    let mut copies = read_copies(cluster, &copy.at, base)?;
     let before = cluster.group()?;
     follower.catch_up(cluster, &before, &mut |_| {})?;
 
@@ -94,6 +84,17 @@ pub(super) fn of_running(
         positions.insert(at, position);
     }
     Ok(Point { time_ms, positions })
+}
+
+/// Reads the copy of the offsets up to `end`.
+pub(super) fn read_copies(cluster: &mut dyn SaveCluster, at: &TopicPartition, end: i64) -> Result<CopyReader> {
+    let ranges = Ranges::from([(at.clone(), list_one(cluster, at, Edge::Start)?..end)]);
+    let mut copies = CopyReader::default();
+    cluster.read(&ranges, Reach::Stable, &mut |_, record| {
+        let read = copies.read(record.key.unwrap_or_default(), record.value.unwrap_or_default());
+        read.map_err(SavepointError::unreadable)
+    })?;
+    Ok(copies)
 }
 
 /// Returns the copy of the offsets, provided that all tasks write their manifests to it.

@@ -14,6 +14,9 @@ use crate::savepoint::{OnProgress, Progress, Result, SavepointError};
 
 /// The number of records between two reports of progress.
 const REPORT_EVERY: i64 = 4_096;
+/// How often a read that has failed is continued, and the pause before that in milliseconds.
+const RESUMPTIONS: usize = 2;
+const PAUSE_MS: u32 = 1_000;
 
 /// A partition whose records are saved.
 pub(super) struct Log<'s> {
@@ -81,6 +84,16 @@ impl<'s> Follower<'s> {
                 log.read = start..start;
             }
             ranges.insert(at.clone(), log.read.end..end);
+        }
+        for _ in 0..RESUMPTIONS {
+            match self.read(cluster, &ranges, progress, |_, _| Ok(true)) {
+                Err(SavepointError::Cluster(error)) => tracing::info!(%error, "a read has failed; continuing it"),
+                result => return result,
+            }
+            cluster.pause(PAUSE_MS);
+            for (range, log) in ranges.values_mut().zip(self.logs.values()) {
+                range.start = log.read.end;
+            }
         }
         self.read(cluster, &ranges, progress, |_, _| Ok(true))
     }

@@ -5,9 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use streams_core_engine::__private::{Missing, Survey};
 use streams_core_record::__private::{MOVED, MetadataKind, UNFINISHED_RESTORE};
 
+use super::cut::read_copies;
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
-use crate::savepoint::cluster::{ClusterGroup, ClusterTopic, Edge, SaveCluster, offset_in, partitions_of};
+use crate::codec::offset_copy::topic_name;
+use crate::savepoint::cluster::{
+    ClusterGroup, ClusterTopic, Edge, Offsets, SaveCluster, list_one, offset_in, partitions_of,
+};
 use crate::savepoint::index::Role;
 use crate::savepoint::layout::Layout;
 use crate::savepoint::{Result, SavepointError};
@@ -15,7 +19,18 @@ use crate::savepoint::{Result, SavepointError};
 /// How long the markers of a commit may take, in milliseconds.
 const MARKERS_MS: i64 = 20_000;
 const PAUSE_MS: u32 = 200;
+const USE_DEPLOYED: &str = "use the deployed version's binary";
 const RESTORE_OFFSETS: &str = "run `streams restore-offsets --apply`, or let the application commit first";
+
+/// What is known about an application, and what is wrong with it.
+struct Inspection<'i> {
+    layout: &'i Layout,
+    group: &'i ClusterGroup,
+    topics: &'i BTreeMap<String, ClusterTopic>,
+    /// The end offsets of all its partitions.
+    ends: Offsets,
+    defects: BTreeSet<String>,
+}
 
 /// Returns each defect with its remedy. Adds what a savepoint cannot vouch for to `notes`.
 pub(super) fn defects(
@@ -30,69 +45,124 @@ pub(super) fn defects(
             "it has no committed offsets; check the application id, {RESTORE_OFFSETS}"
         )]);
     }
-    let mut defects = BTreeSet::new();
-    let mut internal = Vec::new();
-    for (name, role) in &layout.topics {
-        match topics.get(name) {
-            Some(topic) if role.is_internal() => internal.extend(partitions_of(name, topic.settings.partitions)),
-            Some(_) => {}
-            None => drop(defects.insert(format!(
-                "its topic {name} does not exist; use the deployed version's binary"
-            ))),
-        }
+    let partitions = topics
+        .iter()
+        .flat_map(|(name, topic)| partitions_of(name, topic.settings.partitions));
+    let mut inspection = Inspection {
+        layout,
+        group,
+        topics,
+        ends: cluster.list(&Vec::from_iter(partitions), Edge::End)?,
+        defects: BTreeSet::new(),
+    };
+    for name in layout.topics.keys().filter(|name| !topics.contains_key(*name)) {
+        inspection
+            .defects
+            .insert(format!("its topic {name} does not exist; {USE_DEPLOYED}"));
     }
-    let ends = cluster.list(&internal, Edge::End)?;
-    let mut unread = BTreeSet::new();
-    for (at, committed) in &group.offsets {
-        if !layout.topics.contains_key(&*at.topic) {
-            unread.insert(format!(
-                "The offsets of {} are not saved, because the topology does not read it.",
-                at.topic
-            ));
-            continue;
-        }
-        if MetadataKind::of(&committed.metadata) != MetadataKind::Readable {
-            let topic = &at.topic;
-            defects.insert(format!(
-                "an offset of {topic} has no usable metadata; {RESTORE_OFFSETS}"
+    for topic in BTreeSet::from_iter(group.offsets.keys().map(|at| &*at.topic)) {
+        if layout.topics.contains_key(topic) {
+            inspection.check_metadata(cluster, topic)?;
+        } else {
+            notes.push(format!(
+                "The offsets of {topic} are not saved, because the topology does not read it."
             ));
         }
-        let metadata = CommitMetadata::decode(&committed.metadata).unwrap_or_default();
-        defects.extend(match metadata.successor() {
-            None | Some(MOVED) => None,
-            Some(UNFINISHED_RESTORE) => Some("a restore has not finished; run it again".to_owned()),
-            Some(successor) => Some(format!("it is retired; save {successor} instead")),
-        });
-        for mark in metadata.changelog_marks() {
-            let changelog = layout.changelog_of(mark.store);
-            let end = offset_in(&ends, &TopicPartition::new(&*changelog, at.partition));
-            if !layout.topics.contains_key(&changelog) {
-                let store = mark.store;
-                defects.insert(format!(
-                    "this topology lacks its store {store}; use the deployed version's binary"
-                ));
-            } else if mark.is_of_another_topic(topics.get(&changelog).map(|topic| topic.id)) || end < mark.end {
-                defects.insert(format!(
-                    "{changelog} has lost committed rows; restore an earlier savepoint"
-                ));
-            }
-        }
     }
-    notes.extend(unread);
     if group.members.is_empty() {
-        internal.retain(|at| layout.topics.get(&*at.topic) == Some(&Role::Repartition));
-        for (at, start) in cluster.list(&internal, Edge::Start)? {
-            if start > group.offsets.get(&at).map_or(0, |committed| committed.offset) {
-                defects.insert(format!("{} was purged beyond its offset; {RESTORE_OFFSETS}", at.topic));
-            }
-        }
+        inspection.check_offsets(cluster)?;
         if let Some(survey) = settled_survey(cluster, i64::MAX)? {
-            defects.extend(repair_needed(&survey, i64::MAX));
+            inspection.defects.extend(repair_needed(&survey, i64::MAX));
             let unchecked = survey.skipped().into_keys().chain(survey.unknown());
             notes.extend(unchecked.map(|what| format!("A torn commit would have gone unnoticed in {what}.")));
         }
     }
-    Ok(defects.into_iter().collect())
+    Ok(inspection.defects.into_iter().collect())
+}
+
+impl Inspection<'_> {
+    /// Compares the metadata of a topic's offsets with the changelogs.
+    fn check_metadata(&mut self, cluster: &mut dyn SaveCluster, topic: &str) -> Result<()> {
+        let offsets = Vec::from_iter(self.group.offsets.values().filter(|committed| committed.topic == topic));
+        let mut unknown_changelogs = BTreeMap::<String, usize>::new();
+        for committed in &offsets {
+            if MetadataKind::of(&committed.metadata) == MetadataKind::Damaged {
+                self.defects
+                    .insert(format!("an offset of {topic} has damaged metadata; {RESTORE_OFFSETS}"));
+            }
+            let metadata = CommitMetadata::decode(&committed.metadata).unwrap_or_default();
+            self.defects.extend(match metadata.successor() {
+                None | Some(MOVED) => None,
+                Some(UNFINISHED_RESTORE) => Some("a restore has not finished; run it again".to_owned()),
+                Some(successor) => Some(format!("it is retired; save {successor} instead")),
+            });
+            for mark in metadata.changelog_marks() {
+                let changelog = self.layout.changelog_of(mark.store);
+                let end = offset_in(&self.ends, &TopicPartition::new(&*changelog, committed.partition));
+                match self.topics.get(&changelog) {
+                    Some(found) if mark.is_of_another_topic(Some(found.id)) || end < mark.end => {
+                        self.defects.insert(format!(
+                            "{changelog} has lost committed rows; restore an earlier savepoint"
+                        ));
+                    }
+                    Some(_) => {}
+                    None => *unknown_changelogs.entry(changelog).or_default() += 1,
+                }
+            }
+        }
+        // An idle task still has the mark of a store that was dropped.
+        for (changelog, marks) in unknown_changelogs {
+            if marks == offsets.len() && !cluster.describe(&[&changelog])?.is_empty() {
+                self.defects.insert(format!(
+                    "this topology lacks the store of {changelog}; {USE_DEPLOYED}, or delete that topic"
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds offsets of a stopped application that were lost, or set by another program.
+    fn check_offsets(&mut self, cluster: &mut dyn SaveCluster) -> Result<()> {
+        let role_of = |at: &TopicPartition| self.layout.topics.get(&*at.topic);
+        let read = Vec::from_iter(
+            self.ends
+                .keys()
+                .filter(|at| role_of(at).is_some_and(Role::is_read))
+                .cloned(),
+        );
+        let mut doubtful = Vec::new();
+        for (at, start) in cluster.list(&read, Edge::Start)? {
+            let committed = self.group.offsets.get(&at);
+            if role_of(&at) == Some(&Role::Repartition) && start > committed.map_or(0, |committed| committed.offset) {
+                self.defects
+                    .insert(format!("{} was purged beyond its offset; {RESTORE_OFFSETS}", at.topic));
+            }
+            let is_own =
+                committed.is_some_and(|committed| MetadataKind::of(&committed.metadata) == MetadataKind::Readable);
+            if !is_own && offset_in(&self.ends, &at) > 0 {
+                doubtful.push(at);
+            }
+        }
+        let copy = TopicPartition::new(topic_name(&self.layout.application_id), 0);
+        if doubtful.is_empty() || cluster.describe(&[&copy.topic])?.is_empty() {
+            // Without transactions, an application with internal topics commits all its offsets before it processes.
+            let has_state = self.layout.topics.values().any(Role::is_internal);
+            doubtful.retain(|at| has_state && !self.group.offsets.contains_key(at));
+        } else {
+            let end = list_one(cluster, &copy, Edge::Stable)?;
+            let copies = read_copies(cluster, &copy, end)?
+                .finish()
+                .map_err(SavepointError::unreadable)?;
+            doubtful.retain(|at| copies.get(at).is_some_and(|saved| saved.processed_to() > 0));
+        }
+        for at in doubtful {
+            self.defects.insert(format!(
+                "an offset of {} was lost or set manually; {RESTORE_OFFSETS}",
+                at.topic
+            ));
+        }
+        Ok(())
+    }
 }
 
 /// Probes the latest transactions, and gives those below a position time to get their markers.
