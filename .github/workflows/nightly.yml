@@ -18,7 +18,7 @@ jobs:
         # Every stage except billing-year, prebuilt-rocksdb and s3, which need data or programs that the image lacks.
         stages:
           - properties features docs msrv advisories sbom fuzz
-          - simulator seeds seeds-classic differential
+          - simulator seeds seeds-classic seeds-savepoints differential
           - ledger
           - mutants
           - chaos log-time release-upgrade

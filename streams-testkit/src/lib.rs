@@ -102,7 +102,7 @@ pub use error::{Error, Result};
 #[cfg(feature = "kafka")]
 pub use freeze::{freeze, thaw};
 #[cfg(feature = "kafka")]
-pub use kafka::{BOOTSTRAP_VARIABLE, Kafka, KafkaCluster, KafkaOptions, Listener, Profile};
+pub use kafka::{BOOTSTRAP_VARIABLE, Kafka, KafkaCluster, KafkaOptions, Listener, Mirror, Profile};
 #[cfg(feature = "kafka")]
 pub use produce::{NewRecord, Transaction};
 #[cfg(feature = "kafka")]

@@ -92,6 +92,8 @@ mod restores;
 mod rolling;
 #[path = "crash/runbooks.rs"]
 mod runbooks;
+#[path = "crash/savepoints.rs"]
+mod savepoints;
 #[path = "crash/scrape.rs"]
 mod scrape;
 #[path = "crash/shipping.rs"]

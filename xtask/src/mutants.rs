@@ -8,6 +8,7 @@ mod list;
 mod log_time;
 mod order;
 mod repair;
+mod savepoints;
 mod warm_ups;
 
 use std::path::PathBuf;
@@ -41,6 +42,7 @@ fn all() -> impl Iterator<Item = &'static Mutant> {
         .chain(&warm_ups::WARM_UPS)
         .chain(&commit_checks::COMMIT_CHECKS)
         .chain(&repair::REPAIR)
+        .chain(&savepoints::SAVEPOINTS)
 }
 
 fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
@@ -178,6 +180,8 @@ impl Copy {
             arguments.extend(["--topology", "logged-*"].map(str::to_owned));
         } else if is_among(&warm_ups::WARM_UPS, mutant) {
             arguments.extend(["--topology", "count", "--classic"].map(str::to_owned));
+        } else if is_among(&savepoints::SAVEPOINTS, mutant) {
+            arguments.extend(["--topology", "ordered-live", "--savepoints"].map(str::to_owned));
         } else if is_of_commit_checks(mutant) {
             arguments.extend(["--topology", "count"].map(str::to_owned));
         }

@@ -60,6 +60,8 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(Stage::cargo("seeds", simulate::optimized_call(&seeds)));
     let classic = ["--seeds", "3000", "--classic"].map(str::to_owned);
     stages.push(Stage::cargo("seeds-classic", simulate::optimized_call(&classic)));
+    let savepoints = ["--seeds", "3400", "--savepoints"].map(str::to_owned);
+    stages.push(Stage::cargo("seeds-savepoints", simulate::optimized_call(&savepoints)));
     stages.push(Stage::check("mutants", mutants));
     let histories = Invocation::new(["test", "-p", "streams-metering", "--test", "metering"]);
     let histories = histories.args(["--config", "profile.dev.opt-level=3"]);

@@ -7,6 +7,7 @@ mod backfill;
 mod changelog;
 mod metering;
 mod modes;
+mod savepoint;
 
 use anyhow::bail;
 use streams_dsl::StreamsConfig;
@@ -60,7 +61,10 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     };
     if !modes.contains(',') {
         let (topology, config) = prepared(modes, app, output)?;
-        return run(topology, config);
+        return match &*env("SAVEPOINT_JOB", "") {
+            "" => run(topology, config),
+            job => savepoint::run(job, &topology, config),
+        };
     }
     let each = modes.split(',').filter(|mode| !mode.is_empty()).map(|mode| {
         let app = format!("{app}-{mode}");

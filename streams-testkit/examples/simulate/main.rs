@@ -1,8 +1,8 @@
-//! Simulates topologies under faults: `simulate [--seeds N] [--seed S] [--topology NAME] [--classic] [--trace]`.
+//! Simulates topologies under faults: `simulate [--seeds N] [--seed S] [--topology NAME] [--classic] [--savepoints] [--trace]`.
 //!
 //! `--seeds N` runs N seeds starting at S (default 0), rotating through the topologies; `--seed S` without it runs one
 //! seed. Half of the seeds use a classic group, and with `--classic` all do. A NAME that ends with `*`
-//! selects the topologies that start with it.
+//! selects the topologies that start with it. With `--savepoints`, each run loses its cluster and is restored.
 #![allow(clippy::expect_used, missing_docs)]
 
 mod topologies;
@@ -22,11 +22,11 @@ struct Arguments {
     seeds: u64,
     topology: Option<String>,
     classic: bool,
+    savepoints: bool,
     trace: bool,
 }
 
-const USAGE: &str =
-    "usage: cargo xtask simulate [--optimized] [--seeds N] [--seed S] [--topology NAME] [--classic] [--trace]";
+const USAGE: &str = "usage: cargo xtask simulate [--optimized] [--seeds N] [--seed S] [--topology NAME] [--classic] [--savepoints] [--trace]";
 
 fn main() -> ExitCode {
     if std::env::args().any(|word| word == "--help" || word == "-h") {
@@ -44,7 +44,7 @@ fn main() -> ExitCode {
 
 fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, String> {
     let (mut first, mut seeds, mut topology) = (None, None, None);
-    let (mut classic, mut trace) = (false, false);
+    let (mut classic, mut savepoints, mut trace) = (false, false, false);
     while let Some(word) = words.next() {
         let mut value = || words.next().ok_or_else(|| format!("{word} needs a value"));
         let number = |text: String| text.parse::<u64>().map_err(|_| format!("{text} is not a number"));
@@ -53,6 +53,7 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
             "--seeds" => seeds = Some(number(value()?)?),
             "--topology" => topology = Some(value()?),
             "--classic" => classic = true,
+            "--savepoints" => savepoints = true,
             "--trace" => trace = true,
             other => return Err(format!("unknown argument {other}; {USAGE}")),
         }
@@ -63,6 +64,7 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
         seeds: seeds.unwrap_or(default),
         topology,
         classic,
+        savepoints,
         trace,
     })
 }
@@ -90,6 +92,9 @@ fn run_seed(arguments: &Arguments, seed: u64) -> Result<Ran, String> {
     if arguments.classic {
         simulation = simulation.classic_group();
     }
+    if arguments.savepoints {
+        simulation = topologies::with_recovery(entry.name, simulation);
+    }
     if arguments.trace {
         for line in simulation.trace(seed)? {
             println!("{line}");
@@ -99,8 +104,9 @@ fn run_seed(arguments: &Arguments, seed: u64) -> Result<Ran, String> {
     let report = simulation.run(seed..seed + 1).map_err(|failure| {
         let name = entry.name;
         let classic = if arguments.classic { " --classic" } else { "" };
+        let savepoints = if arguments.savepoints { " --savepoints" } else { "" };
         format!(
-            "topology {name}: {failure}\nto reproduce: cargo xtask simulate --seed {seed} --topology {name}{classic}"
+            "topology {name}: {failure}\nto reproduce: cargo xtask simulate --seed {seed} --topology {name}{classic}{savepoints}"
         )
     })?;
     Ok((entry.name, report, started.elapsed()))

@@ -456,3 +456,13 @@ fn broken_records(rng: &mut Seeded) -> Simulation {
         .harmless(broken)
         .continue_on_errors()
 }
+
+/// Makes each run of a topology lose its cluster, and continue from a savepoint.
+pub(crate) fn with_recovery(name: &str, simulation: Simulation) -> Simulation {
+    use streams_testkit::simulate::Recovery;
+    match name {
+        // Their results contain the offsets of input records.
+        "event-ids" | "logged-metering" => simulation.recovery(Recovery::SameInputs),
+        _ => simulation.recovery(Recovery::Mirror),
+    }
+}

@@ -56,7 +56,7 @@ impl Distribution {
     pub(super) fn locate(version: &str) -> Result<Self> {
         match std::env::var_os("KAFKA_HOME").filter(|home| !home.is_empty()) {
             Some(home) => Self::from_home(Path::new(&home)),
-            None => Self::from_dir(&cached_jars(&wanted_version(version)?)?).map_err(Error::Usage),
+            None => Self::from_dir(&cached_jars("kafka", &wanted_version(version)?, POM)?).map_err(Error::Usage),
         }
     }
 
@@ -122,9 +122,14 @@ pub(super) fn cache_root() -> Result<PathBuf> {
     Ok(base.join("kafka-streams-rust"))
 }
 
+/// Returns the directory with the jars of MirrorMaker 2.
+pub(super) fn mirror_jars() -> Result<PathBuf> {
+    cached_jars("mirror", "4.3.1", &POM.replace("kafka_2.13", "connect-mirror"))
+}
+
 /// Returns the directory with the jars, and fetches them if necessary.
-fn cached_jars(version: &str) -> Result<PathBuf> {
-    let root = cache_root()?.join(format!("kafka-{version}"));
+fn cached_jars(name: &str, version: &str, pom: &str) -> Result<PathBuf> {
+    let root = cache_root()?.join(format!("{name}-{version}"));
     let libs = root.join("libs");
     if libs.is_dir() {
         return Ok(libs);
@@ -132,13 +137,13 @@ fn cached_jars(version: &str) -> Result<PathBuf> {
     let _lock = Lock::take(&root.join("fetch.lock"))?;
     // Another process may have fetched them while this one waited for the lock.
     if !libs.is_dir() {
-        fetch(version, &root, &libs)?;
+        fetch(version, pom, &root, &libs)?;
     }
     Ok(libs)
 }
 
 /// Fetches into a temporary directory and renames it, so that the result appears atomically.
-fn fetch(version: &str, root: &Path, libs: &Path) -> Result<()> {
+fn fetch(version: &str, template: &str, root: &Path, libs: &Path) -> Result<()> {
     let maven = find_in_path("mvn").ok_or_else(|| Error::MavenMissing {
         version: version.to_owned(),
         cache: libs.to_owned(),
@@ -148,7 +153,7 @@ fn fetch(version: &str, root: &Path, libs: &Path) -> Result<()> {
         .tempdir_in(root)
         .map_err(Error::io("create a directory in", root))?;
     let pom = work.path().join("pom.xml");
-    std::fs::write(&pom, POM.replace(KAFKA_VERSION, version)).map_err(Error::io("write", &pom))?;
+    std::fs::write(&pom, template.replace(KAFKA_VERSION, version)).map_err(Error::io("write", &pom))?;
     tracing::info!(version, "fetching the broker's jars with Maven (first run only)");
     let output = Command::new(&maven)
         .args(["-q", "-B", "-f"])

@@ -6,6 +6,7 @@ mod config;
 mod jars;
 mod java;
 mod listener;
+mod mirror;
 mod ports;
 mod process;
 mod zookeeper;
@@ -20,6 +21,7 @@ use rustix::process::Signal;
 pub use cluster::KafkaCluster;
 pub use config::Profile;
 pub use listener::Listener;
+pub use mirror::Mirror;
 use process::Broker;
 
 use crate::collector::{Collector, Record};

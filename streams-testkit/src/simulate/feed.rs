@@ -72,5 +72,6 @@ impl World<'_> {
             )),
         }
         self.fed += 1;
+        self.count_down_to_savepoint();
     }
 }

@@ -37,6 +37,14 @@ pub(super) struct LogTime {
     calm: oracle::Calm,
 }
 
+impl LogTime {
+    /// Gives a new cluster the clocks of the lost one.
+    pub(super) fn take_clocks(&mut self, old: &LogTime) {
+        self.has_wrong_clocks = old.has_wrong_clocks;
+        self.leader_offsets_ms.clone_from(&old.leader_offsets_ms);
+    }
+}
+
 impl World<'_> {
     /// Chooses the faults that concern log time.
     pub(super) fn draw_log_time_faults(&mut self) {

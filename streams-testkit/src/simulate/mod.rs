@@ -77,6 +77,7 @@ mod report;
 mod restorer;
 mod retention;
 mod run;
+mod savepoint;
 mod scenario;
 mod serve;
 mod trace;
@@ -101,6 +102,7 @@ pub use self::failure::SimulationFailure;
 pub use self::fault_profile::FaultCounts;
 pub use self::laws::Logs;
 pub use self::report::SimulationReport;
+pub use self::savepoint::Recovery;
 pub use self::scenario::{Compare, InputRecord, Phases};
 pub use self::user_faults::UserFaults;
 pub use self::world::START_MS;
@@ -116,6 +118,7 @@ pub struct Simulation {
     compare_of: BTreeMap<String, Compare>,
     guarantee: ProcessingGuarantee,
     is_classic: bool,
+    recovery: Option<Recovery>,
     live_within_ms: Option<i64>,
     start_ms: Option<i64>,
     settle_ms: i64,
@@ -173,6 +176,7 @@ impl Simulation {
             compare_of: BTreeMap::new(),
             guarantee: ProcessingGuarantee::ExactlyOnceV2,
             is_classic: false,
+            recovery: None,
             live_within_ms: None,
             start_ms: None,
             settle_ms: 1_000,
@@ -229,6 +233,14 @@ impl Simulation {
     #[must_use]
     pub fn classic_group(mut self) -> Self {
         self.is_classic = true;
+        self
+    }
+
+    /// Creates a savepoint at a random moment of each run, and continues on a new cluster without the old disks. The results must
+    /// equal those of an uninterrupted run. This has no effect without exactly-once.
+    #[must_use]
+    pub fn recovery(mut self, recovery: Recovery) -> Self {
+        self.recovery = Some(recovery);
         self
     }
 

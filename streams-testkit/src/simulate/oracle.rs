@@ -163,7 +163,8 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
     let partitions = 0..world.broker.partitions(topic).unwrap_or(0);
     let each = partitions.filter_map(|partition| {
         let at = TopicPartition::new(topic, partition);
-        let mut records = world.broker.log(&at)?.with_history().read_committed(0, usize::MAX).0;
+        let mut records = world.trimmed_rows.get(&at).cloned().unwrap_or_default();
+        records.extend(world.broker.log(&at)?.with_history().read_committed(0, usize::MAX).0);
         if world.scenario.outputs.contains(topic) {
             world.repairs.restore_order(&at, &mut records);
         }
@@ -258,11 +259,16 @@ fn is_numbered(spec: &StoreSpec) -> bool {
     with_duplicates || spec.name.ends_with("-Buffer")
 }
 
-/// Clears the input offset in a buffered value, because it depends on the transactions of the input's producers.
-fn without_offset(scenario: &Scenario, value: &mut [u8]) {
-    let buffered = BufferedValue::decode_grace(value);
-    if buffered.is_ok_and(|buffered| scenario.sources.contains(buffered.context.topic.as_str())) {
-        value.iter_mut().skip(8).take(8).for_each(|byte| *byte = 0);
+/// Removes the input offset and its generation from a buffered value. They depend on the input's transactions, and on restores.
+fn without_offset(scenario: &Scenario, value: &mut Vec<u8>) {
+    let Ok(buffered) = BufferedValue::decode_grace(value) else {
+        return;
+    };
+    let stored = buffered.context.topic.clone();
+    let topic = stored.split('@').next().unwrap_or_default();
+    if scenario.sources.contains(topic) {
+        // After the timestamp come the offset, the topic's length and the topic.
+        value.splice(8..20 + stored.len(), topic.bytes());
     }
 }
 

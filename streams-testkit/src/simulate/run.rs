@@ -107,8 +107,8 @@ impl Simulation {
 
     pub(super) fn run_one(&self, scenario: &Scenario, expected: &Written, seed: u64, traced: bool) -> Run {
         let mut profile = FaultProfile::draw(&mut Seeded::new(seed), self.may_cache());
-        if !scenario.is_transactional() {
-            // Detecting these relies on the atomicity of transactions.
+        if !scenario.is_transactional() || self.recovery.is_some() {
+            // Detecting these relies on the atomicity of transactions, and undoing them on the same cluster.
             profile.calamity = None;
         }
         if scenario.is_classic && profile.calamity == Some(FatalFault::IdentityCopied) {
@@ -152,7 +152,21 @@ impl Simulation {
     pub(super) fn finish(&self, mut world: World<'_>, expected: &Written) -> Run {
         world.user_faults.clone_from(&self.user_faults);
         world.arm_user_faults();
-        world.run();
+        match self.recovery.filter(|_| world.scenario.is_transactional()) {
+            Some(recovery) => {
+                world.plan_savepoint();
+                world.run();
+                let mut profile = FaultProfile::draw(&mut world.rng, self.may_cache());
+                (profile.calamity, profile.plot) = (None, None);
+                (profile.at_once, profile.stays_slow) = (world.profile.at_once, false);
+                if self.at_once {
+                    profile.preload_inputs();
+                }
+                world = world.recover(recovery, profile);
+                world.run();
+            }
+            None => world.run(),
+        }
         world.end_user_faults();
         let is_compared = !world.repairs.is_inexact;
         let is_replayed = world.scenario.is_log_time() && world.failure.is_none() && is_compared;

@@ -324,6 +324,29 @@ fn every_topology_passes_under_both_group_protocols() {
 }
 
 #[test]
+fn restored_runs_equal_uninterrupted_ones() {
+    let mut faults = super::FaultCounts::new();
+    for (name, seeds) in [
+        ("chain", 0..12),
+        ("ordered-live", 0..8),
+        ("logged-metering", 0..2),
+        ("reused-table", 0..2),
+    ] {
+        for seed in seeds {
+            let report = topologies::with_recovery(name, entry(name, seed)).run(seed..seed + 1);
+            faults.extend(report.unwrap_or_else(|failure| panic!("{name}: {failure}")).faults);
+        }
+    }
+    for name in [
+        "savepoint of a running application",
+        "restore killed",
+        "restored: records in flight",
+    ] {
+        assert!(faults.contains_key(name), "no run met {name}");
+    }
+}
+
+#[test]
 fn every_kind_of_fault_is_injected_by_some_seed() {
     // On one thread, this test would be the last of a CI run to end.
     let mut faults = std::thread::scope(|scope| {

@@ -65,7 +65,10 @@ impl World<'_> {
         if self.now_ms >= self.profile.until_ms && !self.healed && !self.is_struck() {
             self.heal();
         }
-        if self.scenario.is_log_time() {
+        if let super::savepoint::Backup::Saving = self.backup {
+            // A replay from the cut must not meet the input of a later phase.
+            self.quiet_since_ms = self.now_ms;
+        } else if self.scenario.is_log_time() {
             let is_healthy = self.healed && self.hung_input.is_none() && self.is_settled();
             self.watch_log_time(is_healthy);
             // Timers keep firing for a while after the last record.

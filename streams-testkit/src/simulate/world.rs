@@ -55,6 +55,7 @@ pub(super) enum Event {
     Kill(Key),
     FaultSequence(u32),
     Watch,
+    Save,
     Stray(streams_core::test_driver::ProducerSession, TopicPartition, LogRecord),
 }
 
@@ -103,6 +104,12 @@ pub(super) struct World<'s> {
     pub(super) foreign: Foreign,
     pub(super) markers: super::markers::MarkerFaults,
     pub(super) repairs: super::repair::Repairs,
+    pub(super) backup: super::savepoint::Backup,
+    /// After a restore: the rows that the first cluster had removed from each changelog.
+    pub(super) trimmed_rows: BTreeMap<TopicPartition, Vec<LogRecord>>,
+    /// Whether the senders come from another world, and have their records planned.
+    is_continued: bool,
+    events: u64,
     pub(super) ages: Ages,
     pub(super) harm: Option<Damage>,
     /// Inputs that arrive once the damage is undone.
@@ -180,6 +187,10 @@ impl<'s> World<'s> {
             foreign: Foreign::default(),
             markers: Default::default(),
             repairs: Default::default(),
+            backup: Default::default(),
+            trimmed_rows: BTreeMap::new(),
+            is_continued: false,
+            events: 0,
             ages: Ages::default(),
             harm: None,
             held_back: Vec::new(),
@@ -233,25 +244,51 @@ impl<'s> World<'s> {
             let after_ms = self.random_ms(2_000);
             self.plan_start(instance, after_ms);
         }
-        self.feed_phase();
+        if !self.is_continued {
+            self.feed_phase();
+        }
         self.after(50, Event::Tick);
         self.after(500, Event::Watch);
         self.plan_disruption();
         self.plan_fatal_fault();
         self.plan_sequence();
-        let mut events = 0;
+        self.run_until(i64::MAX);
+    }
+
+    /// Handles the events up to a time, unless the run ends first.
+    pub(super) fn run_until(&mut self, until_ms: i64) {
         while !self.done && self.failure.is_none() {
-            let Some(((at_ms, _), event)) = self.queue.pop_first() else {
-                self.fail("no events are left to simulate".to_owned());
-                return;
+            let Some(next) = self.queue.first_entry() else {
+                return self.fail("no events are left to simulate".to_owned());
             };
-            self.now_ms = at_ms;
+            let (at_ms, _) = *next.key();
+            self.now_ms = at_ms.min(until_ms);
+            if at_ms > until_ms {
+                return;
+            }
+            let event = next.remove();
             self.handle(event);
-            events += 1;
-            if events > MAX_EVENTS {
+            self.events += 1;
+            if self.events > MAX_EVENTS {
                 self.fail(format!("livelock: {MAX_EVENTS} events and not done. {}", self.show()));
             }
         }
+    }
+
+    /// Takes over the time, the senders and the report of a world whose cluster is lost.
+    pub(super) fn continue_after(&mut self, old: &mut World<'_>) {
+        (self.now_ms, self.quiet_since_ms, self.settled_since_ms) = (old.now_ms, old.now_ms, old.now_ms);
+        (self.phase, self.fed, self.is_continued) = (old.phase, old.fed, true);
+        for ((at_ms, _), event) in std::mem::take(&mut old.queue) {
+            if let Event::Feed(..) = event {
+                self.at(at_ms, event);
+            }
+        }
+        self.failure = old.failure.take();
+        self.user_faults = old.user_faults.take();
+        self.log_time.take_clocks(&old.log_time);
+        std::mem::swap(&mut self.profile.counts, &mut old.profile.counts);
+        std::mem::swap(&mut self.trace, &mut old.trace);
     }
 
     pub(super) fn plan_disruption(&mut self) {
@@ -287,6 +324,7 @@ impl<'s> World<'s> {
             Event::Kill(key) => self.disrupt(super::disruption::Disruption::CrashOf(key)),
             Event::FaultSequence(step) => self.play(step),
             Event::Watch => self.watch(),
+            Event::Save => self.save(),
             Event::Stray(session, topic_partition, record) => {
                 let taken = self.broker.send_late(&session, &topic_partition, record);
                 self.note(|| format!("a late record for {topic_partition}: {taken:?}"));

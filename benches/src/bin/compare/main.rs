@@ -19,6 +19,7 @@ mod report;
 mod restore;
 mod rounds;
 mod run;
+mod savepoint;
 mod suites;
 
 use anyhow::{Result, ensure};
@@ -50,6 +51,7 @@ fn main() -> Result<()> {
             Suite::Ids => restore::ids(&bench).map(|()| Vec::new())?,
             Suite::Ledger => ledger::measure(&bench).map(|()| Vec::new())?,
             Suite::Restore => restore::sums(&bench).map(|()| Vec::new())?,
+            Suite::Savepoint => savepoint::measure(&bench).map(|()| Vec::new())?,
             Suite::Latency => latency::measure(&bench).map(|()| Vec::new())?,
             Suite::Backfill => run::backfill(&bench).map(|()| Vec::new())?,
             Suite::Network => network::measure(&bench).map(|()| Vec::new())?,

@@ -42,6 +42,8 @@ pub(crate) enum Suite {
     Ledger,
     /// A restore of 10 million keys into an empty directory
     Restore,
+    /// Savepoints of 1 and 10 million keys against a restore from the changelog, and the wait for alerts meanwhile
+    Savepoint,
     /// Latency at 5,000 records per second
     Latency,
     /// Bounded runs, with and without ordering

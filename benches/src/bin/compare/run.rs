@@ -120,13 +120,19 @@ impl<'a> Run<'a> {
 
     /// Starts an instance with this state directory and these additional variables. Its log is next to the directory.
     pub(crate) fn start_in(&self, state: &Path, variables: &[(&str, &str)]) -> Result<Process> {
+        let mut command = self.command(state)?;
+        Process::start(command.envs(variables.iter().copied()), &state.with_extension("log"))
+    }
+
+    /// Returns the command of an instance with this state directory.
+    pub(crate) fn command(&self, state: &Path) -> Result<std::process::Command> {
         let (entry, input) = (self.entry, &self.generator);
         let mut command = self.bench.command(&entry.program, entry.mode)?;
         command.args(["run", entry.mode, &self.id, &input.input, &self.output]);
         command.arg(entry.threads.to_string()).arg(&input.second);
         command.env("STATE_DIR", state).env("EXTRA", entry.settings.join(","));
-        command.envs(entry.variables.clone()).envs(variables.iter().copied());
-        Process::start(&mut command, &state.with_extension("log"))
+        command.envs(entry.variables.clone());
+        Ok(command)
     }
 
     pub(crate) fn process(&mut self) -> Result<&mut Process> {

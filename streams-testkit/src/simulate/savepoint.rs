@@ -1,0 +1,338 @@
+//! An operator who saves the application at a random moment, loses the cluster and all disks, and restores it on a new one.
+//!
+//! The new cluster starts with the outputs from before the cut. Its run must then end like one that was never interrupted.
+
+mod cluster;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use streams_core::__private::{Manifest, MemoryTransactions, Reach, TransactionLogs as _, UNFINISHED_RESTORE};
+use streams_core::TopicPartition;
+use streams_core::codec::{CommitMetadata, offset_copy};
+use streams_core::savepoint::__private::{
+    InputStart, Layout, MemoryStorage, Purpose, RestoreOptions, RestorePlan, save,
+};
+use streams_core::savepoint::{SavepointError, Savepoints};
+use streams_core::test_driver::{Log, LogRecord};
+
+use super::fault_profile::FaultProfile;
+use super::scenario::APPLICATION_ID;
+use super::world::{Event, World};
+use cluster::{Application, SimulatedCluster, batches};
+
+/// What is left of the inputs after the loss of the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Recovery {
+    /// The topics themselves. Choose this if results contain the offsets of input records.
+    SameInputs,
+    /// A mirror of their committed records, with other offsets.
+    Mirror,
+}
+
+/// How far the operator has come.
+#[derive(Default)]
+pub(super) enum Backup {
+    #[default]
+    None,
+    /// Saving begins after this many more input records.
+    Planned(u64),
+    Saving,
+    Saved(Saved),
+}
+
+pub(super) struct Saved {
+    savepoints: Savepoints,
+    name: String,
+    /// The end of the manifests that it includes.
+    cut: i64,
+}
+
+fn copy_partition() -> TopicPartition {
+    TopicPartition::new(offset_copy::topic_name(APPLICATION_ID), 0)
+}
+
+impl<'s> World<'s> {
+    pub(super) fn plan_savepoint(&mut self) {
+        let inputs = self.phases.iter().map(Vec::len).sum::<usize>() as u64;
+        self.backup = Backup::Planned(self.rng.below(inputs + 1));
+        self.count_down_to_savepoint();
+    }
+
+    pub(super) fn count_down_to_savepoint(&mut self) {
+        match self.backup {
+            Backup::Planned(0) => {
+                self.backup = Backup::Saving;
+                self.after(0, Event::Save);
+            }
+            Backup::Planned(left) => self.backup = Backup::Planned(left - 1),
+            _ => {}
+        }
+    }
+
+    fn layout(&self) -> Result<Layout, SavepointError> {
+        Layout::new(APPLICATION_ID, &self.scenario.topology, &self.scenario.topology)
+    }
+
+    /// Tries to create the savepoint, and ends this world if that succeeds.
+    pub(super) fn save(&mut self) {
+        let retry_ms = 20 + self.random_ms(300);
+        if self
+            .source_partitions()
+            .iter()
+            .all(|at| self.broker.committed(at).is_none())
+        {
+            return self.after(retry_ms, Event::Save);
+        }
+        let mut application = Application::Running;
+        if self.rng.below(8) == 0 && !self.has_marker_fault() {
+            application = Application::Stopped;
+            self.stop_for_savepoint();
+        }
+        let (savepoints, layout) = (
+            Savepoints::new(Arc::new(MemoryStorage::default()), APPLICATION_ID),
+            self.layout(),
+        );
+        let mut cluster = SimulatedCluster::new(self, application);
+        let saved = layout.and_then(|layout| save(&mut cluster, &layout, &savepoints, Purpose::Backup, &mut |_| {}));
+        let (cut, has_met_fault) = (cluster.cut, cluster.has_met_fault);
+        match saved {
+            _ if self.done => {}
+            Ok(info) => {
+                self.note(|| format!("saved {} records with the manifests below {cut}", info.records));
+                self.profile.count(match application {
+                    Application::Running => "savepoint of a running application",
+                    Application::Stopped => "savepoint of a stopped application",
+                });
+                self.backup = Backup::Saved(Saved {
+                    savepoints,
+                    name: info.name,
+                    cut,
+                });
+                self.done = true;
+            }
+            Err(error @ SavepointError::Refused(_)) if !has_met_fault => {
+                self.fail(format!("a needless refusal: {error}"))
+            }
+            Err(error) => {
+                self.note(|| format!("saving fails: {error}"));
+                self.profile.count("savepoint refused");
+                self.after(retry_ms, Event::Save);
+            }
+        }
+    }
+
+    fn stop_for_savepoint(&mut self) {
+        for instance in 0..self.instances.len() {
+            self.crash(instance);
+        }
+        self.calls.clear();
+        self.end_foreign();
+        self.broker.end_overdue(self.now_ms + 1, 0);
+        while self.broker.write_marker(0) {}
+    }
+
+    /// Returns the new cluster with the restored application, or this world if it has no savepoint.
+    pub(super) fn recover(mut self, recovery: Recovery, mut profile: FaultProfile) -> World<'s> {
+        let Backup::Saved(saved) = std::mem::take(&mut self.backup) else {
+            return self;
+        };
+        self.end_foreign();
+        while self.broker.write_marker(0) {}
+        profile.until_ms += self.now_ms - self.scenario.start_ms;
+        let mut new = World::new(self.scenario, self.phases, self.rng.next_u64(), profile, false);
+        self.hand_over_history(&mut new, saved.cut);
+        self.hand_over_inputs(&mut new, recovery);
+        new.continue_after(&mut self);
+        let mut restored = new.restore_savepoint(&saved, recovery);
+        // Nothing identifies a position in a partition whose records are all gone.
+        let mut inputs = self
+            .source_partitions()
+            .into_iter()
+            .filter(|at| self.scenario.is_input(&at.topic));
+        let was_trimmed = inputs.any(|at| self.broker.log(&at).is_some_and(|log| log.log_start() > 0));
+        if was_trimmed
+            && restored
+                .as_ref()
+                .is_err_and(|error| error.to_string().contains("ambiguous"))
+        {
+            new.profile.count("ambiguous position in a mirror");
+            self.hand_over_inputs(&mut new, Recovery::SameInputs);
+            restored = new.restore_savepoint(&saved, Recovery::SameInputs);
+        }
+        match restored {
+            Ok(()) => new.count_what_is_restored(),
+            Err(error) => new.fail(format!("the restore fails: {error}")),
+        }
+        new
+    }
+
+    fn all_partitions(&self) -> Vec<TopicPartition> {
+        let mut partitions = Vec::new();
+        for (topic, count) in self.scenario.topics.iter() {
+            partitions.extend((0..count).map(|partition| TopicPartition::new(topic, partition)));
+        }
+        partitions
+    }
+
+    fn hand_over_inputs(&self, new: &mut World<'_>, recovery: Recovery) {
+        for at in self
+            .all_partitions()
+            .iter()
+            .filter(|at| self.scenario.is_input(&at.topic))
+        {
+            let Some((log, copy)) = self.broker.log(at).zip(new.broker.log_mut(at)) else {
+                continue;
+            };
+            *copy = log.with_history();
+            if recovery == Recovery::Mirror {
+                // A transaction for each record shifts the offsets.
+                for (record, number) in std::mem::take(copy)
+                    .read_committed(0, usize::MAX)
+                    .0
+                    .into_iter()
+                    .zip(u64::MAX / 4..)
+                {
+                    copy.append(record, Some(number));
+                    copy.end(number, true);
+                }
+            }
+        }
+    }
+
+    /// Gives the new world what only its oracle needs: the outputs below the cut, and the expired rows.
+    fn hand_over_history(&mut self, new: &mut World<'_>, cut: i64) {
+        let above_cut = self.offsets_above(cut);
+        for at in self.all_partitions() {
+            let Some(log) = self.broker.log(&at) else { continue };
+            if self
+                .scenario
+                .changelogs
+                .iter()
+                .any(|changelog| *changelog.topic == *at.topic)
+            {
+                let mut trimmed = log.with_history().read_committed(0, usize::MAX).0;
+                trimmed.retain(|record| record.offset < log.log_start());
+                new.trimmed_rows.insert(at, trimmed);
+            } else if self.scenario.outputs.contains(&at.topic) {
+                let mut records = self.committed_records(&at);
+                records.retain(|record| {
+                    above_cut
+                        .get(&at)
+                        .is_none_or(|offsets| !offsets.contains(&record.offset))
+                });
+                self.repairs.restore_order(&at, &mut records);
+                for record in records {
+                    new.broker.log_mut(&at).map(|log| log.append(record, None));
+                }
+            }
+        }
+    }
+
+    /// Returns the committed records, also those behind an open transaction.
+    fn committed_records(&mut self, at: &TopicPartition) -> Vec<LogRecord> {
+        let mut records = Vec::new();
+        let read = MemoryTransactions(&mut self.broker).read(at, 0..i64::MAX, Reach::Stable, &mut |record| {
+            records.push(LogRecord {
+                offset: record.offset,
+                timestamp_ms: record.timestamp_ms,
+                key: record.key.map(Vec::from),
+                value: record.value.map(Vec::from),
+                headers: record.headers.clone().collect(),
+            });
+        });
+        read.map(|()| records).unwrap_or_default()
+    }
+
+    /// Returns the offsets of the records whose manifests lie above the cut.
+    fn offsets_above(&mut self, cut: i64) -> BTreeMap<TopicPartition, BTreeSet<i64>> {
+        let (mut logs, mut manifests) = (MemoryTransactions(&mut self.broker), BTreeMap::new());
+        logs.deny_read([]);
+        let _ = logs.read(&copy_partition(), 0..i64::MAX, Reach::All, &mut |record| {
+            if let Ok(Some(manifest)) = Manifest::of_record(record) {
+                manifests
+                    .entry(manifest.position)
+                    .or_insert((record.offset >= cut).then_some(manifest));
+            }
+        });
+        let mut offsets = BTreeMap::<_, BTreeSet<i64>>::new();
+        for output in manifests.into_values().flatten().flat_map(|manifest| manifest.outputs) {
+            let batches = batches(&mut self.broker, &output.at, output.first..output.last + 1).unwrap_or_default();
+            let producer = batches.first().map(|batch| batch.producer_id);
+            let own = batches.iter().filter(|batch| Some(batch.producer_id) == producer);
+            offsets
+                .entry(output.at)
+                .or_default()
+                .extend(own.map(|batch| batch.first_offset));
+        }
+        offsets
+    }
+
+    /// Restores the savepoint, after an attempt that is killed at a random request.
+    fn restore_savepoint(&mut self, saved: &Saved, recovery: Recovery) -> Result<(), SavepointError> {
+        let (layout, mut options) = (self.layout()?, RestoreOptions::default());
+        for topic in self
+            .scenario
+            .sources
+            .iter()
+            .filter(|topic| !self.scenario.plan.reads_repartition(topic))
+        {
+            if !self.scenario.is_input(topic) {
+                options.inputs.insert(topic.to_string(), InputStart::Own);
+            }
+        }
+        let mut requests_left = Some(self.rng.below(60));
+        loop {
+            let mut cluster = SimulatedCluster::new(self, Application::Stopped);
+            (cluster.recovery, cluster.requests_left) = (recovery, requests_left.take());
+            let plan = RestorePlan::new(
+                &mut cluster,
+                &saved.savepoints,
+                &saved.name,
+                &layout,
+                &options,
+                &mut |_| {},
+            )?;
+            let result = plan.apply(&mut cluster, &mut |_| {});
+            if result.is_ok() || cluster.requests_left != Some(0) {
+                return result.map(drop);
+            }
+            self.profile.count("restore killed");
+            self.check_half_restore();
+        }
+    }
+
+    fn check_half_restore(&mut self) {
+        let is_marked = |(_, text): &(i64, String)| {
+            CommitMetadata::decode(text).is_ok_and(|it| it.successor() == Some(UNFINISHED_RESTORE))
+        };
+        let offsets = Vec::from_iter(
+            self.source_partitions()
+                .iter()
+                .filter_map(|at| self.broker.committed(at)),
+        );
+        let mut changelogs = self.trimmed_rows.keys().filter_map(|at| self.broker.log(at));
+        let has_begun = !offsets.is_empty() || changelogs.any(|log| log.high_watermark() > 0);
+        if has_begun && !offsets.into_iter().any(is_marked) {
+            self.fail("an instance could start on half a restore".to_owned());
+        }
+    }
+
+    fn count_what_is_restored(&mut self) {
+        self.profile.count("savepoint restored");
+        for at in self.source_partitions() {
+            let Some((offset, text)) = self.broker.committed(&at) else {
+                continue;
+            };
+            let has_records = self.broker.log(&at).map(Log::high_watermark) > Some(*offset);
+            if CommitMetadata::decode(text).is_ok_and(|metadata| metadata.is_processed_ahead()) {
+                self.profile.count("restored: partly processed reorder buffer");
+            } else if has_records && !self.scenario.is_input(&at.topic) {
+                self.profile.count("restored: records in flight");
+            } else if has_records {
+                self.profile.count("restored: unprocessed input");
+            }
+        }
+    }
+}

@@ -1,0 +1,289 @@
+//! Answers the requests of the shipped savepoint logic. While the application runs, the world moves on between any two of them.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use streams_core::__private::{
+    LogCopy, MemoryTransactions, Missing, Reach, SavedRecord, Survey, TransactionLogs as _, walk,
+};
+use streams_core::TopicPartition;
+use streams_core::membership::codec::fetch::BatchHead;
+use streams_core::record::GroupOffset;
+use streams_core::runtime::Ranges;
+use streams_core::savepoint::__private::{
+    ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster, TopicSettings,
+};
+use streams_core::savepoint::SavepointError;
+use streams_core::test_driver::{Log, LogRecord, MemoryBroker};
+
+use super::{Recovery, copy_partition};
+use crate::simulate::retention::DELETE_RETENTION_MS;
+use crate::simulate::scenario::APPLICATION_ID;
+use crate::simulate::world::World;
+
+type Result<T> = std::result::Result<T, SavepointError>;
+
+/// How long a read waits for an open transaction, in ms.
+const STALLED_MS: i64 = 90_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Application {
+    Running,
+    Stopped,
+}
+
+pub(super) struct SimulatedCluster<'w, 's> {
+    world: &'w mut World<'s>,
+    application: Application,
+    /// The longest time that a request takes.
+    latency_ms: u64,
+    /// The time that has passed while the world stood still.
+    waited_ms: i64,
+    pub(super) recovery: Recovery,
+    /// The number of changes after which the process is killed.
+    pub(super) requests_left: Option<u64>,
+    /// The end of the copy of the offsets, as it was last listed.
+    pub(super) cut: i64,
+    /// Whether a check has met a marker fault or a missing permission.
+    pub(super) has_met_fault: bool,
+}
+
+fn failed(cause: impl ToString) -> SavepointError {
+    SavepointError::Cluster(cause.to_string().into())
+}
+
+pub(super) fn batches(
+    broker: &mut MemoryBroker,
+    at: &TopicPartition,
+    range: Range<i64>,
+) -> std::result::Result<Vec<BatchHead>, Missing> {
+    let mut batches = Vec::new();
+    walk(&mut MemoryTransactions(broker), at, range, Reach::All, |_, batch| {
+        batches.push(*batch)
+    })?;
+    Ok(batches)
+}
+
+impl<'w, 's> SimulatedCluster<'w, 's> {
+    pub(super) fn new(world: &'w mut World<'s>, application: Application) -> Self {
+        SimulatedCluster {
+            latency_ms: 4 << (2 * world.rng.below(4)),
+            world,
+            application,
+            waited_ms: 0,
+            recovery: Recovery::SameInputs,
+            requests_left: None,
+            cut: i64::MAX,
+            has_met_fault: false,
+        }
+    }
+
+    fn pass(&mut self, ms: i64) {
+        let until_ms = self.world.now_ms + ms;
+        if self.application == Application::Running {
+            self.world.run_until(until_ms);
+        }
+        self.waited_ms += until_ms - self.world.now_ms;
+    }
+
+    /// Lets a request take its time, in which the cleaner may run.
+    fn delay(&mut self) {
+        let ms = self.world.random_ms(self.latency_ms);
+        self.pass(ms);
+        if self.application == Application::Running && self.world.rng.below(12) == 0 {
+            self.world.compact();
+        }
+    }
+
+    fn change(&mut self) -> Result<&mut MemoryBroker> {
+        if let Some(left) = &mut self.requests_left {
+            *left = left.checked_sub(1).ok_or_else(|| failed("killed"))?;
+        }
+        Ok(&mut self.world.broker)
+    }
+
+    fn log(&self, at: &TopicPartition) -> Result<&Log> {
+        self.world
+            .broker
+            .log(at)
+            .ok_or_else(|| failed(format!("{at} does not exist")))
+    }
+
+    fn read_part(
+        &mut self,
+        at: &TopicPartition,
+        range: Range<i64>,
+        reach: Reach,
+        visit: RecordVisitor<'_>,
+    ) -> Result<()> {
+        let deadline_ms = self.now_ms() + STALLED_MS;
+        while reach == Reach::Stable && self.log(at)?.last_stable_offset() < range.end {
+            if self.now_ms() > deadline_ms {
+                return Err(failed(format!("{at} has an open transaction")));
+            }
+            self.pass(20);
+        }
+        if range.start < self.log(at)?.log_start() {
+            return Err(failed(format!("offset {} of {at} is out of range", range.start)));
+        }
+        let mut result = Ok(());
+        let read = MemoryTransactions(&mut self.world.broker).read(at, range, reach, &mut |record| {
+            if result.is_ok() {
+                result = visit(at, record);
+            }
+        });
+        read.map_err(failed).and(result)
+    }
+}
+
+impl SaveCluster for SimulatedCluster<'_, '_> {
+    fn describe(&mut self, topics: &[&str]) -> Result<BTreeMap<String, ClusterTopic>> {
+        let mut described = BTreeMap::new();
+        for name in topics {
+            let Some(partitions) = self.world.broker.partitions(name) else {
+                continue;
+            };
+            let mut topic = ClusterTopic {
+                id: MemoryTransactions::TOPIC_ID,
+                ..ClusterTopic::default()
+            };
+            topic.settings.partitions = partitions;
+            if self.world.scenario.changelogs.iter().any(|log| log.topic == *name) {
+                topic.id = [7; 16];
+                topic.configs.insert("cleanup.policy".to_owned(), "compact".to_owned());
+                topic
+                    .configs
+                    .insert("delete.retention.ms".to_owned(), DELETE_RETENTION_MS.to_string());
+            } else if self.recovery == Recovery::Mirror {
+                topic.id = [9; 16];
+            }
+            described.insert((*name).to_owned(), topic);
+        }
+        Ok(described)
+    }
+
+    fn group(&mut self) -> Result<ClusterGroup> {
+        self.delay();
+        let committed = MemoryTransactions(&mut self.world.broker)
+            .offsets()
+            .map_err(failed)?
+            .committed;
+        Ok(ClusterGroup {
+            has_topology: false,
+            members: Vec::from_iter((self.application == Application::Running).then(|| "an instance".to_owned())),
+            offsets: committed
+                .into_iter()
+                .map(|it| (TopicPartition::new(&*it.topic, it.partition), it))
+                .collect(),
+        })
+    }
+
+    fn list(&mut self, partitions: &[TopicPartition], edge: Edge) -> Result<BTreeMap<TopicPartition, i64>> {
+        self.delay();
+        let mut offsets = BTreeMap::new();
+        for at in partitions {
+            let log = self.log(at)?;
+            let offset = match edge {
+                Edge::Start => log.log_start(),
+                Edge::Stable => log.last_stable_offset(),
+                Edge::End => log.high_watermark(),
+                Edge::Time(time_ms) => log.offset_of_time(time_ms),
+            };
+            if edge == Edge::End && *at == copy_partition() {
+                self.cut = offset;
+            }
+            offsets.insert(at.clone(), offset);
+        }
+        Ok(offsets)
+    }
+
+    fn read(&mut self, ranges: &Ranges, reach: Reach, visit: RecordVisitor<'_>) -> Result<()> {
+        for (at, range) in ranges.iter().filter(|(_, range)| !range.is_empty()) {
+            let middle = range.start.midpoint(range.end);
+            self.read_part(at, range.start..middle, reach, visit)?;
+            self.delay();
+            self.read_part(at, middle..range.end, reach, visit)?;
+        }
+        Ok(())
+    }
+
+    fn batches(&mut self, at: &TopicPartition, range: Range<i64>) -> std::result::Result<Vec<BatchHead>, Missing> {
+        self.delay();
+        if *at != copy_partition() {
+            self.world.profile.count("cut among interleaved transactions");
+        }
+        batches(&mut self.world.broker, at, range)
+    }
+
+    fn survey(&mut self) -> std::result::Result<Option<Survey>, Missing> {
+        self.delay();
+        self.has_met_fault |= self.world.has_marker_fault() || self.world.has_unchecked_topic();
+        let copy = LogCopy::new(APPLICATION_ID, MemoryTransactions::TOPIC_ID);
+        Survey::of_group(&copy, &mut MemoryTransactions(&mut self.world.broker)).map(Some)
+    }
+
+    fn now_ms(&self) -> i64 {
+        self.world.now_ms + self.waited_ms
+    }
+
+    fn pause(&mut self, ms: u32) {
+        self.pass(ms.into());
+    }
+}
+
+/// The new cluster has all its topics from the start, and no history.
+impl RestoreCluster for SimulatedCluster<'_, '_> {
+    fn validate(&mut self, _: &BTreeMap<String, TopicSettings>) -> Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn recreate(&mut self, topic: &str, _: &TopicSettings) -> Result<()> {
+        self.delete(topic)
+    }
+
+    fn delete(&mut self, topic: &str) -> Result<()> {
+        MemoryTransactions(self.change()?).recreate(topic);
+        Ok(())
+    }
+
+    fn delete_group(&mut self) -> Result<()> {
+        let partitions = self.world.source_partitions();
+        let broker = self.change()?;
+        for at in &partitions {
+            broker.set_committed(at, None);
+        }
+        Ok(())
+    }
+
+    fn forget_history(&mut self) -> Result<()> {
+        self.change().map(drop)
+    }
+
+    fn append(&mut self, topic: &str, record: &SavedRecord<'_>) -> Result<()> {
+        let at = TopicPartition::new(topic, record.partition);
+        let record = LogRecord {
+            offset: 0,
+            timestamp_ms: record.timestamp_ms,
+            key: record.key.map(Vec::from),
+            value: record.value.map(Vec::from),
+            headers: record.headers.iter().copied().collect(),
+        };
+        let log = self.change()?.log_mut(&at);
+        log.ok_or_else(|| failed(format!("{at} does not exist")))?
+            .append(record, None);
+        Ok(())
+    }
+
+    fn flush(&mut self) -> Result<()> {
+        self.change().map(drop)
+    }
+
+    fn commit(&mut self, offsets: &[GroupOffset]) -> Result<()> {
+        for offset in offsets {
+            let at = TopicPartition::new(&*offset.topic, offset.partition);
+            self.change()?
+                .set_committed(&at, Some((offset.offset, offset.metadata.clone())));
+        }
+        Ok(())
+    }
+}
