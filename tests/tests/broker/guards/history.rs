@@ -2,6 +2,7 @@
 
 use streams_core::__private::{cumulative_input, is_reserved, savepoints_topic};
 use streams_core::TopicPartition;
+use streams_core::codec::CommitMetadata;
 use streams_core::kafka::admin::AdminClient;
 use streams_dsl::StreamsBuilder;
 use streams_testkit::NewRecord;
@@ -122,4 +123,17 @@ fn a_reset_keeps_state_from_a_replaced_input() {
     finish(&new, &new.start(), 1);
     assert_eq!(totals(&new), "a=3");
     assert_fails(new.plain("reset --apply"), "has replaced another input");
+}
+
+#[test]
+fn a_reset_takes_the_cutover_of_a_lost_group_from_the_copy() {
+    let app = Service::new(count)
+        .with("processing.order", "log_time")
+        .with("log.time.cutover", "5000");
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 1);
+    lose_offsets(&app);
+    assert_succeeds(app.own("reset --apply"));
+    let metadata = CommitMetadata::decode(&offsets_of(&app)[0].metadata).unwrap();
+    assert_eq!(metadata.cutover_ms(), Some(5_000));
 }

@@ -11,7 +11,6 @@ use crate::kafka::admin::OffsetSpec;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::mirrored::{Mirrored, metadata_of};
 use crate::kafka::upgrade::{Clients, UpgradeError};
-use crate::runtime::GroupOffsets;
 use crate::upgrade::GroupOffset;
 
 /// Metering of 0.1.3 and earlier commits no [`HistoryMark`]. It is recognized by these internal topics.
@@ -40,7 +39,7 @@ impl Past {
                 metadata.entry(at).or_insert_with(|| saved.metadata());
             }
         }
-        let cutover_ms = GroupOffsets::new(&offsets).cutover_ms();
+        let cutover_ms = metadata.values().filter_map(CommitMetadata::cutover_ms).max();
         Ok(Past {
             offsets,
             metadata,
