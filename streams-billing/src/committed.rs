@@ -62,9 +62,10 @@ impl Committed {
         }
     }
 
-    pub(crate) fn last_restore(&self) -> Option<RestoreMarks> {
-        let all = self.metadata.values().filter_map(RestoreMarks::of);
-        all.max_by_key(|marks| marks.restored_ms)
+    /// Returns whether the ledger's state comes from a savepoint, and was not reset since.
+    pub(crate) fn is_restored(&self) -> bool {
+        self.of(&self.ledger_topic)
+            .any(|metadata| RestoreMarks::of(metadata).is_some())
     }
 
     /// Returns the time of the last restore that has given an input other offsets, or 0.

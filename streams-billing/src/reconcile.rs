@@ -1,21 +1,24 @@
 //! `reconcile`: computes what a service that is behind its statements would issue, and issues the differences as corrections.
 
-use std::collections::BTreeMap;
+mod list;
+mod writer;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::time::Duration;
 
 use streams_app::__private::AddedCommand;
-use streams_core::__private::Appender;
 use streams_core::kafka::upgrade::Clients;
 use streams_core::record::GroupOffset;
-use streams_core::text::Printable;
 use streams_dsl::inspect::InspectError;
 use streams_dsl::savepoint::{Save, Savepoints};
 use streams_dsl::{BoxError, RunUntil, TopicPartition, Topology, partition_for_key};
-use streams_metering::__private::{APPROVAL_HEADER, APPROVAL_VERSION, Settlement, amounts, settle};
-use streams_metering::inspect::{LEDGER_INPUT, split_id};
+use streams_metering::__private::{Settlement, settle};
+use streams_metering::inspect::LEDGER_INPUT;
 use streams_metering::{ACCOUNTS_STORE, Statement, Time};
 
+use self::list::{Code, List};
+use self::writer::Writer;
 use crate::committed::{Committed, Standing};
 use crate::issued::{approvals, remembered};
 use crate::replay::{Replay, cutover, progress_bars};
@@ -24,20 +27,24 @@ use crate::verify::scan;
 
 /// About this many statements are in memory at once.
 const BATCH: u64 = 200_000;
-const TRANSACTION_BYTES: usize = 4 << 20;
+const NO_ACCOUNT: &str =
+    "the inputs have no record of its customer; they are incomplete, or another application has billed it";
 /// The longest wait for the input delay to pass, in milliseconds.
 const DELAY_WAIT_MS: i64 = 60_000;
 
 /// After a restore or a reset, list where the replay differs from the issued statements. Dry run unless --apply is given
 ///
 /// Stop the service first. Issued statements stand: --apply issues each difference as a correction with a new id. If it is
-/// interrupted, repeat it.
+/// interrupted, start again with the dry run.
 #[derive(Clone, clap::Args)]
 #[group(id = "billing-reconcile")]
 pub(crate) struct Args {
-    /// Issue the listed statements
-    #[arg(id = "builtin-apply", long = "apply")]
-    apply: bool,
+    /// Issue the statements of the dry run that has printed this code
+    #[arg(id = "builtin-apply", long = "apply", value_name = "CODE")]
+    apply: Option<Code>,
+    /// Continue although the replay lacks input records that the bills depend on
+    #[arg(id = "builtin-accept-missing-history", long = "accept-missing-history")]
+    accept_missing_history: bool,
 }
 
 impl AddedCommand for Args {
@@ -61,26 +68,35 @@ impl Args {
                 .into());
         }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
-        let mut writer = self.apply.then(|| Writer::new(service, &clients)).transpose()?;
-        let end = end_time(service)?;
+        let writer = self.apply.map(|_| Writer::new(service, &clients)).transpose()?;
+        let end = match self.apply {
+            Some(code) => code.end,
+            None => end_time(service)?,
+        };
         let replay = continuation(service, topology, &offsets, end)?;
-        let mut counts = Counts::default();
+        if let Some((warning, _)) = replay.lost.first().filter(|_| !self.accept_missing_history) {
+            return Err(format!(
+                "the replay would take back what was rightly billed, because {warning}. Restore a savepoint, or add \
+                 --accept-missing-history to bill only the remaining records"
+            )
+            .into());
+        }
+        let mut list = List::default();
         replay.run(|_| {
             if clients.group_now()?.offsets != offsets {
                 return Err("the service has run in the meantime; keep it stopped, and repeat this command".into());
             }
             let until = end.map_or_else(|| last_change(service, &replay), Ok)?;
-            for_each_settlement(service, &replay, until, |settlement| {
-                counts.report(settlement, out)?;
-                writer.as_mut().map_or(Ok(()), |writer| writer.push(settlement, until))
-            })?;
-            writer.as_mut().map_or(Ok(()), Writer::commit)
-        })?;
-        for (warning, _) in &replay.lost {
-            writeln!(out, "Incomplete input: {warning}.")?;
-        }
-        counts.summarize(self.apply, out)?;
-        Ok(counts.unknown == 0)
+for_each_settlement(service, &replay, until, |settlement| Ok(list.report(settlement, out)?))?;
+let Some(mut writer) = writer else { return Ok(()) };
+if self.apply != Some(list.code(end)) {
+return Err("this list is not that of the dry run, so nothing was issued; run the command without --apply again".into());
+}
+for_each_settlement(service, &replay, until, |settlement| writer.push(settlement, until))?;
+writer.commit()
+})?;
+        list.summarize(self.apply.is_none().then(|| list.code(end)), out)?;
+        Ok(list.unknown == 0)
     }
 }
 
@@ -124,7 +140,12 @@ fn continuation(
     let saved = Save::new(&savepoints, topology, service.config)
         .temporary()
         .run(progress_bars())?;
+    let lost = replay.lost.clone();
     replay.start_from(&savepoints, saved)?;
+    // After a reset, the state has only what the inputs have.
+    if !Committed::read(service.config)?.is_restored() {
+        replay.lost = lost;
+    }
     Ok(replay)
 }
 
@@ -155,6 +176,11 @@ fn for_each_settlement(
     let (inspector, topic) = (&service.inspector, &service.statements);
     let (approvals, issued) = (approvals(inspector, service.pipeline)?, inspector.count_records(topic)?);
     let batches = i32::try_from((issued + inspector.count_records(&replay.topic)?) / BATCH + 1)?;
+    let (changelog, mut known) = (
+        format!("{}-{ACCOUNTS_STORE}-changelog", replay.config.application_id),
+        BTreeSet::new(),
+    );
+    inspector.scan(&changelog, |_, all| all, |_, row| known.extend(row.key))?;
     for batch in 0..batches {
         let is_wanted = |customer: &str| partition_for_key(customer.as_bytes(), batches) == batch;
         let mut accounts = remembered(service, &service.config.application_id, is_wanted)?;
@@ -182,148 +208,17 @@ fn for_each_settlement(
         })?;
         for (name, Customer { issued, replayed }) in customers {
             let before = accounts.remove(&name).unwrap_or_default();
-            for settlement in settle(&issued, &approvals, &before, &replayed, until) {
+            for mut settlement in settle(&issued, &approvals, &before, &replayed, until) {
+                if !known.contains(name.as_bytes()) && !approvals.contains_key(&settlement.period) {
+                    settlement = Settlement {
+                        period: settlement.period,
+                        unknown: Some(NO_ACCOUNT),
+                        ..Settlement::default()
+                    };
+                }
                 visit(&settlement)?;
             }
         }
     }
     Ok(())
-}
-
-#[derive(Default)]
-struct Counts {
-    different: usize,
-    corrections: usize,
-    missing: usize,
-    unknown: usize,
-}
-
-impl Counts {
-    fn report(&mut self, settlement: &Settlement, out: &mut dyn Write) -> std::io::Result<()> {
-        let (period, mut write) = (&settlement.period, |text: String| writeln!(out, "{}", Printable(text)));
-        if settlement.is_unknown {
-            self.unknown += 1;
-            write(format!(
-                "NOT COMPARED {period}: it was reconciled before, and the topic has lost its final statement; write that back"
-            ))?;
-        }
-        for statement in &settlement.missing {
-            self.missing += 1;
-            write(format!("MISSING {}: {}", statement.id, amounts(statement)))?;
-        }
-        if settlement.approval.is_none() {
-            return Ok(());
-        }
-        self.different += 1;
-        self.corrections += settlement.corrections.len();
-        let verdict = if settlement.corrections.is_empty() {
-            "EQUAL IN SUM"
-        } else {
-            "DIFFERENT"
-        };
-        write(format!("{verdict} {period}"))?;
-        for (side, statements) in [
-            ("issued", &settlement.issued),
-            ("recomputed", &settlement.recomputed),
-            ("new", &settlement.corrections),
-        ] {
-            for statement in statements {
-                write(format!(
-                    "  {side} {}: {}",
-                    split_id(&statement.id).1,
-                    amounts(statement)
-                ))?;
-            }
-        }
-        Ok(())
-    }
-
-    fn summarize(&self, is_applied: bool, out: &mut dyn Write) -> std::io::Result<()> {
-        let Counts {
-            different,
-            corrections,
-            missing,
-            ..
-        } = *self;
-        let new = format!("{corrections} correction(s) and {missing} missing statement(s)");
-        if different + missing == 0 {
-            return writeln!(out, "There is nothing to issue. Start the service.");
-        } else if is_applied {
-            return writeln!(out, "Issued {new}. Start the service.");
-        } else if missing > 0 {
-            writeln!(
-                out,
-                "A missing statement may have been issued, and then lost with a cluster. If your invoicing system has its id with \
-                 another amount, first write that statement back to the topic."
-            )?;
-        }
-        writeln!(
-            out,
-            "Nothing was changed. If the recomputed amounts are right, run again with --apply to issue {new}."
-        )
-    }
-}
-
-/// Writes each period's records in one transaction.
-struct Writer<'a> {
-    appender: Appender,
-    statements: Topic<'a>,
-    accounts: Topic<'a>,
-}
-
-struct Topic<'a> {
-    name: &'a str,
-    partitions: i32,
-}
-
-impl Topic<'_> {
-    fn partition_of(&self, key: &[u8]) -> TopicPartition {
-        TopicPartition::new(self.name, partition_for_key(key, self.partitions))
-    }
-}
-
-impl<'a> Writer<'a> {
-    fn new(service: &'a Service<'_>, clients: &Clients) -> Result<Self, BoxError> {
-        let topic = |name| -> Result<_, BoxError> {
-            let partitions = service.inspector.partitions(name)?;
-            Ok(Topic { name, partitions })
-        };
-        Ok(Writer {
-            statements: topic(&service.statements)?,
-            accounts: topic(service.pipeline.topics()[1])?,
-            appender: Appender::new(clients, "reconcile")?,
-        })
-    }
-
-    fn push(&mut self, settlement: &Settlement, until: Time) -> Result<(), BoxError> {
-        for statement in settlement.missing.iter().chain(&settlement.corrections) {
-            let (key, json) = (statement.customer.as_bytes(), serde_json::to_vec(statement)?);
-            self.appender.push(
-                (&self.statements.partition_of(key), until.0),
-                [Some(key), Some(&json)],
-                [],
-            )?;
-        }
-        if let Some(approval) = &settlement.approval {
-            let (key, json) = (approval.customer.as_bytes(), serde_json::to_vec(approval)?);
-            let headers = [(APPROVAL_HEADER, Some(APPROVAL_VERSION))];
-            self.appender.push(
-                (&self.accounts.partition_of(key), now().0),
-                [Some(key), Some(&json)],
-                headers,
-            )?;
-        }
-        if self.appender.bytes() >= TRANSACTION_BYTES {
-            self.commit()?;
-        }
-        Ok(())
-    }
-
-    fn commit(&mut self) -> Result<(), BoxError> {
-        if self.appender.is_empty() {
-            return Ok(());
-        }
-        self.appender.send().inspect_err(|_| self.appender.abort())?;
-        self.appender.commit()
-    }
 }

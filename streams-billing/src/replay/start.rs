@@ -8,7 +8,6 @@ use streams_dsl::savepoint::{Progress, SavepointError, SavepointInfo, SavepointK
 use streams_metering::Time;
 
 use super::Replay;
-use crate::committed::Committed;
 use crate::service::Service;
 
 #[derive(Clone, Default, clap::Args)]
@@ -56,10 +55,7 @@ impl StartArgs {
                 named.ok_or_else(|| SavepointError::NotFound(name.clone()))?,
             )?);
         }
-        // The state between a savepoint and its restore was given up.
-        let restore = Committed::read(service.config)?.last_restore();
-        let abandoned = restore.map_or(0..0, |marks| marks.saved_ms + 1..marks.restored_ms);
-        all.retain(|info| info.kind == SavepointKind::Regular && !abandoned.contains(&info.time_ms));
+        all.retain(|info| info.kind == SavepointKind::Regular);
         let (earlier, mut later): (Vec<SavepointInfo>, _) =
             all.into_iter().partition(|info| Some(Time(info.time_ms)) <= since);
         if replay.lost.is_empty() {

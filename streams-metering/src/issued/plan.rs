@@ -7,6 +7,8 @@ use crate::ledger::Remembered;
 use crate::output::split_id;
 use crate::{Decimal, Line, Statement, StatementKind, Time, lines};
 
+const LOST: &str = "it was reconciled before, and the topic has lost its final statement; write that back";
+
 /// The records that reconcile one period.
 #[derive(Debug, Default)]
 pub struct Settlement {
@@ -22,8 +24,8 @@ pub struct Settlement {
     pub corrections: Vec<Statement>,
     /// Present if the ledger must replace its own statements.
     pub approval: Option<Approval>,
-    /// The topic has lost statements that no replay gives, so the period cannot be compared.
-    pub is_unknown: bool,
+    /// Why the period cannot be compared, if it cannot.
+    pub unknown: Option<&'static str>,
 }
 
 /// A period's statements by number.
@@ -65,7 +67,7 @@ pub fn settle(
             .get(period)
             .is_some_and(|approval| !before.has_adopted(approval));
         let found = sides.settle(period, is_open, until);
-        if found.is_unknown || found.approval.is_some() || !found.missing.is_empty() {
+        if found.unknown.is_some() || found.approval.is_some() || !found.missing.is_empty() {
             settlements.push(found);
         }
     }
@@ -79,10 +81,10 @@ impl Sides {
             period: period.to_owned(),
             issued: self.issued.values().cloned().collect(),
             recomputed: self.own.values().cloned().collect(),
-            is_unknown: has_open_approval && !self.issued.contains_key(&0),
+            unknown: (has_open_approval && !self.issued.contains_key(&0)).then_some(LOST),
             ..Settlement::default()
         };
-        if found.is_unknown {
+        if found.unknown.is_some() {
             return found;
         }
         let is_repeated = |(number, issued)| self.own.get(number).map(figures) == Some(figures(issued));

@@ -18,6 +18,9 @@ use crate::{Statement, Time};
 /// A clock of the ledger's tasks. It is below [`compared_mark`] while the task is behind the topic.
 pub const COMPARED: &str = "~compared";
 
+/// How long a task waits for the input of customers that only the topic of statements has, because a mirror may be late.
+const UNKNOWN_CUSTOMERS_MS: i64 = crate::schedule::DAY_MS;
+
 /// Returns the value of [`COMPARED`] for a task that has caught up, given the time of its last restore.
 #[must_use]
 pub fn compared_mark(restored_ms: Option<i64>) -> i64 {
@@ -45,6 +48,7 @@ struct Outstanding {
     latest: Time,
     /// The ids of approved periods, each with the time from which it is adopted.
     approved: BTreeMap<String, Time>,
+    has_account: bool,
 }
 
 impl Outstanding {
@@ -121,7 +125,10 @@ impl Guard {
 
     /// Returns whether the task has caught up with the topic, and records that.
     pub(super) fn finish(&self, cx: &mut TaskContext, now: Time) -> bool {
-        let is_done = self.unexamined.is_empty() && self.outstanding.is_empty() && self.latest < Some(now);
+        let has_waited = Time(cx.now_ms()) > self.issued.read_at.plus(UNKNOWN_CUSTOMERS_MS);
+        let is_foreign = |it: &Outstanding| has_waited && !it.has_account && it.approved.is_empty();
+        let is_done =
+            self.unexamined.is_empty() && self.outstanding.values().all(is_foreign) && self.latest < Some(now);
         if is_done {
             let clock = cx.operator_time(COMPARED);
             cx.advance_clock(clock, Self::mark(cx));
@@ -135,9 +142,10 @@ impl Guard {
         let Some(customer) = self.issued.customers.get(name) else {
             return;
         };
-        let outstanding = Outstanding::of(customer, account.unwrap_or(&Remembered::default()));
+        let mut outstanding = Outstanding::of(customer, account.unwrap_or(&Remembered::default()));
         // A customer without an account may belong to another application that shares the topic.
         if account.is_some() {
+            outstanding.has_account = true;
             self.passed = self.passed.max(outstanding.latest);
         }
         if !outstanding.is_empty() {
@@ -162,6 +170,7 @@ impl Guard {
     pub(super) fn screen(&mut self, customer: &str, now: Time, output: &mut Vec<Output>) -> Fallible {
         let (mut nothing, issued) = (Outstanding::default(), self.issued.customers.get(customer));
         let outstanding = self.outstanding.get_mut(customer).unwrap_or(&mut nothing);
+        outstanding.has_account = true;
         self.passed = self.passed.max(outstanding.latest);
         let (mut withheld, mut new) = (BTreeSet::new(), Vec::new());
         for output in &*output {

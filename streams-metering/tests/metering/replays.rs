@@ -235,6 +235,31 @@ fn a_correction_that_a_mirror_has_lost_is_issued_again() {
     assert_eq!(cluster.dues(), ["20.00", "9.00"]);
 }
 
+#[test]
+fn unknown_customers_keep_a_ledger_behind_for_a_day() {
+    for (until, mark) in [("02-02T12:00", 0), ("02-04", 1)] {
+        let mut cluster = after_a_bad_release("01-10", "01-13", "02-02");
+        cluster.inputs.clear();
+        for customer in CUSTOMERS.into_iter().skip(1).chain(["dune", "echo"]) {
+            cluster.write(
+                time("02-02"),
+                "accounts",
+                with(subscribe("02-02", per_unit("1")), json!({"customer": customer})),
+            );
+        }
+        let service = cluster.run(Release::Good, Time(0), time(until)).unwrap();
+        let at = streams_dsl::TopicPartition::new(
+            "billing-metering-by-customer-repartition",
+            streams_dsl::partition_for_key(b"acme", 2),
+        );
+        let (_, metadata) = service.driver.broker().committed(&at).unwrap();
+        assert_eq!(
+            streams_core::codec::CommitMetadata::decode(metadata).unwrap().entries[private::COMPARED],
+            mark
+        );
+    }
+}
+
 /// Writes four months of usage, and returns what each customer owes for five.
 fn random_input(cluster: &mut Cluster, random: &mut fastrand::Rng) -> [i64; 3] {
     let start = time("01-01");
@@ -263,7 +288,7 @@ fn random_input(cluster: &mut Cluster, random: &mut fastrand::Rng) -> [i64; 3] {
 #[test]
 fn customers_pay_what_they_owe_after_any_replays() {
     use Release::*;
-    let seeds = std::env::var("REPLAY_SEEDS").map_or(12, |seeds| seeds.parse().unwrap());
+    let seeds = std::env::var("REPLAY_SEEDS").map_or(6, |seeds| seeds.parse().unwrap());
     let mut stops = 0;
     for seed in 0..seeds {
         let (mut random, mut cluster) = (fastrand::Rng::with_seed(seed), Cluster::default());

@@ -51,7 +51,7 @@ fn a_restore_after_a_bad_release_gives_a_correction() {
     bill.expect(RESTORE, 0, "");
     bill.expect("", 1, CONTRADICTION);
     bill.wait_for_empty_group();
-    bill.expect("reconcile --apply", 0, "new correction-1: 9.00 USD");
+    bill.expect(&bill.dry_run("", "new correction-1: 9.00 USD"), 0, "Issued 1 ");
     bill.serve("", &[20, 9]);
     bill.expect(&format!("verify --savepoint {saved}"), 0, "1 equal, 0 different");
 }
@@ -61,28 +61,31 @@ fn a_restore_after_a_bad_release_gives_a_correction() {
 fn a_reset_after_a_bad_release_gives_a_correction() {
     let bill = Bill::subscribed(broker(), 10, 60);
     run_a_bad_release(&bill);
-    bill.expect("reconcile --apply", 2, "nothing to reconcile");
+    bill.expect("reconcile", 2, "nothing to reconcile");
     bill.expect("streams reset --apply", 0, "Done");
-    bill.expect("reconcile", 0, "new correction-1: 9.00 USD");
+    let apply = bill.dry_run("", "new correction-1: 9.00 USD");
+    bill.expect(&format!("--grace-hours 240 {apply}"), 2, "not that of the dry run");
     for flags in ["", "--lenient"] {
         bill.expect(flags, 1, CONTRADICTION);
         bill.wait_for_empty_group();
     }
     assert_eq!(bill.dues(), [20]);
 
+    // An event after the dry run does not change what is applied.
+    bill.send("tokens", [bill.day(9)], 2);
     // The second kill comes as soon as the correction is in the log, committed or not.
-    let mut killed = bill.start("reconcile --apply");
+    let mut killed = bill.start(&apply);
     killed
         .wait_for_line(LIMIT, |line| line.contains("Recomputing"))
         .unwrap();
     killed.kill().unwrap();
     let ends = || bill.kafka.topics().end_offsets(&bill.topic("statements")).unwrap();
-    let (before, mut killed) = (ends(), bill.start("reconcile --apply"));
+    let (before, mut killed) = (ends(), bill.start(&apply));
     wait_until("the correction", LIMIT, || Ok(ends() != before)).unwrap();
     killed.kill().unwrap();
-    bill.expect("reconcile --apply", 0, "Start the service");
+    // This is rejected if the correction was committed.
+    bill.start(&apply).wait(LIMIT).unwrap();
 
-    bill.send("tokens", [bill.day(9)], 2);
     bill.serve("", &[20, 9, 2]);
     bill.expect("verify", 0, "1 equal, 0 different");
     for flags in ["", "--replay"] {
@@ -95,6 +98,16 @@ fn a_reset_after_a_bad_release_gives_a_correction() {
         bill.serve("", &[20, 9, 2]);
     }
     assert_eq!(bill.kafka.collect(&bill.topic("rejects")).unwrap().len(), 1);
+
+    let foreign = json!(bill.statements("statements")[1])
+        .to_string()
+        .replace("acme", "foreign");
+    bill.kafka
+        .produce(&bill.topic("statements"), [NewRecord::new("foreign", foreign)])
+        .unwrap();
+    bill.expect(RESTORE, 0, "");
+    let list = bill.expect("reconcile", 1, "NOT COMPARED foreign/");
+    assert!(list.contains("nothing to issue"), "{list}");
 }
 
 #[test]
@@ -113,7 +126,7 @@ fn event_time_order_is_reconciled() {
     bill.expect(&format!("{order} streams reset --apply"), 0, "Done");
     bill.expect(order, 1, CONTRADICTION);
     bill.wait_for_empty_group();
-    bill.expect(&format!("{order} reconcile --apply"), 0, "new correction-1: 9.00 USD");
+    bill.expect(&bill.dry_run(order, "new correction-1: 9.00 USD"), 0, "Issued 1 ");
     for (day, tokens) in [(32, 0), (9, 2), (61, 0)] {
         bill.send("tokens", [bill.day(day)], tokens);
     }
@@ -139,6 +152,7 @@ fn a_savepoint_replaces_usage_that_has_expired() {
     assert_eq!(bill.dues(), AGED_DUES[..14]);
 
     bill.wait_for_empty_group();
+    bill.expect("reconcile", 2, "--accept-missing-history");
     bill.expect(RESTORE, 0, "");
     bill.serve("", &AGED_DUES);
     bill.expect("verify", 0, "1 equal, 0 different, 0 not verified");
@@ -169,15 +183,21 @@ fn only_a_replay_needs_to_read_the_statements() {
         Operation::Read,
     );
     let serve = |bill: &Bill<'_>| {
-        let mut running = bill.start("");
+        let mut running = bill.start(&format!("--usage {}", bill.usage));
         bill.wait_for_present(&mut running);
         stop(running);
     };
     serve(&bill);
     serve(&bill);
-    bill.expect("streams reshard --as resharded --apply", 0, "Done");
-    bill.id = "resharded".to_owned();
+    let [old, new] = ["usage", "new"].map(|name| bill.topic(name));
+    kafka.create_topic(&new, 2, &[APPEND_TIME]).unwrap();
+    bill.expect(
+        &format!("--usage new streams reshard --as resharded --input {old}={new} --apply"),
+        0,
+        "Done",
+    );
+    (bill.id, bill.usage) = ("resharded".to_owned(), "new");
     serve(&bill);
-    bill.expect("streams reset --apply", 0, "Done");
-    bill.expect("", 3, "needs Read on that topic");
+    bill.expect("--usage new streams reset --apply --accept-missing-history", 0, "Done");
+    bill.expect("--usage new", 3, "needs Read on that topic");
 }

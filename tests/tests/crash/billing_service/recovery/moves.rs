@@ -143,7 +143,7 @@ fn bills_and_the_export_continue_on_another_cluster() {
     bill.send("tokens", [Time(bill.day(434).0 + 1)], 20);
     bill.serve("--horizon-hours 120", &[&AGED_DUES[..], &[20]].concat());
     bill.expect(RESTORE, 0, "");
-    bill.expect("reconcile --apply", 0, "new correction-2: 9.00 USD");
+    bill.expect(&bill.dry_run("", "new correction-2: 9.00 USD"), 0, "Issued 1 ");
     export(&bill, &[&AGED_DUES[..], &[20, 9]].concat());
     bill.expect(
         &format!("verify --since {}", Time(now_ms())),

@@ -63,7 +63,7 @@ fn app() {
     let exit = flags.billing.apply(app.args(flags.app)).run();
     let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let ticks: u64 = stat.split(' ').skip(13).take(2).flat_map(str::parse::<u64>).sum();
-    println!("CPU ticks {ticks} ");
+    println!("CPU ticks {ticks}");
     std::process::exit((0..=u8::MAX).find(|code| ExitCode::from(*code) == exit).unwrap().into());
 }
 
@@ -242,6 +242,13 @@ impl<'a> Bill<'a> {
         dues
     }
 
+    /// Returns the command that applies a dry run of `reconcile`, which must print `text`.
+    #[track_caller]
+    pub(super) fn dry_run(&self, flags: &str, text: &str) -> String {
+        let output = self.expect(&format!("{flags} reconcile"), 0, text);
+        format!("{flags} reconcile --apply {}", word_after(&output, "--apply "))
+    }
+
     /// Creates a savepoint, and returns its name.
     pub(super) fn save(&self, flags: &str) -> String {
         let output = self.expect(&format!("{flags} streams savepoint create"), 0, "Saved ");
@@ -266,5 +273,10 @@ pub(super) fn stop(mut running: RunningApp) {
 }
 
 pub(super) fn word_after<'t>(text: &'t str, start: &str) -> &'t str {
-    text.split_once(start).unwrap().1.split([' ', ',']).next().unwrap()
+    text.split_once(start)
+        .unwrap()
+        .1
+        .split([' ', ',', '\n'])
+        .next()
+        .unwrap()
 }

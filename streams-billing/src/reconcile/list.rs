@@ -1,0 +1,132 @@
+//! The list that the operator sees, and the code that confirms it.
+
+use std::fmt;
+use std::io::Write;
+use std::str::FromStr;
+
+use sha2::{Digest as _, Sha256};
+use streams_core::text::Printable;
+use streams_metering::__private::{Settlement, amounts};
+use streams_metering::Time;
+use streams_metering::inspect::split_id;
+
+/// Identifies the result of a dry run.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Code {
+    /// The log time at which its replay has ended, if any.
+    pub(super) end: Option<Time>,
+    digest: u32,
+}
+
+impl fmt::Display for Code {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}-{:08x}", self.end.unwrap_or_default().0, self.digest)
+    }
+}
+
+impl FromStr for Code {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        const INVALID: &str = "pass the code that the command prints without --apply";
+        let (end, digest) = text.split_once('-').ok_or(INVALID)?;
+        let end = Time(end.parse().map_err(|_| INVALID)?);
+        if end > crate::service::now() {
+            return Err(INVALID);
+        }
+        Ok(Code {
+            end: (end.0 > 0).then_some(end),
+            digest: u32::from_str_radix(digest, 16).map_err(|_| INVALID)?,
+        })
+    }
+}
+
+#[derive(Default)]
+pub(super) struct List {
+    different: usize,
+    corrections: usize,
+    missing: usize,
+    pub(super) unknown: usize,
+    printed: Sha256,
+}
+
+impl List {
+    pub(super) fn report(&mut self, settlement: &Settlement, out: &mut dyn Write) -> std::io::Result<()> {
+        let period = &settlement.period;
+        let mut write = |text: String| {
+            self.printed.update(&text);
+            writeln!(out, "{}", Printable(text))
+        };
+        if let Some(reason) = settlement.unknown {
+            self.unknown += 1;
+            write(format!("NOT COMPARED {period}: {reason}"))?;
+        }
+        for statement in &settlement.missing {
+            self.missing += 1;
+            write(format!("MISSING {}: {}", statement.id, amounts(statement)))?;
+        }
+        if settlement.approval.is_none() {
+            return Ok(());
+        }
+        self.different += 1;
+        self.corrections += settlement.corrections.len();
+        let verdict = if settlement.corrections.is_empty() {
+            "EQUAL IN SUM"
+        } else {
+            "DIFFERENT"
+        };
+        write(format!("{verdict} {period}"))?;
+        for (side, statements) in [
+            ("issued", &settlement.issued),
+            ("recomputed", &settlement.recomputed),
+            ("new", &settlement.corrections),
+        ] {
+            for statement in statements {
+                write(format!(
+                    "  {side} {}: {}",
+                    split_id(&statement.id).1,
+                    amounts(statement)
+                ))?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn code(&self, end: Option<Time>) -> Code {
+        let digest = self
+            .printed
+            .clone()
+            .finalize()
+            .first_chunk()
+            .map_or(0, |bytes| u32::from_be_bytes(*bytes));
+        Code { end, digest }
+    }
+
+    /// `to_confirm` is the code of a dry run.
+    pub(super) fn summarize(&self, to_confirm: Option<Code>, out: &mut dyn Write) -> std::io::Result<()> {
+        let List {
+            different,
+            corrections,
+            missing,
+            ..
+        } = *self;
+        let new = format!("{corrections} correction(s) and {missing} missing statement(s)");
+        if different + missing == 0 {
+            return writeln!(out, "There is nothing to issue. Start the service.");
+        }
+        let Some(code) = to_confirm else {
+            return writeln!(out, "Issued {new}. Start the service.");
+        };
+        if missing > 0 {
+            writeln!(
+                out,
+                "A missing statement may have been issued, and then lost with a cluster. If your invoicing system has its id with \
+                 another amount, first write that statement back to the topic."
+            )?;
+        }
+        writeln!(
+            out,
+            "Nothing was changed. If the recomputed amounts are right, run again with --apply {code} to issue {new}."
+        )
+    }
+}
