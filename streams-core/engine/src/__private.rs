@@ -1,6 +1,6 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
-pub use crate::dead_letters::generation::{GENERATION_HEADER, place_in_generation};
+pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::progress::clock_lead_ms;
 pub use crate::processor::record_context::stored_topic;

@@ -1,6 +1,6 @@
 //! Adjusts a dead-letter record so that its topic accepts it.
 
-use super::generation::GENERATION_HEADER;
+use super::generation::{GENERATION_HEADER, RESTORE_HEADER};
 use super::{ORIGINAL_TIMESTAMP_HEADER, TRUNCATED_HEADER, is_added};
 use crate::codec::record_size::batch_bytes_of;
 use crate::processor::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
@@ -29,7 +29,7 @@ impl DeadLetter {
         self.headers.add(TRUNCATED_HEADER, Some(original.as_bytes()));
         if self.bytes_with(None, None) > max_bytes {
             let kept = |header: &&Header| {
-                is_added(&header.key) || [TRUNCATED_HEADER, GENERATION_HEADER].contains(&&*header.key)
+                is_added(&header.key) || [TRUNCATED_HEADER, GENERATION_HEADER, RESTORE_HEADER].contains(&&*header.key)
             };
             self.headers = pairs(self.headers.iter().filter(kept)).collect();
         }

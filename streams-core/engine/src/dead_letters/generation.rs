@@ -7,6 +7,9 @@ use crate::processor::record_context::with_generation;
 /// The header of a dead-letter record with the generation of its offset, as a decimal string. Generation 0 has none.
 pub const GENERATION_HEADER: &str = "__streams.errors.generation";
 
+/// The header with the time of the last restore before the record failed, as a decimal string.
+pub const RESTORE_HEADER: &str = "__streams.errors.restore";
+
 pub(super) fn generation_of(letter: &FailedRecord) -> Option<i64> {
     let value = letter.headers.last(GENERATION_HEADER)?.value.as_deref()?;
     std::str::from_utf8(value).ok()?.parse().ok()

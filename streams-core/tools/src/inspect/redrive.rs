@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
-use streams_core_engine::__private::{GENERATION_HEADER, place_in_generation};
+use streams_core_engine::__private::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 use streams_core_record::__private::RestoreMarks;
 
 use crate::codec::CommitMetadata;
@@ -27,7 +27,7 @@ pub enum RedriveRisk {
     Late(String),
     /// The application's committed offsets cannot be read, or do not say which records are late.
     Unknown,
-    /// The record failed before the restore of a savepoint replaced its partition, so it may have been processed again since.
+    /// The record failed before the restore of a savepoint, so it may have been processed again since.
     BeforeRestore,
 }
 
@@ -94,6 +94,7 @@ impl RedriveCheck {
         headers.remove(DEDUPLICATED_HEADER);
         headers.remove(BYPASS_HEADER);
         headers.remove(GENERATION_HEADER);
+        headers.remove(RESTORE_HEADER);
         let ids = self.passed_ids(letter);
         let steps: BTreeSet<&str> = ids.iter().filter_map(|id| id.split('/').next()).collect();
         let duplicate = steps
@@ -107,9 +108,12 @@ impl RedriveCheck {
             let value = ids.iter().map(String::as_str).collect::<Vec<_>>().join(" ");
             headers.add(BYPASS_HEADER, Some(value.as_bytes()));
         }
-        if self
-            .restore_of(&letter.place)
-            .is_some_and(|marks| marks.generation != letter.origin().generation())
+        let failed_after = letter
+            .headers
+            .last(RESTORE_HEADER)
+            .and_then(|header| header.value.as_deref());
+        if let Some(marks) = self.restore_of(&letter.place)
+            && failed_after != Some(marks.restored_ms.to_string().as_bytes())
         {
             return (Some(RedriveRisk::BeforeRestore), headers);
         }

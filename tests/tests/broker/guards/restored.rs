@@ -165,6 +165,32 @@ fn a_redrive_distinguishes_records_across_a_restore() {
 }
 
 #[test]
+fn input_that_a_restore_repeats_is_not_redriven() {
+    let app = Service::new(|builder, id| {
+        let input = builder.stream::<String, String>(&format!("{id}.in"));
+        input.peek(|key, _| assert_eq!(key, "good")).to(&format!("{id}.out"));
+    });
+    let letters = app.name("side").to_owned();
+    let app = app
+        .with_side_topic()
+        .with("errors.dead.letter.queue.topic.name", &letters);
+    let app = app.with(
+        "processing.exception.handler",
+        "LogAndContinueProcessingExceptionHandler",
+    );
+    send(&app, 0, &["good"]);
+    finish(&app, &app.start(), 1);
+    app.savepoint("create");
+    send(&app, 0, &["failed", "good"]);
+    finish(&app, &app.start(), 2);
+    app.savepoint("restore --replace --apply");
+    let outcome = Redrive::new(app.config().errors_dead_letter_queue_topic_name(&*letters))
+        .apply()
+        .unwrap();
+    assert_eq!(Vec::from_iter(outcome.held_back), [(RedriveRisk::BeforeRestore, 1)]);
+}
+
+#[test]
 fn old_state_is_moved_aside_on_every_host() {
     let app = Service::new(|builder, id| {
         let grouped = builder.stream::<String, String>(&format!("{id}.in")).group_by_key();

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::codec::reports::DEDUPLICATES_FROM;
 use crate::dead_letters::deduplication::{BYPASS_HEADER, DEDUPLICATED_HEADER, listed};
-use crate::dead_letters::generation::GENERATION_HEADER;
+use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER};
 use crate::murmur3::hash128;
 use crate::processor::{OperatorTime, TaskContext};
 use crate::{Headers, ProcessResult, Record};
@@ -84,6 +84,10 @@ impl TaskContext {
             headers.remove(BYPASS_HEADER);
             headers.remove(DEDUPLICATED_HEADER);
             headers.add(DEDUPLICATED_HEADER, Some(ids.join(" ").as_bytes()));
+        }
+        headers.remove(RESTORE_HEADER);
+        if let Some(marks) = self.restore {
+            headers.add(RESTORE_HEADER, Some(marks.restored_ms.to_string().as_bytes()));
         }
         headers.remove(GENERATION_HEADER);
         if self.current.generation() != 0 {
