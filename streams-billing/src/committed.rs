@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use streams_core::__private::RestoreMarks;
+use streams_core::__private::group_target;
 use streams_core::codec::CommitMetadata;
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::offsets_so_far;
-use streams_core_client::target::group_target;
 use streams_dsl::inspect::Inspector;
 use streams_dsl::{BoxError, StreamsConfig, TopicPartition};
 use streams_metering::__private::{COMPARED, Setting, compared_mark};

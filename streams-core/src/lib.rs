@@ -25,7 +25,7 @@
 #[doc(hidden)]
 pub mod __private {
     #[cfg(feature = "kafka")]
-    pub use streams_core_client::{__private::create_short_log, client_set::ClientSet};
+    pub use streams_core_client::{__private::create_short_log, client_set::ClientSet, target::group_target};
     pub use streams_core_engine::__private::*;
     pub use streams_core_group::__private::*;
     pub use streams_core_record::__private::*;

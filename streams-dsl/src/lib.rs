@@ -144,12 +144,12 @@ pub use streams_core::kafka::reset;
 /// Changes the partition count of a stateful application.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::reshard;
-/// Backs up an application, and restores it.
-#[cfg(feature = "kafka")]
-pub use streams_core::kafka::savepoint;
 /// Restores the offsets of a group that was deleted or has expired.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::restore_offsets;
+/// Backs up an application, and restores it.
+#[cfg(feature = "kafka")]
+pub use streams_core::kafka::savepoint;
 /// Switches an application's group to a new topology and keeps its offsets.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::upgrade;

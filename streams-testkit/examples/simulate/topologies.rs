@@ -462,7 +462,7 @@ pub(crate) fn with_recovery(name: &str, simulation: Simulation) -> Simulation {
     use streams_testkit::simulate::Recovery;
     match name {
         // Their results contain the offsets of input records.
-        "event-ids" | "logged-metering" => simulation.recovery(Recovery::SameInputs),
+        "event-ids" | "logged-metering" | "logged-windows" => simulation.recovery(Recovery::SameInputs),
         _ => simulation.recovery(Recovery::Mirror),
     }
 }

@@ -167,6 +167,9 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
         records.extend(world.broker.log(&at)?.with_history().read_committed(0, usize::MAX).0);
         if world.scenario.outputs.contains(topic) {
             world.repairs.restore_order(&at, &mut records);
+            for record in &mut records {
+                record.headers.remove(streams_core::__private::RESTORE_HEADER);
+            }
         }
         if world
             .scenario

@@ -71,6 +71,15 @@ impl<'s> World<'s> {
         }
     }
 
+    /// Returns whether the savepoint is due, and there is anything to save.
+    pub(super) fn is_saving(&self) -> bool {
+        matches!(self.backup, Backup::Saving)
+            && self
+                .source_partitions()
+                .iter()
+                .any(|at| self.broker.committed(at).is_some())
+    }
+
     fn layout(&self) -> Result<Layout, SavepointError> {
         Layout::new(APPLICATION_ID, &self.scenario.topology, &self.scenario.topology)
     }
@@ -78,11 +87,7 @@ impl<'s> World<'s> {
     /// Tries to create the savepoint, and ends this world if that succeeds.
     pub(super) fn save(&mut self) {
         let retry_ms = 20 + self.random_ms(300);
-        if self
-            .source_partitions()
-            .iter()
-            .all(|at| self.broker.committed(at).is_none())
-        {
+        if !self.is_saving() {
             return self.after(retry_ms, Event::Save);
         }
         let mut application = Application::Running;
@@ -146,13 +151,7 @@ impl<'s> World<'s> {
         self.hand_over_inputs(&mut new, recovery);
         new.continue_after(&mut self);
         let mut restored = new.restore_savepoint(&saved, recovery);
-        // Nothing identifies a position in a partition whose records are all gone.
-        let mut inputs = self
-            .source_partitions()
-            .into_iter()
-            .filter(|at| self.scenario.is_input(&at.topic));
-        let was_trimmed = inputs.any(|at| self.broker.log(&at).is_some_and(|log| log.log_start() > 0));
-        if was_trimmed
+        if self.may_be_ambiguous()
             && restored
                 .as_ref()
                 .is_err_and(|error| error.to_string().contains("ambiguous"))
@@ -163,9 +162,26 @@ impl<'s> World<'s> {
         }
         match restored {
             Ok(()) => new.count_what_is_restored(),
-            Err(error) => new.fail(format!("the restore fails: {error}")),
+            Err(error) => new.fail(format!("the restore fails: {error}").replace(&saved.name, "the savepoint")),
         }
         new
+    }
+
+    /// Nothing identifies a position among equal records, or in a partition whose records are all gone.
+    fn may_be_ambiguous(&self) -> bool {
+        for at in self
+            .source_partitions()
+            .iter()
+            .filter(|at| self.scenario.is_input(&at.topic))
+        {
+            let Some(log) = self.broker.log(at) else { continue };
+            let records = log.read_committed(0, usize::MAX).0;
+            let distinct = BTreeSet::from_iter(records.iter().map(|it| (it.timestamp_ms, &it.key, &it.value)));
+            if log.log_start() > 0 || distinct.len() < records.len() {
+                return true;
+            }
+        }
+        false
     }
 
     fn all_partitions(&self) -> Vec<TopicPartition> {

@@ -65,7 +65,7 @@ impl World<'_> {
         if self.now_ms >= self.profile.until_ms && !self.healed && !self.is_struck() {
             self.heal();
         }
-        if let super::savepoint::Backup::Saving = self.backup {
+        if self.is_saving() {
             // A replay from the cut must not meet the input of a later phase.
             self.quiet_since_ms = self.now_ms;
         } else if self.scenario.is_log_time() {

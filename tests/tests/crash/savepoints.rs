@@ -64,6 +64,8 @@ fn a_restore_undoes_a_bad_release() {
     );
     assert_eq!(site.spec.savepoints().newest().unwrap().name, good);
     assert!(!has_extra_store());
+    // The offsets show that this version's other store has no rows yet.
+    site.with(Version::Bad).save();
     site.run("a");
 
     site.command("create --keep 1", 0, "Removed");

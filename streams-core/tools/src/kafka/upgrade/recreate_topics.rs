@@ -123,7 +123,10 @@ impl Clients {
     }
 
     /// Returns the settings with which a topic accepts copies of records that have aged beyond the brokers' limit.
-    pub(in crate::kafka) fn lifted_time_limits(&self, configs: &BTreeMap<String, TopicConfig>) -> Vec<(String, String)> {
+    pub(in crate::kafka) fn lifted_time_limits(
+        &self,
+        configs: &BTreeMap<String, TopicConfig>,
+    ) -> Vec<(String, String)> {
         lifted_time_limits(self.config.effective_max_time_ahead_ms(), |setting| {
             actual_setting(configs, setting)
         })

@@ -55,7 +55,10 @@ pub(super) fn defects(
         ends: cluster.list(&Vec::from_iter(partitions), Edge::End)?,
         defects: BTreeSet::new(),
     };
-    for name in layout.topics.keys().filter(|name| !topics.contains_key(*name)) {
+    for (name, role) in &layout.topics {
+        if topics.contains_key(name) || is_new_store(role, group) {
+            continue;
+        }
         inspection
             .defects
             .insert(format!("its topic {name} does not exist; {USE_DEPLOYED}"));
@@ -78,6 +81,22 @@ pub(super) fn defects(
         }
     }
     Ok(inspection.defects.into_iter().collect())
+}
+
+/// Returns whether the offsets show that a changelog's store has never run, as after the restore of an older savepoint.
+fn is_new_store(role: &Role, group: &ClusterGroup) -> bool {
+    let all = Vec::from_iter(
+        group
+            .offsets
+            .values()
+            .filter_map(|it| CommitMetadata::decode(&it.metadata).ok()),
+    );
+    let Role::Changelog { store } = role else { return false };
+    all.iter().any(CommitMetadata::accounts_for_stores)
+        && all
+            .iter()
+            .flat_map(CommitMetadata::changelog_marks)
+            .all(|mark| mark.store != store)
 }
 
 impl Inspection<'_> {
@@ -165,13 +184,18 @@ impl Inspection<'_> {
     }
 }
 
-/// Probes the latest transactions, and gives those below a position time to get their markers.
+/// Probes the latest transactions, and gives repairs and those below a position time to get their markers.
 pub(super) fn settled_survey(cluster: &mut dyn SaveCluster, end: i64) -> Result<Option<Survey>> {
     let deadline_ms = cluster.now_ms() + MARKERS_MS;
     loop {
         let surveyed = cluster.survey();
         let is_waiting = match &surveyed {
-            Ok(Some(survey)) => survey.unfinished().any(|commit| commit.position() < end),
+            Ok(Some(survey)) => {
+                let may_be_repaired = survey
+                    .torn()
+                    .any(|commit| Some(commit.position()) < survey.last_repair());
+                may_be_repaired || survey.unfinished().any(|commit| commit.position() < end)
+            }
             other => matches!(other, Err(Missing::Unavailable(_))),
         };
         if !is_waiting || cluster.now_ms() >= deadline_ms {

@@ -38,7 +38,7 @@ struct Flags {
 }
 
 #[test]
-#[ignore = "run by the tests of recovery"]
+#[ignore = "run by program"]
 fn app() {
     if !is_child_of_test(APP) {
         return;
