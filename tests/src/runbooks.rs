@@ -3,7 +3,13 @@
 use crate::project_file;
 
 /// The pages with them.
-pub const PAGES: [&str; 4] = ["production.md", "runbooks.md", "changes.md", "reprocess.md"];
+pub const PAGES: [&str; 5] = [
+    "production.md",
+    "runbooks.md",
+    "upgrades.md",
+    "changes.md",
+    "reprocess.md",
+];
 
 /// A block of commands.
 #[derive(Clone, Debug)]

@@ -163,15 +163,17 @@ fn guide_commands_work_on_running_stopped_and_restarted_applications() {
     }
     drop(open);
 
-    let changes = blocks("changes.md");
+    let changes = [blocks("upgrades.md"), blocks("changes.md")].concat();
     let section = |name: &str| {
         let found: Vec<&Block> = changes.iter().filter(|block| block.section == name).collect();
-        assert!(!found.is_empty(), "changes.md has no commands for {name}");
+        assert!(!found.is_empty(), "the guide has no commands for {name}");
         found
     };
-    section("Rolling deploy").into_iter().for_each(|block| shell.run(block));
+    section("Rolling deploys")
+        .into_iter()
+        .for_each(|block| shell.run(block));
     assert!(process.terminate(LIMIT).unwrap().is_success());
-    section("Topology change")
+    section("Upgrading the topology")
         .into_iter()
         .for_each(|block| shell.run(block));
     // It resumes from the restored offsets.
