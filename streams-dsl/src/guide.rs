@@ -40,6 +40,7 @@ chapters! {
     Changes: "changes.md";
     Reprocess: "reprocess.md";
     Reshard: "reshard.md";
+    Savepoints: "savepoints.md";
     Comparison: "comparison.md";
     Configuration: "configuration.md";
     Metrics: "metrics.md";

@@ -88,9 +88,12 @@ impl<'w, 's> SimulatedCluster<'w, 's> {
 
     /// Lets a request take its time, in which the cleaner may run.
     fn delay(&mut self) {
+        if self.application == Application::Stopped {
+            return;
+        }
         let ms = self.world.random_ms(self.latency_ms);
         self.pass(ms);
-        if self.application == Application::Running && self.world.rng.below(12) == 0 {
+        if self.world.rng.below(12) == 0 {
             self.world.compact();
         }
     }
