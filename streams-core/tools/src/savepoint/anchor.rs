@@ -3,6 +3,7 @@
 mod search;
 
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 
 pub(super) use search::{Miss, Search, Target};
 use serde::{Deserialize, Serialize};
@@ -47,6 +48,12 @@ impl Digest {
     }
 }
 
+/// Returns the offsets to read for an anchor, unless the log starts after `offset`.
+pub(super) fn range_around(offset: i64, span: i64, log: Range<i64>) -> Option<Range<i64>> {
+    let end = offset.saturating_add(span).min(log.end).max(offset);
+    (log.start <= offset).then_some((offset - span).max(log.start)..end)
+}
+
 /// The committed records around an offset.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Anchor {
@@ -61,7 +68,7 @@ pub(super) struct Anchor {
 }
 
 impl Anchor {
-    /// Reads the anchors of these offsets.
+    /// Reads the anchors of these offsets. One that retention has passed gets none, because the first record left is not its next.
     pub(super) fn read(cluster: &mut dyn SaveCluster, offsets: &Offsets) -> Result<BTreeMap<TopicPartition, Anchor>> {
         let (mut anchors, mut open, mut span) = (BTreeMap::new(), Vec::from_iter(offsets.keys().cloned()), SPAN);
         while !open.is_empty() {
@@ -69,13 +76,16 @@ impl Anchor {
             let mut ranges = Ranges::new();
             for at in open.drain(..) {
                 let (offset, start) = (offset_in(offsets, &at), offset_in(&starts, &at));
-                let end = offset.saturating_add(span).min(offset_in(&ends, &at)).max(offset);
+                let Some(range) = range_around(offset, span, start..offset_in(&ends, &at)) else {
+                    anchors.remove(&at);
+                    continue;
+                };
                 let anchor = Anchor {
                     is_trimmed: start > 0,
                     ..Anchor::default()
                 };
                 anchors.insert(at.clone(), anchor);
-                ranges.insert(at, (offset - span).max(start)..end);
+                ranges.insert(at, range);
             }
             cluster.read(&ranges, Reach::Stable, &mut |at, record| {
                 match anchors.get_mut(at) {

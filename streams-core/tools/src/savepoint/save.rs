@@ -90,6 +90,8 @@ fn write(
         return Err(SavepointError::Refused(format!("cannot save {id}: {defects}")));
     }
     let mut topics = saved_topics(layout, &described);
+    let inputs = topics.iter().filter(|topic| !topic.role.is_internal());
+    let starts = cluster.list(&Vec::from_iter(inputs.flat_map(SavedTopic::partitions)), Edge::Start)?;
     let mut follower = Follower::new(&topics, chunks, cluster.now_ms());
     let mut point = if group.members.is_empty() {
         of_stopped(cluster, &group, &mut follower, progress)?
@@ -97,7 +99,16 @@ fn write(
         cut::of_running(cluster, layout, &group, &mut follower, progress)?
     };
     let chunks = follower.finish(cluster, &described)?;
-    add_positions(cluster, &mut topics, &mut point, purpose)?;
+    for at in add_positions(cluster, &mut topics, &mut point, starts, purpose)? {
+        if !group.members.is_empty() {
+            return Err(SavepointError::NoCut(format!(
+                "{at} no longer has the records after the cut"
+            )));
+        }
+        left_out.push(format!(
+            "{at} has lost records that were not processed, so a restore needs --offset for it."
+        ));
+    }
     let now = cluster.describe(&layout.names())?;
     for topic in &topics {
         let found = now.get(&topic.name).map(|found| (found.id, found.settings.partitions));
@@ -175,17 +186,18 @@ fn of_stopped(
     Ok(Point { time_ms, positions })
 }
 
-/// Gives each partition that is read a position, and the inputs their anchors.
+/// Gives each partition that is read a position, and the inputs their anchors. `starts` are the inputs' start offsets from before the
+/// point. Returns the partitions that no longer contain their position.
 fn add_positions(
     cluster: &mut dyn SaveCluster,
     topics: &mut [SavedTopic],
     point: &mut Point,
+    starts: Offsets,
     purpose: Purpose,
-) -> Result<()> {
-    let inputs = topics.iter().filter(|topic| !topic.role.is_internal());
-    let inputs = Vec::from_iter(inputs.flat_map(SavedTopic::partitions));
+) -> Result<Vec<TopicPartition>> {
+    let inputs = Vec::from_iter(starts.keys().cloned());
     let (ends, mut offsets) = (cluster.list(&inputs, Edge::End)?, Offsets::new());
-    for (at, offset) in cluster.list(&inputs, Edge::Start)? {
+    for (at, offset) in starts {
         let unread = Position {
             offset,
             ..Position::default()
@@ -196,6 +208,7 @@ fn add_positions(
         }
     }
     let mut anchors = Anchor::read(cluster, &offsets)?;
+    let passed = inputs.into_iter().filter(|at| !anchors.contains_key(at)).collect();
     let mut last_records = match purpose {
         Purpose::Move => Anchor::read(cluster, &ends)?,
         Purpose::Backup | Purpose::Replace => BTreeMap::new(),
@@ -209,5 +222,5 @@ fn add_positions(
             });
         }
     }
-    Ok(())
+    Ok(passed)
 }

@@ -244,3 +244,10 @@ fn the_default_is_never_superseded_or_older_than_a_damaged_one() {
     storage.put(&format!("app/{}/index", names[1]), Vec::new()).unwrap();
     assert!(matches!(savepoints.newest(), Err(SavepointError::Damaged { .. })));
 }
+
+#[test]
+fn an_offset_that_retention_has_passed_gets_no_anchor() {
+    assert_eq!(anchor::range_around(10, 4, 0..12), Some(6..12));
+    assert_eq!(anchor::range_around(10, 4, 10..20), Some(10..14));
+    assert_eq!(anchor::range_around(10, 4, 11..20), None);
+}

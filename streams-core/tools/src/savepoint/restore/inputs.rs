@@ -226,7 +226,7 @@ impl RestorePlan<'_> {
         })?;
         let mut offsets = BTreeMap::new();
         for at in logs.keys() {
-            let offset = searches.remove(at).map_or(Err(Miss::Differs), Search::finish);
+            let offset = searches.remove(at).map_or(Err(Miss::Gone), Search::finish);
             let end = end_searches.remove(at).map_or(Ok(0), Search::finish);
             offsets.insert(at.clone(), end.and(offset));
         }
