@@ -9,7 +9,7 @@ use streams_core::codec::row_pack;
 use streams_core::fetch::{FetchedRecord, PartitionId};
 use streams_core::processor::DropReason;
 use streams_core::test_driver::{LogRecord, batch_of};
-use streams_state::{StoreKind, StoreSpec};
+use streams_state::{Cleanup, StoreKind, StoreSpec};
 
 use super::scenario::{Compare, InputRecord, Scenario};
 use super::world::World;
@@ -47,7 +47,14 @@ impl Written {
             .iter()
             .map(|topic| (topic.to_string(), history(world, topic)));
         let changelogs = changelogs(scenario).map(|(_, store, topic)| {
-            let mut latest = latest(&Vec::from_iter(history(world, &topic).into_iter().flat_map(unpacked)));
+            let mut records = Vec::from_iter(history(world, &topic).into_iter().flat_map(unpacked));
+            let mut logs = scenario.changelogs.iter();
+            if logs.any(|log| log.topic == topic && log.cleanup == Cleanup::Delete)
+                && scenario.topology.store_spec(&store).is_some_and(is_numbered)
+            {
+                separate_reused_numbers(&mut records);
+            }
+            let mut latest = latest(&records);
             latest
                 .values_mut()
                 .flatten()
@@ -279,6 +286,17 @@ fn without_offset(scenario: &Scenario, value: &mut Vec<u8>) {
 /// the subscription's first response uses it.
 fn without_instruction(value: &mut [u8]) {
     value.iter_mut().skip(1).take(1).for_each(|byte| *byte = 0);
+}
+
+/// Keeps the rows of a join store apart. It stores a row that has only just expired, which can get the sequence number of another
+/// expired row that a restore has left out. No join sees either.
+fn separate_reused_numbers(records: &mut [(i32, LogRecord)]) {
+    for (_, record) in records {
+        let hash = streams_core::murmur2::murmur2(record.value.as_deref().unwrap_or_default());
+        if let Some(number) = record.key.as_mut().and_then(|key| key.last_chunk_mut()) {
+            *number = (i32::from_be_bytes(*number) ^ hash).to_be_bytes();
+        }
+    }
 }
 
 /// Merges rows whose keys differ only in their sequence number, keeping all values in order.
