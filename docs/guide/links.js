@@ -7,3 +7,6 @@ for (const link of document.querySelectorAll("main a[href]")) {
         .replace(/^(?:\.\.\/\.\.|guide\/src)\/([\w-]+\.html)/, "$1");
     link.setAttribute("href", mapped);
 }
+for (const image of document.querySelectorAll('main img[src^="guide/src/"]')) {
+    image.setAttribute("src", image.getAttribute("src").replace("guide/src/", ""));
+}
