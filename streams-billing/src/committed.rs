@@ -7,20 +7,37 @@ use streams_core::__private::group_target;
 use streams_core::codec::CommitMetadata;
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::offsets_so_far;
-use streams_dsl::inspect::Inspector;
-use streams_dsl::{BoxError, StreamsConfig, TopicPartition};
+use streams_dsl::inspect::{InspectError, Inspector};
+use streams_dsl::{BoxError, StreamsConfig, TopicPartition, partition_for_key};
 use streams_metering::__private::{COMPARED, Setting, compared_mark};
 use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
 
-/// Whether the ledger has all statements of its topic.
-#[derive(Clone, Copy, PartialEq)]
+/// Whether the ledger, or one of its tasks, has all statements of its topic.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Standing {
     Current,
-    /// Only some of its tasks have committed yet.
+    /// A task has not committed yet. It may just have had no input.
     Unknown,
     /// It is new, reset or restored, and has not caught up since.
     Behind,
+}
+
+/// The standing of the ledger's tasks, by partition.
+pub(crate) struct Tasks(Vec<Standing>);
+
+impl Tasks {
+    pub(crate) fn standing(&self) -> Standing {
+        let worst = self.0.iter().copied().max();
+        worst
+            .filter(|_| self.0.contains(&Standing::Current))
+            .unwrap_or(Standing::Behind)
+    }
+
+    pub(crate) fn is_current(&self, customer: &str) -> bool {
+        let partition = partition_for_key(customer.as_bytes(), self.0.len().max(1) as i32);
+        self.0.get(partition as usize) == Some(&Standing::Current)
+    }
 }
 
 pub(crate) struct Committed {
@@ -44,21 +61,25 @@ impl Committed {
         own.map(|(_, metadata)| metadata)
     }
 
-    pub(crate) fn standing(&self, inspector: &Inspector) -> Standing {
-        let mut tasks = 0;
-        for metadata in self.of(&self.ledger_topic) {
-            let restored_ms = RestoreMarks::of(metadata).map(|marks| marks.restored_ms);
-            // Earlier releases commit no such entry.
-            let compared = metadata.entries.get(COMPARED).copied().unwrap_or(compared_mark(None));
-            if compared < compared_mark(restored_ms) {
-                return Standing::Behind;
-            }
-            tasks += 1;
-        }
-        match tasks {
-            0 => Standing::Behind,
-            _ if inspector.partitions(&self.ledger_topic).is_ok_and(|all| all <= tasks) => Standing::Current,
-            _ => Standing::Unknown,
+    pub(crate) fn tasks(&self, inspector: &Inspector) -> Result<Tasks, BoxError> {
+        let count = match inspector.partitions(&self.ledger_topic) {
+            Err(InspectError::NoTopic(_)) => 0,
+            count => count?,
+        };
+        Ok(Tasks((0..count).map(|partition| self.standing_of(partition)).collect()))
+    }
+
+    fn standing_of(&self, partition: i32) -> Standing {
+        let Some(metadata) = self.metadata.get(&TopicPartition::new(&*self.ledger_topic, partition)) else {
+            return Standing::Unknown;
+        };
+        let restored_ms = RestoreMarks::of(metadata).map(|marks| marks.restored_ms);
+        // Earlier releases commit no such entry.
+        let compared = metadata.entries.get(COMPARED).copied().unwrap_or(compared_mark(None));
+        if compared < compared_mark(restored_ms) {
+            Standing::Behind
+        } else {
+            Standing::Current
         }
     }
 

@@ -13,10 +13,9 @@ use streams_metering::inspect::{CopiedRows, ExplainedUsage, LEDGER_STORE, split_
 use streams_metering::{ACCOUNTS_STORE, LINES_STORE, Line, LinePage, Statement, Time};
 
 use self::format::Format;
-use crate::issued::approvals;
+use crate::issued::{approvals, scan_statements};
 use crate::replay::{Replay, StartArgs, Watermarks};
 use crate::service::Service;
-use crate::verify::scan;
 
 /// The last part of the id with which a period that is not final is explained.
 const OPEN: &str = "open";
@@ -99,10 +98,11 @@ fn plan_replay(args: &Args, service: &Service<'_>, issued: Time) -> Result<Repla
     // The replay must number the statements of a reconciled period as the service has.
     if let Some(approval) = approvals(&service.inspector, service.pipeline)?.remove(split_id(&args.id).0) {
         let mut approved = Issued::new(&replay.config.application_id, until, [approval.clone()]);
-        scan(service, &service.statements, |statement, time| {
-            if approval.covers(&statement.id) {
-                approved.add(statement, time);
+        scan_statements(service, &service.statements, |raw| {
+            if approval.covers(&raw.id) {
+                approved.add(raw.parse()?, raw.time);
             }
+            Ok(())
         })?;
         metering::compare_with(&replay.pipeline, approved);
     }

@@ -1,120 +1,119 @@
-//! Reads what was issued: from the topic of statements, from the approvals, and from a ledger's changelogs.
+//! Reads what was issued: the statements and the approvals.
 
 use std::collections::BTreeMap;
 
+use serde::Deserialize;
+use streams_dsl::BoxError;
 use streams_dsl::inspect::{InspectError, Inspector, ReadRecord};
-use streams_dsl::{BoxError, StreamsConfig};
-use streams_metering::__private::{self as metering, APPROVAL_HEADER, APPROVAL_VERSION, Approval, Issued, Remembered};
-use streams_metering::inspect::{CopiedRows, LEDGER_STORE, Pipeline};
-use streams_metering::{ACCOUNTS_STORE, Statement, Time};
+use streams_metering::__private::{APPROVAL_HEADER, APPROVAL_VERSION, Approval};
+use streams_metering::inspect::Pipeline;
+use streams_metering::{Statement, StatementKind, Time};
 
-use crate::committed::{Committed, Standing};
-use crate::service::{Service, now};
+use crate::service::Service;
 
-/// Prepares an instance. If the ledger may be behind the topic of statements, it gets those to compare its own with.
-pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
-    let (committed, inspector) = (Committed::read(config)?, Inspector::new(config)?);
-    metering::serve(pipeline, committed.generation(pipeline.topics()[1]));
-    let standing = committed.standing(&inspector);
-    let Some(topic) = topic.filter(|_| standing != Standing::Current) else {
-        return Ok(());
-    };
-    let mut issued = Issued::new(
-        &config.application_id,
-        now(),
-        approvals(&inspector, pipeline)?.into_values(),
-    );
-    let read = scan(&inspector, topic, |record| {
-        if let Ok(statement) = serde_json::from_slice::<Statement>(&record.value.unwrap_or_default()) {
-            issued.add(statement, Time(record.timestamp_ms));
-        }
-    });
-    match read {
-        Ok(()) => metering::compare_with(pipeline, issued),
-        Err(error) if standing == Standing::Unknown => {
-            tracing::warn!(%error, topic, "cannot read the issued statements, so new ones are not compared with them");
-        }
-        Err(error) => {
-            return Err(format!(
-                "the service is new, reset or restored, so it must compare its statements with those in {topic}: {error}; it \
-                 needs Read on that topic"
-            )
-            .into());
-        }
+/// A statement whose lines and amounts are parsed only on demand, because most periods are of no interest to a command.
+#[derive(Deserialize)]
+pub(crate) struct RawStatement {
+    pub(crate) id: String,
+    pub(crate) customer: String,
+    kind: StatementKind,
+    /// When it became due.
+    #[serde(skip)]
+    pub(crate) time: Time,
+    #[serde(skip)]
+    pub(crate) json: Vec<u8>,
+}
+
+impl RawStatement {
+    pub(crate) fn parse(&self) -> serde_json::Result<Statement> {
+        serde_json::from_slice(&self.json)
     }
-    Ok(())
+}
+
+/// Visits the final statements and corrections of the service or of a replay. Returns the records that are no statements, including
+/// those for which `visit` returns the error of [`RawStatement::parse`].
+pub(crate) fn scan_statements(
+    service: &Service<'_>,
+    topic: &str,
+    mut visit: impl FnMut(RawStatement) -> Result<(), BoxError>,
+) -> Result<Vec<String>, BoxError> {
+    let mut read = |record: ReadRecord| {
+        let json = record.value.unwrap_or_default();
+        let raw: RawStatement = serde_json::from_slice(&json)?;
+        if matches!(raw.kind, StatementKind::Draft | StatementKind::Preview) {
+            return Ok(());
+        }
+        // A replay has the times in its keys.
+        let key = record.key.filter(|_| topic != service.statements).unwrap_or_default();
+        let key = String::from_utf8_lossy(&key);
+        let due_ms = key.split(' ').next().and_then(|time| time.parse().ok());
+        let time = Time(due_ms.unwrap_or(record.timestamp_ms));
+        visit(RawStatement { time, json, ..raw })
+    };
+    let mut unreadable = Vec::new();
+    try_scan(&service.inspector, topic, |partition, record| {
+        let offset = record.offset;
+        if let Err(error) = read(record) {
+            let error = error.downcast::<serde_json::Error>()?;
+            unreadable.push(format!("{topic}-{partition}@{offset} is no statement: {error}"));
+        }
+        Ok(())
+    })?;
+    Ok(unreadable)
 }
 
 /// Visits a topic's records. A missing topic has none.
-fn scan(inspector: &Inspector, topic: &str, mut visit: impl FnMut(ReadRecord)) -> Result<(), BoxError> {
-    match inspector.scan(topic, |_, all| all, |_, record| visit(record)) {
-        Ok(()) | Err(InspectError::NoTopic(_)) => Ok(()),
-        Err(error) => Err(error.into()),
+pub(crate) fn scan_records(
+    inspector: &Inspector,
+    topic: &str,
+    mut visit: impl FnMut(ReadRecord) -> Result<(), BoxError>,
+) -> Result<(), BoxError> {
+    match try_scan(inspector, topic, |_, record| visit(record)) {
+        Err(error) if matches!(error.downcast_ref(), Some(InspectError::NoTopic(_))) => Ok(()),
+        result => result,
     }
+}
+
+/// Passes a topic's records with their partitions to `visit`, until that fails.
+fn try_scan(
+    inspector: &Inspector,
+    topic: &str,
+    mut visit: impl FnMut(i32, ReadRecord) -> Result<(), BoxError>,
+) -> Result<(), BoxError> {
+    let mut result = Ok(());
+    let read = |partition, record| {
+        if result.is_ok() {
+            result = visit(partition, record);
+        }
+    };
+    inspector.scan(topic, |_, all| all, read)?;
+    result
 }
 
 /// Returns the last approval of each period, by its id.
 pub(crate) fn approvals(inspector: &Inspector, pipeline: &Pipeline) -> Result<BTreeMap<String, Approval>, BoxError> {
-    let ([_, topic], mut found, mut unreadable) = (pipeline.topics(), BTreeMap::new(), None);
-    scan(inspector, topic, |record| {
+    let ([_, topic], mut found) = (pipeline.topics(), BTreeMap::new());
+    scan_records(inspector, topic, |record| {
         let Some((_, version)) = record.headers.iter().find(|(name, _)| name == APPROVAL_HEADER) else {
-            return;
+            return Ok(());
         };
-        match serde_json::from_slice::<Approval>(record.value.as_deref().unwrap_or_default()) {
-            Ok(approval) if version.as_deref() == Some(APPROVAL_VERSION) => {
-                // An added partition can change the order in which a customer's records are read.
-                if found
-                    .get(&approval.period)
-                    .is_none_or(|(time_ms, _)| *time_ms <= record.timestamp_ms)
-                {
-                    found.insert(approval.period.clone(), (record.timestamp_ms, approval));
-                }
-            }
-            _ => unreadable = Some(record.offset),
+        let approval = serde_json::from_slice::<Approval>(record.value.as_deref().unwrap_or_default());
+        let (Ok(approval), Some(APPROVAL_VERSION)) = (approval, version.as_deref()) else {
+            let offset = record.offset;
+            return Err(format!(
+                "{topic} has an approval in an unknown format at offset {offset}; run the release that wrote it"
+            )
+            .into());
+        };
+        // An added partition can change the order in which a customer's records are read.
+        let known = found.get(&approval.period);
+        if known.is_none_or(|(time_ms, _)| *time_ms <= record.timestamp_ms) {
+            found.insert(approval.period.clone(), (record.timestamp_ms, approval));
         }
+        Ok(())
     })?;
-    if let Some(offset) = unreadable {
-        return Err(format!(
-            "{topic} has an approval in an unknown format at offset {offset}; run the release that wrote it"
-        )
-        .into());
-    }
     Ok(found
         .into_iter()
         .map(|(period, (_, approval))| (period, approval))
         .collect())
-}
-
-/// Returns what some accounts of the service or of its replay know about their statements, by customer.
-pub(crate) fn remembered(
-    service: &Service<'_>,
-    application_id: &str,
-    is_wanted: impl Fn(&str) -> bool,
-) -> Result<BTreeMap<String, Remembered>, BoxError> {
-    let changelog = |store| format!("{application_id}-{store}-changelog");
-    let customer_of = |key: &[u8]| {
-        let name = str::from_utf8(key.split(|byte| *byte == 0).next()?).ok()?;
-        is_wanted(name).then(|| name.to_owned())
-    };
-    let (mut accounts, mut ledger) = (BTreeMap::new(), CopiedRows::default());
-    scan(&service.inspector, &changelog(ACCOUNTS_STORE), |row| {
-        accounts.extend(row.key.as_deref().and_then(customer_of).zip(row.value));
-    })?;
-    scan(&service.inspector, &changelog(LEDGER_STORE), |row| {
-        if let Some(key) = row
-            .key
-            .filter(|key| Remembered::needs(key) && customer_of(key).is_some())
-        {
-            match row.value {
-                Some(value) => ledger.0.insert(key, value),
-                None => ledger.0.remove(&key),
-            };
-        }
-    })?;
-    let mut found = BTreeMap::new();
-    for (customer, row) in accounts {
-        let account = metering::remembered(&mut service.pipeline.read_copy(&customer, &row, &mut ledger)?)?;
-        found.insert(customer, account);
-    }
-    Ok(found)
 }

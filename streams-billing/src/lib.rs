@@ -30,6 +30,8 @@
 #![forbid(unsafe_code)]
 
 #[cfg(feature = "kafka")]
+mod accounts;
+#[cfg(feature = "kafka")]
 mod api;
 #[cfg(feature = "kafka")]
 mod committed;
@@ -48,6 +50,10 @@ mod reconcile;
 mod replay;
 #[cfg(feature = "kafka")]
 mod service;
+#[cfg(feature = "kafka")]
+mod spool;
+#[cfg(feature = "kafka")]
+mod startup;
 mod summary;
 #[cfg(feature = "kafka")]
 mod verify;

@@ -1,34 +1,32 @@
 //! `reconcile`: computes what a service that is behind its statements would issue, and issues the differences as corrections.
 
+mod comparison;
 mod list;
 mod writer;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::time::Duration;
 
 use streams_app::__private::AddedCommand;
+use streams_core::__private::progress_bars;
 use streams_core::kafka::upgrade::Clients;
 use streams_core::record::GroupOffset;
 use streams_dsl::inspect::InspectError;
 use streams_dsl::savepoint::{Save, Savepoints};
-use streams_dsl::{BoxError, RunUntil, TopicPartition, Topology, partition_for_key};
-use streams_metering::__private::{Settlement, settle};
+use streams_dsl::{BoxError, RunUntil, TopicPartition, Topology};
+use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
-use streams_metering::{ACCOUNTS_STORE, Statement, Time};
 
+use self::comparison::Comparison;
 use self::list::{Code, List};
 use self::writer::Writer;
 use crate::committed::{Committed, Standing};
-use crate::issued::{approvals, remembered};
-use crate::replay::{Replay, cutover, progress_bars};
+use crate::replay::{Replay, cutover};
 use crate::service::{Service, now};
-use crate::verify::scan;
+use crate::startup::wait_for_transactions;
 
-/// About this many statements are in memory at once.
-const BATCH: u64 = 200_000;
-const NO_ACCOUNT: &str =
-    "the inputs have no record of its customer; they are incomplete, or another application has billed it";
+const OTHER_LIST: &str =
+    "this list is not that of the dry run, so nothing was issued; run the command without --apply again";
 /// The longest wait for the input delay to pass, in milliseconds.
 const DELAY_WAIT_MS: i64 = 60_000;
 
@@ -62,13 +60,17 @@ impl Args {
     ) -> Result<bool, BoxError> {
         let clients = Clients::new(service.config, "reconcile")?;
         let offsets = clients.group_now()?.offsets;
-        if Committed::read(service.config)?.standing(&service.inspector) == Standing::Current {
+        let tasks = Committed::read(service.config)?.tasks(&service.inspector)?;
+        if tasks.standing() == Standing::Current {
             return Err("the service has caught up with its statements, so there is nothing to reconcile; `verify` finds wrong \
                         bills, and to correct them, restore a savepoint or reset first"
                 .into());
         }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
         let writer = self.apply.map(|_| Writer::new(service, &clients)).transpose()?;
+        if writer.is_some() {
+            wait_for_transactions(service.config, &service.inspector, &service.statements)?;
+        }
         let end = match self.apply {
             Some(code) => code.end,
             None => end_time(service)?,
@@ -83,18 +85,19 @@ impl Args {
         }
         let mut list = List::default();
         replay.run(|_| {
+            let mut comparison = Comparison::read(service, &tasks, &replay, end)?;
+            comparison.for_each(|settlement| Ok(list.report(settlement, out)?))?;
             if clients.group_now()?.offsets != offsets {
                 return Err("the service has run in the meantime; keep it stopped, and repeat this command".into());
             }
-            let until = end.map_or_else(|| last_change(service, &replay), Ok)?;
-for_each_settlement(service, &replay, until, |settlement| Ok(list.report(settlement, out)?))?;
-let Some(mut writer) = writer else { return Ok(()) };
-if self.apply != Some(list.code(end)) {
-return Err("this list is not that of the dry run, so nothing was issued; run the command without --apply again".into());
-}
-for_each_settlement(service, &replay, until, |settlement| writer.push(settlement, until))?;
-writer.commit()
-})?;
+            let Some(mut writer) = writer else { return Ok(()) };
+            if self.apply != Some(list.code(end)) {
+                return Err(OTHER_LIST.into());
+            }
+            let until = comparison.until;
+            comparison.for_each(|settlement| writer.push(settlement, until))?;
+            writer.commit()
+        })?;
         list.summarize(self.apply.is_none().then(|| list.code(end)), out)?;
         Ok(list.unknown == 0)
     }
@@ -147,78 +150,4 @@ fn continuation(
         replay.lost = lost;
     }
     Ok(replay)
-}
-
-/// Returns the latest time that an account of the replay has reached.
-fn last_change(service: &Service<'_>, replay: &Replay) -> Result<Time, BoxError> {
-    let (topic, mut last_ms) = (
-        format!("{}-{ACCOUNTS_STORE}-changelog", replay.config.application_id),
-        0,
-    );
-    service
-        .inspector
-        .scan(&topic, |_, all| all, |_, row| last_ms = last_ms.max(row.timestamp_ms))?;
-    Ok(Time(last_ms))
-}
-
-#[derive(Default)]
-struct Customer {
-    issued: Vec<Statement>,
-    replayed: Vec<Statement>,
-}
-
-fn for_each_settlement(
-    service: &Service<'_>,
-    replay: &Replay,
-    until: Time,
-    mut visit: impl FnMut(&Settlement) -> Result<(), BoxError>,
-) -> Result<(), BoxError> {
-    let (inspector, topic) = (&service.inspector, &service.statements);
-    let (approvals, issued) = (approvals(inspector, service.pipeline)?, inspector.count_records(topic)?);
-    let batches = i32::try_from((issued + inspector.count_records(&replay.topic)?) / BATCH + 1)?;
-    let (changelog, mut known) = (
-        format!("{}-{ACCOUNTS_STORE}-changelog", replay.config.application_id),
-        BTreeSet::new(),
-    );
-    inspector.scan(&changelog, |_, all| all, |_, row| known.extend(row.key))?;
-    for batch in 0..batches {
-        let is_wanted = |customer: &str| partition_for_key(customer.as_bytes(), batches) == batch;
-        let mut accounts = remembered(service, &service.config.application_id, is_wanted)?;
-        let mut customers = BTreeMap::from_iter(accounts.keys().map(|name| (name.clone(), Customer::default())));
-        let unreadable = scan(service, topic, |statement, _| {
-            if is_wanted(&statement.customer) {
-                customers
-                    .entry(statement.customer.clone())
-                    .or_default()
-                    .issued
-                    .push(statement);
-            }
-        })?;
-        if let Some(first) = unreadable.first().filter(|_| unreadable.len() as u64 >= issued) {
-            return Err(format!("{first}; pass the topic that has the statements as JSON with --statements").into());
-        }
-        scan(service, &replay.topic, |statement, _| {
-            if is_wanted(&statement.customer) {
-                customers
-                    .entry(statement.customer.clone())
-                    .or_default()
-                    .replayed
-                    .push(statement);
-            }
-        })?;
-        for (name, Customer { issued, replayed }) in customers {
-            let before = accounts.remove(&name).unwrap_or_default();
-            for mut settlement in settle(&issued, &approvals, &before, &replayed, until) {
-                if !known.contains(name.as_bytes()) && !approvals.contains_key(&settlement.period) {
-                    settlement = Settlement {
-                        period: settlement.period,
-                        unknown: Some(NO_ACCOUNT),
-                        ..Settlement::default()
-                    };
-                }
-                visit(&settlement)?;
-            }
-        }
-    }
-    Ok(())
 }

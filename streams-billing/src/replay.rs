@@ -11,6 +11,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::iterator::Signals;
 use streams_app::ProgressBar;
+use streams_core::__private::progress_bars;
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::reset::Reset;
@@ -24,7 +25,7 @@ use streams_metering::Time;
 use streams_metering::inspect::{LEDGER_INPUT, Pipeline};
 use tempfile::TempDir;
 
-pub(crate) use self::start::{StartArgs, progress_bars};
+pub(crate) use self::start::StartArgs;
 use crate::service::{Service, TIMEOUT_MS, now};
 use crate::verify::ALL_TIME;
 

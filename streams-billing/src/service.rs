@@ -13,7 +13,7 @@ use streams_metering::__private::generation;
 use streams_metering::Time;
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
-use crate::{api, explain, export, import, issued, reconcile, verify};
+use crate::{api, explain, export, import, reconcile, startup, verify};
 
 /// The timeout of a command's requests to the brokers, in milliseconds.
 pub(crate) const TIMEOUT_MS: u64 = 15_000;
@@ -151,7 +151,7 @@ fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
     if let Some(topic) = &topic {
         app = command_flag(app, format!("--also-reads={topic}"));
     }
-    app.before_start(move |streams| issued::prepare(streams.config(), &pipeline, topic.as_deref()))
+    app.before_start(move |streams| startup::prepare(streams.config(), &pipeline, topic.as_deref()))
 }
 
 /// Adds the HTTP API.

@@ -11,12 +11,13 @@ use streams_core::text::Printable;
 use streams_dsl::BoxError;
 use streams_metering::__private::{Setting, number_of};
 use streams_metering::inspect::{LEDGER_STORE, migration, split_id};
-use streams_metering::{Statement, StatementKind, Time};
+use streams_metering::{Statement, Time};
 
 pub(crate) use self::compare::ALL_TIME;
 use self::compare::{Doubts, Verdict, differences};
+use crate::accounts::Accounts;
 use crate::committed::Committed;
-use crate::issued::{approvals, remembered};
+use crate::issued::{approvals, scan_statements};
 use crate::replay::{Replay, StartArgs, Watermarks};
 use crate::service::Service;
 
@@ -38,35 +39,6 @@ pub(crate) struct Args {
     start: StartArgs,
 }
 
-/// Passes the final statements and corrections in a topic to `visit`, with the times at which they became due, which the
-/// replay has in its keys. Returns the records that are no statements.
-pub(crate) fn scan(
-    service: &Service<'_>,
-    topic: &str,
-    mut visit: impl FnMut(Statement, Time),
-) -> Result<Vec<String>, BoxError> {
-    let mut unreadable = Vec::new();
-    let read = |partition, record: streams_dsl::inspect::ReadRecord| match serde_json::from_slice::<Statement>(
-        &record.value.unwrap_or_default(),
-    ) {
-        Ok(it) if matches!(it.kind, StatementKind::Draft | StatementKind::Preview) => {}
-        Ok(statement) => {
-            let key = record.key.filter(|_| topic != service.statements).unwrap_or_default();
-            let due_ms = String::from_utf8_lossy(&key)
-                .split(' ')
-                .next()
-                .and_then(|time| time.parse().ok());
-            visit(statement, Time(due_ms.unwrap_or(record.timestamp_ms)));
-        }
-        Err(error) => unreadable.push(format!(
-            "{topic}-{partition}@{} is no statement: {error}",
-            record.offset
-        )),
-    };
-    service.inspector.scan(topic, |_, all| all, read)?;
-    Ok(unreadable)
-}
-
 /// Removes the offsets, which differ in a copy of the input.
 fn without_offsets(mut statement: Statement) -> Statement {
     for line in &mut statement.lines {
@@ -75,9 +47,9 @@ fn without_offsets(mut statement: Statement) -> Statement {
     statement
 }
 
-fn digest(statement: &Statement) -> u64 {
+fn digest(statement: Statement) -> u64 {
     let mut hasher = DefaultHasher::new();
-    serde_json::to_vec(&without_offsets(statement.clone()))
+    serde_json::to_vec(&without_offsets(statement))
         .unwrap_or_default()
         .hash(&mut hasher);
     hasher.finish()
@@ -104,31 +76,32 @@ fn screen(
     watermarks: &Watermarks,
 ) -> Result<Screening, BoxError> {
     let (mut recomputed, mut found) = (BTreeMap::new(), Screening::default());
-    scan(service, &replay.topic, |statement, due| {
+    scan_statements(service, &replay.topic, |raw| {
         // The service may have stopped between two statements that are due at its watermark.
-        let is_required = due < watermarks.of(&statement.customer);
-        recomputed.insert(statement.id.clone(), (digest(&statement), is_required, false));
+        let is_required = raw.time < watermarks.of(&raw.customer);
+        recomputed.insert(raw.id.clone(), (digest(raw.parse()?), is_required, false));
+        Ok(())
     })?;
-    found.unreadable = scan(service, &service.statements, |statement, due| {
-        let is_equal = match recomputed.get_mut(&statement.id) {
+    found.unreadable = scan_statements(service, &service.statements, |raw| {
+        let is_equal = match recomputed.get_mut(&raw.id) {
             Some((expected, _, is_issued)) => {
                 *is_issued = true;
-                *expected == digest(&statement)
+                *expected == digest(raw.parse()?)
             }
-            None if due < start.of(&statement.customer) || found.earlier.contains(&statement.id) => {
-                found.earlier.insert(statement.id);
-                return;
+            None if raw.time < start.of(&raw.customer) || found.earlier.contains(&raw.id) => {
+                found.earlier.insert(raw.id);
+                return Ok(());
             }
-            None if due > watermarks.of(&statement.customer) => {
-                found.issued_later += usize::from(found.later.insert(statement.id));
-                return;
+            None if raw.time > watermarks.of(&raw.customer) => {
+                found.issued_later += usize::from(found.later.insert(raw.parse()?.id));
+                return Ok(());
             }
-            None => false,
+            None => raw.parse().map(|_| false)?,
         };
-        found.periods.insert(split_id(&statement.id).0.to_owned());
-        found
-            .suspects
-            .extend((!is_equal).then(|| split_id(&statement.id).0.to_owned()));
+        let period = split_id(&raw.id).0;
+        found.periods.insert(period.to_owned());
+        found.suspects.extend((!is_equal).then(|| period.to_owned()));
+        Ok(())
     })?;
     for (id, (_, is_required, _)) in recomputed.into_iter().filter(|(_, (.., is_issued))| !is_issued) {
         if is_required {
@@ -152,14 +125,15 @@ fn read_periods<'a>(
 ) -> Result<Periods<'a>, BoxError> {
     let mut periods: Periods<'_> = ids.iter().map(|id| (id.as_str(), Default::default())).collect();
     for (side, topic) in [&service.statements, &replay.topic].into_iter().enumerate() {
-        scan(service, topic, |statement, _| {
-            let statement = without_offsets(statement);
-            let own = periods
-                .get_mut(split_id(&statement.id).0)
-                .and_then(|sides| sides.get_mut(side));
-            if let Some(own) = own.filter(|own| !found.later.contains(&statement.id) && !own.contains(&statement)) {
-                own.push(statement);
+        scan_statements(service, topic, |raw| {
+            let sides = periods.get_mut(split_id(&raw.id).0);
+            if let Some(own) = sides.and_then(|sides| sides.get_mut(side)) {
+                let statement = without_offsets(raw.parse()?);
+                if !found.later.contains(&raw.id) && !own.contains(&statement) {
+                    own.push(statement);
+                }
             }
+            Ok(())
         })?;
     }
     if replay.savepoint.is_some() {
@@ -179,15 +153,16 @@ fn add_saved(
     periods: &mut Periods<'_>,
 ) -> Result<(), BoxError> {
     let customers = BTreeSet::from_iter(periods.values().flatten().flatten().map(|it| it.customer.clone()));
-    let accounts = remembered(service, &replay.config.application_id, |name| customers.contains(name))?;
+    let mut accounts = Accounts::read(service, &replay.config.application_id, |name| customers.contains(name))?;
     for [issued, recomputed] in periods.values_mut() {
-        for statement @ Statement { id, customer, .. } in &*issued {
-            let Some(account) = accounts
-                .get(customer)
-                .filter(|_| recomputed.iter().all(|other| other.id != *id))
-            else {
+        let Some(first) = issued.first() else { continue };
+        let Some(account) = accounts.remembered(&first.customer)? else {
+            continue;
+        };
+        for statement @ Statement { id, .. } in &*issued {
+            if recomputed.iter().any(|other| other.id == *id) {
                 continue;
-            };
+            }
             if let Some(saved) = account.statements.get(id) {
                 recomputed.push(without_offsets(saved.clone()));
             } else if found.earlier.contains(id) && account.has_forgotten(id, statement.start..statement.end) {

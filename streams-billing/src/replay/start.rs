@@ -2,9 +2,8 @@
 
 use std::io::Write as _;
 
-use streams_app::ProgressBar;
 use streams_dsl::BoxError;
-use streams_dsl::savepoint::{Progress, SavepointError, SavepointInfo, SavepointKind, Savepoints};
+use streams_dsl::savepoint::{SavepointError, SavepointInfo, SavepointKind, Savepoints};
 use streams_metering::Time;
 
 use super::Replay;
@@ -70,16 +69,5 @@ impl StartArgs {
             }
         }
         Ok(())
-    }
-}
-
-/// Returns a function that shows one bar for each step.
-pub(crate) fn progress_bars() -> impl FnMut(&Progress) {
-    let (mut step, mut bar) = ("", ProgressBar::new(""));
-    move |progress| {
-        if step != progress.step {
-            (step, bar) = (progress.step, ProgressBar::new(progress.step));
-        }
-        bar.set(progress.done, progress.total);
     }
 }

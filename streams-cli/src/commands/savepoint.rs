@@ -3,7 +3,6 @@
 mod restore;
 
 use serde_json::json;
-use streams_core::__private::ProgressBar;
 use streams_dsl::savepoint::{Progress, Save, SavepointError, SavepointInfo, SavepointKind, Savepoints};
 
 use crate::application::{Application, Target, own};
@@ -196,16 +195,13 @@ fn summary(info: &SavepointInfo) -> String {
     )
 }
 
-/// Returns a function that shows one bar for each step.
+/// Returns a function that shows one bar for each step, unless the output is captured.
 pub(super) fn progress_bars(console: &Console) -> impl FnMut(&Progress) + use<> {
     let is_shown = matches!(console, Console::Process);
-    let (mut step, mut bar) = ("", ProgressBar::new(""));
+    let mut show = streams_core::__private::progress_bars();
     move |progress| {
-        if step != progress.step {
-            (step, bar) = (progress.step, ProgressBar::new(progress.step));
-        }
-        if is_shown && progress.total > 0 {
-            bar.set(progress.done, progress.total);
+        if is_shown {
+            show(progress);
         }
     }
 }

@@ -4,13 +4,14 @@
 mod moves;
 #[path = "recovery/program.rs"]
 mod program;
+#[path = "recovery/startup.rs"]
+mod startup;
 #[path = "recovery/verify.rs"]
 mod verify;
 
 use streams_testkit::KafkaOptions;
-use streams_tests::acls::{Operation, Resource, deny};
 
-use self::program::{Bill, stop};
+use self::program::{Bill, expect_contradiction, stop};
 use super::*;
 
 const CONTRADICTION: &str = "was issued for 20.00 USD (20.00 due), but this replay gives 29.00 USD";
@@ -59,16 +60,17 @@ fn a_restore_after_a_bad_release_gives_a_correction() {
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_reset_after_a_bad_release_gives_a_correction() {
-    let bill = Bill::subscribed(broker(), 10, 60);
+    let bill = Bill::partitioned(broker(), 2, 10, 60);
     run_a_bad_release(&bill);
     bill.expect("reconcile", 2, "nothing to reconcile");
     bill.expect("streams reset --apply", 0, "Done");
     let apply = bill.dry_run("", "new correction-1: 9.00 USD");
     bill.expect(&format!("--grace-hours 240 {apply}"), 2, "not that of the dry run");
-    for flags in ["", "--lenient"] {
-        bill.expect(flags, 1, CONTRADICTION);
-        bill.wait_for_empty_group();
-    }
+    // The instance that takes over the customer's task stops too.
+    bill.start_two().into_iter().for_each(expect_contradiction);
+    bill.wait_for_empty_group();
+    expect_contradiction(bill.start("--lenient"));
+    bill.wait_for_empty_group();
     assert_eq!(bill.dues(), [20]);
 
     // An event after the dry run does not change what is applied.
@@ -86,7 +88,13 @@ fn a_reset_after_a_bad_release_gives_a_correction() {
     // This is rejected if the correction was committed.
     bill.start(&apply).wait(LIMIT).unwrap();
 
-    bill.serve("", &[20, 9, 2]);
+    let [mut first, mut second] = bill.start_two();
+    bill.wait_for_dues(&mut first, &[20, 9, 2]);
+    first.kill().unwrap();
+    bill.wait_for_present(&mut second);
+    bill.wait_for_dues(&mut second, &[20, 9, 2]);
+    stop(second);
+    bill.wait_for_empty_group();
     bill.expect("verify", 0, "1 equal, 0 different");
     for flags in ["", "--replay"] {
         let id = format!("tokens-{}", bill.day(9));
@@ -163,41 +171,4 @@ fn a_savepoint_replaces_usage_that_has_expired() {
         bill.expect(&format!("{reprocess} --savepoint {saved}"), 0, "statements-again: 2");
     }
     assert_eq!(bill.statements("statements-again")[1].due, 50.into());
-}
-
-#[test]
-#[ignore = "run by cargo xtask nightly slow"]
-fn only_a_replay_needs_to_read_the_statements() {
-    let options = KafkaOptions::own_broker()
-        .setting(
-            "authorizer.class.name",
-            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        )
-        .setting("allow.everyone.if.no.acl.found", "true");
-    let kafka = Kafka::start(options).unwrap();
-    let mut bill = Bill::subscribed(&kafka, 40, 20);
-    deny(
-        kafka.bootstrap(),
-        Resource::Topic,
-        &bill.topic("statements"),
-        Operation::Read,
-    );
-    let serve = |bill: &Bill<'_>| {
-        let mut running = bill.start(&format!("--usage {}", bill.usage));
-        bill.wait_for_present(&mut running);
-        stop(running);
-    };
-    serve(&bill);
-    serve(&bill);
-    let [old, new] = ["usage", "new"].map(|name| bill.topic(name));
-    kafka.create_topic(&new, 2, &[APPEND_TIME]).unwrap();
-    bill.expect(
-        &format!("--usage new streams reshard --as resharded --input {old}={new} --apply"),
-        0,
-        "Done",
-    );
-    (bill.id, bill.usage) = ("resharded".to_owned(), "new");
-    serve(&bill);
-    bill.expect("--usage new streams reset --apply --accept-missing-history", 0, "Done");
-    bill.expect("--usage new", 3, "needs Read on that topic");
 }

@@ -9,7 +9,7 @@ use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_core::kafka::upgrade::Clients;
-use streams_dsl::{HOUR, OnError, ProcessingOrder, StreamsBuilder, StreamsConfig};
+use streams_dsl::{HOUR, OnError, ProcessingOrder, StreamsBuilder, StreamsConfig, partition_for_key};
 use streams_metering::__private::number_of;
 use streams_metering::{CloudEvent, Meter, Metering};
 use streams_testkit::is_child_of_test;
@@ -31,6 +31,9 @@ struct Flags {
     /// Skip the records that a processor fails on.
     #[arg(long)]
     lenient: bool,
+    /// Neither compare statements nor record that, like release 0.1.3.
+    #[arg(long)]
+    unguarded: bool,
     #[command(flatten)]
     app: AppArgs,
     #[command(flatten)]
@@ -60,10 +63,8 @@ fn app() {
     if flags.lenient {
         app = app.defaults(|config| config.processing_exception_handler(OnError::Continue));
     }
-    let exit = flags.billing.apply(app.args(flags.app)).run();
-    let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
-    let ticks: u64 = stat.split(' ').skip(13).take(2).flat_map(str::parse::<u64>).sum();
-    println!("CPU ticks {ticks}");
+    app = app.args(flags.app);
+    let exit = if flags.unguarded { app } else { flags.billing.apply(app) }.run();
     std::process::exit((0..=u8::MAX).find(|code| ExitCode::from(*code) == exit).unwrap().into());
 }
 
@@ -73,6 +74,7 @@ pub(super) struct Bill<'a> {
     /// The name of the usage topic.
     pub(super) usage: &'static str,
     prefix: String,
+    partitions: i32,
     pub(super) disk: TempDir,
     savepoints: TempDir,
     /// The start of the first period. Each has 30 days.
@@ -82,10 +84,15 @@ pub(super) struct Bill<'a> {
 impl<'a> Bill<'a> {
     /// Subscribes the customer so long ago that `days` have ended.
     pub(super) fn subscribed(kafka: &'a Kafka, days: i64, fee: i64) -> Self {
+        Self::partitioned(kafka, 1, days, fee)
+    }
+
+    pub(super) fn partitioned(kafka: &'a Kafka, partitions: i32, days: i64, fee: i64) -> Self {
         let id = unique("bill");
         let bill = Bill {
             kafka,
             prefix: id.clone(),
+            partitions,
             usage: "usage",
             id,
             disk: TempDir::new().unwrap(),
@@ -106,7 +113,9 @@ impl<'a> Bill<'a> {
             ("rejects", &[]),
         ] {
             let configs = [configs, &[("retention.ms", "-1")]].concat();
-            self.kafka.create_topic(&self.topic(name), 1, &configs).unwrap();
+            self.kafka
+                .create_topic(&self.topic(name), self.partitions, &configs)
+                .unwrap();
         }
     }
 
@@ -170,6 +179,14 @@ impl<'a> Bill<'a> {
         self.program(flags).start().unwrap()
     }
 
+    /// Starts two instances, each with its own disk.
+    pub(super) fn start_two(&self) -> [RunningApp; 2] {
+        let second = self
+            .program("")
+            .env("STREAMS_STATE_DIR", self.disk.path().join("second"));
+        [self.start(""), second.start().unwrap()]
+    }
+
     /// Runs the program to its end, and returns its output, which must contain `text`.
     #[track_caller]
     pub(super) fn expect(&self, words: &str, code: i32, text: &str) -> String {
@@ -182,7 +199,7 @@ impl<'a> Bill<'a> {
         output
     }
 
-    fn config(&self) -> StreamsConfig {
+    pub(super) fn config(&self) -> StreamsConfig {
         StreamsConfig::new(&self.id, self.kafka.bootstrap())
     }
 
@@ -191,17 +208,23 @@ impl<'a> Bill<'a> {
         wait_until("an empty group", LIMIT, || Ok(clients.group_now().is_ok())).unwrap();
     }
 
-    /// Waits until the ledger has committed the present. That takes an event, which is of another customer.
+    /// Waits until the ledger has committed the present. That takes an event for each task, which is of another customer.
     pub(super) fn wait_for_present(&self, running: &mut RunningApp) {
         let time = Time(now_ms());
-        self.kafka
-            .produce(&self.topic(self.usage), [event("other", "tokens", time, 0)])
-            .unwrap();
+        let events = (0..self.partitions).map(|task| {
+            let mut name = "other".to_owned();
+            while partition_for_key(name.as_bytes(), self.partitions) != task {
+                name.push('s');
+            }
+            event(&name, "tokens", Time(time.0 + i64::from(task)), 0)
+        });
+        self.kafka.produce(&self.topic(self.usage), events).unwrap();
         let inspector = streams_dsl::inspect::Inspector::new(&self.config()).unwrap();
         let passed = wait_until("the ledger's watermark", LIMIT, || {
             assert_eq!(running.exit()?, None, "{:#?}", running.lines());
-            let mut inputs = inspector.watermarks().unwrap_or_default().into_iter();
-            Ok(inputs.any(|it| it.topic.contains("by-customer") && it.watermark_ms >= Some(time.0 - 1)))
+            let mut inputs = inspector.watermarks().unwrap_or_default();
+            inputs.retain(|it| it.topic.contains("by-customer") && it.watermark_ms >= Some(time.0 - 1));
+            Ok(inputs.len() >= self.partitions as usize)
         });
         passed.unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
     }
@@ -270,6 +293,15 @@ pub(super) fn plan(fee: i64) -> Value {
 
 pub(super) fn stop(mut running: RunningApp) {
     assert!(running.terminate(LIMIT).unwrap().is_success(), "{:#?}", running.lines());
+}
+
+#[track_caller]
+pub(super) fn expect_contradiction(mut running: RunningApp) {
+    let (exit, output) = (running.wait(LIMIT).ok(), running.lines().join("\n"));
+    assert!(
+        exit == Some(Exit::Code(1)) && output.contains(CONTRADICTION),
+        "{exit:?}\n{output}"
+    );
 }
 
 pub(super) fn word_after<'t>(text: &'t str, start: &str) -> &'t str {

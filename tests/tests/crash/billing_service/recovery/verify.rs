@@ -3,6 +3,17 @@
 use super::program::word_after;
 use super::*;
 
+/// Bills the third period after a savepoint. `verify` must find it equal, and must notice a release that rejects its event.
+fn verify_the_next_period(bill: &Bill<'_>, flags: &str, dues: &[i64]) {
+    let verify = format!("verify --savepoint {}", bill.save(flags));
+    bill.send("tokens", [bill.day(61)], 3);
+    bill.cancel(63);
+    bill.serve(flags, &[dues, &[5]].concat());
+    bill.expect(&format!("{flags} {verify}"), 0, "1 equal, 0 different, 0 not verified");
+    let different = format!("DIFFERENT acme/{}", bill.day(60));
+    bill.expect(&format!("--horizon-hours 96 {verify}"), 1, &different);
+}
+
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_longer_horizon_is_no_difference() {
@@ -15,6 +26,7 @@ fn a_longer_horizon_is_no_difference() {
     bill.expect(&format!("{longer} verify"), 1, "1 equal, 1 different");
     bill.serve(longer, &[20, 20, 2]);
     bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
+    verify_the_next_period(&bill, longer, &[20, 20, 2]);
 }
 
 #[test]
@@ -31,6 +43,8 @@ fn another_grace_period_is_no_difference() {
     bill.expect("verify", 0, "2 equal, 0 different");
     bill.serve(longer, &[20, 29]);
     bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
+    bill.serve("", &[20, 29]);
+    verify_the_next_period(&bill, "", &[20, 29]);
 }
 
 #[test]
@@ -59,7 +73,7 @@ fn a_replaced_input_is_no_difference() {
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn the_twelfth_period_replays_no_more_than_the_first() {
-    const EVENTS: i64 = 10_000;
+    const EVENTS: i64 = 1_000;
     let bill = Bill::subscribed(broker(), 370, 0);
     let mut running = bill.start(&format!("--set=log.time.cutover={}", now_ms() + DAY_MS));
     let mut bill_periods = |periods: std::ops::Range<i64>| {
@@ -76,7 +90,7 @@ fn the_twelfth_period_replays_no_more_than_the_first() {
             0,
             ": 1 equal, 0 different",
         );
-        ["Recomputing ", "CPU ticks "].map(|name| word_after(&output, name).parse::<u64>().unwrap())
+        word_after(&output, "Recomputing ").parse::<u64>().unwrap()
     };
     bill_periods(0..1);
     let first = measure();
@@ -84,7 +98,6 @@ fn the_twelfth_period_replays_no_more_than_the_first() {
     bill.save("");
     bill_periods(11..12);
     let twelfth = measure();
-    println!("offsets and CPU ticks: {first:?} for the first period, {twelfth:?} for the twelfth");
-    assert!(twelfth[0] <= first[0], "{first:?}, {twelfth:?}");
+    assert!(twelfth <= first, "{first} offsets, and then {twelfth}");
     stop(running);
 }

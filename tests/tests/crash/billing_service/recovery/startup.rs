@@ -1,0 +1,115 @@
+//! When a start reads the issued statements, and which permissions that needs.
+
+use streams_core::kafka::upgrade::Clients;
+use streams_testkit::Transaction;
+use streams_tests::acls::{Operation, Resource, deny};
+
+use super::*;
+
+fn broker_with_acls() -> Kafka {
+    let options = KafkaOptions::own_broker()
+        .setting(
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        )
+        .setting("allow.everyone.if.no.acl.found", "true");
+    Kafka::start(options).unwrap()
+}
+
+fn deny_reading(bill: &Bill<'_>) {
+    let topic = bill.topic("statements");
+    deny(bill.kafka.bootstrap(), Resource::Topic, &topic, Operation::Read);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn only_a_replay_needs_to_read_the_statements() {
+    let kafka = broker_with_acls();
+    let mut bill = Bill::subscribed(&kafka, 40, 20);
+    deny_reading(&bill);
+    let serve = |bill: &Bill<'_>| {
+        let mut running = bill.start(&format!("--usage {}", bill.usage));
+        bill.wait_for_present(&mut running);
+        stop(running);
+    };
+    // The topic is empty only at the first start.
+    serve(&bill);
+    assert_ne!(kafka.topics().end_offsets(&bill.topic("statements")).unwrap()[&0], 0);
+    serve(&bill);
+    let [old, new] = ["usage", "new"].map(|name| bill.topic(name));
+    kafka.create_topic(&new, 2, &[APPEND_TIME]).unwrap();
+    bill.expect(
+        &format!("--usage new streams reshard --as resharded --input {old}={new} --apply"),
+        0,
+        "Done",
+    );
+    (bill.id, bill.usage) = ("resharded".to_owned(), "new");
+    serve(&bill);
+    bill.expect("--usage new streams reset --apply --accept-missing-history", 0, "Done");
+    bill.expect("--usage new", 3, "needs Read on that topic");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn an_upgrade_with_an_idle_task_is_no_replay() {
+    let (kafka, order) = (broker_with_acls(), "--set=processing.order=arrival");
+    let bill = Bill::partitioned(&kafka, 2, 100, 20);
+    let topic = bill.topic("statements");
+    let serve = |flags: &str, day, dues: &[i64]| {
+        bill.send("tokens", [bill.day(day)], 0);
+        let mut running = bill.start(&format!("{order} {flags}"));
+        bill.wait_for_dues(&mut running, dues);
+        stop(running);
+    };
+    serve("--unguarded", 31, &[20]);
+    bill.wait_for_empty_group();
+    let group = Clients::new(&bill.config(), "test").unwrap().group_now().unwrap();
+    let tasks = group.offsets.iter().filter(|it| it.topic.contains("by-customer"));
+    assert_eq!(tasks.count(), 1);
+
+    // A reset under the earlier release has left a correction that the ledger does not know.
+    let last = kafka.collect(&topic).unwrap().pop().unwrap();
+    let mut correction: Statement = last.value_json().unwrap();
+    correction.id = correction.id.replace("final", "correction-1");
+    correction.kind = StatementKind::Correction;
+    kafka
+        .produce(&topic, [NewRecord::new("acme", json!(correction).to_string())])
+        .unwrap();
+    serve("", 61, &[20, 20, 20]);
+    bill.wait_for_empty_group();
+    bill.expect(&format!("{order} reconcile"), 0, "nothing to issue");
+
+    deny_reading(&bill);
+    bill.send("tokens", [bill.day(91)], 0);
+    let ends = || kafka.topics().end_offsets(&topic).unwrap();
+    let (before, mut running) = (ends(), bill.start(order));
+    wait_until("a statement", LIMIT, || {
+        Ok(running.exit()?.is_some() || ends() != before)
+    })
+    .unwrap();
+    stop(running);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn an_open_transaction_hides_no_statement() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    let topic = bill.topic("statements");
+    run_a_bad_release(&bill);
+    bill.expect("streams reset --apply", 0, "Done");
+    let issued = bill.statements("statements");
+    broker().topics().delete(&topic).unwrap();
+    broker().create_topic(&topic, 1, &[("retention.ms", "-1")]).unwrap();
+    let open = Transaction::begin(broker().bootstrap(), &unique("killed")).unwrap();
+    open.send(&topic, [NewRecord::keyless("")]).unwrap();
+    let records = issued.iter().map(|it| NewRecord::new("acme", json!(it).to_string()));
+    broker().produce(&topic, records).unwrap();
+
+    let mut running = bill.start("");
+    running
+        .wait_for_line(LIMIT, |line| line.contains("may hide issued statements"))
+        .unwrap();
+    open.abort().unwrap();
+    expect_contradiction(running);
+    assert_eq!(bill.dues(), [20]);
+}
