@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Parser as _;
-use streams_app::{App, AppArgs};
+use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};
 use streams_metering::{CloudEvent, Meter, Metering, Time};
@@ -17,6 +17,25 @@ pub(super) fn service(topology: Topology, config: StreamsConfig, flags: &[String
         .extend::<Billing>()
         .try_run()?;
     Ok(())
+}
+
+#[derive(clap::Parser)]
+struct Flags {
+    #[command(flatten)]
+    app: AppArgs,
+    #[command(flatten)]
+    billing: Billing,
+}
+
+/// Runs a command of a billing service. Then prints `DONE` and waits to be measured and killed.
+pub(super) fn command(topology: Topology, config: StreamsConfig, words: &str) -> anyhow::Result<()> {
+    let flags = Flags::try_parse_from(["billing"].into_iter().chain(words.split(' ')))?;
+    let app = App::new("billing", topology).defaults(|_| config).args(flags.app);
+    flags.billing.apply(app).try_run()?;
+    println!("DONE");
+    loop {
+        std::thread::park();
+    }
 }
 
 /// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default, `GRACE_S` the grace period,

@@ -61,6 +61,9 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     };
     if !modes.contains(',') {
         let (topology, config) = prepared(modes, app, output)?;
+        if let Ok(words) = std::env::var("BILLING_COMMAND") {
+            return metering::command(topology, config, &words);
+        }
         return match &*env("SAVEPOINT_JOB", "") {
             "" => run(topology, config),
             job => savepoint::run(job, &topology, config),

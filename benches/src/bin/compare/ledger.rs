@@ -18,7 +18,7 @@ use crate::process::PATIENCE;
 use crate::run::{Entry, Run};
 use crate::suites::{rust, shape};
 
-const DAY_MS: i64 = 86_400_000;
+pub(crate) const DAY_MS: i64 = 86_400_000;
 
 pub(crate) fn measure(bench: &Bench) -> Result<()> {
     let entry = rust(bench, "metering", shape(Source::Live, 0))
@@ -36,7 +36,7 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
     chosen.try_for_each(|(_, row)| row(bench, &entry))
 }
 
-fn now_ms() -> i64 {
+pub(crate) fn now_ms() -> i64 {
     Timestamp::now().as_millisecond()
 }
 
@@ -59,7 +59,7 @@ fn subscription(end_ms: i64) -> Value {
     })
 }
 
-fn subscribe(run: &mut Run<'_>, customers: u64, end_ms: i64) -> Result<()> {
+pub(crate) fn subscribe(run: &mut Run<'_>, customers: u64, end_ms: i64) -> Result<()> {
     let (topic, subscribe) = (&run.generator.second, subscription(end_ms));
     run.writer.transaction(|writer| {
         (0..customers).try_for_each(|customer| command(writer, topic, customer, subscribe.clone()))
@@ -67,7 +67,11 @@ fn subscribe(run: &mut Run<'_>, customers: u64, end_ms: i64) -> Result<()> {
 }
 
 /// Sends the events with these numbers. `describe` gives each one's customer, model and time.
-fn send(run: &mut Run<'_>, mut numbers: std::ops::Range<u64>, describe: impl Fn(u64) -> (u64, u64, i64)) -> Result<()> {
+pub(crate) fn send(
+    run: &mut Run<'_>,
+    mut numbers: std::ops::Range<u64>,
+    describe: impl Fn(u64) -> (u64, u64, i64),
+) -> Result<()> {
     let topic = &run.generator.input;
     run.writer.transaction(|writer| {
         numbers.try_for_each(|id| {
@@ -100,7 +104,7 @@ fn statements(reader: &mut Input) -> Result<Vec<Statement>> {
 }
 
 /// Waits for `count` final statements. Returns their sum, and when the first statement of any kind arrived.
-fn finals(run: &mut Run<'_>, count: u64, patience: Duration) -> Result<(Decimal, Instant)> {
+pub(crate) fn finals(run: &mut Run<'_>, count: u64, patience: Duration) -> Result<(Decimal, Instant)> {
     let mut reader = Input::open(&run.output, "statements")?;
     let (mut seen, mut sum, mut first, mut deadline) = (0, Decimal::default(), None, Instant::now() + patience);
     while seen < count {

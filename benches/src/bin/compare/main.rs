@@ -21,6 +21,7 @@ mod rounds;
 mod run;
 mod savepoint;
 mod suites;
+mod verify;
 
 use anyhow::{Result, ensure};
 use clap::Parser as _;
@@ -52,6 +53,7 @@ fn main() -> Result<()> {
             Suite::Ledger => ledger::measure(&bench).map(|()| Vec::new())?,
             Suite::Restore => restore::sums(&bench).map(|()| Vec::new())?,
             Suite::Savepoint => savepoint::measure(&bench).map(|()| Vec::new())?,
+            Suite::Verify => verify::measure(&bench).map(|()| Vec::new())?,
             Suite::Latency => latency::measure(&bench).map(|()| Vec::new())?,
             Suite::Backfill => run::backfill(&bench).map(|()| Vec::new())?,
             Suite::Network => network::measure(&bench).map(|()| Vec::new())?,

@@ -44,6 +44,8 @@ pub(crate) enum Suite {
     Restore,
     /// Savepoints of 1 and 10 million keys against a restore from the changelog, and the wait for alerts meanwhile
     Savepoint,
+    /// A billing service's `verify` of its twelfth period, from a savepoint, against that of its first
+    Verify,
     /// Latency at 5,000 records per second
     Latency,
     /// Bounded runs, with and without ordering
