@@ -26,6 +26,31 @@ pub(super) struct PollHistory {
     inputs: BTreeMap<TopicPartition, history::Stillness>,
     /// For ordered topics and, in log time, for input topics.
     segments: BTreeMap<TopicPartition, history::Segments>,
+    metadata: BTreeMap<TopicPartition, DecodedMetadata>,
+}
+
+struct DecodedMetadata {
+    text: String,
+    value: Rc<CommitMetadata>,
+}
+
+impl PollHistory {
+    /// Returns the metadata of a committed offset. Most polls find it unchanged, and decoding would be their largest cost.
+    fn metadata_of(&mut self, at: &TopicPartition, response: &ProgressResponse) -> Option<Rc<CommitMetadata>> {
+        let text = response.metadata.get(at)?;
+        if let Some(known) = self.metadata.get(at)
+            && known.text == *text
+        {
+            return Some(Rc::clone(&known.value));
+        }
+        let value = Rc::new(CommitMetadata::decode(text).unwrap_or_default());
+        let decoded = DecodedMetadata {
+            text: text.clone(),
+            value: Rc::clone(&value),
+        };
+        self.metadata.insert(at.clone(), decoded);
+        Some(value)
+    }
 }
 
 impl Topology {
@@ -133,11 +158,8 @@ impl StreamThreadCore {
             let (mut committed_ms, mut timer_ms, mut inputs_ms) = (i64::MAX, i64::MAX, i64::MAX);
             let mut slowest: Option<(i64, &TopicPartition)> = None;
             for input in inputs {
-                let metadata = response
-                    .metadata
-                    .get(input)
-                    .map(|text| CommitMetadata::decode(text).unwrap_or_default());
-                let progress = metadata.as_ref().and_then(CommitMetadata::progress);
+                let metadata = self.processing.polls.metadata_of(input, response);
+                let progress = metadata.as_deref().and_then(CommitMetadata::progress);
                 committed_ms = committed_ms.min(progress.map_or(i64::MIN, |progress| progress.watermark_ms));
                 timer_ms = timer_ms.min(match (&metadata, progress) {
                     (_, Some(progress)) => progress.timer_ms,
@@ -226,16 +248,20 @@ impl StreamThreadCore {
 
     /// Returns whether nothing has been written to any input since the application's first start. History is written before
     /// that start, so it counts as old.
-    fn has_only_history(&self, response: &ProgressResponse) -> bool {
+    fn has_only_history(&mut self, response: &ProgressResponse) -> bool {
         let mut inputs = response
             .ends
             .iter()
             .filter(|(at, _)| !self.plan.reads_repartition(&at.topic));
         inputs.all(|(at, end)| {
-            let written = || CommitMetadata::decode(response.metadata.get(at)?).ok()?.written();
+            let written = self
+                .processing
+                .polls
+                .metadata_of(at, response)
+                .and_then(|metadata| metadata.written());
             let stillness = self.processing.polls.inputs.get(at);
             stillness.is_none_or(|stillness| stillness.is_unmoved(*end))
-                && written().is_some_and(|written| written.is_history)
+                && written.is_some_and(|written| written.is_history)
         })
     }
 
