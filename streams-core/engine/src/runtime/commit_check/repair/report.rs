@@ -120,7 +120,7 @@ pub enum RepairError {
         reason: String,
     },
     /// Neither the group nor the copy has the offsets of a torn commit.
-    #[error("no offset of {0} is left. Process all input again with `streams reset`")]
+    #[error("no offset of {0} is left. Restore a savepoint, or process all input again with `streams reset`")]
     NoOffsets(String),
     /// The repair's own transaction failed.
     #[error("the repair failed: {0}. Run this command again")]
