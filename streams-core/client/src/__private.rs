@@ -12,7 +12,7 @@ pub use crate::group::log_ends::EndsReader;
 pub use crate::group::transaction_client::TransactionClient;
 use crate::group::{CommandSender, MembershipConfig, StreamsMembership};
 use crate::membership::{MembershipError, MembershipEvent};
-use crate::producer::Reports;
+use crate::producer::{Reports, TransactionalProducer};
 
 /// Like [`StreamsMembership::start`], for a member that takes part in the warm-ups of a classic group.
 pub fn start_membership(
@@ -20,6 +20,11 @@ pub fn start_membership(
     warm_ups: WarmUps,
 ) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
     StreamsMembership::start_with(config, Some(warm_ups))
+}
+
+/// Makes a new idempotent producer ask for its id. librdkafka does so after a metadata response, and otherwise only after 500 ms.
+pub fn request_producer_id(producer: &TransactionalProducer) {
+    producer.request_id();
 }
 
 /// Returns the offsets of the acknowledged records in each partition.

@@ -129,6 +129,16 @@ impl TransactionalProducer {
         })
     }
 
+    pub(crate) fn request_id(&self) {
+        const TIMEOUT_MS: i32 = 500;
+        // The first response is from a bootstrap connection, which is then closed.
+        for _ in 0..2 {
+            if let Err(error) = self.client.list_topics(TIMEOUT_MS) {
+                return tracing::debug!(?error, "no metadata yet; the first send waits for it");
+            }
+        }
+    }
+
     /// Sets how long a send may wait for space in librdkafka's queue before it fails, in milliseconds.
     #[must_use]
     pub fn with_send_wait_ms(mut self, send_wait_ms: u64) -> Self {

@@ -162,11 +162,13 @@ impl Clients {
         use ClientErrorKind::{TimedOut, UnknownTopic};
         let deadline = Deadline::after_ms(WRITE_LIMIT_MS);
         let mut answer = ask(&self.admin);
+        // Often only the cached metadata is outdated.
+        let mut pause = std::time::Duration::ZERO;
         while let Err(UpgradeError::Topics(error)) = &answer
             && matches!(error.kind, TimedOut | UnknownTopic)
             && !deadline.has_passed()
         {
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(std::mem::replace(&mut pause, PAUSE));
             answer = ask(&admin_of(&self.config, &self.ids)?);
         }
         answer
