@@ -77,7 +77,7 @@ impl World<'_> {
                 .any(Checks::skip_a_topic)
     }
 
-    /// Returns whether records may be deleted. On a real cluster they are older than any torn commit that is not repaired yet.
+    /// Returns whether the brokers may clean up records. On a real cluster they are older than any torn commit that is not repaired yet.
     pub(super) fn may_clean(&mut self) -> bool {
         self.markers.rng.is_none() || !(self.has_marker_fault() || self.broker.waiting_markers() > 0)
     }
@@ -113,6 +113,8 @@ impl World<'_> {
             self.markers.last_ms = self.now_ms;
             self.profile.count(name);
             self.note(|| text);
+            // A savepoint must notice the fault even before the application does.
+            self.start_savepoint();
         }
     }
 

@@ -8,18 +8,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use streams_core::__private::{Manifest, MemoryTransactions, Reach, TransactionLogs as _, UNFINISHED_RESTORE};
-use streams_core::TopicPartition;
 use streams_core::codec::{CommitMetadata, offset_copy};
 use streams_core::savepoint::__private::{
     InputStart, Layout, MemoryStorage, Purpose, RestoreOptions, RestorePlan, save,
 };
 use streams_core::savepoint::{SavepointError, Savepoints};
 use streams_core::test_driver::{Log, LogRecord};
+use streams_core::{Headers, TopicPartition};
 
 use super::fault_profile::FaultProfile;
 use super::scenario::APPLICATION_ID;
 use super::world::{Event, World};
 use cluster::{Application, SimulatedCluster, batches};
+
+/// A transaction number that no broker reaches.
+const COPY_TRANSACTION: u64 = u64::MAX / 4;
 
 /// What is left of the inputs after the loss of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +56,45 @@ fn copy_partition() -> TopicPartition {
     TopicPartition::new(offset_copy::topic_name(APPLICATION_ID), 0)
 }
 
+/// Returns an input's committed records, also the trimmed ones. It is no clone, because the new broker reuses the numbers of the
+/// old one's transactions.
+fn copy_of(log: &Log, recovery: Recovery) -> Log {
+    let mut copy = Log::default();
+    for record in log.with_history().read_committed(0, usize::MAX).0 {
+        match recovery {
+            Recovery::SameInputs => {
+                fill_gap(&mut copy, record.offset);
+                copy.append(record, None);
+            }
+            Recovery::Mirror => {
+                // A transaction for each record shifts the offsets.
+                copy.append(record, Some(COPY_TRANSACTION));
+                copy.end(COPY_TRANSACTION, true);
+            }
+        }
+    }
+    if recovery == Recovery::SameInputs {
+        fill_gap(&mut copy, log.high_watermark());
+    }
+    copy
+}
+
+/// Appends aborted records up to `end`.
+fn fill_gap(log: &mut Log, end: i64) {
+    while log.high_watermark() < end {
+        let record = LogRecord {
+            offset: 0,
+            timestamp_ms: 0,
+            key: None,
+            value: None,
+            headers: Headers::default(),
+        };
+        log.append(record, Some(COPY_TRANSACTION));
+    }
+    log.end(COPY_TRANSACTION, false);
+    log.truncate(end);
+}
+
 impl<'s> World<'s> {
     pub(super) fn plan_savepoint(&mut self) {
         let inputs = self.phases.iter().map(Vec::len).sum::<usize>() as u64;
@@ -62,12 +104,17 @@ impl<'s> World<'s> {
 
     pub(super) fn count_down_to_savepoint(&mut self) {
         match self.backup {
-            Backup::Planned(0) => {
-                self.backup = Backup::Saving;
-                self.after(0, Event::Save);
-            }
+            Backup::Planned(0) => self.start_savepoint(),
             Backup::Planned(left) => self.backup = Backup::Planned(left - 1),
             _ => {}
+        }
+    }
+
+    /// Starts a planned savepoint now.
+    pub(super) fn start_savepoint(&mut self) {
+        if let Backup::Planned(_) = self.backup {
+            self.backup = Backup::Saving;
+            self.after(0, Event::Save);
         }
     }
 
@@ -201,19 +248,7 @@ impl<'s> World<'s> {
             let Some((log, copy)) = self.broker.log(at).zip(new.broker.log_mut(at)) else {
                 continue;
             };
-            *copy = log.with_history();
-            if recovery == Recovery::Mirror {
-                // A transaction for each record shifts the offsets.
-                for (record, number) in std::mem::take(copy)
-                    .read_committed(0, usize::MAX)
-                    .0
-                    .into_iter()
-                    .zip(u64::MAX / 4..)
-                {
-                    copy.append(record, Some(number));
-                    copy.end(number, true);
-                }
-            }
+            *copy = copy_of(log, recovery);
         }
     }
 

@@ -360,6 +360,9 @@ fn every_kind_of_fault_is_injected_by_some_seed() {
         let report = entry("failing", seed).run(seed..seed + 1);
         faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
     }
+    // Few seeds tear a changelog of metering.
+    let report = topologies::in_group_of(29, entry("logged-metering", 29)).run(29..30);
+    faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
     let disruptions = Disruption::ALL.iter().map(|disruption| disruption.name());
     let others = [
         "abort marker lost",
@@ -368,8 +371,11 @@ fn every_kind_of_fault_is_injected_by_some_seed() {
         "repair blocked by an open transaction",
         "repair killed",
         "repaired: changelog with standbys",
+        "repaired: changelog of metering",
         "repaired: offsets",
         "repaired: output",
+        "repaired: repartition topic",
+        "repaired: versioned changelog",
         "Read granted while running",
         "explained: hanging transaction",
         "explained: offsets expired",

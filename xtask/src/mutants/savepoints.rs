@@ -6,7 +6,16 @@ const CUT: &str = "streams-core/tools/src/savepoint/save/cut.rs";
 const TAILS: &str = "streams-core/tools/src/savepoint/save/cut/tails.rs";
 const WRITE: &str = "streams-core/tools/src/savepoint/restore/write.rs";
 
-pub(super) const SAVEPOINTS: [Mutant; 8] = [
+/// Returns a quick topology that has what the mutant breaks.
+pub(super) fn topology_of(mutant: &Mutant) -> &'static str {
+    match mutant.name {
+        "save-after-cleaner" => "count",
+        "restore-old-cursor" => "ordered-backlog",
+        _ => "chain",
+    }
+}
+
+pub(super) const SAVEPOINTS: [Mutant; 9] = [
     Mutant {
         name: "save-torn-commit",
         rule: "savepoints",
@@ -46,6 +55,14 @@ pub(super) const SAVEPOINTS: [Mutant; 8] = [
         file: TAILS,
         old: "!tail.owed.is_empty()",
         new: "!BROKEN && !tail.owed.is_empty()",
+    },
+    Mutant {
+        name: "save-after-retention",
+        rule: "savepoints",
+        what: "the first record that retention has left counts as the one after the cut",
+        file: "streams-core/tools/src/savepoint/anchor.rs",
+        old: "(log.start <= offset)",
+        new: "(BROKEN || log.start <= offset)",
     },
     Mutant {
         name: "restore-old-cursor",

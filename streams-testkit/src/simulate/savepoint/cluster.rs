@@ -25,6 +25,8 @@ type Result<T> = std::result::Result<T, SavepointError>;
 
 /// How long a read waits for an open transaction, in ms.
 const STALLED_MS: i64 = 90_000;
+/// How long a request waits for the next commit, in ms.
+const COMMIT_WAIT_MS: i64 = 500;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Application {
@@ -32,11 +34,29 @@ pub(super) enum Application {
     Stopped,
 }
 
+/// How the world moves on during the requests.
+#[derive(Clone, Copy)]
+enum Pace {
+    /// Each request takes up to this many milliseconds.
+    Latency(u64),
+    /// Time passes only around the cut, from one commit to the next. Otherwise most inputs would be processed before the cut.
+    Commits,
+}
+
+/// What the brokers remove while the savepoint is created.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cleaning {
+    Changelogs,
+    ChangelogsAndInputs,
+}
+
 pub(super) struct SimulatedCluster<'w, 's> {
     world: &'w mut World<'s>,
     application: Application,
-    /// The longest time that a request takes.
-    latency_ms: u64,
+    pace: Pace,
+    cleaning: Cleaning,
+    /// How often the end of the copy of the offsets was listed. An attempt lists its base, and then its cut.
+    listings: u32,
     /// The time that has passed while the world stood still.
     waited_ms: i64,
     pub(super) recovery: Recovery,
@@ -67,7 +87,15 @@ pub(super) fn batches(
 impl<'w, 's> SimulatedCluster<'w, 's> {
     pub(super) fn new(world: &'w mut World<'s>, application: Application) -> Self {
         SimulatedCluster {
-            latency_ms: 4 << (2 * world.rng.below(4)),
+            pace: match world.rng.below(12) {
+                step @ 0..4 => Pace::Latency(4 << (2 * step)),
+                _ => Pace::Commits,
+            },
+            cleaning: match world.rng.below(4) {
+                0 => Cleaning::ChangelogsAndInputs,
+                _ => Cleaning::Changelogs,
+            },
+            listings: 0,
             world,
             application,
             waited_ms: 0,
@@ -91,10 +119,29 @@ impl<'w, 's> SimulatedCluster<'w, 's> {
         if self.application == Application::Stopped {
             return;
         }
-        let ms = self.world.random_ms(self.latency_ms);
-        self.pass(ms);
+        match self.pace {
+            Pace::Latency(longest_ms) => {
+                let ms = self.world.random_ms(longest_ms);
+                self.pass(ms);
+            }
+            Pace::Commits if self.listings > 0 && self.world.rng.below(4) == 0 => self.wait_for_commit(),
+            Pace::Commits => {}
+        }
         if self.world.rng.below(12) == 0 {
             self.world.compact();
+            if self.cleaning == Cleaning::ChangelogsAndInputs && self.world.trim_inputs() {
+                self.world.profile.count("inputs trimmed while saving");
+            }
+        }
+    }
+
+    /// Lets time pass until the copy of the offsets grows.
+    fn wait_for_commit(&mut self) {
+        let copy = copy_partition();
+        let end = self.world.broker.log(&copy).map(Log::high_watermark);
+        let deadline_ms = self.now_ms() + COMMIT_WAIT_MS;
+        while self.now_ms() < deadline_ms && self.world.broker.log(&copy).map(Log::high_watermark) == end {
+            self.pass(1);
         }
     }
 
@@ -183,6 +230,12 @@ impl SaveCluster for SimulatedCluster<'_, '_> {
 
     fn list(&mut self, partitions: &[TopicPartition], edge: Edge) -> Result<BTreeMap<TopicPartition, i64>> {
         self.delay();
+        let is_cut = edge == Edge::End && partitions == [copy_partition()] && self.listings % 2 == 1;
+        if is_cut && matches!(self.pace, Pace::Commits) {
+            for _ in 0..=self.world.rng.below(6) {
+                self.wait_for_commit();
+            }
+        }
         let mut offsets = BTreeMap::new();
         for at in partitions {
             let log = self.log(at)?;
@@ -194,6 +247,7 @@ impl SaveCluster for SimulatedCluster<'_, '_> {
             };
             if edge == Edge::End && *at == copy_partition() {
                 self.cut = offset;
+                self.listings += 1;
             }
             offsets.insert(at.clone(), offset);
         }

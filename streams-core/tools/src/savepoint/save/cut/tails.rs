@@ -1,5 +1,8 @@
 //! Reads the last records below a cut. In a repartition topic, they lie between those of transactions above it.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
@@ -7,7 +10,7 @@ use streams_core_record::__private::{Manifest, OutputRange};
 
 use crate::TopicPartition;
 use crate::codec::offset_copy::{SavedOffset, SavedOffsets};
-use crate::membership::codec::fetch::BatchKind;
+use crate::membership::codec::fetch::{BatchHead, BatchKind};
 use crate::runtime::Ranges;
 use crate::savepoint::cluster::SaveCluster;
 use crate::savepoint::index::Role;
@@ -64,7 +67,9 @@ pub(super) fn read(
         }
         let mut outputs = written.remove(at).unwrap_or_default();
         outputs.retain(|output| output.last >= log.read.end);
-        let mut owed = offsets_of(cluster, at, &outputs)?;
+        let mut owed = offsets_of(at, &outputs, |range| {
+            cluster.batches(at, range).map_err(SavepointError::missing)
+        })?;
         for range in &mut owed {
             range.start = range.start.max(log.read.end);
         }
@@ -91,7 +96,11 @@ pub(super) fn read(
 }
 
 /// Returns the offsets of these transactions' records. Where producers alternate, the batches tell them apart.
-fn offsets_of(cluster: &mut dyn SaveCluster, at: &TopicPartition, outputs: &[&OutputRange]) -> Result<Vec<Range<i64>>> {
+fn offsets_of(
+    at: &TopicPartition,
+    outputs: &[&OutputRange],
+    read_batches: impl FnOnce(Range<i64>) -> Result<Vec<BatchHead>>,
+) -> Result<Vec<Range<i64>>> {
     let (mut offsets, mut interleaved) = (Vec::new(), Vec::new());
     for output in outputs {
         if output.last + 1 - output.first == output.records {
@@ -104,7 +113,7 @@ fn offsets_of(cluster: &mut dyn SaveCluster, at: &TopicPartition, outputs: &[&Ou
         return Ok(offsets);
     };
     let end = interleaved.iter().map(|output| output.last + 1).fold(start, i64::max);
-    let batches = cluster.batches(at, start..end).map_err(SavepointError::missing)?;
+    let batches = read_batches(start..end)?;
     for output in interleaved {
         let first = batches.binary_search_by_key(&output.first, |batch| batch.first_offset);
         let (mut producer, mut records) = (None, 0);
