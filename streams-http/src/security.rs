@@ -148,3 +148,28 @@ impl std::fmt::Debug for Security {
             .finish_non_exhaustive()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_explicit_request_removes_tokens() {
+        let server = StateServer::new().security(Security::default().bearer_token("secret"));
+        let with_tls = server.clone().security(Security::default().authorities("ca.pem"));
+        assert!(with_tls.security.tokens().is_some());
+        assert!(
+            change_server(server.clone(), |_| StateServer::new())
+                .security
+                .tokens()
+                .is_some()
+        );
+        assert!(
+            server
+                .security(Security::default().only_these_tokens())
+                .security
+                .tokens()
+                .is_none()
+        );
+    }
+}

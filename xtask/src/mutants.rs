@@ -9,6 +9,7 @@ mod log_time;
 mod order;
 mod repair;
 mod savepoints;
+mod unsimulated;
 mod warm_ups;
 
 use std::path::PathBuf;
@@ -43,6 +44,7 @@ fn all() -> impl Iterator<Item = &'static Mutant> {
         .chain(&commit_checks::COMMIT_CHECKS)
         .chain(&repair::REPAIR)
         .chain(&savepoints::SAVEPOINTS)
+        .chain(&unsimulated::UNSIMULATED)
 }
 
 fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
@@ -75,7 +77,8 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     let mut missed = 0;
     for mutant in all().filter(|mutant| names.is_empty() || names.contains(&mutant.name.to_owned())) {
         let started = started();
-        let by_seed = copy.seed(mutant, &seeds)?;
+        let is_simulated = !is_among(&unsimulated::UNSIMULATED, mutant);
+        let by_seed = if is_simulated { copy.seed(mutant, &seeds)? } else { None };
         // Run the unit tests if no seed detects the mutant, or with `--tests`.
         let by_test = if tests || by_seed.is_none() {
             copy.test(mutant)?
@@ -83,7 +86,12 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
             None
         };
         missed += usize::from(by_seed.is_none() && by_test.is_none());
-        let (seed, how) = by_seed.unwrap_or_else(|| (format!("none of {seeds} seeds"), String::new()));
+        let no_seed = if is_simulated {
+            format!("none of {seeds} seeds")
+        } else {
+            "not simulated".to_owned()
+        };
+        let (seed, how) = by_seed.unwrap_or((no_seed, String::new()));
         let test = by_test.map(|test| format!(", `{test}`")).unwrap_or_default();
         println!(
             "| {} | `{}` | {} | {seed}{test} | {how} |",
@@ -181,7 +189,7 @@ impl Copy {
         } else if is_among(&warm_ups::WARM_UPS, mutant) {
             arguments.extend(["--topology", "count", "--classic"].map(str::to_owned));
         } else if is_among(&savepoints::SAVEPOINTS, mutant) {
-            arguments.extend(["--topology", "ordered-live", "--savepoints"].map(str::to_owned));
+            arguments.extend(["--topology", savepoints::topology_of(mutant), "--savepoints"].map(str::to_owned));
         } else if is_of_commit_checks(mutant) {
             arguments.extend(["--topology", "count"].map(str::to_owned));
         }

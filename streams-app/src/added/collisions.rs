@@ -144,3 +144,16 @@ impl Names {
         flag
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_applications_flag_keeps_its_name() {
+        let flags = ["builtin-since", "own"].map(|id| Arg::new(id).long("since"));
+        let command = resolve(Command::new("app").args(flags));
+        let names = Vec::from_iter(command.get_arguments().filter_map(Arg::get_long));
+        assert_eq!(names, ["builtin-since", "since"]);
+    }
+}

@@ -138,6 +138,8 @@ fn the_remains_of_a_cleaned_directory_are_set_aside() {
     let remains = [
         "inputs.json",
         "identity.json",
+        "deployed-topology",
+        "restored.json",
         "0_0/CURRENT",
         "global/LOG",
         "1_2.broken-1/LOG",

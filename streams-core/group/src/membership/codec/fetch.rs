@@ -173,6 +173,20 @@ mod tests {
     }
 
     #[test]
+    fn a_marker_with_a_64_bit_time_delta_is_read() -> Result<(), WireError> {
+        // The cleaner has set a delete horizon, from which the marker is -2^35 ms away.
+        let commit = [
+            40, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 1, 0, 8, 0, 0, 0, 1, 12, 0, 0, 0, 0, 0, 0, 0,
+        ];
+        let heads = batch_heads(&batch(15, 1, 7, 0x70, &commit))?;
+        assert_eq!(
+            heads.first().map(|head| head.kind),
+            Some(BatchKind::Marker { commits: true })
+        );
+        Ok(())
+    }
+
+    #[test]
     fn an_unreadable_partition_leaves_the_others_readable() -> Result<(), WireError> {
         let mut out = Writer::new();
         // The throttle time, the error code and the session.

@@ -1,0 +1,54 @@
+//! The mutants of code that the simulator does not run. Only unit tests can detect them.
+
+use super::list::Mutant;
+
+pub(super) const UNSIMULATED: [Mutant; 6] = [
+    Mutant {
+        name: "tls-drops-tokens",
+        rule: "authentication",
+        what: "new security settings discard the tokens",
+        file: "streams-http/src/server.rs",
+        old: "security.inherit(&self.security)",
+        new: "if BROKEN { security } else { security.inherit(&self.security) }",
+    },
+    Mutant {
+        name: "new-server-drops-tokens",
+        rule: "authentication",
+        what: "a server that replaces the application's has no tokens",
+        file: "streams-http/src/security.rs",
+        old: "changed.security = changed.security.inherit(&earlier);",
+        new: "if !BROKEN { changed.security = changed.security.inherit(&earlier); }",
+    },
+    Mutant {
+        name: "added-flag-wins",
+        rule: "compatibility",
+        what: "a flag of a later release keeps a name that the application uses",
+        file: "streams-app/src/added/collisions.rs",
+        old: "taken.rename_flag(flag)",
+        new: "if BROKEN { flag } else { taken.rename_flag(flag) }",
+    },
+    Mutant {
+        name: "own-file-is-foreign",
+        rule: "state directory",
+        what: "a directory without its marker is refused for one of our files",
+        file: "streams-state/src/directory/files.rs",
+        old: "TaskFolder::parse(name).is_some()",
+        new: "(!BROKEN && TaskFolder::parse(name).is_some())",
+    },
+    Mutant {
+        name: "foreign-folder-is-ours",
+        rule: "state directory",
+        what: "any folder counts as a task's",
+        file: "streams-state/src/directory/task_folder.rs",
+        old: "None => name == \"global\"",
+        new: "None => BROKEN || name == \"global\"",
+    },
+    Mutant {
+        name: "short-time-delta",
+        rule: "record batches",
+        what: "a time delta must fit 32 bits",
+        file: "streams-core/group/src/membership/codec/batches.rs",
+        old: "    read_time_delta(bytes)?;",
+        new: "    if i32::try_from(read_time_delta(bytes)?).is_err() && BROKEN { return Err(bytes.impossible(\"time\", 0)); }",
+    },
+];
