@@ -1,6 +1,6 @@
 //! The storage of savepoints, in the same stores as snapshots.
 
-use std::io::ErrorKind;
+use std::io::{ErrorKind, Write as _};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -40,9 +40,17 @@ struct Directory(PathBuf);
 impl Directory {
     fn write(&self, path: &std::path::Path, bytes: &[u8]) -> std::io::Result<()> {
         let (parent, partial) = (path.parent().unwrap_or(&self.0), path.with_extension("partial"));
-        std::fs::create_dir_all(parent)?;
-        std::fs::write(&partial, bytes)?;
-        std::fs::File::open(&partial)?.sync_all()?;
+        let (mut directories, mut options) = (std::fs::DirBuilder::new(), std::fs::File::options());
+        // Other users have no access, as in `state.dir`.
+        #[cfg(unix)]
+        {
+            std::os::unix::fs::DirBuilderExt::mode(&mut directories, 0o750);
+            std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o640);
+        }
+        directories.recursive(true).create(parent)?;
+        let mut file = options.write(true).create(true).truncate(true).open(&partial)?;
+        file.write_all(bytes)?;
+        file.sync_all()?;
         std::fs::rename(&partial, path)?;
         for directory in parent
             .ancestors()

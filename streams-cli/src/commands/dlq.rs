@@ -116,14 +116,12 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
             if *force {
                 redrive = redrive.force();
             }
-            let (outcome, hint) = match apply {
-                true => (redrive.apply(), ""),
-                false => (
-                    redrive.plan(|_, _, _| {}),
-                    "\nNothing was sent. Run again with --apply to redrive the records.",
-                ),
+            let outcome = if *apply {
+                redrive.apply()
+            } else {
+                redrive.plan(|_, _, _| {})
             };
-            Ok(redriven(&outcome.map_err(Failure::of)?, hint))
+            Ok(redriven(&outcome.map_err(Failure::of)?))
         }
     }
 }
@@ -202,8 +200,15 @@ fn word(fate: LetterFate) -> &'static str {
     }
 }
 
-fn redriven(outcome: &RedriveOutcome, hint: &str) -> Report {
+fn redriven(outcome: &RedriveOutcome) -> Report {
     let report = &outcome.report;
+    let hint = if !report.is_done {
+        "\nNothing was sent. Run again with --apply to redrive the records."
+    } else if report.sent.is_empty() {
+        ""
+    } else {
+        "\nIf you keep savepoints, run `streams savepoint create` now. Restoring an older one can process these records twice."
+    };
     let listed = |risks: &BTreeMap<RedriveRisk, u64>| {
         let each = risks
             .iter()

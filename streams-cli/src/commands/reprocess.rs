@@ -1,7 +1,7 @@
 //! `streams reprocess`: processes old input again while the application keeps running.
 
 use serde_json::{Map, Value, json};
-use streams_core::__private::{cumulative_inputs, inputs_of_state};
+use streams_core::__private::cumulative_inputs;
 use streams_dsl::inspect::Inspector;
 use streams_dsl::savepoint::Savepoints;
 use streams_dsl::{DropReason, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, Topology};
@@ -121,7 +121,7 @@ pub(crate) fn run(
     Ok(report)
 }
 
-/// Returns whether a warning is about an input whose every record the state depends on.
+/// Returns whether a warning is about an input whose every record the results depend on.
 fn loses_history(topology: &Topology, warning: &ReprocessWarning) -> bool {
     let topic = match warning {
         ReprocessWarning::InputGone { partition, .. } | ReprocessWarning::InputReplaced { partition } => {
@@ -130,7 +130,9 @@ fn loses_history(topology: &Topology, warning: &ReprocessWarning) -> bool {
         ReprocessWarning::InputCompacted { topic } => topic,
         _ => return false,
     };
-    inputs_of_state(topology).contains(topic)
+    cumulative_inputs(topology)
+        .chain(topology.required_history())
+        .any(|needed| needed == topic)
 }
 
 /// Returns the command for the same run from the oldest records.

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 
 use serde_json::json;
+use streams_core::__private::redriven_in;
+use streams_dsl::TopicPartition;
 use streams_dsl::reset::{MovedOffset, Reset, ResetPlan, ResetTo};
 
 use crate::application::{Application, Target, lockfile};
@@ -52,7 +54,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         (None, true) => ResetTo::Latest,
         (None, false) => ResetTo::Earliest,
     };
-    let mut reset = args.own.iter().fold(Reset::new(config).to(to), Reset::own);
+    let mut reset = args.own.iter().fold(Reset::new(config.clone()).to(to), Reset::own);
     if let Some(file) = &args.lock {
         reset = reset.lock(lockfile(file)?);
     } else if let Some(application) = application {
@@ -66,9 +68,18 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     }
     let plan = if args.apply { reset.apply() } else { reset.plan() };
     let plan = plan.map_err(Failure::of)?;
+    let replayed = plan
+        .offsets
+        .iter()
+        .map(|it| (TopicPartition::new(&*it.topic, it.partition), it.to..i64::MAX));
+    let redriven = if args.to_latest {
+        None
+    } else {
+        redriven_in(&config, &replayed.collect())
+    };
     Ok(Report {
-        text: text(&plan, args.apply),
-        json: json!({ "applied": args.apply, "plan": plan }),
+        text: text(&plan, redriven.as_deref(), args.apply),
+        json: json!({ "applied": args.apply, "plan": plan, "redriven": redriven }),
         is_fine: true,
     })
 }
@@ -89,7 +100,7 @@ pub(super) fn moves(offsets: &[MovedOffset]) -> String {
     )
 }
 
-fn text(plan: &ResetPlan, is_done: bool) -> String {
+fn text(plan: &ResetPlan, redriven: Option<&str>, is_done: bool) -> String {
     let mut parts = vec![match plan.offsets.is_empty() {
         true => format!("{} has no committed offsets to reset.", plan.application_id),
         false => moves(&plan.offsets),
@@ -111,6 +122,10 @@ fn text(plan: &ResetPlan, is_done: bool) -> String {
     list(
         "Skipped because they may belong to another application (include them with --own TOPIC or --lock)",
         plan.doubtful_topics.iter().map(String::as_str).collect(),
+    );
+    list(
+        "Redriven, so the replay can process both them and their copies",
+        Vec::from_iter(redriven),
     );
     parts.push(match is_done {
         true => "Done. Delete the application's local state on other hosts before starting it there.".to_owned(),

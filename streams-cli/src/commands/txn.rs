@@ -61,7 +61,7 @@ enum Command {
     /// Repairs the commits that Kafka has applied only in part. Dry run unless --apply is given
     ///
     /// Stop all instances first. The aborted records are written again and the offsets are committed, in one transaction, so the
-    /// command can be interrupted and repeated. It also ends commits that have lost a marker. Exits with 1 if the results cannot be
+    /// command can be interrupted and repeated. It also ends commits that have lost a marker. Exits with 1 if the repair may not be
     /// exact, and names the input to reprocess. Exits with 2 and repairs nothing if the right repair is unknown.
     Repair {
         /// Repair the commits

@@ -8,6 +8,7 @@ pub mod inspect;
 #[cfg(feature = "kafka")]
 pub mod kafka;
 mod progress_bar;
+mod redrive_notes;
 pub mod reshard;
 pub mod savepoint;
 #[cfg(test)]
@@ -18,7 +19,7 @@ pub mod upgrade;
 /// Items that are public only for the other crates of this workspace. They may change in any release.
 #[doc(hidden)]
 pub mod __private {
-    pub use crate::progress_bar::ProgressBar;
+    pub use crate::progress_bar::{ProgressBar, progress_bars};
 }
 
 // The lower layers, under the paths that `streams-core` gives them.

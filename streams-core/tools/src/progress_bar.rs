@@ -39,3 +39,16 @@ impl Drop for ProgressBar {
         }
     }
 }
+
+/// Returns a function that shows one bar for each step.
+pub fn progress_bars() -> impl FnMut(&crate::savepoint::Progress) {
+    let (mut step, mut bar) = ("", ProgressBar::new(""));
+    move |progress| {
+        if step != progress.step {
+            (step, bar) = (progress.step, ProgressBar::new(progress.step));
+        }
+        if progress.total > 0 {
+            bar.set(progress.done, progress.total);
+        }
+    }
+}

@@ -12,6 +12,8 @@ mod inputs;
 mod mirrors;
 #[path = "guards/offsets.rs"]
 mod offsets;
+#[path = "guards/redriven.rs"]
+mod redriven;
 #[path = "guards/restored.rs"]
 mod restored;
 #[path = "guards/service.rs"]

@@ -2,9 +2,12 @@
 
 #[path = "savepoints/disaster.rs"]
 mod disaster;
+#[path = "savepoints/s3.rs"]
+mod s3;
 #[path = "savepoints/site.rs"]
 mod site;
 
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use streams_dsl::savepoint::SavepointKind;
@@ -68,6 +71,13 @@ fn a_restore_undoes_a_bad_release() {
     site.with(Version::Bad).save();
     site.run("a");
 
+    let folder = Path::new(&site.spec.location).join(&site.spec.id).join(&good);
+    site.command("prune --keep 1", 0, &format!("To be removed: {good}"));
+    for path in [&folder, &folder.join("index")] {
+        assert_eq!(path.metadata().unwrap().permissions().mode() & 0o027, 0, "{path:?}");
+    }
+    site.command("prune --keep 1 --apply", 0, &format!("Removed: {good}"));
+    assert!(!folder.exists());
     site.command("create --keep 1", 0, "Removed");
     let kept = site.spec.savepoints().list().unwrap();
     assert_eq!(
@@ -118,6 +128,11 @@ fn a_lost_changelog_is_restored_despite_kills() {
     site.run("a");
     let replaced = site.spec.savepoints().list().unwrap().pop().unwrap();
     site.command(&format!("restore {} --replace", replaced.name), 2, "--accept-damage");
+    site.command(&format!("remove {}", replaced.name), 0, "Removed");
+    assert_eq!(
+        Vec::from_iter(site.spec.savepoints().list().unwrap().into_iter().map(|it| it.name)),
+        [name]
+    );
 }
 
 #[test]
@@ -148,6 +163,17 @@ fn a_move_waits_for_a_faithful_and_complete_copy() {
     site.command(&restore, 2, "the mirror is behind");
     site.recreate("usage", &[], &[&processed[..], &all].concat());
     site.command(&restore, 2, "ambiguous");
+    let chosen = |last: i64| {
+        format!(
+            "restore --replace --copy-complete --offset {usage}:0=40 --offset {usage}:1=41 --offset {usage}:2={last}"
+        )
+    };
+    site.command(&chosen(61), 2, "it ends at offset 60");
+    let plan: serde_json::Value = serde_json::from_str(&site.command(&(chosen(42) + " --output json"), 0, "")).unwrap();
+    assert_eq!(
+        [0, 1, 2].map(|at| plan["offsets"][at]["to"].as_i64().unwrap()),
+        [40, 41, 42]
+    );
     site.recreate("usage", &[], &all);
     site.command(&restore, 2, "Let the mirror finish");
     site.kafka.topics().replace_configs(&usage, &APPEND_TIME).unwrap();
@@ -234,6 +260,20 @@ fn offsets_without_their_state_are_not_saved() {
     set_offsets(&mirror.group(), &inputs).unwrap();
     mirror.assert_cannot_start("copied from another cluster");
     mirror.command("create", 2, "copied from another cluster");
+}
+
+#[test]
+fn the_generated_jobs_have_valid_arguments() {
+    for (template, count) in [("kubernetes.yaml", 1), ("README.md", 3)] {
+        let text = std::fs::read_to_string(project_file(&format!("streams-cli/templates/{template}.in"))).unwrap();
+        let jobs = Vec::from_iter(text.split("[streams, ").skip(1));
+        assert_eq!(jobs.len(), count);
+        for job in jobs {
+            let arguments = job.split_once(']').unwrap().0.split(", ");
+            let printed = streams_cli::ask(arguments.map(|word| word.trim_matches('"')), None);
+            assert!(printed.err.contains("--location is missing"), "{printed:?}");
+        }
+    }
 }
 
 /// The fixture has the totals of one call of `send`, and one call's events in flight.

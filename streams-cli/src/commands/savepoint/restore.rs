@@ -37,6 +37,9 @@ pub(super) struct Args {
     /// Restore replaced state although it was already damaged
     #[arg(long)]
     accept_damage: bool,
+    /// Restore although records that failed after the savepoint and were redriven are processed twice
+    #[arg(long)]
+    accept_redriven: bool,
     /// Perform the restore
     #[arg(long)]
     apply: bool,
@@ -91,6 +94,9 @@ pub(super) fn run(
     }
     if args.accept_damage {
         restore = restore.accept_damage();
+    }
+    if args.accept_redriven {
+        restore = restore.accept_redriven();
     }
     let report = if args.apply {
         restore.apply(progress)?

@@ -1,7 +1,7 @@
 //! `streams txn repair`: rolls torn commits forward.
 
 use serde_json::json;
-use streams_core::__private::{IfUnknown, RepairOptions, RepairedCommit, repair_cluster};
+use streams_core::__private::{IfUnknown, RepairOptions, RepairReport, RepairedCommit, repair_cluster};
 use streams_core::config::StreamsConfig;
 use streams_core::text::Printable;
 
@@ -29,12 +29,13 @@ pub(super) fn run(config: &StreamsConfig, apply: bool, action: Action) -> Result
         applies: apply,
         if_unknown,
     };
-    let report = repair_cluster(config, options).map_err(Failure::of)?;
+    Ok(summarize(&repair_cluster(config, options).map_err(Failure::of)?, apply))
+}
+
+fn summarize(report: &RepairReport, apply: bool) -> Report {
+    let is_proven = report.is_exact() && report.unchecked.is_empty() && report.unknown.is_empty();
     // A dry run cannot know how the open transactions will end.
-    let is_exact = report.is_exact()
-        && report.unchecked.is_empty()
-        && report.unknown.is_empty()
-        && (apply || report.open.is_empty());
+    let is_exact = is_proven && (apply || report.open.is_empty());
     let mut lines = Vec::new();
     let verb = if apply { "Ended" } else { "Would end" };
     lines.extend((report.open.iter()).map(|open| format!("{verb} what was open: {open}.")));
@@ -65,11 +66,12 @@ pub(super) fn run(config: &StreamsConfig, apply: bool, action: Action) -> Result
         "Done. The repair is exact. Start the application."
     };
     let lines = lines.iter().map(|line| format!("{}\n", Printable(line)));
-    Ok(Report {
+    Report {
         text: lines.collect::<String>() + last,
         json: json!({ "applied": apply, "exact": is_exact, "repair": report }),
-        is_fine: report.is_exact(),
-    })
+        // Missing evidence alone is no finding about a healthy application.
+        is_fine: is_whole || is_proven,
+    }
 }
 
 fn describe(commit: &RepairedCommit, lines: &mut Vec<String>) {
@@ -89,5 +91,30 @@ fn describe(commit: &RepairedCommit, lines: &mut Vec<String>) {
         lines.push(format!(
             "  reprocess and compare: {input} (see reprocess.md in the guide)"
         ));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repair_that_leaves_an_unknown_outcome_needs_attention() {
+        let report = |open, unchecked, unknown| {
+            let [open, unchecked, unknown] = [open, unchecked, unknown].map(|count| vec!["x".to_owned(); count]);
+            summarize(
+                &RepairReport {
+                    open,
+                    torn: Vec::new(),
+                    unchecked,
+                    unknown,
+                },
+                true,
+            )
+        };
+        for doubtful in [report(1, 1, 0), report(1, 0, 1)] {
+            assert!(!doubtful.is_fine && doubtful.text.contains("may still be torn"));
+        }
+        assert!(report(1, 0, 0).is_fine && report(0, 1, 1).is_fine);
     }
 }

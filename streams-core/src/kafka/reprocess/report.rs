@@ -72,6 +72,12 @@ pub enum ReprocessWarning {
         /// The input partition.
         partition: TopicPartition,
     },
+    /// Records in the range were redriven from the dead-letter topic, so the input has them twice.
+    #[non_exhaustive]
+    InputRedriven {
+        /// Their partitions and offsets.
+        records: String,
+    },
 }
 
 impl fmt::Display for ReprocessWarning {
@@ -82,7 +88,14 @@ impl fmt::Display for ReprocessWarning {
                 "{partition} now starts at offset {oldest}; earlier records were deleted and will be missing from the \
                  results"
             ),
-Self::InputReplaced { partition } => write!(f, "{partition} has replaced another topic in a move or a reshard, and may lack its records"),
+            Self::InputReplaced { partition } => write!(
+                f,
+                "{partition} has replaced another topic in a move or a reshard, and may lack its records"
+            ),
+            Self::InputRedriven { records } => write!(
+                f,
+                "these records were redriven, so the run can process both them and their copies: {records}"
+            ),
             Self::InputCompacted { topic } => write!(
                 f,
                 "{topic} is compacted and is read from the beginning; it holds the latest value of each key, not the \

@@ -62,8 +62,10 @@ impl Start {
     }
 
     fn restore(&self, topology: &Topology, config: &StreamsConfig) -> Restore {
-        // A bounded run reads what the inputs have now.
-        Restore::new(&self.savepoints, &self.name, topology, config).copy_complete()
+        // A bounded run reads what the inputs have now, and warns of redriven records itself.
+        Restore::new(&self.savepoints, &self.name, topology, config)
+            .copy_complete()
+            .accept_redriven()
     }
 
     /// Returns the run's offsets if it has already restored this savepoint.

@@ -5,14 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{InputPart, Reprocess, ReprocessWarning};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
-use crate::config::ProcessingOrder;
+use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
+use crate::kafka::upgrade::Clients;
 use crate::topics::retention::retention_ms;
 use streams_core_client::clock::Clock;
 use streams_core_engine::__private::inputs_of_state;
 use streams_core_record::__private::{HistoryMark, RestoreMarks};
+use streams_core_tools::kafka::__private::{Mirrored, redriven_in};
 
 /// The timeout of each request, in milliseconds.
 const REQUEST_TIMEOUT_MS: u64 = 30_000;
@@ -47,7 +49,13 @@ pub(super) fn of(
         })
         .collect();
     warnings.extend(gone);
-    warnings.extend(replaced_inputs(run));
+    let live = run.config.clone().application_id(&run.running);
+    warnings.extend(replaced_inputs(run, &live, inputs));
+    let ranges = inputs
+        .iter()
+        .map(|(at, part)| (at.clone(), part.begin..part.end))
+        .collect();
+    warnings.extend(redriven_in(&live, &ranges).map(|records| ReprocessWarning::InputRedriven { records }));
     let renamed = run.renamed();
     let age_ms = run.until.oldest_ms().map(|oldest_ms| Clock::new().now_ms() - oldest_ms);
     for (topic, configs) in configs_of(admin, outputs.iter().map(String::as_str))? {
@@ -76,13 +84,24 @@ pub(super) fn of(
     Ok(warnings)
 }
 
-fn replaced_inputs(run: &Reprocess) -> Vec<ReprocessWarning> {
+fn replaced_inputs(
+    run: &Reprocess,
+    live: &StreamsConfig,
+    inputs: &BTreeMap<TopicPartition, InputPart>,
+) -> Vec<ReprocessWarning> {
     let (needed, mut warnings) = (inputs_of_state(&run.topology), Vec::new());
     if needed.is_empty() || run.start.is_some() {
         return warnings;
     }
-    // A run needs no permission on the live application's group.
-    for offset in super::start::committed(&run.config.clone().application_id(&run.running)).unwrap_or_default() {
+    // A run needs no permission on the live application's group and topics.
+    let offsets = super::start::committed(live).unwrap_or_default();
+    if let Ok(Some(_)) = Clients::new(live, "reprocess").and_then(|clients| Mirrored::find(&clients, &offsets)) {
+        let copies = inputs.keys().filter(|at| needed.contains(&*at.topic)).cloned();
+        return copies
+            .map(|partition| ReprocessWarning::InputReplaced { partition })
+            .collect();
+    }
+    for offset in offsets {
         let metadata = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
         let has_moved = RestoreMarks::of(&metadata).is_some_and(|marks| marks.generation != 0);
         if needed.contains(&*offset.topic)

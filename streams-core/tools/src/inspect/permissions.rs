@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
+use streams_core_engine::__private::matches_pattern;
 
 use super::doctor::InputNeeds;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
@@ -121,9 +122,16 @@ impl Permission {
             topology,
             &config.clone().processing_guarantee(ProcessingGuarantee::ExactlyOnceV2),
         )?;
+        // `restore --own` appends the records that were in flight to an output that is also an input.
+        let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
+        let inputs = BTreeSet::from_iter(plan.subtopologies.iter().flat_map(|sub| sub.external_sources()));
+        let mut appended = topology.outputs();
+        appended.retain(|topic| inputs.contains(topic) || matches_pattern(topology, topic));
         for permission in &mut all {
             if permission.resource == Resource::Group {
                 permission.operations.insert("Delete");
+            } else if !permission.is_prefix && appended.contains(&*permission.name) {
+                permission.operations = ["DescribeConfigs", "Read", "Write"].into();
             } else if !permission.is_prefix {
                 permission.operations = ["DescribeConfigs", "Read"].into();
             }

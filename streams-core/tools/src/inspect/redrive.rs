@@ -127,21 +127,9 @@ impl RedriveCheck {
     /// Returns whether the last restore has discarded the records that a note of this time lists: those that were sent to an
     /// internal topic after the savepoint.
     #[cfg(feature = "kafka")]
-    pub(crate) fn is_undone(&self, note: &Headers, time_ms: i64) -> bool {
-        let Some(note) = note
-            .last(crate::dead_letters::REDRIVEN_HEADER)
-            .and_then(|header| header.value.as_deref())
-        else {
-            return false;
-        };
-        let note = String::from_utf8_lossy(note);
-        let place = note.rsplit_once('@').and_then(|(place, _)| place.rsplit_once('-'));
-        let Some((Some(topic), Ok(partition))) = place.map(|(topic, number)| (topic.split('@').next(), number.parse()))
-        else {
-            return false;
-        };
-        let marks = self.restore_of(&TopicPartition::new(topic, partition));
-        topic.starts_with(&format!("{}-", self.application_id))
+    pub(crate) fn is_undone(&self, note: &crate::redrive_notes::Note, time_ms: i64) -> bool {
+        let marks = self.restore_of(&note.at);
+        note.at.topic.starts_with(&format!("{}-", self.application_id))
             && marks.is_some_and(|marks| (marks.saved_ms..marks.generation).contains(&time_ms))
     }
 

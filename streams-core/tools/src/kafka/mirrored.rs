@@ -95,7 +95,10 @@ impl Mirrored {
     }
 
     /// Searches for both kinds of evidence.
-    pub(super) fn find(clients: &Clients, offsets: &[GroupOffset]) -> Result<Option<Self>, UpgradeError> {
+    ///
+    /// # Errors
+    /// Fails if a broker request fails.
+    pub fn find(clients: &Clients, offsets: &[GroupOffset]) -> Result<Option<Self>, UpgradeError> {
         if let Some(found) = Self::in_copy(clients, offsets)? {
             return Ok(Some(found));
         }

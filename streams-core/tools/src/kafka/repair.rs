@@ -6,6 +6,7 @@ use streams_core_engine::__private::{
 use streams_core_record::__private::OutputRange;
 
 use super::appender::Appender;
+use super::deadline::Deadline;
 use super::group::list_transactions;
 use super::producer::OffsetCommit;
 use super::transaction_logs::ClusterTransactions;
@@ -44,11 +45,11 @@ impl Clients {
     }
 
     /// Fails if a stopped application has a commit that needs a repair. A tool that leaves its manifests behind would hide that.
+    #[allow(clippy::disallowed_methods, reason = "a pause between requests to the brokers")]
     pub(super) fn check_commits(&self) -> Result<(), UpgradeError> {
         /// How long the markers of the last commit may take, in milliseconds.
-        const MARKERS_MS: i64 = 10_000;
-        let mut clock = self.transactions();
-        let deadline_ms = clock.now_ms() + MARKERS_MS;
+        const MARKERS_MS: u64 = 10_000;
+        let deadline = Deadline::after_ms(MARKERS_MS);
         let torn = |commit: &Commit, advice| UpgradeError::TornCommit {
             transaction: commit.to_string(),
             advice,
@@ -67,6 +68,9 @@ impl Clients {
                                 "a torn commit in this topic would go unnoticed; the check needs Read"
                             );
                         }
+                        for outcome in survey.unknown() {
+                            tracing::warn!(outcome, "an outcome is unknown, so a torn commit would go unnoticed");
+                        }
                         return Ok(());
                     }
                 },
@@ -75,10 +79,10 @@ impl Clients {
                     reason: missing.to_string(),
                 },
             };
-            if clock.now_ms() >= deadline_ms {
+            if deadline.has_passed() {
                 return Err(error);
             }
-            clock.pause(200);
+            std::thread::sleep(std::time::Duration::from_millis(200));
         }
     }
 }

@@ -134,14 +134,15 @@ impl Reset {
     /// Returns what [`apply`](Self::apply) would do, without changing anything.
     ///
     /// # Errors
-    /// Fails if instances are running, a broker request fails or the state cannot be read; also with
-    /// [`ResetError::MissingHistory`].
+    /// Fails if instances are running, the application has moved, a broker request fails or the state cannot be read;
+    /// also with [`ResetError::MissingHistory`].
     pub fn plan(&self) -> Result<ResetPlan, ResetError> {
         Ok(self.checked_plan(&Clients::new(&self.config, "reset")?)?.0)
     }
 
     fn checked_plan(&self, clients: &Clients) -> Result<(ResetPlan, Past), ResetError> {
         let (plan, offsets) = self.plan_with(clients)?;
+        clients.refuse_moved(&offsets)?;
         let past = Past::read(clients, offsets)?;
         if !self.accepts_missing_history
             && let Some(cause) = past.missing_history(clients, &plan, self.needed_inputs.as_ref())?

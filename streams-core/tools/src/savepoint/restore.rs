@@ -1,6 +1,7 @@
 //! Restores a savepoint. The plan reads all of it and changes nothing; [`write`] then replaces the application's state.
 
 mod inputs;
+mod redriven;
 mod report;
 mod tables;
 mod write;
@@ -44,6 +45,8 @@ pub struct RestoreOptions {
     pub needs_complete_copy: bool,
     /// Whether state that was damaged when a restore replaced it may be restored.
     pub accepts_defects: bool,
+    /// The dead-letter topic to check for redriven records.
+    pub dead_letters: Option<String>,
     /// Decisions for whole inputs.
     pub inputs: BTreeMap<String, InputStart>,
     /// Offsets for single partitions.
@@ -121,6 +124,7 @@ impl<'r> RestorePlan<'r> {
         plan.find_current_state(cluster)?;
         plan.blockers.extend(cluster.validate(&plan.created)?);
         plan.find_starts(cluster, progress)?;
+        plan.check_redriven(cluster);
         plan.refuse_if_blocked()?;
         let contents = Contents::read(&plan, progress)?;
         plan.blockers = contents.compare(&plan, cluster)?;

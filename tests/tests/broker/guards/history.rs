@@ -66,6 +66,24 @@ fn a_reset_keeps_state_that_cannot_be_recomputed() {
 }
 
 #[test]
+fn a_stateless_replay_reports_missing_history() {
+    let app = Service::new(|builder, id| {
+        let input = format!("{id}.in");
+        builder
+            .require_history(&input)
+            .stream::<String, String>(&input)
+            .to(&format!("{id}.out"));
+    });
+    send(&app, 0, &["a", "a"]);
+    cut(&app);
+    let (exit_code, output) = app.own(&format!("reprocess --as {}2 --apply", app.id));
+    assert!(
+        exit_code == 1 && output.contains("history that may be lost"),
+        "{output}"
+    );
+}
+
+#[test]
 fn only_metering_is_kept_without_a_declaration() {
     let app = counted(count);
     cut(&app);

@@ -47,6 +47,7 @@ fn mirrored_offsets_without_state_stop_the_application() {
     assert_stops(&new);
     assert_fails(new.plain("doctor"), "copied from another cluster");
     assert_fails(new.plain("reset --apply"), "is a copy");
+    assert_fails(new.own("reprocess --as again"), "has replaced another topic");
     let offsets = offsets_of(&new);
     set_with_metadata(&new, &offsets, |text| text[..text.len() - 5].to_owned());
     assert_eq!(new.findings("damaged-metadata"), ["error"]);

@@ -55,14 +55,18 @@ fn nothing_runs_on_half_a_restore_or_after_a_move() {
         app.edit_metadata(|_, metadata| metadata.retire(successor));
         let error = wait_error(&app.start());
         assert!(error.contains(cause) && !error.contains(successor), "{error}");
-    }
-    for command in [
-        "restore-offsets",
-        "upgrade",
-        "migrate --apply",
-        "reshard --as other --partitions 2",
-    ] {
-        assert_fails(app.own(command), "has not finished");
+        for command in [
+            "restore-offsets",
+            "upgrade",
+            "migrate --apply",
+            "reshard --as other --partitions 2",
+        ] {
+            assert_fails(app.own(command), cause);
+        }
+        if successor == MOVED {
+            assert_fails(app.plain("reset --apply"), cause);
+            assert_eq!(app.stored_counts("c")["a"], "1");
+        }
     }
     assert_eq!(app.findings("unfinished-restore"), ["error"]);
 }
@@ -134,18 +138,9 @@ fn a_redrive_distinguishes_records_across_a_restore() {
             .repartition_with(Repartitioned::named("all"));
         input.peek(|key, _| assert_eq!(key, "good")).to(&format!("{id}.out"));
     });
-    let letters = app.name("side").to_owned();
-    let app = app
-        .with_side_topic()
-        .with("errors.dead.letter.queue.topic.name", &letters);
-    let app = app.with(
-        "processing.exception.handler",
-        "LogAndContinueProcessingExceptionHandler",
-    );
+    let app = app.with_dead_letters();
     let redrive = || {
-        let outcome = Redrive::new(app.config().errors_dead_letter_queue_topic_name(&*letters))
-            .apply()
-            .unwrap();
+        let outcome = Redrive::new(app.config()).apply().unwrap();
         (
             outcome.report.sent.values().sum::<u64>(),
             Vec::from_iter(outcome.held_back),
@@ -170,23 +165,14 @@ fn input_that_a_restore_repeats_is_not_redriven() {
         let input = builder.stream::<String, String>(&format!("{id}.in"));
         input.peek(|key, _| assert_eq!(key, "good")).to(&format!("{id}.out"));
     });
-    let letters = app.name("side").to_owned();
-    let app = app
-        .with_side_topic()
-        .with("errors.dead.letter.queue.topic.name", &letters);
-    let app = app.with(
-        "processing.exception.handler",
-        "LogAndContinueProcessingExceptionHandler",
-    );
+    let app = app.with_dead_letters();
     send(&app, 0, &["good"]);
     finish(&app, &app.start(), 1);
     app.savepoint("create");
     send(&app, 0, &["failed", "good"]);
     finish(&app, &app.start(), 2);
     app.savepoint("restore --replace --apply");
-    let outcome = Redrive::new(app.config().errors_dead_letter_queue_topic_name(&*letters))
-        .apply()
-        .unwrap();
+    let outcome = Redrive::new(app.config()).apply().unwrap();
     assert_eq!(Vec::from_iter(outcome.held_back), [(RedriveRisk::BeforeRestore, 1)]);
 }
 
@@ -215,10 +201,11 @@ fn old_state_is_moved_aside_on_every_host() {
     };
     send(&app, 0, &["a"]);
     finish(&app, &start(hosts[0]), 1);
-    app.savepoint("create");
+    let left_out = "The store unlogged has no changelog";
+    assert!(app.savepoint("create").contains(left_out));
     send(&app, 0, &["a"]);
     finish(&app, &start(hosts[1]), 2);
-    app.savepoint("restore --replace --apply");
+    assert!(app.savepoint("restore --replace --apply").contains(left_out));
 
     let [active, standby] = hosts.map(start);
     let has_standby = || Ok(hosts[1].join(&app.id).join("rust-v1/0_0").exists());

@@ -27,6 +27,7 @@ pub(super) struct Service {
     app: Local,
     build: Build,
     savepoints: TempDir,
+    dead_letters: Option<String>,
 }
 
 impl Deref for Service {
@@ -54,6 +55,7 @@ impl Service {
             app,
             build,
             savepoints: TempDir::new().unwrap(),
+            dead_letters: None,
         }
     }
 
@@ -67,8 +69,23 @@ impl Service {
         self
     }
 
+    /// Sends the records that fail to `side`.
+    pub(super) fn with_dead_letters(mut self) -> Self {
+        let letters = self.name("side").to_owned();
+        self.dead_letters = Some(letters.clone());
+        self.with_side_topic()
+            .with("errors.dead.letter.queue.topic.name", &letters)
+            .with(
+                "processing.exception.handler",
+                "LogAndContinueProcessingExceptionHandler",
+            )
+    }
+
     pub(super) fn config(&self) -> StreamsConfig {
-        let config = StreamsConfig::new(&self.id, self.kafka().bootstrap()).state_dir(self.state.path());
+        let mut config = StreamsConfig::new(&self.id, self.kafka().bootstrap()).state_dir(self.state.path());
+        config
+            .errors_dead_letter_queue_topic_name
+            .clone_from(&self.dead_letters);
         SETTINGS
             .iter()
             .fold(config, |config, (key, value)| config.property(key, value).unwrap())
@@ -95,14 +112,21 @@ impl Service {
         ))
     }
 
-    /// Runs `streams savepoint …`, which must succeed.
-    pub(super) fn savepoint(&self, line: &str) {
+    pub(super) fn location(&self) -> &str {
+        self.savepoints.path().to_str().unwrap()
+    }
+
+    /// Returns a command with the location of the savepoints.
+    pub(super) fn located(&self, line: &str) -> String {
+        format!("{line} --location {}", self.location())
+    }
+
+    /// Runs `streams savepoint …`, which must succeed, and returns its output.
+    pub(super) fn savepoint(&self, line: &str) -> String {
         let line = line.trim_start_matches("streams savepoint ");
-        let (exit_code, output) = self.own(&format!(
-            "savepoint {line} --location {}",
-            self.savepoints.path().display()
-        ));
+        let (exit_code, output) = self.own(&self.located(&format!("savepoint {line}")));
         assert_eq!(exit_code, 0, "{output}");
+        output
     }
 
     /// Returns the severities of the doctor's findings under a rule.

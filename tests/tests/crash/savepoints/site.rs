@@ -115,7 +115,7 @@ impl Spec {
     }
 }
 
-/// Runs an instance or, with `JOB`, saves or restores. It waits for its death at the step in `HANG_AT`.
+/// Runs an instance or, with `JOB`, saves, restores or runs a command. It waits for its death at the step in `HANG_AT`.
 #[test]
 #[ignore = "run by program"]
 fn child() {
@@ -132,6 +132,11 @@ fn child() {
     };
     match std::env::var("JOB").as_deref() {
         Ok("save") => drop(Save::new(&savepoints, &topology, &config).run(progress).unwrap()),
+        Ok(line) if line.starts_with("savepoint ") => {
+            let printed = streams_cli::ask(line.split(' '), Some((&config, &topology)));
+            println!("{}{}", printed.out, printed.err);
+            std::process::exit(printed.exit_code.into());
+        }
         Ok(name) => drop(
             Restore::new(&savepoints, name, &topology, &config)
                 .replace()

@@ -230,3 +230,27 @@ fn the_warning_about_skipped_input_names_the_offsets() {
     let names_them = |(_, text): &(String, String)| text.contains("offsets 2 to 6") && text.contains("in-1");
     assert!(recorded.events.iter().any(names_them), "{:?}", recorded.events);
 }
+
+#[test]
+fn a_waiting_start_warns_every_ten_seconds() {
+    let recorded = recorded(|| {
+        let mut world = World::new(counting(), 0);
+        world.start();
+        let mut first_ms = None;
+        for second in 0..=25 {
+            world.run_to(|effect| matches!(effect, Effect::FetchCommitted { .. }));
+            let now_ms = *first_ms.get_or_insert(world.now_ms) + second * 1_000;
+            world
+                .core()
+                .on_outcome(super::failure(FailureClass::Retriable), now_ms)
+                .unwrap();
+            world.now_ms = now_ms + 500;
+        }
+    });
+    let warnings = recorded
+        .events
+        .iter()
+        .filter(|(_, text)| text.contains("tasks cannot start yet"));
+    let waits = Vec::from_iter(warnings.filter_map(|(_, text)| text.split_whitespace().last()));
+    assert_eq!(waits, ["waited_ms=10000", "waited_ms=20000"]);
+}

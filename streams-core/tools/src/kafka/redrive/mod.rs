@@ -1,6 +1,7 @@
 //! Redrives dead-letter records: sends them back to the topics in which they failed.
 
 mod outcome;
+pub(super) mod replay;
 mod report;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,6 +18,7 @@ use crate::config::StreamsConfig;
 use crate::dead_letters::{FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven};
 use crate::fetch::FetchedRecord;
 use crate::inspect::RedriveCheck;
+use crate::redrive_notes::Note;
 use crate::topology::{Topology, check_name};
 use crate::{BoxError, Headers, TopicPartition};
 
@@ -241,7 +243,7 @@ impl DeadLetterLog {
         let (mut sent, mut names) = (Redriven::default(), BTreeSet::new());
         clients.read(&starts, |_, record| {
             let headers: Headers = record.headers.clone().collect();
-            if !check.is_undone(&headers, record.timestamp_ms)
+            if !Note::of(&record).is_some_and(|note| check.is_undone(&note, record.timestamp_ms))
                 && !sent.read(&headers)
                 && let Some(letter) = letter(&record, &headers)
             {

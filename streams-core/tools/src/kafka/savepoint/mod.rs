@@ -134,6 +134,7 @@ impl Restore {
             config: config.clone(),
             options: RestoreOptions {
                 needs_complete_copy: config.processing_order.is_ordered(),
+                dead_letters: config.errors_dead_letter_queue_topic_name.clone(),
                 ..RestoreOptions::default()
             },
         }
@@ -181,18 +182,26 @@ impl Restore {
         self
     }
 
+    /// Skips the check for records that failed after the savepoint and were redriven. The replay processes them twice.
+    #[must_use]
+    pub fn accept_redriven(mut self) -> Self {
+        self.options.dead_letters = None;
+        self
+    }
+
     /// Restores only the stores and topics that the topology has, for a temporary run of a part of the saved topology beside the
     /// application. It does not compare the lockfiles.
     #[must_use]
     pub fn subset(mut self) -> Self {
         self.options.is_subset = true;
-        self.copy_complete()
+        self.copy_complete().accept_redriven()
     }
 
     /// Checks the whole savepoint and returns what [`apply`](Self::apply) would do, without changing anything.
     ///
     /// # Errors
-    /// Fails if the savepoint is damaged or does not fit the topology, an input lacks its position, or a request fails.
+    /// Fails if the savepoint is damaged or does not fit the topology, an input lacks its position or has
+    /// [redriven records](Self::accept_redriven), or a request fails.
     pub fn plan(&self, mut progress: impl FnMut(&Progress)) -> Result<RestoreReport, SavepointError> {
         self.with_plan(&mut progress, |plan, _, _| Ok(plan.report()))
     }

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use streams_core_engine::__private::retired_reason;
-use streams_core_record::__private::{MetadataKind, UNFINISHED_RESTORE};
+use streams_core_record::__private::{MOVED, MetadataKind, UNFINISHED_RESTORE};
 
 use crate::kafka::errors::{ClientError, TxnError};
 use crate::membership::MembershipError;
@@ -40,6 +40,13 @@ pub enum UpgradeError {
     #[error("{}", retired_reason(.group, UNFINISHED_RESTORE))]
     #[non_exhaustive]
     UnfinishedRestore {
+        /// The group.
+        group: String,
+    },
+    /// `streams savepoint create --retire` has retired the application on this cluster.
+    #[error("{}. To start over here instead, delete the group, and then run `streams reset`", retired_reason(.group, MOVED))]
+    #[non_exhaustive]
+    Moved {
         /// The group.
         group: String,
     },

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use streams_core_record::__private::UNFINISHED_RESTORE;
+use streams_core_record::__private::{MOVED, UNFINISHED_RESTORE};
 
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
@@ -42,18 +42,25 @@ impl Clients {
         Ok(GroupNow { kind, offsets })
     }
 
-    /// Like [`group_now`](Self::group_now), but fails if the restore of a savepoint has not finished.
+    /// Like [`group_now`](Self::group_now), but fails if the restore of a savepoint has not finished, or if the
+    /// application has moved.
     pub(in crate::kafka) fn whole_group(&self) -> Result<GroupNow, UpgradeError> {
         let group = self.group_now()?;
-        if group
-            .offsets
-            .iter()
-            .any(|offset| metadata_of(offset).successor() == Some(UNFINISHED_RESTORE))
-        {
+        if is_retired_to(&group.offsets, UNFINISHED_RESTORE) {
             let group = self.target.group_id.clone();
             return Err(UpgradeError::UnfinishedRestore { group });
         }
+        self.refuse_moved(&group.offsets)?;
         Ok(group)
+    }
+
+    /// Fails if the application has moved. Offsets that a tool writes lack that mark, so a second copy could start.
+    pub(in crate::kafka) fn refuse_moved(&self, offsets: &[GroupOffset]) -> Result<(), UpgradeError> {
+        if is_retired_to(offsets, MOVED) {
+            let group = self.target.group_id.clone();
+            return Err(UpgradeError::Moved { group });
+        }
+        Ok(())
     }
 
     pub(in crate::kafka) fn type_without_members(&self) -> Result<GroupType, UpgradeError> {
@@ -160,6 +167,12 @@ impl Clients {
             members: vec!["a member that just joined".to_owned()],
         }
     }
+}
+
+fn is_retired_to(offsets: &[GroupOffset], successor: &str) -> bool {
+    offsets
+        .iter()
+        .any(|offset| metadata_of(offset).successor() == Some(successor))
 }
 
 /// Adds the entries of `named` that `all` lacks.

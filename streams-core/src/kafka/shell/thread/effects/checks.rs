@@ -2,7 +2,9 @@
 
 use std::sync::mpsc::{self, Receiver, Sender};
 
-use streams_core_engine::__private::{Check, CheckIo, CheckMetrics, CommitChecks, ProducerEvent, TransactionLogs};
+use streams_core_engine::__private::{
+    Check, CheckIo, CheckMetrics, CheckStatus, CommitChecks, ProducerEvent, TransactionLogs,
+};
 use streams_core_tools::kafka::__private::ClusterTransactions;
 
 use super::{Clients, no_producer};
@@ -99,14 +101,18 @@ impl Checks {
             );
             conditions.raise(ConditionKind::TopicUnchecked, topic, &message, system_ms);
         }
-        if let Some(cause) = status.cause.as_ref().filter(|_| status.oldest_ms >= STALLED_MS) {
-            let seconds = status.oldest_ms / 1_000;
-            let message = format!("a commit has been waiting for its check for {seconds} s: {cause}");
-            conditions.raise(ConditionKind::CommitChecksStalled, &self.thread, &message, system_ms);
-        } else {
-            conditions.clear(ConditionKind::CommitChecksStalled, &self.thread);
-        }
+        show_stall(&status, &self.thread, conditions, system_ms);
         self.metrics.publish(&status);
+    }
+}
+
+fn show_stall(status: &CheckStatus, thread: &str, conditions: &Conditions, system_ms: i64) {
+    if let Some(cause) = status.cause.as_ref().filter(|_| status.oldest_ms >= STALLED_MS) {
+        let seconds = status.oldest_ms / 1_000;
+        let message = format!("a commit has been waiting for its check for {seconds} s: {cause}");
+        conditions.raise(ConditionKind::CommitChecksStalled, thread, &message, system_ms);
+    } else {
+        conditions.clear(ConditionKind::CommitChecksStalled, thread);
     }
 }
 
@@ -189,5 +195,28 @@ impl Clients {
             code: "UNCHECKED_TRANSACTION".to_owned(),
             message: error.to_string(),
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stalled_checks_are_shown_after_a_minute_until_they_resume() {
+        let conditions = Conditions::default();
+        let shown = [59_999, 60_000, 0].map(|oldest_ms| {
+            let status = CheckStatus {
+                oldest_ms,
+                cause: Some("no leader".to_owned()),
+                ..CheckStatus::default()
+            };
+            show_stall(&status, "thread-1", &conditions, 0);
+            String::from_iter(conditions.current(0).into_iter().map(|condition| condition.message))
+        });
+        assert_eq!(
+            shown,
+            ["", "a commit has been waiting for its check for 60 s: no leader", ""]
+        );
     }
 }

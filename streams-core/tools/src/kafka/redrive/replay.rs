@@ -1,0 +1,46 @@
+//! Finds the redriven records that a reset or a reprocessing run would process twice.
+
+use streams_core_record::__private::RestoreMarks;
+
+use crate::config::StreamsConfig;
+use crate::kafka::group::offsets_so_far;
+use crate::kafka::mirrored::metadata_of;
+use crate::kafka::upgrade::{Clients, UpgradeError};
+use crate::redrive_notes::{ALL_OFFSETS, Note, Originals};
+use crate::runtime::Ranges;
+
+/// Names the records in these ranges of an application's inputs that were redriven, if there are any.
+#[must_use]
+pub fn redriven_in(config: &StreamsConfig, ranges: &Ranges) -> Option<String> {
+    let topic = config.errors_dead_letter_queue_topic_name.as_deref()?;
+    match find(config, topic, ranges) {
+        Ok(found) => (!found.is_empty()).then(|| found.to_string()),
+        // A replay needs no permission on the dead-letter topic.
+        Err(error) => {
+            tracing::warn!(topic, %error, "cannot check for redriven records, which a replay processes twice");
+            None
+        }
+    }
+}
+
+fn find(config: &StreamsConfig, topic: &str, ranges: &Ranges) -> Result<Originals, UpgradeError> {
+    let clients = Clients::new(config, "redrive")?;
+    let offsets = offsets_so_far(&clients.target).unwrap_or_default();
+    let (mut starts, mut found) = (clients.behind(&[topic], &[])?, Originals::default());
+    starts.retain(|(at, _)| at.partition == 0);
+    clients.read(&starts, |_, record| {
+        if let Some(note) = Note::of(&record)
+            && let Some(range) = ranges.get(&note.at)
+        {
+            let own = offsets
+                .iter()
+                .find(|it| *it.topic == *note.at.topic && it.partition == note.at.partition);
+            let marks = own.and_then(|offset| RestoreMarks::of(&metadata_of(offset)));
+            // Offsets from before a move cannot be compared with the range.
+            let is_comparable = marks.is_none_or(|marks| marks.generation == note.generation);
+            found.add(&note, if is_comparable { range } else { &ALL_OFFSETS });
+        }
+        Ok(())
+    })?;
+    Ok(found)
+}

@@ -1,0 +1,79 @@
+//! Reads the notes that a redrive leaves in partition 0 of the dead-letter topic.
+//!
+//! A redriven record is in its topic twice. A replay that starts at or before the original processes both.
+
+use std::fmt;
+use std::ops::Range;
+
+use crate::TopicPartition;
+use crate::dead_letters::REDRIVEN_HEADER;
+use crate::fetch::FetchedRecord;
+
+/// How many runs of offsets a message names.
+const NAMED_RUNS: usize = 10;
+pub(crate) const ALL_OFFSETS: Range<i64> = 0..i64::MAX;
+
+/// The originals that one transaction has redriven to a partition.
+pub(crate) struct Note {
+    pub(crate) at: TopicPartition,
+    /// The generation of their offsets.
+    pub(crate) generation: i64,
+    runs: Vec<Range<i64>>,
+}
+
+impl Note {
+    /// Parses a record of a dead-letter topic, if it is a note.
+    pub(crate) fn of(record: &FetchedRecord<'_>) -> Option<Self> {
+        let headers: crate::Headers = record.headers.clone().collect();
+        let text = str::from_utf8(headers.last(REDRIVEN_HEADER)?.value.as_deref()?).ok()?;
+        let (place, offsets) = text.rsplit_once('@')?;
+        let (topic, partition) = place.rsplit_once('-')?;
+        let (topic, generation) = topic.split_once('@').unwrap_or((topic, "0"));
+        let mut runs = Vec::new();
+        for run in offsets.split(',') {
+            let (first, last) = run.split_once('-').unwrap_or((run, run));
+            runs.push(first.parse().ok()?..last.parse::<i64>().ok()?.saturating_add(1));
+        }
+        Some(Note {
+            at: TopicPartition::new(topic, partition.parse().ok()?),
+            generation: generation.parse().ok()?,
+            runs,
+        })
+    }
+}
+
+/// A list of redriven records for a message, such as `orders-3@17-19, orders-3@25`.
+#[derive(Default)]
+pub(crate) struct Originals {
+    named: Vec<String>,
+    more: u64,
+}
+
+impl Originals {
+    /// Adds those records of a note that have these offsets.
+    pub(crate) fn add(&mut self, note: &Note, offsets: &Range<i64>) {
+        for run in &note.runs {
+            let (at, first, end) = (&note.at, run.start.max(offsets.start), run.end.min(offsets.end));
+            match end.abs_diff(first) {
+                _ if end <= first => {}
+                count if self.named.len() == NAMED_RUNS => self.more = self.more.saturating_add(count),
+                1 => self.named.push(format!("{at}@{first}")),
+                _ => self.named.push(format!("{at}@{first}-{}", end - 1)),
+            }
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.named.is_empty()
+    }
+}
+
+impl fmt::Display for Originals {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.named.join(", "))?;
+        if self.more > 0 {
+            write!(f, " and {} more", self.more)?;
+        }
+        Ok(())
+    }
+}
