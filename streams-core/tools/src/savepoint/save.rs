@@ -102,11 +102,11 @@ fn write(
     for at in add_positions(cluster, &mut topics, &mut point, starts, purpose)? {
         if !group.members.is_empty() {
             return Err(SavepointError::NoCut(format!(
-                "{at} no longer has the records after the cut"
+                "{at} no longer contains the position of the cut"
             )));
         }
         left_out.push(format!(
-            "{at} has lost records that were not processed, so a restore needs --offset for it."
+            "{at} no longer contains its committed offset, so a restore needs --offset for it."
         ));
     }
     let now = cluster.describe(&layout.names())?;

@@ -44,6 +44,7 @@ fn find(anchor: &Anchor, copy: &[Digest], change: impl FnOnce(&mut Target)) -> s
         is_compacted: false,
         has_append_time: true,
         saved_ms: SAVED_MS,
+        partition_time_ms: None,
         expired_ms: i64::MIN,
     };
     change(&mut target);
@@ -149,6 +150,19 @@ fn a_quiet_partition_may_have_expired() {
         find(&emptied, &[old[4], new], |target| target.has_append_time = false),
         Err(Miss::Ambiguous(vec![0, 1]))
     );
+}
+
+#[test]
+fn a_processed_record_from_the_future_is_not_new() {
+    let emptied = Anchor {
+        is_trimmed: true,
+        ..Anchor::default()
+    };
+    let processed = record(SAVED_MS + 5, 0);
+    let found = find(&emptied, &[processed], |target| {
+        target.partition_time_ms = Some(processed.timestamp_ms)
+    });
+    assert_eq!(found, Err(Miss::Ambiguous(vec![0, 1])));
 }
 
 /// Writes a savepoint with one record. Without a kind, it stays incomplete.

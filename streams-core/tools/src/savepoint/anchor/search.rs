@@ -23,6 +23,8 @@ pub(in crate::savepoint) struct Target {
     pub(in crate::savepoint) has_append_time: bool,
     /// The time of the savepoint.
     pub(in crate::savepoint) saved_ms: i64,
+    /// The latest time of a processed record. A sender's clock can put it after the savepoint.
+    pub(in crate::savepoint) partition_time_ms: Option<i64>,
     /// Retention may have removed the records before this time, from the copy or from the original.
     pub(in crate::savepoint) expired_ms: i64,
 }
@@ -91,9 +93,10 @@ struct Survivors {
 impl<'a> Search<'a> {
     pub(in crate::savepoint) fn new(anchor: &'a Anchor, target: Target) -> Self {
         let latest_ms = anchor.before.iter().map(|record| record.timestamp_ms).max();
+        let bound_ms = target.saved_ms.max(target.partition_time_ms.unwrap_or(i64::MIN));
         Search {
             anchor,
-            processed_ms: latest_ms.unwrap_or(target.saved_ms),
+            processed_ms: latest_ms.unwrap_or(bound_ms),
             target,
             window: VecDeque::new(),
             first: None,

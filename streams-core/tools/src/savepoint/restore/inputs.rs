@@ -7,6 +7,7 @@ use streams_core_engine::__private::{Reach, matches_pattern};
 
 use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
+use crate::codec::CommitMetadata;
 use crate::runtime::Ranges;
 use crate::savepoint::anchor::{Digest, Miss, Search, Target};
 use crate::savepoint::cluster::{ClusterTopic, Edge, SaveCluster, list_one, offset_in, partitions_of};
@@ -198,6 +199,9 @@ impl RestorePlan<'_> {
                 is_compacted: saved.is_compacted || found.is_compacted(),
                 has_append_time: saved.has_append_time,
                 saved_ms: self.index.time_ms,
+                partition_time_ms: CommitMetadata::decode(&position.metadata)
+                    .unwrap_or_default()
+                    .partition_time_ms,
                 expired_ms: retention_ms.map_or(i64::MIN, |retention_ms| cluster.now_ms() - retention_ms),
             };
             for anchor in position.anchor.iter().chain(&position.end) {
@@ -215,8 +219,9 @@ impl RestorePlan<'_> {
         let total = ranges.values().map(|range| range.end.abs_diff(range.start)).sum();
         let (step, mut done) = ("searching the inputs", 0_u64);
         cluster.read(&ranges, Reach::Stable, &mut |at, record| {
+            let digest = Digest::of(record);
             for search in searches.get_mut(at).into_iter().chain(end_searches.get_mut(at)) {
-                search.push(record.offset, Digest::of(record));
+                search.push(record.offset, digest);
             }
             done += 1;
             if done.is_multiple_of(REPORT_EVERY) {
