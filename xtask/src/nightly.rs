@@ -134,7 +134,7 @@ fn static_binary(rocksdb: Option<Prebuilt>) -> Stage {
     }
 }
 
-/// Tests the pages in headless Chromium, and snapshots on an S3-compatible server.
+/// Tests the pages in headless Chromium, and snapshots and savepoints on an S3-compatible server.
 fn with_other_programs() -> [Stage; 2] {
     let call = test::test_binary_call("broker").args(["--test", "crash"]);
     let stages = [
@@ -144,7 +144,7 @@ fn with_other_programs() -> [Stage; 2] {
             "chromedriver",
             "Debian: chromium, chromium-driver",
         ),
-        ("s3", "snapshots::s3::", "rclone", "1.65 or later"),
+        ("s3", "::s3::", "rclone", "1.65 or later"),
     ];
     stages.map(|(name, tests, program, hint)| match setup::on_path(program) {
         Some(_) => Stage::cargo(name, call.clone().args([tests, "--", "--ignored"])),

@@ -42,7 +42,11 @@ fn start_restore_and_warm_up(kind: Kind, markers: OldMarkers) {
     service.age(markers);
     service.run_round("b");
     service.age(markers);
+    warm_up(&mut service);
+}
 
+/// Moves the tasks from the disk `b` to an instance with an empty disk.
+fn warm_up(service: &mut Service) {
     let start = |disk| service.start(service.program().env("STREAMS_ACCEPTABLE_RECOVERY_LAG", "0"), disk);
     let mut first = start("b");
     first.wait_for_log("task running");
@@ -113,7 +117,8 @@ fn save_and_restore(kind: Kind, markers: OldMarkers) {
     instance.stop();
     service.command(&format!("{restore} --as restored"), 0, "meter-usage");
     service.id = "restored";
-    service.run_round("empty");
+    service.run_round("b");
+    warm_up(&mut service);
 }
 
 #[test]
