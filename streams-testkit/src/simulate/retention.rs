@@ -7,6 +7,7 @@ use streams_core::codec::SessionKey;
 use streams_core::test_driver::Log;
 use streams_state::Cleanup;
 
+use super::savepoint::Backup;
 use super::scenario::ChangelogTopic;
 use super::world::World;
 
@@ -20,6 +21,8 @@ const NOTE_MS: i64 = 5_000;
 pub(super) struct Ages {
     ends: BTreeMap<TopicPartition, VecDeque<(i64, i64)>>,
     noted_ms: i64,
+    /// Up to which offsets they were compacted, by time.
+    compacted: BTreeMap<TopicPartition, BTreeMap<i64, i64>>,
 }
 
 impl Ages {
@@ -64,9 +67,16 @@ impl World<'_> {
                 continue;
             }
             let below = i64::try_from(self.rng.below(200)).unwrap_or(0);
-            let old = self.ages.end_at(&topic_partition, self.now_ms - DELETE_RETENTION_MS);
+            let expired_ms = self.now_ms - DELETE_RETENTION_MS;
+            let mut old = self.ages.end_at(&topic_partition, expired_ms);
+            let passes = self.ages.compacted.entry(topic_partition.clone()).or_default();
+            if matches!(self.backup, Backup::Saving) {
+                // Kafka counts a tombstone's retention from the pass that has removed its row (KIP-534). Only a savepoint relies on that.
+                old = passes.range(..=expired_ms).map(|(_, end)| *end).max().unwrap_or(0);
+            }
             if let Some(log) = self.broker.log_mut(&topic_partition) {
                 log.compact(below, true);
+                passes.insert(self.now_ms, below.min(log.last_stable_offset()));
                 if log.compact(old, false) > 0 {
                     self.profile.count("old deletions compacted away");
                 }
