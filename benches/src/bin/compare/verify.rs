@@ -1,5 +1,6 @@
 //! The cost of `verify` for a service's twelfth period, from a savepoint, against that for its first.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -7,6 +8,7 @@ use std::{fs, thread};
 
 use anyhow::{Context, Result, ensure};
 use streams_metering::Time;
+use streams_testkit::{Kafka, KafkaOptions, NewRecord, Transaction};
 
 use crate::bench::{Bench, remove_directory};
 use crate::input::Source;
@@ -18,7 +20,13 @@ use crate::suites::{rust, shape};
 const PERIOD_MS: i64 = 30 * DAY_MS;
 /// The events of one customer in one period.
 const EVENTS: u64 = 1_000;
-/// The broker's cleaner looks for work every 15 s. In a real year, it has had time for that.
+/// With these settings, the broker compacts a changelog in a minute as it otherwise does in weeks.
+const AGING: [(&str, &str); 3] = [
+    ("segment.ms", "1"),
+    ("min.cleanable.dirty.ratio", "0.0"),
+    ("delete.retention.ms", "0"),
+];
+/// The broker's cleaner looks for work every 15 s.
 const CLEANING: Duration = Duration::from_secs(20);
 
 struct Service<'a> {
@@ -38,11 +46,12 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
         .setting("processing.order", "log_time")
         .setting("log.time.cutover", now_ms() + DAY_MS);
     let (mut young, mut old) = (Service::new(bench, &entry)?, Service::new(bench, &entry)?);
-    old.bill(0..11)?;
-    let billed = Instant::now();
     young.bill(0..1)?;
     young.run.stop()?;
-    thread::sleep(CLEANING.saturating_sub(billed.elapsed()));
+    old.bill(0..10)?;
+    old.compact(bench)?;
+    // A changelog always ends with a part that is not compacted yet.
+    old.bill(10..11)?;
     let size = old.save()?;
     old.bill(11..12)?;
     old.run.stop()?;
@@ -89,6 +98,36 @@ impl<'a> Service<'a> {
         self.run.start()?.wait_until_running()?;
         finals(&mut self.run, periods.end * customers, PATIENCE)?;
         self.run.wait_until_drained(events)
+    }
+
+    /// Does what the broker does in the course of a real year. Otherwise, the changelogs would have every row ever written.
+    fn compact(&mut self, bench: &Bench) -> Result<()> {
+        self.run.stop()?;
+        let kafka = Kafka::start(KafkaOptions::default())?;
+        let (admin, mut changelogs) = (kafka.topics(), BTreeMap::new());
+        for topic in admin.list()? {
+            if topic.starts_with(&self.run.id) && topic.ends_with("-changelog") {
+                changelogs.insert(
+                    topic.clone(),
+                    admin.configs(&topic)?.remove("cleanup.policy").unwrap_or_default(),
+                );
+            }
+        }
+        // The first pass removes the old rows, and the second their tombstones. Only a write closes a segment.
+        for _ in 0..2 {
+            let transaction = Transaction::begin(&bench.bootstrap, "aging")?;
+            for (topic, policy) in &changelogs {
+                admin.replace_configs(topic, &[&AGING[..], &[("cleanup.policy", policy.as_str())]].concat())?;
+                let partitions = admin.end_offsets(topic)?.into_keys();
+                transaction.send(topic, partitions.map(|at| NewRecord::new("aborted", "").partition(at)))?;
+            }
+            transaction.abort()?;
+            thread::sleep(CLEANING);
+        }
+        for (topic, policy) in &changelogs {
+            admin.replace_configs(topic, &[("cleanup.policy", policy.as_str())])?;
+        }
+        Ok(())
     }
 
     fn command(&self) -> Result<Command> {
