@@ -28,6 +28,8 @@ pub(super) struct Repairs {
     reordered: BTreeSet<String>,
     /// The wrong markers that the current repair has met.
     causes: Vec<Marker>,
+    /// A wrong marker of offsets that a task may have started from. Later offsets then do not undo its effect.
+    read_offsets: Option<Marker>,
     /// Whether the results may be wrong.
     pub(super) is_inexact: bool,
 }
@@ -71,7 +73,15 @@ impl World<'_> {
 
     fn torn_markers(&mut self) -> Vec<Marker> {
         let transactions = MemoryTransactions(&mut self.broker);
-        transactions.wrong().cloned().collect()
+        let mut markers = Vec::from_iter(transactions.wrong().cloned());
+        if markers.iter().all(|marker| marker.at.is_some()) {
+            markers.extend(self.repairs.read_offsets.clone());
+        }
+        markers
+    }
+
+    pub(super) fn note_offsets_read(&mut self) {
+        self.repairs.read_offsets = self.torn_markers().into_iter().find(|marker| marker.at.is_none());
     }
 
     /// Stops all instances, and runs `streams txn repair --apply` as its messages advise.
@@ -142,6 +152,7 @@ impl World<'_> {
             }
         }
         MemoryTransactions(&mut self.broker).forget_torn();
+        self.repairs.read_offsets = None;
     }
 
     fn name_of_repair(&self, marker: &Marker) -> &'static str {
