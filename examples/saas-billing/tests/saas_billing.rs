@@ -56,9 +56,11 @@ fn the_first_run_prints_what_the_readme_shows() {
     let text = String::from_utf8(output.stdout).unwrap();
     let shown = format!("$ cargo run -p saas-billing\n{text}```");
     assert!(
-        include_str!("../../../README.md").contains(&shown),
+        include_str!("../README.md").contains(&shown),
         "README.md should show\n{text}"
     );
+    let start = format!("{}…\n```", shown.split_once("\nRetries").unwrap().0);
+    assert!(include_str!("../../../README.md").contains(&start), "{start}");
 }
 
 #[test]

@@ -44,7 +44,8 @@ fn every_chapter_is_in_the_summary_and_its_examples_are_tests() {
         tested.insert(chapter.to_owned());
     }
     assert!(include_str!("../../../tests/tests/crash/tutorial.rs").contains("/guide/src/tutorial.md"));
-    tested.insert("tutorial.md".to_owned());
+    assert!(include_str!("../../../tests/tests/crash/tutorial/dsl.rs").contains("/guide/src/dsl-tutorial.md"));
+    tested.extend(["tutorial.md", "dsl-tutorial.md"].map(str::to_owned));
     assert_eq!(tested, chapters());
     let summary = chapter("SUMMARY.md");
     let listed = summary.split("](").skip(1).filter_map(|rest| rest.split(')').next());

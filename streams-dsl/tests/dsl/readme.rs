@@ -29,10 +29,9 @@ fn dependencies(manifest: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_readme_shows_the_tutorials_program() {
-    let readme = project_file("README.md");
-    let program = format!("```rust\n{}```", block(&readme, "rust"));
-    assert!(project_file("docs/guide/src/tutorial.md").contains(&program));
+fn the_readme_shows_the_examples_topology() {
+    let shown = block(&project_file("README.md"), "rust");
+    assert!(project_file("examples/invoices/src/lib.rs").contains(&format!("\n\n{shown}\n")));
 }
 
 #[test]

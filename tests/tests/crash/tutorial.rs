@@ -1,4 +1,7 @@
-//! Runs the steps of the guide's tutorial, with the files, flags and records that it shows.
+//! Runs the steps of the guide's tutorials, with the files, flags and records that they show.
+
+#[path = "tutorial/dsl.rs"]
+mod dsl;
 
 use std::net::TcpListener;
 use std::path::Path;
@@ -13,12 +16,16 @@ use streams_tests::{broker, project_file, unique};
 use crate::application::LIMIT;
 use crate::shipping;
 
-/// The tutorial's program, built with the workspace so that RocksDB is not compiled again.
+/// The billing tutorial's program, built with the workspace so that RocksDB is not compiled again.
 const PROGRAM: &str = env!("CARGO_BIN_EXE_tutorial");
 
-/// Returns the code blocks of one step.
 fn blocks<const N: usize>(step: u32) -> [String; N] {
-    let text = std::fs::read_to_string(project_file("docs/guide/src/tutorial.md")).unwrap();
+    blocks_of("docs/guide/src/tutorial.md", step)
+}
+
+/// Returns the code blocks of one step.
+fn blocks_of<const N: usize>(tutorial: &str, step: u32) -> [String; N] {
+    let text = std::fs::read_to_string(project_file(tutorial)).unwrap();
     let section = text.split("\n## ").find(|it| it.starts_with(&format!("{step}. ")));
     let blocks = section.unwrap().split("```").skip(1).step_by(2);
     let blocks: Vec<String> = blocks.map(|it| it.split_once('\n').unwrap().1.to_owned()).collect();
@@ -138,17 +145,23 @@ fn summary_reports_all_unbilled_usage() {
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_the_project_builds_from_an_empty_directory_without_cpp() {
     let (folder, _target) = shipping::scratch();
-    let checkout = project_file("Cargo.lock").parent().unwrap().to_owned();
-    std::os::unix::fs::symlink(checkout, folder.path().join("kafka-streams-rust")).unwrap();
-    let shell = |script: &str| {
-        let mut shell = shipping::command("sh");
-        shell.args(["-ec", script]).envs([("CC", "false"), ("CXX", "false")]);
-        shell
-    };
     let ([create], [program], project) = (blocks(1), blocks(2), folder.path().join("billing"));
-    assert!(shell(&create).current_dir(&folder).status().unwrap().success());
+    create_project(folder.path(), &create);
     std::fs::write(project.join("src/main.rs"), program).unwrap();
-    bill_the_files(&project, shell);
+    bill_the_files(&project, shell_without_cpp);
+}
+
+fn shell_without_cpp(script: &str) -> Command {
+    let mut shell = shipping::command("sh");
+    shell.args(["-ec", script]).envs([("CC", "false"), ("CXX", "false")]);
+    shell
+}
+
+/// Runs a tutorial's first step in `parent`, next to a link to the checkout.
+fn create_project(parent: &Path, script: &str) {
+    let checkout = project_file("Cargo.lock").parent().unwrap().to_owned();
+    std::os::unix::fs::symlink(checkout, parent.join("kafka-streams-rust")).unwrap();
+    run(shell_without_cpp(script).current_dir(parent));
 }
 
 /// Starts the service with a command of the tutorial, and waits until it runs.

@@ -17,11 +17,12 @@ fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
         broker::call(None, &[]),
         cases::call("FILE"),
         differential::call(&[]),
-        word_count(),
-        word_count().args(["--features", "kafka"]),
         Invocation::new(["build", "--workspace"]),
         Invocation::new(["test", "--workspace"]),
     ];
+    for example in EXAMPLES_WITHOUT_CPP {
+        calls.extend([run_example(example), run_example(example).args(["--features", "kafka"])]);
+    }
     calls.extend(bench::calls());
     calls.extend(["offline", "broker", "crash"].map(test::test_binary_call));
     for stage in [
@@ -37,16 +38,20 @@ fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
     Ok(calls)
 }
 
-/// The first program that the README offers.
-fn word_count() -> Invocation {
-    Invocation::new(["run", "-p", "word-count"])
+/// The READMEs promise that these need only Rust.
+const EXAMPLES_WITHOUT_CPP: [&str; 3] = ["invoices", "saas-billing", "word-count"];
+
+fn run_example(name: &str) -> Invocation {
+    Invocation::new(["run", "-p", name])
 }
 
 #[test]
-fn the_first_program_of_the_readme_compiles_no_cpp_and_little_else() -> Result<()> {
-    let tree = tree(&word_count())?;
-    for package in CPP_PACKAGES.into_iter().chain(["cc", "tokio"]) {
-        assert!(subtrees(&tree, package).is_empty(), "word-count reaches {package}");
+fn the_first_examples_compile_no_cpp_and_little_else() -> Result<()> {
+    for example in EXAMPLES_WITHOUT_CPP {
+        let tree = tree(&run_example(example))?;
+        for package in CPP_PACKAGES.into_iter().chain(["cc", "tokio"]) {
+            assert!(subtrees(&tree, package).is_empty(), "{example} reaches {package}");
+        }
     }
     Ok(())
 }

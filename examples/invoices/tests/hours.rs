@@ -1,0 +1,45 @@
+//! Tests that need no broker.
+
+use streams_app::prelude::*;
+
+/// Sends prices and then calls of one customer, and returns the invoices.
+fn invoices(prices: &[(&str, u32)], calls: &[(&str, u32)]) -> Result<Vec<String>, BoxError> {
+    let mut driver = invoices::app().test_driver()?;
+    for (time, cents) in prices {
+        let price = format!(r#"{{"from": "2025-01-06T{time}Z", "cents": {cents}}}"#);
+        TestInput::<String, String>::of("prices").pipe(&mut driver, "acme", price, 0)?;
+    }
+    for (time, units) in calls {
+        let call = format!(r#"{{"at": "2025-01-06T{time}Z", "status": 200, "units": {units}}}"#);
+        TestInput::<String, String>::of("calls").pipe(&mut driver, "acme", call, 0)?;
+    }
+    Ok(TestOutput::<Windowed<String>, String>::of("invoices").read_values_to_list(&mut driver)?)
+}
+
+#[test]
+fn delayed_calls_get_the_price_of_their_hour() -> Result<(), BoxError> {
+    let prices = [("00:00", 3), ("12:00", 5)];
+    let calls = [("10:10", 2), ("10:40", 5), ("11:05", 1)];
+    assert_eq!(invoices(&prices, &calls)?, [r#"{"units":7,"cents":21}"#]);
+    Ok(())
+}
+
+#[test]
+fn an_hour_before_the_first_price_has_no_amount() -> Result<(), BoxError> {
+    let found = invoices(&[("12:00", 5)], &[("10:10", 7), ("11:05", 1)])?;
+    assert_eq!(found, [r#"{"units":7,"cents":null}"#]);
+    Ok(())
+}
+
+#[test]
+fn the_sample_prints_what_the_readme_shows() -> Result<(), BoxError> {
+    for flags in [&[][..], &["--crash"], &["--events", "events.jsonl"]] {
+        let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_invoices"));
+        let output = program.args(flags).env_clear().output()?;
+        assert!(output.status.success(), "{output:?}");
+        assert_eq!(output.stderr.is_empty(), flags != ["--crash"], "{output:?}");
+        let shown = format!("$ cargo run -p invoices\n{}```", String::from_utf8(output.stdout)?);
+        assert!(include_str!("../../../README.md").contains(&shown), "{shown}");
+    }
+    Ok(())
+}

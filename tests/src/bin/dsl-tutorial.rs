@@ -1,0 +1,5 @@
+//! Runs the service.
+
+fn main() -> std::process::ExitCode {
+    invoices::app().run()
+}
