@@ -27,3 +27,10 @@ pub fn command_flag(mut app: App, flag: String) -> App {
     app.service.command_flags.push(flag);
     app
 }
+
+/// Calls `hook` when the brokers are reachable, and before the instance is created.
+#[cfg(feature = "kafka")]
+pub fn change_config(mut app: App, hook: impl Fn(&mut StreamsConfig) -> Result<(), crate::AppError> + 'static) -> App {
+    app.service.config_changes.push(Box::new(hook));
+    app
+}

@@ -46,6 +46,9 @@ impl Hooks {
         let connect_timeout = seconds(args.connect_timeout, CONNECT_TIMEOUT_SECONDS);
         let companions = std::mem::take(&mut self.companions);
         let started = preflight::check(&config, address, connect_timeout, &stop).and_then(|()| {
+            for change in &self.config_changes {
+                change(&mut config)?;
+            }
             let streams = create(program, &config, log_filter)?;
             // Listen before the start, so that probes are answered while global stores are restored.
             let server = address

@@ -1,9 +1,11 @@
 //! The HTTP API and the customer page. `api/openapi.json` describes the routes.
 
 mod allowances;
+mod calculations;
 mod commands;
 mod customers;
 mod events;
+mod overview;
 mod parameters;
 mod writes;
 
@@ -20,9 +22,10 @@ use streams_dsl::queries::__private::read_task_or_standby;
 use streams_dsl::queries::LocalStores;
 use streams_metering::__private as metering;
 use streams_metering::inspect::{AccountReader, Pipeline, SeriesQuery};
-use streams_metering::{ACCOUNTS_STORE, Schedule, Time, Unit};
+use streams_metering::{ACCOUNTS_STORE, Schedule, StatementKind, Time, Unit};
 
 use self::allowances::Allowances;
+use self::calculations::Bill;
 use self::parameters::{Parameters, cursor, invalid};
 pub(crate) use self::writes::Inputs;
 use crate::service::now;
@@ -41,6 +44,7 @@ const FILES: &[(&str, &str, &str)] = &[
     ),
     ("/billing/main.js", SCRIPT, include_str!("api/page/main.js")),
     ("/billing/account.js", SCRIPT, include_str!("api/page/account.js")),
+    ("/billing/lines.js", SCRIPT, include_str!("api/page/lines.js")),
     ("/billing/chart.js", SCRIPT, include_str!("api/page/chart.js")),
     (
         "/billing/openapi.json",
@@ -103,8 +107,9 @@ pub(crate) fn add(server: StateServer, pipeline: &Pipeline, inputs: &Inputs) -> 
             },
         );
     }
-    server = server.view(customers::PARTITION_PATH, |stores, partition, query| {
-        customers::of_partition(stores, partition, Parameters(query))
+    let listed = pipeline.clone();
+    server = server.view(customers::PARTITION_PATH, move |stores, partition, query| {
+        customers::of_partition(stores, &listed, partition, Parameters(query))
     });
     server = routes_with_views(server, &[Scope::Read], |views| {
         Router::new().route(customers::PATH, get(move |query| customers::get(views, query)))
@@ -237,11 +242,30 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
 
 fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
-    let account = request.read(|account| account.account())?;
-    let periods = account.periods.iter().map(|period| {
+    let (account, plans) = request.read(|reader| {
+        let (account, mut plans) = (reader.account()?, Vec::new());
+        for period in &account.periods {
+            let subscription = period.subscription.as_deref().unwrap_or_default();
+            plans.push(metering::plans_between(
+                reader,
+                subscription,
+                &(period.start..period.end),
+            )?);
+        }
+        Ok((account, plans))
+    })?;
+    let periods = account.periods.iter().zip(&plans).map(|(period, plans)| {
+        let bill = Bill {
+            plans,
+            total: &period.total,
+            is_correction: false,
+            summary: &[],
+        };
+        let lines = period.lines();
         json!({
             "id": period.id, "subscription": period.subscription, "start": period.start, "end": period.end,
-            "state": period.state, "plan": period.plan.name, "currency": period.plan.currency, "lines": period.lines(),
+            "state": period.state, "plan": period.plan.name, "currency": period.plan.currency, "lines": lines,
+            "calculations": bill.calculations(&lines),
             "total": period.total, "credits": period.drawn.credits(), "counts": period.counts,
         })
     });
@@ -274,8 +298,8 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     if !(1..=pages).contains(&page) {
         return Err(invalid(format!("invalid `page`: use a number from 1 to {pages}")));
     }
-    let lines = if statement.detail_pages == 0 {
-        statement.lines
+    let (lines, summary) = if statement.detail_pages == 0 {
+        (statement.lines, Vec::new())
     } else {
         let key = request.customer.as_bytes();
         let found = read_task_or_standby(request.stores, ACCOUNTS_STORE, key, None, |task| {
@@ -286,9 +310,20 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
             .0
             .map_err(|error| ViewError::Status(500, error.to_string()))?;
         let expired = "these lines have expired after two horizons; /statements has their summary";
-        found.ok_or_else(|| ViewError::Status(410, expired.to_owned()))?.lines
+        let found = found.ok_or_else(|| ViewError::Status(410, expired.to_owned()))?;
+        (found.lines, statement.lines)
     };
-    Ok(json!({ "lines": lines, "page": page, "pages": pages }))
+    let (subscription, period) = (
+        statement.subscription.unwrap_or_default(),
+        statement.start..statement.end,
+    );
+    let bill = Bill {
+        plans: &request.read(|account| metering::plans_between(account, &subscription, &period))?,
+        total: &statement.total,
+        is_correction: statement.kind == StatementKind::Correction,
+        summary: &summary,
+    };
+    Ok(json!({ "lines": lines, "calculations": bill.calculations(&lines), "page": page, "pages": pages }))
 }
 
 fn subscriptions(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {

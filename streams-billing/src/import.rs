@@ -1,5 +1,7 @@
 //! `import`: writes files of history to the input topics, in the order in which the pipeline needs them.
 
+mod cutover;
+mod invalid;
 mod prepare;
 
 use std::io::Write;
@@ -12,18 +14,22 @@ use streams_core::__private::Appender;
 use streams_core::kafka::upgrade::Clients;
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology, partition_for_key};
-use streams_metering::__private::{FileRecord, UsageOrder, horizon_ms};
+use streams_metering::__private::{FileRecord, ImportMarker, MARKER_KEY, UsageOrder, horizon_ms};
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
+pub(crate) use self::cutover::adopt_cutover;
+use self::cutover::last_import;
+use self::invalid::InvalidLines;
 use self::prepare::Prepared;
 use crate::service::{TIMEOUT_MS, now};
+use crate::startup::wait_for_transactions;
 
 /// Each record has the digest of its topic's import in this header, followed by a slash and its position.
 const HEADER: &str = "metering-import";
 const TRANSACTION_BYTES: usize = 4 << 20;
 
-/// Write files of past usage and commands to the input topics, sorted by time, and print the cut-over to use
+/// Write files of past usage and commands to the input topics, sorted by time, with their cut-over
 ///
 /// Run it before the service goes live, with all files at once. If it is interrupted, repeat it: no record is written twice.
 #[derive(Clone, clap::Args)]
@@ -35,6 +41,9 @@ pub(crate) struct Args {
     /// With TOPIC=FILE: the JSON field that holds the timestamp
     #[arg(long, value_name = "FIELD")]
     time_field: Option<String>,
+    /// Name the lines that cannot be billed, and import the rest
+    #[arg(id = "builtin-skip-invalid", long = "skip-invalid")]
+    skip_invalid: bool,
 }
 
 impl AddedCommand for Args {
@@ -46,8 +55,6 @@ struct Import<'a> {
     config: &'a StreamsConfig,
     pipeline: &'a Pipeline,
     inspector: Inspector,
-    /// The cut-over that is stored or configured, whichever is earlier.
-    cutover: Option<Time>,
 }
 
 impl Args {
@@ -58,30 +65,51 @@ impl Args {
         out: &mut dyn Write,
     ) -> Result<(), BoxError> {
         let import = Import::new(config, pipeline)?;
-        let mut files = Files::now();
+        let (mut files, invalid) = (Files::now(), InvalidLines::new(self.skip_invalid));
+        let unreadable = invalid.clone();
+        files.on_unreadable = Some(Box::new(move |origin, error| unreadable.add(origin, error)));
         reader.read(
             (topology, config),
             &self.files,
             [None, self.time_field.as_deref()],
             &mut files,
         )?;
-        let topics = prepare::sort(&mut files, pipeline, config)?;
+        let history = prepare::sort(&mut files, pipeline, config, &invalid)?;
+        let skipped = invalid.check()?;
+        if history.topics.is_empty() {
+            return Err("no line is valid, so nothing was written; correct the files".into());
+        }
+        for message in &history.withdrawals {
+            writeln!(out, "withdrawn: {message}")?;
+        }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
         let mut appender = Appender::new(&Clients::new(config, "import")?, "import")?;
-        let written = topics.iter().map(|topic| import.written_before(topic));
-        let written = written.collect::<Result<Vec<_>, _>>()?;
-        for (topic, written) in topics.iter().zip(written) {
-            import
-                .write(&files, (topic, written), &mut appender)
-                .inspect_err(|_| appender.abort())?;
-            let (name, new) = (topic.name, topic.records - written);
-            writeln!(out, "{name}: wrote {new} record(s); {written} were already there")?;
+        let end = import
+            .write_all(&files, &history.topics, &mut appender, out)
+            .inspect_err(|_| appender.abort())?;
+        if skipped > 0 || !history.withdrawals.is_empty() {
+            let withdrawn = history.withdrawals.len();
+            writeln!(
+                out,
+                "invalid lines skipped: {skipped}; subscriptions withdrawn: {withdrawn}"
+            )?;
         }
-        match config.processing_order {
-            ProcessingOrder::LogTime => {
-                writeln!(out, "Start the service with --set log.time.cutover={}", import.end()?)?
-            }
-            _ => writeln!(out, "Start the service. Without log-time order, it needs no cut-over.")?,
+        let (ProcessingOrder::LogTime, Some(ImportMarker::Finished { cutover, .. })) = (config.processing_order, end)
+        else {
+            return Ok(writeln!(
+                out,
+                "Start the service. Without log-time order, it needs no cut-over."
+            )?);
+        };
+        match import.stored_cutover()?.filter(|stored| *stored != cutover) {
+            Some(stored) => writeln!(
+                out,
+                "The service goes live at {stored}. To move that, set log.time.cutover={cutover}"
+            )?,
+            None => writeln!(
+                out,
+                "Start the service. It needs no setting, because the topics store log.time.cutover={cutover}"
+            )?,
         }
         Ok(())
     }
@@ -93,32 +121,87 @@ impl<'a> Import<'a> {
         for topic in pipeline.topics() {
             inspector.partitions(topic)?;
         }
-        let stored = inspector.stored_cutover()?.map(|time| time.duration_since(UNIX_EPOCH));
-        let stored_ms = stored.transpose()?.map(|since| since.as_millis() as i64);
-        let cutover = stored_ms
-            .into_iter()
-            .chain(config.log_time_cutover_ms())
-            .min()
-            .map(Time);
         let import = Import {
             config,
             pipeline,
             inspector,
-            cutover,
         };
         import.check_cutover().map(|()| import)
     }
 
+    /// Returns the cut-over of a service that has run.
+    fn stored_cutover(&self) -> Result<Option<Time>, BoxError> {
+        let stored = self
+            .inspector
+            .stored_cutover()?
+            .map(|time| time.duration_since(UNIX_EPOCH));
+        Ok(stored.transpose()?.map(|since| Time(since.as_millis() as i64)))
+    }
+
     fn check_cutover(&self) -> Result<(), BoxError> {
-        match self.cutover.filter(|cutover| *cutover <= now()) {
-            None => Ok(()),
-            Some(cutover) => Err(format!(
-                "the cut-over of {} has passed at {cutover}, so these records would not be history; if the service has not run \
-                 yet, leave out log.time.cutover, and otherwise import into new topics and a new application",
-                self.config.application_id
-            )
-            .into()),
+        let (id, mut remedy) = (
+            &self.config.application_id,
+            "import into new topics and a new application",
+        );
+        let cause = match (self.stored_cutover()?, self.config.log_time_cutover_ms().map(Time)) {
+            (Some(Time(0)), _) => format!("{id} has been live since its first start"),
+            (Some(stored), _) if stored <= now() => format!("the cut-over of {id} has passed at {stored}"),
+            (_, Some(given)) if given <= now() => {
+                remedy = "leave out log.time.cutover";
+                format!("the cut-over of {id} has passed at {given}")
+            }
+            _ => return Ok(()),
+        };
+        Err(format!("{cause}, so these records would not be history; {remedy}").into())
+    }
+
+    /// Writes the missing records between two markers, and returns the second. Only log-time order needs the markers.
+    fn write_all(
+        &self,
+        files: &Files,
+        topics: &[Prepared<'_>],
+        appender: &mut Appender,
+        out: &mut dyn Write,
+    ) -> Result<Option<ImportMarker>, BoxError> {
+        let mut parts = Vec::new();
+        for topic in topics {
+            parts.push((topic, self.written_before(topic)?));
         }
+        let has_new = parts.iter().any(|(topic, written)| *written < topic.records);
+        let marker = if has_new && self.config.processing_order == ProcessingOrder::LogTime {
+            Some(self.mark(ImportMarker::Started, appender)?)
+        } else {
+            last_import(&self.inspector, self.pipeline)?
+        };
+        for (topic, written) in parts {
+            self.write(files, (topic, written), appender)?;
+            let (name, new) = (topic.name, topic.records - written);
+            writeln!(out, "{name}: wrote {new} record(s); {written} were already there")?;
+        }
+        if marker != Some(ImportMarker::Started) {
+            return Ok(marker);
+        }
+        let finished = self.mark(ImportMarker::finished(self.last_written()?), appender)?;
+        // A start that follows immediately must see it.
+        wait_for_transactions(
+            self.config,
+            &self.inspector,
+            self.pipeline.topics()[1],
+            "the end of the import",
+        )?;
+        Ok(Some(finished))
+    }
+
+    /// Commits a marker, and returns it. All markers are in one partition, which keeps their order.
+    fn mark(&self, marker: ImportMarker, appender: &mut Appender) -> Result<ImportMarker, BoxError> {
+        let (to, value) = (
+            TopicPartition::new(self.pipeline.topics()[1], 0),
+            serde_json::to_vec(&marker)?,
+        );
+        appender.push((&to, now().0), [Some(MARKER_KEY.as_bytes()), Some(&value)], [])?;
+        appender.send()?;
+        appender.commit()?;
+        Ok(marker)
     }
 
     /// Returns how many of a topic's records an earlier run has written. Fails if other usage would make the rest too old.
@@ -204,8 +287,8 @@ impl<'a> Import<'a> {
         })
     }
 
-    /// Returns the first whole second after the last record of the input topics, by the brokers' clock if they set timestamps.
-    fn end(&self) -> Result<Time, BoxError> {
+    /// Returns the timestamp of the last record of the input topics, by the brokers' clock if they set timestamps.
+    fn last_written(&self) -> Result<Time, BoxError> {
         let mut end_ms = 0;
         for topic in self.pipeline.topics() {
             let parts = self.inspector.read(&ReadPart {
@@ -219,7 +302,7 @@ impl<'a> Import<'a> {
             let records = parts.iter().flat_map(|part| &part.records);
             end_ms = records.map(|record| record.timestamp_ms).fold(end_ms, i64::max);
         }
-        Ok(Time((end_ms / 1_000 + 1) * 1_000))
+        Ok(Time(end_ms))
     }
 }
 

@@ -25,6 +25,12 @@ pub(crate) struct RawStatement {
 }
 
 impl RawStatement {
+    pub(crate) fn read(value: Option<Vec<u8>>, time: Time) -> serde_json::Result<Self> {
+        let json = value.unwrap_or_default();
+        let raw: RawStatement = serde_json::from_slice(&json)?;
+        Ok(RawStatement { time, json, ..raw })
+    }
+
     pub(crate) fn parse(&self) -> serde_json::Result<Statement> {
         serde_json::from_slice(&self.json)
     }
@@ -38,17 +44,15 @@ pub(crate) fn scan_statements(
     mut visit: impl FnMut(RawStatement) -> Result<(), BoxError>,
 ) -> Result<Vec<String>, BoxError> {
     let mut read = |record: ReadRecord| {
-        let json = record.value.unwrap_or_default();
-        let raw: RawStatement = serde_json::from_slice(&json)?;
-        if matches!(raw.kind, StatementKind::Draft | StatementKind::Preview) {
-            return Ok(());
-        }
         // A replay has the times in its keys.
         let key = record.key.filter(|_| topic != service.statements).unwrap_or_default();
         let key = String::from_utf8_lossy(&key);
         let due_ms = key.split(' ').next().and_then(|time| time.parse().ok());
-        let time = Time(due_ms.unwrap_or(record.timestamp_ms));
-        visit(RawStatement { time, json, ..raw })
+        let raw = RawStatement::read(record.value, Time(due_ms.unwrap_or(record.timestamp_ms)))?;
+        match raw.kind {
+            StatementKind::Draft | StatementKind::Preview => Ok(()),
+            StatementKind::Final | StatementKind::Correction => visit(raw),
+        }
     };
     let mut unreadable = Vec::new();
     try_scan(&service.inspector, topic, |partition, record| {

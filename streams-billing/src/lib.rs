@@ -70,7 +70,7 @@ pub struct Billing {
     /// With --events: close the periods that have usage when the input ends
     #[arg(long, conflicts_with = "bootstrap")]
     close: bool,
-    /// With --events: exit with 1 if usage was rejected or has no subscription
+    /// With --events: exit with 1 if usage was rejected or has no subscription, or a cancellation withdrew a later subscription
     #[arg(long, conflicts_with = "bootstrap")]
     strict: bool,
     #[cfg(feature = "kafka")]

@@ -3,7 +3,7 @@
 use streams_app::__private::Files;
 use streams_app::Event;
 use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig};
-use streams_metering::__private::{CommandOrder, FileRecord, Placement, UsageOrder, UsagePlace};
+use streams_metering::__private::{CommandOrder, FileRecord, Placement, SortedCommands, UsageOrder, UsagePlace};
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
@@ -32,16 +32,45 @@ fn sort_commands(files: &mut Files, topic: &str, placements: Vec<Placement>) -> 
     })
 }
 
-/// Sorts each topic whose order would cause rejects. Any other order stays, because it decides which statements are corrections.
-pub(crate) fn repair(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<(), BoxError> {
-    let ([usage, accounts], now) = (pipeline.topics(), Time(files.now_ms));
-    let mut commands = CommandOrder::new(pipeline, Some(now));
+/// Returns a message with a file and a line for each subscription that a cancellation withdraws implicitly. The commands must
+/// still be in the order of their files.
+pub(crate) fn withdrawals(files: &Files, topic: &str, sorted: &SortedCommands) -> Result<Vec<String>, BoxError> {
+    let (mut messages, mut position) = (Vec::new(), 0);
+    files.visit(topic, |_, event| {
+        for start in sorted.withdrawals.get(&position).into_iter().flatten() {
+            messages.push(format!(
+                "{}: the cancellation also withdraws the subscription from {start}; if that is meant, set `replace_scheduled`",
+                event.origin.as_deref().unwrap_or(topic)
+            ));
+        }
+        position += 1;
+        Ok(())
+    })?;
+    Ok(messages)
+}
+
+/// Sorts each topic whose order would change a bill. Any other order stays, because it decides which statements are corrections.
+/// Returns the [`withdrawals`].
+pub(crate) fn repair(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<Vec<String>, BoxError> {
+    let [_, accounts] = pipeline.topics();
+    let mut commands = CommandOrder::new(pipeline, Some(Time(files.now_ms)));
     // The pipeline reports the records that cannot be read.
     files.visit(accounts, |_, event| commands.note(record(&event)).or(Ok(())))?;
-    if let Some(placements) = commands.repair(config.processing_order == ProcessingOrder::EventTime) {
-        sort_commands(files, accounts, placements)?;
+    let sorted = commands.sort();
+    let withdrawn = withdrawals(files, accounts, &sorted)?;
+    if files.is_log_time {
+        return Ok(withdrawn);
     }
+    // In log-time order, history's commands precede all usage, so none is late.
+    if sorted.is_needed || (sorted.has_late_command && config.processing_order == ProcessingOrder::EventTime) {
+        sort_commands(files, accounts, sorted.placements)?;
+    }
+    repair_usage(files, pipeline, config)?;
+    Ok(withdrawn)
+}
 
+fn repair_usage(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<(), BoxError> {
+    let ([usage, _], now) = (pipeline.topics(), Time(files.now_ms));
     let latest = Time(now.0.saturating_add(config.effective_max_time_ahead_ms()));
     let (mut order, mut positions) = (UsageOrder::new(pipeline, latest), 0..);
     files.visit(usage, |partition, event| {

@@ -23,7 +23,7 @@ use self::writer::Writer;
 use crate::committed::{Committed, Standing};
 use crate::replay::{Replay, cutover};
 use crate::service::{Service, now};
-use crate::startup::wait_for_transactions;
+use crate::startup::{ISSUED, wait_for_transactions};
 
 const OTHER_LIST: &str =
     "this list is not that of the dry run, so nothing was issued; run the command without --apply again";
@@ -69,7 +69,7 @@ impl Args {
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
         let writer = self.apply.map(|_| Writer::new(service, &clients)).transpose()?;
         if writer.is_some() {
-            wait_for_transactions(service.config, &service.inspector, &service.statements)?;
+            wait_for_transactions(service.config, &service.inspector, &service.statements, ISSUED)?;
         }
         let end = match self.apply {
             Some(code) => code.end,

@@ -5,7 +5,7 @@ mod start;
 use std::collections::BTreeSet;
 use std::io::Write as _;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
 use signal_hook::consts::{SIGINT, SIGTERM};
@@ -85,6 +85,8 @@ pub(crate) struct Replay {
     /// The inputs that have lost records, each with the latest event time that those can have.
     pub(crate) lost: Vec<(String, Time)>,
     pub(crate) too_old: Arc<Mutex<TooOld>>,
+    /// The position and the message of the first reject of any kind.
+    pub(crate) first_reject: Arc<OnceLock<String>>,
     /// `None` unless the service runs in log-time order.
     pub(crate) cutover: Option<Time>,
     /// The temporary application's pipeline.
@@ -140,15 +142,16 @@ impl Replay {
         (config.application_server, config.errors_dead_letter_queue_topic_name) = (None, None);
         let topology = service.pipeline.alone(&service.statements)?;
         let too_old = Arc::new(Mutex::new(TooOld::default()));
-        let observed = Arc::clone(&too_old);
+        let first_reject = Arc::new(OnceLock::new());
+        let (observed, first) = (Arc::clone(&too_old), Arc::clone(&first_reject));
         let pipeline = Pipeline::of(&topology).ok_or("the replay has no pipeline")?;
         pipeline.observe_rejects(Box::new(move |origin, message| {
+            let describe = || format!("{}-{}@{}: {message}", origin.topic, origin.partition, origin.offset);
+            first.get_or_init(describe);
             if message.contains(UNSORTED) {
                 let mut found = observed.lock().unwrap_or_else(PoisonError::into_inner);
                 found.records.insert((origin.partition, origin.offset));
-                found.first.get_or_insert_with(|| {
-                    format!("{}-{}@{}: {message}", origin.topic, origin.partition, origin.offset)
-                });
+                found.first.get_or_insert_with(describe);
             }
         }));
         let reprocess = Reprocess::new(&topology, &config, &id, until).output(&service.statements, &topic);
@@ -174,6 +177,7 @@ impl Replay {
             topic,
             lost,
             too_old,
+            first_reject,
             topology,
             reprocess,
             savepoint: None,

@@ -3,7 +3,7 @@
 use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
 
-use streams_app::__private::{AddedSwitch, Chosen, Switch, command_flag, file_reader};
+use streams_app::__private::{AddedSwitch, Chosen, Switch, change_config, command_flag, file_reader};
 use streams_app::http::__private::add_finding;
 use streams_app::{App, AppError, Exit};
 use streams_core::topology::{NodeKind, SinkTopic};
@@ -98,6 +98,8 @@ impl Args {
             .map(Command::Import)
             .or(self.reconcile.0.map(Command::Reconcile));
         let Some(command) = self.command.or(added) else {
+            let imported = pipeline.clone();
+            let app = change_config(app, move |config| import::adopt_cutover(config, &imported));
             let app = guard(app, pipeline.clone(), statements.clone().ok());
             let app = serve(app, pipeline.clone(), self.accept_writes.is_on);
             let Some(url) = self.database else { return app };
@@ -112,6 +114,12 @@ impl Args {
         };
         let reader = file_reader(&app);
         app.run_instead(move |config, topology| {
+            let mut config = config.clone();
+            // Only this command replays the input before the service's first start.
+            if matches!(command, Command::Reconcile(_)) {
+                import::adopt_cutover(&mut config, &pipeline)?;
+            }
+            let config = &config;
             let run = || -> Result<bool, BoxError> {
                 let service = || -> Result<_, BoxError> {
                     Ok(Service {

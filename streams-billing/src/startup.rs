@@ -6,15 +6,16 @@ use streams_core::kafka::properties::ClientProperties;
 use streams_dsl::inspect::{InspectError, Inspector};
 use streams_dsl::{BoxError, StreamsConfig, TopicPartition};
 use streams_metering::__private::{self as metering, Issued};
+use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
-use streams_metering::{Statement, Time};
 
 use crate::committed::{Committed, Standing};
-use crate::issued::{approvals, scan_records};
+use crate::issued::{RawStatement, approvals, scan_records};
 use crate::service::{TIMEOUT_MS, now};
 
-/// The longest wait for open transactions in the topic of statements.
+/// The longest wait for open transactions in a topic.
 const TRANSACTION_WAIT_S: u32 = 90;
+pub(crate) const ISSUED: &str = "issued statements";
 
 pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
     let (committed, inspector) = (Committed::read(config)?, Inspector::new(config)?);
@@ -23,7 +24,7 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     let tasks = committed.tasks(&inspector)?;
     match tasks.standing() {
         Standing::Current => return Ok(()),
-        Standing::Behind => wait_for_transactions(config, &inspector, topic)?,
+        Standing::Behind => wait_for_transactions(config, &inspector, topic, ISSUED)?,
         // The start before the first commit has waited.
         Standing::Unknown => {}
     }
@@ -32,10 +33,11 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     let mut issued = Issued::new(&config.application_id, now(), approvals.into_values());
     // For an empty topic, this needs only Describe.
     let read = scan_records(&inspector, topic, |record| {
-        if let Ok(statement) = serde_json::from_slice::<Statement>(&record.value.unwrap_or_default())
-            && !tasks.is_current(&statement.customer)
+        if let Ok(raw) = RawStatement::read(record.value, Time(record.timestamp_ms))
+            && !tasks.is_current(&raw.customer)
+            && let Ok(statement) = raw.parse()
         {
-            issued.add(statement, Time(record.timestamp_ms));
+            issued.add(statement, raw.time);
         }
         Ok(())
     });
@@ -64,12 +66,14 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     Ok(())
 }
 
-/// Waits for the transactions that are open now. One of a killed instance hides all later statements, also committed ones.
+/// Waits for the transactions that are open now. One of a killed instance hides all later records, also committed ones.
+/// `hidden` names those in messages.
 #[allow(clippy::disallowed_methods, reason = "it polls the brokers")]
 pub(crate) fn wait_for_transactions(
     config: &StreamsConfig,
     inspector: &Inspector,
     topic: &str,
+    hidden: &str,
 ) -> Result<(), BoxError> {
     let count = match inspector.partitions(topic) {
         Err(InspectError::NoTopic(_)) => return Ok(()),
@@ -85,15 +89,12 @@ pub(crate) fn wait_for_transactions(
             return Ok(());
         }
         if waited_s == 1 {
-            tracing::warn!(
-                topic,
-                "waiting for an open transaction, which may hide issued statements"
-            );
+            tracing::warn!(topic, "waiting for an open transaction, which may hide {hidden}");
         }
         std::thread::sleep(std::time::Duration::from_secs(1));
     }
     Err(format!(
-        "a transaction in {topic} is still open after {TRANSACTION_WAIT_S} s, and may hide issued statements; find it with \
+        "a transaction in {topic} is still open after {TRANSACTION_WAIT_S} s, and may hide {hidden}; find it with \
          `streams txn list --all`, and abort it or wait for its timeout"
     )
     .into())

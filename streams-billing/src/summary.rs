@@ -12,7 +12,7 @@ use streams_metering::__private::{CORRECTION_DELAY_MS, end_input, last_time, max
 use streams_metering::inspect::{AccountReader, Outcomes, Pipeline, UNPRICED};
 use streams_metering::{ACCOUNTS_STORE, Origin, Time};
 
-/// The most rejected and the most pending records that are named.
+/// The most records of each kind that are named.
 const MAX_NAMED: usize = 20;
 
 /// A simulated crash repeats rejects, so they are collected by their records.
@@ -31,6 +31,8 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
     let (observed, observer) = (Arc::clone(&rejects), pipeline.clone());
     let is_log_time = Rc::new(Cell::new(false));
     let is_dump = Rc::clone(&is_log_time);
+    let withdrawals = Rc::new(Cell::new(Vec::new()));
+    let found = Rc::clone(&withdrawals);
     let app = arrange_events(app, move |files, config| {
         is_dump.set(files.is_log_time);
         read_files(&observer);
@@ -42,10 +44,8 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 rejects.first.pop_last();
             }
         }));
-        match files.is_log_time {
-            true => Ok(()),
-            false => crate::order::repair(files, &observer, config),
-        }
+        found.set(crate::order::repair(files, &observer, config)?);
+        Ok(())
     });
     app.after_events(move |run| {
         if is_log_time.get() {
@@ -100,20 +100,38 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 unpriced.count
             ));
         }
+        let withdrawn = name_withdrawals(run, &withdrawals.take());
+        let also = match withdrawn {
+            0 => String::new(),
+            _ => format!("; subscriptions withdrawn: {withdrawn}"),
+        };
         let hint = match (open, closes) {
             (0, _) => "",
             (_, false) => "; --close bills them",
             (_, true) => "; --close needs event-time or log-time order",
         };
         run.note(format!(
-            "billed {}, duplicate {}, voided {}, rejected {rejected}, pending {}; periods still open: {open}{hint}",
+            "billed {}, duplicate {}, voided {}, rejected {rejected}, pending {}{also}; periods still open: {open}{hint}",
             counts.billed, counts.duplicate, counts.voided, counts.pending
         ));
         if let (unbilled @ 1.., true) = (rejected + counts.pending + waiting, is_strict) {
             run.fail(format!("{unbilled} record(s) were rejected or are pending"));
+        } else if withdrawn > 0 && is_strict {
+            run.fail(format!("{withdrawn} subscription(s) were withdrawn implicitly"));
         }
         Ok(())
     })
+}
+
+/// Notes the first messages, and returns how many there are.
+fn name_withdrawals(run: &mut EventsRun, messages: &[String]) -> usize {
+    for message in messages.iter().take(MAX_NAMED) {
+        run.note(format!("withdrawn: {message}"));
+    }
+    if messages.len() > MAX_NAMED {
+        run.note(format!("withdrawn: {} more", messages.len() - MAX_NAMED));
+    }
+    messages.len()
 }
 
 /// Notes the file and line of some of `total` records.

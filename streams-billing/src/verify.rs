@@ -202,6 +202,7 @@ fn report(
         reconciled: BTreeSet::new(),
         horizon_changed: changed(Setting::Horizon),
         grace_changed: changed(Setting::Grace),
+        rule_changed: changed(Setting::Rule),
     };
     if !found.suspects.is_empty() {
         doubts
@@ -287,5 +288,14 @@ fn report(
     write(format!(
         "Compared {periods} period(s) up to {watermark}: {equal} equal, {different} different, {unknown} not verified."
     ))?;
+    if periods == 0 {
+        write(
+            "NOTHING WAS COMPARED: no final statement or correction was issued or recomputed in that time.".to_owned(),
+        )?;
+        if let Some(first) = replay.first_reject.get() {
+            write(format!("NOT BILLED: the replay has rejected records, such as {first}"))?;
+            return Ok(false);
+        }
+    }
     Ok(different == 0 && !is_unsorted && (equal > 0 || unknown == 0))
 }

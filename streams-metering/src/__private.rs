@@ -7,15 +7,18 @@
 use streams_dsl::queries::TaskRows;
 use streams_dsl::{BoxError, Headers};
 
-pub use crate::history::{CommandOrder, FileRecord, Placement, UNSORTED, UsageOrder, UsagePlace, WRITTEN_HEADER};
+pub use crate::history::{
+    CommandOrder, FileRecord, ImportMarker, MARKER_KEY, Placement, SortedCommands, UNSORTED, UsageOrder, UsagePlace,
+    WRITTEN_HEADER,
+};
 use crate::inspect::{AccountReader, Pipeline};
 pub use crate::issued::{APPROVAL_HEADER, APPROVAL_VERSION, Approval, Issued, Settlement, amounts, number_of, settle};
 pub use crate::ledger::{
-    COMPARED, CORRECTION_DELAY_MS, Change, CommandRecord, LevelRow, Outcome, Remembered, SubscriptionHistory,
-    command_records, compared_mark, explain_open, levels_at, remembered, statement_by_id, subscriptions,
+    COMPARED, CORRECTION_DELAY_MS, Change, CommandRecord, LevelRow, Outcome, Preview, Remembered, SubscriptionHistory,
+    command_records, compared_mark, explain_open, levels_at, plans_between, remembered, statement_by_id, subscriptions,
 };
 pub use crate::pipeline::revisions::Setting;
-use crate::{AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Message, Meter, Time, UsageEvent};
+use crate::{AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Time, UsageEvent};
 
 /// Tells a pipeline that its input comes from files.
 pub fn read_files(pipeline: &Pipeline) {
@@ -63,23 +66,10 @@ pub fn check_event(
     headers: &Headers,
     (now, max_ahead_ms): (Time, i64),
 ) -> Result<String, BoxError> {
-    let (decoded, meters) = (event.decode(headers, now)?, &pipeline.settings().meters);
-    decoded.check(meters)?;
+    let decoded = event.decode(headers, now)?;
+    pipeline.check_billable(&decoded)?;
     if decoded.message.time().0 - now.0 > max_ahead_ms {
         return Err(format!("`time` is more than {max_ahead_ms} ms after {now}; correct the sender's clock").into());
-    }
-    let new = match &decoded.message {
-        Message::Usage(event) => Some(event),
-        Message::Correction { replacement, .. } => replacement.as_ref(),
-    };
-    if let Some(event) = new
-        && Meter::read_all(meters, event)?.is_empty()
-    {
-        return Err(format!(
-            "no meter selects this event of the `type` {:?}; add one and resend it",
-            event.kind
-        )
-        .into());
     }
     Ok(decoded.message.event().id.clone())
 }

@@ -65,12 +65,18 @@ pub enum AccountAction {
         /// also does if the currency changes.
         #[serde(default)]
         keep_period: bool,
+        /// Whether it withdraws every change and cancellation after `at`. Otherwise the plan applies only until the next of them.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        replace_scheduled: bool,
     },
     /// Ends a subscription, and withdraws the changes that are scheduled after its end.
     #[non_exhaustive]
     Cancel {
         /// When it ends.
         at: Option<Time>,
+        /// Whether it postpones an earlier cancellation that has not taken effect when the command is written.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        replace_scheduled: bool,
     },
     /// Adds credits.
     Grant(GrantTerms),
@@ -90,6 +96,12 @@ pub enum AccountAction {
         /// If false, which is the default, a preview shows the difference and nothing changes.
         #[serde(default)]
         apply: bool,
+    },
+    /// Withdraws the scheduled changes and cancellations of a subscription, so that the plan before them continues.
+    #[non_exhaustive]
+    Withdraw {
+        /// Those for this time or later are withdrawn. `None` withdraws those after the timestamp of the command's record.
+        at: Option<Time>,
     },
 }
 
@@ -196,8 +208,12 @@ impl From<Command> for AccountCommand {
                 schedule,
                 plan: plan.into(),
                 keep_period: false,
+                replace_scheduled: false,
             },
-            Action::Cancel { at } => AccountAction::Cancel { at: Some(at) },
+            Action::Cancel { at } => AccountAction::Cancel {
+                at: Some(at),
+                replace_scheduled: false,
+            },
             Action::Grant(grant) => {
                 let terms = GrantTerms::of(&grant);
                 id = Some(grant.id);
@@ -241,6 +257,18 @@ impl AccountCommand {
             id: Some(grant.to_owned()),
             subscription: None,
             action: AccountAction::Revoke { at },
+        }
+    }
+
+    /// Returns a command that withdraws the changes and cancellations from `at` on, or else those that have not taken effect when
+    /// it is written.
+    #[must_use]
+    pub fn withdraw(customer: &str, id: &str, at: Option<Time>) -> Self {
+        AccountCommand {
+            customer: customer.to_owned(),
+            id: Some(id.to_owned()),
+            subscription: None,
+            action: AccountAction::Withdraw { at },
         }
     }
 
@@ -291,7 +319,7 @@ impl AccountCommand {
             .map_or(Ok(()), |time| time.check("the command's time"))?;
         match &self.action {
             AccountAction::Subscribe { plan, .. } | AccountAction::Rerate { plan, .. } => plan.plan.check(meters),
-            AccountAction::Cancel { .. } | AccountAction::Revoke { .. } => Ok(()),
+            AccountAction::Cancel { .. } | AccountAction::Revoke { .. } | AccountAction::Withdraw { .. } => Ok(()),
             AccountAction::Grant(grant) => {
                 grant.amount.check("the amount of a grant")?;
                 let (low_balance, currency) = (grant.low_balance.as_ref(), grant.currency.as_ref());
@@ -324,7 +352,7 @@ fn field_error(name: &str, value: &Value) -> Option<String> {
         "period" => of::<Time>(name, value),
         "amount" => of::<Decimal>(name, value),
         "low_balance" => of::<Option<Decimal>>(name, value),
-        "keep_period" | "apply" | "recurring" => of::<bool>(name, value),
+        "keep_period" | "replace_scheduled" | "apply" | "recurring" => of::<bool>(name, value),
         "priority" => of::<i32>(name, value),
         "scope" => of::<GrantScope>(name, value),
         "schedule" => of::<Schedule>(name, value),
@@ -343,10 +371,18 @@ impl AccountAction {
         matches!(self, Self::Grant(_) | Self::Revoke { .. })
     }
 
+    /// Returns whether the command asks to replace or withdraw what is scheduled.
+    pub(crate) fn replaces_scheduled(&self) -> bool {
+        match self {
+            Self::Subscribe { replace_scheduled, .. } | Self::Cancel { replace_scheduled, .. } => *replace_scheduled,
+            _ => matches!(self, Self::Withdraw { .. }),
+        }
+    }
+
     /// Returns the time that the command states.
     pub(crate) fn time(&self) -> Option<Time> {
         match self {
-            Self::Subscribe { at, .. } | Self::Cancel { at } | Self::Revoke { at } => *at,
+            Self::Subscribe { at, .. } | Self::Cancel { at, .. } | Self::Withdraw { at } | Self::Revoke { at } => *at,
             Self::Grant(grant) => grant.starts,
             Self::Rerate { period, .. } => Some(*period),
         }

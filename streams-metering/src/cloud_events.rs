@@ -121,7 +121,15 @@ fn envelope<'a>(value: &'a [u8], headers: &Headers) -> Result<Envelope<'a>, Erro
 fn parse<'a, T: Deserialize<'a>>(json: &'a [u8], what: &str) -> Result<T, Error> {
     // Text is validated once, instead of string by string.
     let parsed = str::from_utf8(json).map_or_else(|_| serde_json::from_slice(json), serde_json::from_str);
-    parsed.map_err(|error| Error(format!("cannot read {what}: {error}")))
+    parsed.map_err(|error| {
+        // Tracking the path is slow, so only a failure is parsed that way.
+        match serde_path_to_error::deserialize::<_, T>(&mut serde_json::Deserializer::from_slice(json)) {
+            Err(located) if error.is_data() && located.path().iter().next().is_some() => {
+                Error(format!("cannot read {what}: `{}`: {error}", located.path()))
+            }
+            _ => Error(format!("cannot read {what}: {error}")),
+        }
+    })
 }
 
 impl<'a> Envelope<'a> {
@@ -196,7 +204,8 @@ impl<'a> Envelope<'a> {
             "`specversion` is {}; set it to \"1.0\"",
             quoted(&version)
         );
-        let time = self.time.as_deref().map(Time::parse_exactly).transpose()?;
+        let time = self.time.as_deref().map(Time::parse_exactly).transpose();
+        let time = time.map_err(|error| Error(format!("`time`: {error}")))?;
         let time = time.or(default_time.map(|time| (time, 0)));
         let (time, nanos) = time.ok_or_else(|| Error("the replacement has no `time`; set it".to_owned()))?;
         let (data, doubts) = self

@@ -5,6 +5,7 @@ use streams_core::fuzzing::{Target, law, read_back, serde_is_stable, valid};
 use streams_dsl::{DefaultSerde, Headers, Serde};
 
 use crate::event::Decoded;
+use crate::history::ImportMarker;
 use crate::ledger::{AccountRow, AccountRowSerde};
 use crate::pipeline::wire::{Entry, Received, transcode};
 use crate::pipeline::{key_of, measured};
@@ -20,8 +21,17 @@ pub const TARGETS: &[Target] = &[
     },
     Target {
         name: "metering_command",
-        check: |bytes| read_back(command(bytes), |read| command(&serde_json::to_vec(read).ok()?)),
-        seeds: || valid(&COMMANDS, |seed| command(seed).is_some()),
+        check: |bytes| {
+            read_back(ImportMarker::parse(bytes), |read| {
+                ImportMarker::parse(&serde_json::to_vec(read).ok()?)
+            })?;
+            read_back(command(bytes), |read| command(&serde_json::to_vec(read).ok()?))
+        },
+        seeds: || {
+            valid(&COMMANDS, |seed| {
+                command(seed).is_some() || ImportMarker::parse(seed).is_some()
+            })
+        },
     },
     Target {
         name: "metering_record",
@@ -48,13 +58,14 @@ const EVENTS: [&str; 3] = [
 "data":{"tokens":2}}}}"#,
 ];
 
-const COMMANDS: [&str; 3] = [
+const COMMANDS: [&str; 4] = [
     r#"{"customer":"acme","action":"subscribe","at":"2026-01-01T00:00:00Z",
 "schedule":{"anchor":"2026-01-01","zone":"UTC","unit":"month"},"plan":{"name":"pro","version":1,"currency":"USD",
 "charges":[{"meter":"tokens","when":{"model":"large"},"price":{"graduated":[{"up_to":100,"unit":"0.02"},{"unit":"0.01"}]}}],
 "thresholds":[{"name":"quota","meter":"tokens","at":{"levels":[1000]}}]}}"#,
     r#"{"customer":"acme","action":"grant","id":"trial","amount":"100","priority":1,"starts":"2026-01-01T00:00:00Z"}"#,
     r#"{"customer":"acme","action":"cancel","at":"2026-12-31T23:00:00Z"}"#,
+    r#"{"metering_import":"finished/1","last_written":"2026-03-01T12:00:00.250Z","cutover":"2026-03-01T12:00:01.000Z"}"#,
 ];
 
 fn metering() -> Metering {

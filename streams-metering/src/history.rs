@@ -2,11 +2,14 @@
 #![allow(clippy::missing_errors_doc, reason = "every error is a record that cannot be read")]
 
 mod commands;
+mod marker;
+mod sequence;
 mod usage;
 
 use streams_dsl::Headers;
 
-pub use self::commands::{CommandOrder, Placement};
+pub use self::commands::{CommandOrder, Placement, SortedCommands};
+pub use self::marker::{ImportMarker, MARKER_KEY};
 pub use self::usage::{UsageOrder, UsagePlace};
 use crate::Time;
 

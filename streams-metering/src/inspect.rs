@@ -7,6 +7,7 @@ use std::sync::Arc;
 use streams_dsl::prelude::*;
 use streams_dsl::queries::TaskRows;
 
+use crate::event::Decoded;
 pub use crate::ledger::{
     AccountReader, Allowance, CopiedRows, ExplainedEvent, ExplainedUsage, LEDGER_STORE, Limit, Memo, Outcomes,
     RecentReject, Series, SeriesPosition, SeriesQuery, SeriesRow, migration,
@@ -33,7 +34,7 @@ pub struct Pipeline {
     /// Whether the usage topic has `CloudEvents`.
     pub(crate) reads_cloud_events: bool,
     attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
-    decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Message, BoxError>,
+    decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Decoded, BoxError>,
 }
 
 /// A topic's settings can replace a record's timestamp, and compact the records of one key.
@@ -56,7 +57,7 @@ impl Pipeline {
             settings: Arc::clone(settings),
             reads_cloud_events: TypeId::of::<E>() == TypeId::of::<CloudEvent>(),
             attach: Metering::attach::<E>,
-            decode: |topic, value, headers, time| E::shared().deserialize(topic, value)?.to_message(headers, time),
+            decode: |topic, value, headers, time| E::shared().deserialize(topic, value)?.decode(headers, time),
         }
     }
 
@@ -71,8 +72,34 @@ impl Pipeline {
         headers: &Headers,
         timestamp: Time,
     ) -> Result<Message, BoxError> {
-        let message = (self.decode)(&self.settings.usage_topic, value, headers, timestamp)?;
+        let message = self.decoded(value, headers, timestamp)?.message;
         Ok(message.check().map(|()| message)?)
+    }
+
+    pub(crate) fn decoded(
+        &self,
+        value: Option<&[u8]>,
+        headers: &Headers,
+        timestamp: Time,
+    ) -> Result<Decoded, BoxError> {
+        (self.decode)(&self.settings.usage_topic, value, headers, timestamp)
+    }
+
+    /// Checks that a record is valid, that a meter selects its new event, and that all such meters can read that.
+    pub(crate) fn check_billable(&self, decoded: &Decoded) -> Result<(), BoxError> {
+        let meters = &self.settings.meters;
+        decoded.check(meters)?;
+        let new = match &decoded.message {
+            Message::Usage(event) => Some(event),
+            Message::Correction { replacement, .. } => replacement.as_ref(),
+        };
+        if let Some(event) = new
+            && Meter::read_all(meters, event)?.is_empty()
+        {
+            let kind = &event.kind;
+            return Err(format!("no meter selects this event of the `type` {kind:?}; add one and resend it").into());
+        }
+        Ok(())
     }
 
     /// Finds the pipeline of a topology.

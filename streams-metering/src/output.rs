@@ -223,7 +223,8 @@ pub enum RejectReason {
     Limit,
     /// A command cannot be applied to the account.
     Refused,
-    /// A command was moved to a later time than it asks for, or it has withdrawn a subscription that had started.
+    /// A command was accepted, but may not do what its sender expects. For example, it was moved to a later time, another entry
+    /// ends or defeats it, or a grant cannot pay anything.
     Adjusted,
 }
 

@@ -1,5 +1,7 @@
 //! Price models, as pure functions from a quantity to an unrounded amount.
 
+mod shape;
+
 use serde::{Deserialize, Serialize};
 
 use crate::error::ensure;

@@ -49,6 +49,13 @@ impl Reader<'_> {
         if topic.is_none() && (self.key_field.is_some() || self.time_field.is_some()) {
             return Err(format!("--key-field and --time-field need a topic: --events TOPIC={name}").into());
         }
+        // A mistyped topic is not the fault of a line, so it cannot be skipped.
+        if let Some(topic) = topic
+            && input.on_unreadable.is_some()
+            && formats::of_input(self.topology, topic).is_none()
+        {
+            return Err(format!("{name}: {}", formats::not_an_input(self.topology, topic)).into());
+        }
         let unreadable = |error| format!("cannot read {name}: {error}");
         let (mut lines, mut number, mut is_empty) = (Lines::open(path).map_err(unreadable)?, 0, true);
         let mut bar = (lines.progress.1 > LARGE_BYTES).then(|| ProgressBar::new(&format!("reading {name}")));
@@ -57,17 +64,20 @@ impl Reader<'_> {
                 .for_each(|bar| bar.set(lines.progress.0, lines.progress.1));
             number += 1;
             let origin = format!("{name}, line {number}");
-            let line = std::str::from_utf8(&line)
-                .map_err(|_| format!("{origin}: not valid UTF-8; unpack the file or save it as UTF-8"))?;
             // Concatenated files have a byte order mark on later lines too.
-            let line = line.trim_start_matches('\u{feff}');
-            if line.trim().is_empty() {
-                continue;
+            let event = match std::str::from_utf8(&line).map(|line| line.trim_start_matches('\u{feff}')) {
+                Ok(line) if line.trim().is_empty() => continue,
+                Ok(line) => topic.map_or_else(|| self.record(line), |topic| self.value(topic, line)),
+                Err(_) => Err("not valid UTF-8; unpack the file or save it as UTF-8".to_owned()),
+            };
+            match (event, &input.on_unreadable) {
+                (Ok(mut event), _) => {
+                    event.origin = Some(origin);
+                    input.push(event)?;
+                }
+                (Err(error), Some(report)) => report(&origin, &error),
+                (Err(error), None) => return Err(format!("{origin}: {error}").into()),
             }
-            let event = topic.map_or_else(|| self.record(line), |topic| self.value(topic, line));
-            let mut event = event.map_err(|error| format!("{origin}: {error}"))?;
-            event.origin = Some(origin);
-            input.push(event)?;
             is_empty = false;
         }
         match is_empty {

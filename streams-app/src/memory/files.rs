@@ -12,6 +12,8 @@ use super::spool::{Spool, Stored};
 /// The stored timestamp of an event without one.
 pub(super) const NO_TIMESTAMP: i64 = i64::MIN;
 
+type OnUnreadable = Box<dyn Fn(&str, &str) + Send + Sync>;
+
 /// Events in their partitions. Large input is kept in a temporary file.
 #[derive(Default)]
 pub struct Files {
@@ -22,6 +24,8 @@ pub struct Files {
     pub now_ms: i64,
     /// Whether the timestamps are log times, so that the order of the events is settled.
     pub is_log_time: bool,
+    /// Gets the origin and the error of each line that cannot be read. Without it, the first such line ends the reading.
+    pub on_unreadable: Option<OnUnreadable>,
     pub(super) latest_ms: Option<i64>,
 }
 
@@ -108,12 +112,24 @@ impl Files {
         topic: &str,
         mut key: impl FnMut(&mut Event) -> Result<i64, BoxError>,
     ) -> Result<(), BoxError> {
+        self.filter_and_sort(topic, |event| key(event).map(Some))
+    }
+
+    /// Like [`sort`](Self::sort), but removes the events without a key.
+    ///
+    /// # Errors
+    /// Fails if `key` does, or if the temporary file cannot be used.
+    pub fn filter_and_sort(
+        &mut self,
+        topic: &str,
+        mut key: impl FnMut(&mut Event) -> Result<Option<i64>, BoxError>,
+    ) -> Result<(), BoxError> {
         for at in self.partitions_of(topic) {
             let keyed = self.spool.records(at.clone()).map(|stored| {
                 let mut event = event(topic, stored?);
-                Ok((key(&mut event)?, record(event)))
+                Ok(key(&mut event)?.map(|key| (key, record(event))))
             });
-            let runs = sorted(keyed)?;
+            let runs = sorted(keyed.filter_map(Result::transpose))?;
             self.spool.clear(&at);
             runs.merge(|(record, origin)| self.spool.push(at.clone(), &record, origin.as_deref()))?;
         }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde_json::json;
 use serde_json::value::RawValue;
+use streams_core::__private::JsonForm;
 use streams_core::topology::{NodeKind, Topology};
 
 /// Returns the names of the external input topics.
@@ -65,7 +66,8 @@ pub(super) fn encode(format: &str, json: &RawValue) -> Result<Option<Vec<u8>>, S
     }
 }
 
-/// Serializes text for a topic: a number or Boolean as Java's serdes do, anything else as UTF-8.
+/// Serializes text for a topic: a number or Boolean as Java's serdes do, a tuple or collection from its JSON,
+/// anything else as UTF-8.
 pub(super) fn encode_text(format: &str, text: &str) -> Result<Vec<u8>, String> {
     let trimmed = text.trim();
     let bytes = match format {
@@ -75,7 +77,7 @@ pub(super) fn encode_text(format: &str, text: &str) -> Result<Vec<u8>, String> {
         "float" => trimmed.parse().ok().map(|it| f32::to_be_bytes(it).into()),
         "double" => trimmed.parse().ok().map(|it| f64::to_be_bytes(it).into()),
         "boolean" => trimmed.parse::<bool>().ok().map(|it| vec![it.into()]),
-        _ => Some(text.into()),
+        _ => JsonForm::of(format).map_or_else(|| Some(text.into()), |form| form.to_bytes(text)),
     };
     bytes.ok_or_else(|| format!("`{trimmed:.40}` is not a valid {format}"))
 }
@@ -111,6 +113,9 @@ fn decode_known(format: &str, bytes: &[u8]) -> Option<String> {
         let key = decode(inner, Some(key));
         return Some(format!(r#"{{"key":{key},"start":{start},"end":{end}}}"#));
     }
+    if let Some(form) = JsonForm::of(format) {
+        return form.to_json(bytes);
+    }
     // JSON has no NaN or infinity.
     let float = |text: String, is_finite| if is_finite { text } else { json!(text).to_string() };
     Some(match format {
@@ -143,4 +148,57 @@ fn decode_known(format: &str, bytes: &[u8]) -> Option<String> {
 /// Returns a time as JSON: an RFC 3339 string, or milliseconds if it is out of range.
 pub(super) fn time(ms: i64) -> String {
     jiff::Timestamp::from_millisecond(ms).map_or_else(|_| ms.to_string(), |time| format!("\"{time}\""))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use clap::Parser as _;
+
+    use crate::AppArgs;
+    use crate::prelude::*;
+
+    type Key = (String, u32);
+
+    /// Multiplies the units by the sum of all prices.
+    struct Rate;
+
+    impl Processor<Key, u64, Key, f64> for Rate {
+        fn process(
+            &mut self,
+            cx: &mut ProcessorContext<'_, Key, f64>,
+            record: Record<'_, Key, u64>,
+        ) -> Result<(), BoxError> {
+            let mut cost = 0.0;
+            for row in cx.global_table::<String, f64>("prices")?.all(cx)? {
+                cost += row?.1.value * *record.value as f64;
+            }
+            Ok(cx.forward(record.with_value(&cost))?)
+        }
+    }
+
+    #[test]
+    fn events_reach_tuple_keys_and_global_scans() {
+        let builder = StreamsBuilder::new();
+        builder.global_table_with("prices", Consumed::with(String::shared(), Json::<f64>::new()), "prices");
+        builder.stream::<Key, u64>("usage").process(|| Rate).to("costs");
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let events = r#"{"topic":"prices","key":"a","value":0.5,"timestamp":"2026-01-05T10:00:00Z"}
+            {"topic":"prices","key":"b","value":0.25,"timestamp":"2026-01-05T10:00:00Z"}
+            {"topic":"usage","key":["ann",7],"value":4,"timestamp":"2026-01-05T10:01:00Z"}"#;
+        std::fs::write(&file, events).unwrap();
+        let args = AppArgs::parse_from(["app", "--events", file.path().to_str().unwrap()]);
+        let (sender, costs) = std::sync::mpsc::channel();
+        let app = App::new("app", builder.build().unwrap()).args(args);
+        app.report(move |driver| Ok(sender.send(driver.read_record("costs"))?))
+            .try_run()
+            .unwrap();
+        let cost = costs.try_recv().unwrap().unwrap();
+        assert_eq!(
+            super::decode("tuple(string+uint32)", cost.key.as_deref()),
+            r#"["ann",7]"#
+        );
+        assert_eq!(super::decode("double", cost.value.as_deref()), "3.0");
+    }
 }

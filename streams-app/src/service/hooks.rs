@@ -4,12 +4,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_dsl::{BoxError, KafkaStreams, RunUntil};
+use streams_dsl::{BoxError, KafkaStreams, RunUntil, StreamsConfig};
 use streams_http::StateServer;
 
-use crate::App;
+use crate::{App, AppError};
 
 pub(super) type ChangeServer = Box<dyn Fn(StateServer) -> StateServer>;
+type ChangeConfig = Box<dyn Fn(&mut StreamsConfig) -> Result<(), AppError>>;
 type BeforeStart = Box<dyn Fn(&KafkaStreams) -> Result<(), BoxError>>;
 type StartCompanion = Box<dyn FnOnce(&Arc<KafkaStreams>) -> Result<Box<dyn Companion>, BoxError>>;
 
@@ -17,6 +18,7 @@ type StartCompanion = Box<dyn FnOnce(&Arc<KafkaStreams>) -> Result<Box<dyn Compa
 pub(crate) struct Hooks {
     pub(super) address: Option<SocketAddr>,
     pub(super) servers: Vec<ChangeServer>,
+    pub(crate) config_changes: Vec<ChangeConfig>,
     pub(super) before_start: Vec<BeforeStart>,
     pub(super) companions: Vec<StartCompanion>,
     pub(super) until: Option<RunUntil>,

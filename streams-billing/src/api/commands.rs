@@ -106,15 +106,23 @@ pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> Vie
     };
     // Offsets from before a move are unrelated to the position.
     let generation = generation(request.pipeline);
-    let mut wanted = records.iter().skip_while(|record| {
-        position
-            .is_some_and(|position| position != (record.partition, record.offset) || record.generation != generation)
-    });
+    let first = match position {
+        Some((partition, offset)) => records.iter().rposition(|it| it.covers(generation, partition, offset)),
+        None => Some(0),
+    };
+    let mut wanted = records.iter().skip(first.unwrap_or(records.len()));
     match (wanted.next(), position) {
-        (Some(record), _) => Ok(json!({
-            "customer": customer, "id": id, "outcome": record.outcome, "message": record.message, "time": record.time,
-            "partition": record.partition, "offset": record.offset, "earlier": Vec::from_iter(wanted),
-        })),
+        (Some(record), _) => {
+            let (partition, offset) = position.unwrap_or((record.partition, record.offset));
+            let mut answer = json!({
+                "customer": customer, "id": id, "outcome": record.outcome, "message": record.message, "time": record.time,
+                "partition": partition, "offset": offset, "earlier": Vec::from_iter(wanted),
+            });
+            if let (Some(fields), Some(preview)) = (answer.as_object_mut(), record.preview()) {
+                fields.insert("preview".to_owned(), json!(preview));
+            }
+            Ok(answer)
+        }
         (None, Some(position))
             if records
                 .iter()

@@ -1,26 +1,39 @@
 //! The list of customers, which is merged from all partitions.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use axum::Json;
 use axum::extract::Query;
 use axum::extract::rejection::QueryRejection;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use streams_app::http::__private::Views;
 use streams_app::http::ViewError;
-use streams_dsl::Direction;
 use streams_dsl::queries::__private::read_partition;
-use streams_dsl::queries::LocalStores;
+use streams_dsl::queries::{LocalStores, TaskRows};
+use streams_dsl::{BoxError, Direction};
 use streams_metering::ACCOUNTS_STORE;
+use streams_metering::inspect::Pipeline;
 use tokio::task::JoinSet;
 
 use super::ViewResult;
+use super::overview::Overview;
 use super::parameters::{Parameters, cursor, invalid};
+use crate::service::now;
 
 pub(super) const PATH: &str = "/billing/customers";
 pub(super) const PARTITION_PATH: &str = "/billing/partitions/{partition}/customers";
+
+#[derive(Default, Serialize, Deserialize)]
+struct Listing {
+    customers: Vec<String>,
+    /// By name. An instance of an earlier release sends none.
+    #[serde(default)]
+    accounts: BTreeMap<String, Value>,
+    next: Option<String>,
+}
 
 /// A page of names, in the order of their bytes.
 struct Page {
@@ -36,36 +49,60 @@ impl Page {
         parameters.finish().map(|()| Page { prefix, after, limit })
     }
 
-    fn answer(&self, names: BTreeSet<String>, has_more: bool) -> Value {
-        let has_more = has_more || names.len() > self.limit;
-        let names = Vec::from_iter(names.into_iter().take(self.limit));
-        let next = names
-            .last()
-            .filter(|_| has_more)
-            .map(|name| cursor(name.clone().into_bytes()));
-        json!({ "customers": names, "next": next })
+    /// Cuts a listing to the size of the page.
+    fn answer(&self, mut listing: Listing) -> Value {
+        let has_more = listing.next.is_some() || listing.customers.len() > self.limit;
+        listing.customers.sort();
+        listing.customers.truncate(self.limit);
+        let last = listing.customers.last();
+        listing.accounts.retain(|name, _| Some(name) <= last);
+        listing.next = last.filter(|_| has_more).map(|name| cursor(name.clone().into_bytes()));
+        json!(listing)
+    }
+
+    /// Returns more customers than fit in the page, if the task has that many.
+    fn read(&self, task: &mut TaskRows<'_>, pipeline: &Pipeline) -> Result<Listing, BoxError> {
+        let (prefix, mut after, mut listing) = (self.prefix.as_bytes(), self.after.clone(), Listing::default());
+        while listing.customers.len() <= self.limit {
+            let first = after.as_ref().map(|after| [after, &[0][..]].concat());
+            // No UTF-8 text contains the byte 0xFF.
+            let keys = first.unwrap_or_default().max(prefix.to_vec())..=[prefix, &[0xFF]].concat();
+            let mut rows = Vec::new();
+            if !keys.is_empty() {
+                task.scan(ACCOUNTS_STORE, (keys, Direction::Forward), &mut |key, row| {
+                    rows.push((String::from_utf8(key.to_vec())?, row.to_vec()));
+                    Ok(listing.customers.len() + rows.len() <= self.limit)
+                })?;
+            }
+            let Some((last, _)) = rows.last() else { break };
+            after = Some(last.clone().into_bytes());
+            for (name, row) in rows {
+                let overview = Overview::of(&mut pipeline.read(&name, &row, task)?, now())?;
+                if let Some(overview) = overview {
+                    listing.accounts.insert(name.clone(), json!(overview));
+                    listing.customers.push(name);
+                }
+            }
+        }
+        Ok(listing)
     }
 }
 
-pub(super) fn of_partition(stores: &LocalStores, partition: &str, parameters: Parameters) -> ViewResult {
+pub(super) fn of_partition(
+    stores: &LocalStores,
+    pipeline: &Pipeline,
+    partition: &str,
+    parameters: Parameters,
+) -> ViewResult {
     let partition = partition
         .parse()
         .map_err(|_| invalid("invalid `partition`: use a number"))?;
-    let (page, mut names) = (Page::of(parameters)?, BTreeSet::new());
-    let prefix = page.prefix.as_bytes();
-    let first = page.after.as_ref().map(|after| [after, &[0][..]].concat());
-    // No UTF-8 text contains the byte 0xFF.
-    let keys = first.unwrap_or_default().max(prefix.to_vec())..=[prefix, &[0xFF]].concat();
-    let (result, _) = read_partition(stores, ACCOUNTS_STORE, partition, None, |task| match keys.is_empty() {
-        true => Ok(()),
-        false => task.scan(ACCOUNTS_STORE, (keys, Direction::Forward), &mut |key, _| {
-            names.insert(String::from_utf8_lossy(key).into_owned());
-            Ok(names.len() <= page.limit)
-        }),
-    })
-    .map_err(ViewError::Query)?;
-    result.map_err(|error| ViewError::Status(500, error.to_string()))?;
-    Ok(page.answer(names, false))
+    let page = Page::of(parameters)?;
+    let read = read_partition(stores, ACCOUNTS_STORE, partition, None, |task| {
+        page.read(task, pipeline)
+    });
+    let (listing, _) = read.map_err(ViewError::Query)?;
+    Ok(page.answer(listing.map_err(|error| ViewError::Status(500, error.to_string()))?))
 }
 
 pub(super) async fn get(
@@ -78,16 +115,13 @@ pub(super) async fn get(
         let (views, query) = (views.clone(), query.clone());
         parts.spawn(async move { views.get(PARTITION_PATH, &partition.to_string(), query).await });
     }
-    let (mut names, mut has_more) = (BTreeSet::new(), false);
+    let mut all = Listing::default();
     while let Some(part) = parts.join_next().await {
         let part = part.map_err(|error| ViewError::Status(500, error.to_string()))??;
-        let own = part.get("customers").and_then(Value::as_array).into_iter().flatten();
-        names.extend(own.filter_map(Value::as_str).map(str::to_owned));
-        has_more |= part.get("next").is_some_and(Value::is_string);
+        let part = Listing::deserialize(part).map_err(|error| ViewError::Status(500, error.to_string()))?;
+        all.customers.extend(part.customers);
+        all.accounts.extend(part.accounts);
+        all.next = all.next.or(part.next);
     }
-    Ok((
-        [(header::CACHE_CONTROL, "no-store")],
-        Json(page.answer(names, has_more)),
-    )
-        .into_response())
+    Ok(([(header::CACHE_CONTROL, "no-store")], Json(page.answer(all))).into_response())
 }

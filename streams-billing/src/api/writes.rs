@@ -21,6 +21,8 @@ const MAX_WAITING_BYTES: usize = 32 << 20;
 /// What a request counts in addition to its body.
 const REQUEST_BYTES: usize = 16 << 10;
 const BODY_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a request waits for the brokers, including its time behind other requests.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The input topics. It is empty unless writing is enabled and the instance has started.
 #[derive(Clone, Default)]
@@ -127,8 +129,9 @@ impl Input {
             drop(permit);
             drop(sender.send(result));
         });
-        result
+        tokio::time::timeout(WRITE_TIMEOUT, result)
             .await
+            .map_err(|_| unconfirmed("they did not respond within 10 s"))?
             .map_err(|error| unconfirmed(&error.to_string()))?
             .map_err(|error| match error {
                 WriteError::TooLarge(cause) => ViewError::Status(

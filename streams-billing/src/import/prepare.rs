@@ -4,11 +4,12 @@ use sha2::{Digest as _, Sha256};
 use streams_app::__private::Files;
 use streams_app::{Event, ProgressBar};
 use streams_dsl::{BoxError, StreamsConfig};
-use streams_metering::__private::{CommandOrder, UsageOrder, WRITTEN_HEADER};
+use streams_metering::__private::{CommandOrder, UsageOrder, UsagePlace, WRITTEN_HEADER};
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
-use crate::order::{record, usage_key};
+use super::invalid::InvalidLines;
+use crate::order::{record, usage_key, withdrawals};
 
 /// The sorted records of one topic.
 pub(super) struct Prepared<'a> {
@@ -20,14 +21,16 @@ pub(super) struct Prepared<'a> {
     pub(super) first_time: Option<Time>,
 }
 
-fn located(event: &Event, error: impl ToString) -> BoxError {
-    // The JSON parser sees one line at a time.
-    let error = error.to_string().replace(" at line 1 column", " at column");
-    format!(
-        "{}: {error}; nothing was written",
-        event.origin.as_deref().unwrap_or(&event.topic)
-    )
-    .into()
+/// What an import writes.
+pub(super) struct History<'a> {
+    /// The topics that have records, in the order in which to write them.
+    pub(super) topics: Vec<Prepared<'a>>,
+    /// A message for each subscription that is withdrawn implicitly.
+    pub(super) withdrawals: Vec<String>,
+}
+
+fn origin(event: &Event) -> &str {
+    event.origin.as_deref().unwrap_or(&event.topic)
 }
 
 /// The customer as the key keeps related records in order. The header keeps a timestamp that the topic would replace.
@@ -44,39 +47,66 @@ fn count(files: &Files, topic: &str) -> u64 {
     own.map(|(_, records)| records.unsigned_abs()).sum()
 }
 
-fn sort_commands(files: &mut Files, topic: &str, pipeline: &Pipeline) -> Result<(), BoxError> {
-    let mut order = CommandOrder::new(pipeline, None);
+/// Returns the [`withdrawals`].
+fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines) -> Result<Vec<String>, BoxError> {
+    let ([_, topic], mut order) = (pipeline.topics(), CommandOrder::new(pipeline, None));
     files.visit(topic, |_, event| {
-        order.note(record(&event)).map_err(|error| located(&event, error))
+        if let Err(error) = order.note(record(&event)) {
+            invalid.add(origin(&event), &error.to_string());
+        }
+        Ok(())
     })?;
-    let mut placements = order.sort().into_iter();
-    files.sort(topic, |event| {
-        let (placement, customer) = (
-            placements.next().unwrap_or_default(),
-            CommandOrder::customer(record(event))?,
-        );
+    let sorted = order.sort();
+    let withdrawn = withdrawals(files, topic, &sorted)?;
+    let mut placements = sorted.placements.into_iter();
+    files.filter_and_sort(topic, |event| {
+        let Some(placement) = placements.next().filter(|placement| placement.rank > 0) else {
+            return Ok(None);
+        };
+        let customer = CommandOrder::customer(record(event))?;
         address(event, customer, placement.timestamp.or(event.timestamp_ms.map(Time)));
-        Ok(i64::try_from(placement.rank)?)
-    })
+        Ok(Some(i64::try_from(placement.rank)?))
+    })?;
+    Ok(withdrawn)
+}
+
+/// Returns the place of a record of usage, unless it cannot be billed.
+fn checked_place(order: &mut UsageOrder<'_>, event: &Event, latest: Time) -> Result<UsagePlace, BoxError> {
+    let place = order.place(record(event))?;
+    let time = place
+        .time
+        .ok_or("the event has no time; add one, or give its record a timestamp")?;
+    if time > latest {
+        return Err(format!("{time} is in the future; correct it").into());
+    }
+    order.check(record(event), &place)?;
+    Ok(place)
 }
 
 /// Returns the earliest time.
-fn sort_usage(files: &mut Files, topic: &str, pipeline: &Pipeline, latest: Time) -> Result<Option<Time>, BoxError> {
+fn sort_usage(
+    files: &mut Files,
+    pipeline: &Pipeline,
+    latest: Time,
+    invalid: &InvalidLines,
+) -> Result<Option<Time>, BoxError> {
+    let [topic, _] = pipeline.topics();
     let (mut order, mut first) = (UsageOrder::new(pipeline, latest), None::<Time>);
     let (mut bar, mut done, total) = (ProgressBar::new(&format!("sorting {topic}")), 0, count(files, topic));
-    files.sort(topic, |event| {
-        let place = order.place(record(event)).map_err(|error| located(event, error))?;
-        let time = place
-            .time
-            .ok_or_else(|| located(event, "the event has no time; add one, or give its record a timestamp"))?;
-        if time > latest {
-            return Err(located(event, format!("{time} is in the future; correct it")));
-        }
-        (first, done) = (Some(first.map_or(time, |first| first.min(time))), done + 1);
+    files.filter_and_sort(topic, |event| {
+        done += 1;
         bar.set(done, total);
+        let place = match checked_place(&mut order, event, latest) {
+            Ok(place) => place,
+            Err(error) => {
+                invalid.add(origin(event), &error.to_string());
+                return Ok(None);
+            }
+        };
+        first = first.into_iter().chain(place.time).min();
         let key = usage_key(event, &place);
         address(event, place.customer, place.timestamp);
-        Ok(key)
+        Ok(Some(key))
     })?;
     Ok(first)
 }
@@ -99,12 +129,13 @@ fn digest(files: &Files, topic: &str) -> Result<String, BoxError> {
         .collect())
 }
 
-/// Returns the topics that have records, in the order in which to write them.
+/// Sorts the valid records, and removes the others.
 pub(super) fn sort<'p>(
     files: &mut Files,
     pipeline: &'p Pipeline,
     config: &StreamsConfig,
-) -> Result<Vec<Prepared<'p>>, BoxError> {
+    invalid: &InvalidLines,
+) -> Result<History<'p>, BoxError> {
     let [usage, accounts] = pipeline.topics();
     if let Some((other, _)) = files.sizes().find(|(at, _)| ![usage, accounts].contains(&&*at.topic)) {
         return Err(format!(
@@ -113,21 +144,20 @@ pub(super) fn sort<'p>(
         )
         .into());
     }
-    sort_commands(files, accounts, pipeline)?;
+    let withdrawals = sort_commands(files, pipeline, invalid)?;
     let latest = Time(files.now_ms.saturating_add(config.effective_max_time_ahead_ms()));
-    let first_time = sort_usage(files, usage, pipeline, latest)?;
-    let topics = [(accounts, None), (usage, first_time)].into_iter();
-    let prepared = |(name, first_time)| {
+    let first_time = sort_usage(files, pipeline, latest, invalid)?;
+    let mut topics = Vec::new();
+    for (name, first_time) in [(accounts, None), (usage, first_time)] {
         let (records, digest) = (count(files, name), digest(files, name)?);
-        Ok(Prepared {
-            name,
-            records,
-            digest,
-            first_time,
-        })
-    };
-    topics
-        .filter(|(name, _)| count(files, name) > 0)
-        .map(prepared)
-        .collect()
+        if records > 0 {
+            topics.push(Prepared {
+                name,
+                records,
+                digest,
+                first_time,
+            });
+        }
+    }
+    Ok(History { topics, withdrawals })
 }

@@ -26,11 +26,13 @@ pub(super) struct Doubts<'a> {
     pub(super) horizon_changed: Option<Time>,
     /// The same for its grace period.
     pub(super) grace_changed: Option<Time>,
+    /// The same for an upgrade that has corrected a pricing rule.
+    pub(super) rule_changed: Option<Time>,
 }
 
 #[derive(Debug, PartialEq)]
 pub(super) enum Verdict {
-    /// The bill is the same. It is divided differently only by `reconcile` or by a changed grace period.
+    /// The bill is the same. It is divided differently only by `reconcile`, a changed grace period or a corrected rule.
     Equal,
     /// The same bill is divided differently between the final statement and its corrections.
     EqualInSum,
@@ -73,6 +75,15 @@ fn figures<'s>(statements: impl IntoIterator<Item = &'s Statement>, lines: Optio
     }
     sums.retain(|_, sum| !sum.is_zero());
     sums
+}
+
+fn amounts_by_meter(statements: &[Statement]) -> Figures {
+    let mut statements = statements.to_vec();
+    for line in statements.iter_mut().flat_map(|statement| &mut statement.lines) {
+        line.group.clear();
+        line.quantity = Decimal::default();
+    }
+    figures(&statements, None)
 }
 
 impl Doubts<'_> {
@@ -121,7 +132,10 @@ impl Doubts<'_> {
         let has_lost_past = self.lost_until.is_some() || migrated_until.is_some() || self.horizon_changed.is_some();
         if is_wrong {
             return Verdict::Different(differences(issued, recomputed));
-        } else if issued == recomputed || ((is_reconciled || grace_changed.is_some()) && is_equal_in(None)) {
+        } else if issued == recomputed
+            || self.is_same_across_upgrade(issued, recomputed)
+            || ((is_reconciled || grace_changed.is_some()) && is_equal_in(None))
+        {
             return Verdict::Equal;
         } else if grace_changed.is_some() && is_closing {
             return Verdict::Unknown("the grace period has changed, and it is final under only one of them");
@@ -138,7 +152,28 @@ impl Doubts<'_> {
                 "its usage is equal, but its credits or levels depend on periods that cannot be verified",
             );
         }
-        Verdict::Different(differences(issued, recomputed))
+        let mut lines = differences(issued, recomputed);
+        if self.rule_changed.is_some_and(|changed| *end <= changed) {
+            lines.push(
+                "an earlier release has billed it; if its plan changed within the period, see the changelog for the corrected rule"
+                    .to_owned(),
+            );
+        }
+        Verdict::Different(lines)
+    }
+
+    /// Returns whether the customer has paid what today's rule gives, although an earlier rule has shaped the statements.
+    fn is_same_across_upgrade(&self, issued: &[Statement], recomputed: &[Statement]) -> bool {
+        let (Some(changed), Some(first), Some(_)) = (self.rule_changed, issued.first(), recomputed.first()) else {
+            return false;
+        };
+        if first.start <= changed {
+            return amounts_by_meter(issued) == amounts_by_meter(recomputed);
+        }
+        // Until such a bill expires, its correction can move the credits of later ones.
+        let moves_credits = issued.iter().any(|it| it.lines.is_empty() && !it.credits.is_zero());
+        let is_soon = first.start.0 <= changed.0 + 2 * horizon_ms(self.pipeline);
+        moves_credits && is_soon && figures(issued, None) == figures(recomputed, None)
     }
 }
 
@@ -198,15 +233,56 @@ mod tests {
         serde_json::from_value(statement).unwrap()
     }
 
-    #[test]
-    fn differences_are_excused_only_by_cutover_lost_input_or_migration() {
+    fn pipeline() -> Pipeline {
         let (builder, metering) = (StreamsBuilder::new(), Metering::new().meter(Meter::sum("tokens", "n")));
         metering
             .attach::<CloudEvent>(&builder, "usage", "accounts")
             .unwrap()
             .statements
             .to("statements");
-        let pipeline = &Pipeline::of(&builder.build().unwrap()).unwrap();
+        Pipeline::of(&builder.build().unwrap()).unwrap()
+    }
+
+    #[test]
+    fn an_upgrade_excuses_only_right_amounts() {
+        let pipeline = &pipeline();
+        let is_equal = |issued: &[Statement]| {
+            [None, Some(Time(99)), Some(Time(300))].map(|rule_changed| {
+                let doubts = Doubts {
+                    pipeline,
+                    cutover: Some(Time(0)),
+                    lost_until: None,
+                    migrations: BTreeMap::new(),
+                    reconciled: BTreeSet::new(),
+                    horizon_changed: None,
+                    grace_changed: None,
+                    rule_changed,
+                };
+                doubts.compare(issued, &[statement("final", 120, 0)]) == Verdict::Equal
+            })
+        };
+        let (wrong, mut other_peak) = (statement("final", 650, 0), statement("final", 120, 0));
+        other_peak
+            .lines
+            .iter_mut()
+            .for_each(|line| line.quantity = 1_000.into());
+        let mut credits_back = statement("correction-1", 0, -5);
+        credits_back.lines.clear();
+        assert_eq!(is_equal(&[other_peak]), [false, false, true]);
+        assert_eq!(
+            is_equal(&[wrong.clone(), statement("correction-1", -530, 0)]),
+            [false, false, true]
+        );
+        assert_eq!(
+            is_equal(&[statement("final", 120, 5), credits_back]),
+            [false, true, true]
+        );
+        assert_eq!(is_equal(&[wrong]), [false; 3]);
+    }
+
+    #[test]
+    fn differences_are_excused_only_by_cutover_lost_input_or_migration() {
+        let pipeline = &pipeline();
         let verdict = |(cutover, lost, migrated): (i64, Option<i64>, Option<i64>), issued: &[Statement]| {
             let doubts = Doubts {
                 pipeline,
@@ -215,6 +291,7 @@ mod tests {
                 reconciled: BTreeSet::new(),
                 horizon_changed: None,
                 grace_changed: None,
+                rule_changed: None,
                 migrations: migrated
                     .map(|until| ("acme".to_owned(), Time(until)))
                     .into_iter()

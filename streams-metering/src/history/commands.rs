@@ -1,10 +1,10 @@
-//! Orders commands. A customer's commands keep their order, unless one of them precedes what it refers to.
+//! Orders commands by their timestamps, or else by the times at which they take effect.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use streams_dsl::BoxError;
 
-use super::{FileRecord, written};
+use super::{FileRecord, ImportMarker, sequence, written};
 use crate::digest::digest;
 use crate::inspect::Pipeline;
 use crate::{AccountAction, AccountCommand, Time};
@@ -12,79 +12,71 @@ use crate::{AccountAction, AccountCommand, Time};
 /// The digest of a name.
 type Name = [u8; 12];
 
+/// The actions, in their usual order at one instant.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Kind {
+    Withdraw,
+    Cancel,
+    Subscribe,
+    Rerate,
+    Grant,
+    Revoke,
+}
+
 #[derive(Clone, Copy)]
-struct Entry {
+pub(super) struct Entry {
     /// Its position among the records.
-    position: usize,
+    pub(super) position: usize,
     customer: Name,
     /// The customer's subscription or grant.
     target: Name,
-    /// Whether it creates its target, or else needs it.
-    creates: bool,
-    is_of_grant: bool,
+    pub(super) id: Option<Name>,
+    pub(super) kind: Kind,
+    /// It says that it replaces or withdraws what is scheduled.
+    pub(super) replaces: bool,
+    /// Only timestamps can move another command of its target across it.
+    pub(super) is_barrier: bool,
     /// When it takes effect.
-    time: Time,
-    timestamp: Option<Time>,
-    /// Its effect does not depend on its timestamp.
-    is_movable: bool,
+    pub(super) time: Time,
+    pub(super) timestamp: Option<Time>,
+    /// Its key for sorting.
+    pub(super) order: (Time, Time),
+    /// It can be given an earlier timestamp.
+    pub(super) is_movable: bool,
     /// Its place in event-time order.
-    due: Time,
-}
-
-/// What the commands so far have said about a subscription or a grant.
-#[derive(Default)]
-struct Target {
-    start: Option<Time>,
-    /// The latest time for which a command has needed it before its start.
-    needed: Option<Time>,
-    /// The latest timestamp.
-    written: Option<Time>,
+    pub(super) due: Time,
 }
 
 /// The place of a command in the sorted input.
 #[derive(Clone, Copy, Default)]
 #[non_exhaustive]
 pub struct Placement {
-    /// Its position.
+    /// Its position from 1, or 0 if the record is not a valid command.
     pub rank: usize,
     /// The timestamp that it needs there, if not its own.
     pub timestamp: Option<Time>,
 }
 
-/// Examines the records of the accounts topic. It keeps about 100 bytes for each.
+/// An order of commands that suits every processing order.
+#[non_exhaustive]
+pub struct SortedCommands {
+    /// The placement of each record.
+    pub placements: Vec<Placement>,
+    /// Whether the commands would have another effect as they are in the file.
+    pub is_needed: bool,
+    /// Whether the file's order would lose something in event-time order.
+    pub has_late_command: bool,
+    /// The starts of the subscriptions that cancellations withdraw implicitly, by the positions of those in the file.
+    pub withdrawals: BTreeMap<usize, Vec<Time>>,
+}
+
+/// Examines the records of the accounts topic. It keeps about 200 bytes for each.
 pub struct CommandOrder<'a> {
     pipeline: &'a Pipeline,
     /// The timestamp of a record that has none. Without it, such a command must state its time.
     now: Option<Time>,
     entries: Vec<Entry>,
     records: usize,
-}
-
-/// Sorts a customer's commands by their timestamps, or else by their times.
-fn sort_by_time(entries: &mut [Entry]) {
-    let mut starts = BTreeMap::new();
-    for entry in entries.iter().filter(|entry| entry.creates) {
-        starts
-            .entry(entry.target)
-            .and_modify(|start| *start = entry.time.min(*start))
-            .or_insert(entry.time);
-    }
-    entries.sort_by_key(|entry| {
-        // At one instant, a subscription can start, end, start again and be re-rated.
-        let step = match (entry.creates, entry.is_movable) {
-            (true, _) if starts.get(&entry.target) == Some(&entry.time) => 0,
-            (false, true) => 1,
-            (true, _) => 2,
-            (false, false) => 3,
-        };
-        // Grants go first, because one can be revoked before its start.
-        (
-            !(entry.creates && entry.is_of_grant),
-            entry.timestamp.unwrap_or(entry.time),
-            entry.time,
-            step,
-        )
-    });
 }
 
 impl<'a> CommandOrder<'a> {
@@ -107,6 +99,9 @@ impl<'a> CommandOrder<'a> {
     /// Notes the next record. One that fails goes first.
     pub fn note(&mut self, record: FileRecord<'_>) -> Result<(), BoxError> {
         self.records += 1;
+        if ImportMarker::is_marker(record.value.unwrap_or_default()) {
+            return Ok(());
+        }
         let command = AccountCommand::parse(record.value.unwrap_or_default())?;
         command.check(&self.pipeline.settings().meters)?;
         let (action, timestamp) = (
@@ -119,39 +114,31 @@ impl<'a> CommandOrder<'a> {
             true => ["grant", command.id.as_deref().unwrap_or_default()],
             false => ["subscription", command.subscription.as_deref().unwrap_or_default()],
         };
+        let kind = match action {
+            AccountAction::Subscribe { .. } => Kind::Subscribe,
+            AccountAction::Cancel { .. } => Kind::Cancel,
+            AccountAction::Withdraw { .. } => Kind::Withdraw,
+            AccountAction::Rerate { .. } => Kind::Rerate,
+            AccountAction::Grant(_) => Kind::Grant,
+            AccountAction::Revoke { .. } => Kind::Revoke,
+        };
+        let (time, replaces) = (action.time().unwrap_or(written), action.replaces_scheduled());
+        let needs_timestamp = kind == Kind::Rerate || (kind == Kind::Cancel && replaces && timestamp.is_some());
         self.entries.push(Entry {
             position: self.records - 1,
             customer: digest([&*command.customer]),
             target: digest([&*command.customer].into_iter().chain(target)),
-            creates: matches!(action, AccountAction::Subscribe { .. } | AccountAction::Grant(_)),
-            is_of_grant: action.is_of_grant(),
-            time: action.time().unwrap_or(written),
+            id: command.id.as_deref().map(|id| digest([id])),
+            kind,
+            replaces,
+            is_barrier: replaces,
+            time,
             timestamp,
-            is_movable: action.time().is_some() && !matches!(action, AccountAction::Rerate { .. }),
+            order: (timestamp.unwrap_or(time), time),
+            is_movable: action.time().is_some() && !needs_timestamp,
             due: command.processing_time(written),
         });
         Ok(())
-    }
-
-    /// Returns the customers with a command whose target is created only later in the file, or whose timestamps go back.
-    fn reversed(&self) -> BTreeSet<Name> {
-        let (mut targets, mut reversed) = (BTreeMap::<Name, Target>::new(), BTreeSet::new());
-        for entry in &self.entries {
-            let target = targets.entry(entry.target).or_default();
-            // A grant can be revoked before its start.
-            let time = if entry.is_of_grant { Time(0) } else { entry.time };
-            let mut is_reversed = entry.timestamp.is_some() && entry.timestamp < target.written;
-            if entry.creates {
-                // To move a start to an earlier time, one cancels at that time and subscribes again.
-                is_reversed |= target.needed > Some(time) || (target.needed == Some(time) && target.start.is_none());
-                target.start = Some(target.start.map_or(time, |start| start.min(time)));
-            } else if target.start.is_none_or(|start| time <= start) {
-                target.needed = target.needed.max(Some(time));
-            }
-            target.written = target.written.max(entry.timestamp);
-            reversed.extend(is_reversed.then_some(entry.customer));
-        }
-        reversed
     }
 
     /// Returns whether the file's order would lose something in event-time order: a subscription whose usage has stopped waiting,
@@ -160,58 +147,105 @@ impl<'a> CommandOrder<'a> {
         let (horizon_ms, mut reached, mut starts) = (self.pipeline.settings().horizon_ms, Time(0), BTreeMap::new());
         self.entries.iter().any(|entry| {
             let start = starts.entry(entry.target).or_insert(Time::MAX);
-            let is_first = entry.creates && !entry.is_of_grant && entry.time < *start;
+            let is_first = entry.kind == Kind::Subscribe && entry.time < *start;
             (reached, *start) = (reached.max(entry.due), if is_first { entry.time } else { *start });
             entry.due.plus(if is_first { horizon_ms } else { 2 * horizon_ms }) <= reached
         })
     }
 
-    /// Returns the placement of each record, or `None` if the file's order will do. In log-time order, history's commands precede
-    /// all usage, so their times do not matter.
+    /// Sorts the commands that were noted.
     #[must_use]
-    pub fn repair(self, is_event_time: bool) -> Option<Vec<Placement>> {
-        let is_needed = !self.reversed().is_empty() || (is_event_time && self.has_late_command());
-        is_needed.then(|| self.sort())
-    }
-
-    /// Returns the placement of each record in an order that suits every processing order.
-    #[must_use]
-    pub fn sort(mut self) -> Vec<Placement> {
-        let reversed = self.reversed();
+    pub fn sort(mut self) -> SortedCommands {
+        let mut sorted = SortedCommands {
+            placements: vec![Placement::default(); self.records],
+            is_needed: false,
+            has_late_command: self.has_late_command(),
+            withdrawals: BTreeMap::new(),
+        };
         self.entries.sort_by_key(|entry| entry.customer);
         let mut places = Vec::with_capacity(self.entries.len());
         for own in self.entries.chunk_by_mut(|a, b| a.customer == b.customer) {
-            if own.first().is_some_and(|entry| reversed.contains(&entry.customer)) {
-                sort_by_time(own);
-            }
-            // A command is written early enough to let the customer's next one be on time, and never before the previous one.
-            let (mut times, mut next, mut previous) = (Vec::new(), Time::MAX, Time(0));
-            for entry in own.iter().rev() {
-                next = if entry.is_movable {
-                    entry.due.min(next)
-                } else {
-                    entry.due
-                };
-                times.push(next);
-            }
-            for (entry, time) in own.iter().zip(times.into_iter().rev()) {
-                previous = previous.max(time);
-                let timestamp = match (entry.is_movable, entry.timestamp) {
-                    (true, Some(_)) => Some(previous).filter(|time| *time < entry.due),
-                    (true, None) => Some(previous),
-                    (false, stated) => Some(entry.due).filter(|_| stated.is_none()),
-                };
-                places.push((previous, entry.position, timestamp));
+            sort_customer(own, &mut sorted);
+            places.extend(places_of(own));
+        }
+        places.sort_by_key(|place| place.time);
+        for (rank, place) in (1..).zip(places) {
+            if let Some(placement) = sorted.placements.get_mut(place.position) {
+                (placement.rank, placement.timestamp) = (rank, place.timestamp);
             }
         }
-        places.sort_by_key(|(time, ..)| *time);
-        let mut placements = vec![Placement::default(); self.records];
-        for (rank, (_, position, timestamp)) in (1..).zip(places) {
-            placements
-                .get_mut(position)
-                .into_iter()
-                .for_each(|it| *it = Placement { rank, timestamp });
-        }
-        placements
+        sorted
     }
+}
+
+/// Sorts one customer's commands. They stay as they are unless a timestamp or the commands of some target are out of order.
+fn sort_customer(entries: &mut [Entry], sorted: &mut SortedCommands) {
+    let mut is_in_order = entries.iter().filter_map(|entry| entry.timestamp).is_sorted();
+    entries.sort_by_key(|entry| entry.target);
+    for target in entries.chunk_by_mut(|a, b| a.target == b.target) {
+        sequence::sort(target);
+        is_in_order &= target.is_sorted_by_key(|entry| entry.position);
+        sorted.is_needed |= sequence::date_postponements(target);
+        sorted.withdrawals.extend(sequence::implicit_withdrawals(target));
+        // With ascending keys, the targets can be merged without changing the order of any.
+        let mut next = (Time::MAX, Time::MAX);
+        for entry in target.iter_mut().rev() {
+            next = next.min(entry.order);
+            entry.order = next;
+        }
+    }
+    if is_in_order {
+        entries.sort_by_key(|entry| entry.position);
+    } else {
+        entries.sort_by_key(|entry| (entry.order, matches!(entry.kind, Kind::Grant | Kind::Revoke)));
+        sorted.is_needed = true;
+    }
+}
+
+struct Place {
+    /// The command's position in the file.
+    position: usize,
+    /// Its key among the commands of all customers.
+    time: Time,
+    /// The timestamp that it needs, if not its own.
+    timestamp: Option<Time>,
+}
+
+/// Dates a customer's commands: each is early enough to let the next one be on time, and never before the previous one.
+fn places_of(sorted: &[Entry]) -> Vec<Place> {
+    let (mut times, mut next) = (Vec::new(), Time::MAX);
+    for entry in sorted.iter().rev() {
+        next = if entry.is_movable {
+            entry.due.min(next)
+        } else {
+            entry.due
+        };
+        times.push(next);
+    }
+    let (mut places, mut time) = (Vec::new(), Time(0));
+    for (entry, wanted) in sorted.iter().zip(times.into_iter().rev()) {
+        time = time.max(wanted);
+        let timestamp = match (entry.is_movable, entry.timestamp) {
+            (true, Some(_)) => (time < entry.due).then_some(time),
+            (true, None) => Some(time),
+            (false, Some(_)) => None,
+            (false, None) => Some(entry.due),
+        };
+        let position = entry.position;
+        places.push(Place {
+            position,
+            time,
+            timestamp,
+        });
+    }
+    // The commands that wait behind a re-rating are applied by their timestamps, so those must not decrease.
+    let first_waiting = sorted.iter().take_while(|entry| entry.kind != Kind::Rerate).count();
+    let mut next = Some(Time::MAX);
+    for (entry, place) in sorted.iter().zip(&mut places).skip(first_waiting).rev() {
+        if entry.is_movable && entry.timestamp > next {
+            place.timestamp = Some(place.time);
+        }
+        next = next.min(place.timestamp.or(entry.timestamp));
+    }
+    places
 }

@@ -100,6 +100,13 @@ impl<'a> UsageOrder<'a> {
             .is_some_and(|first| first < position)
     }
 
+    /// Checks that the meters can read a record that has this place.
+    pub fn check(&self, record: FileRecord<'_>, place: &UsagePlace) -> Result<(), BoxError> {
+        let timestamp = place.timestamp.unwrap_or(UNSTATED);
+        let decoded = self.pipeline.decoded(record.value, record.headers, timestamp)?;
+        self.pipeline.check_billable(&decoded)
+    }
+
     /// Returns where a record belongs. A correction without a time follows its event, and the corrections before it.
     pub fn place(&mut self, record: FileRecord<'_>) -> Result<UsagePlace, BoxError> {
         let message = self.decode(record, UNSTATED)?;

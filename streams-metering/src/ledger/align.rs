@@ -13,7 +13,7 @@ impl Book<'_> {
     pub(super) fn prepare(&mut self, contract: &Contract, from: Time) -> Fallible<bool> {
         let (stored, mut read) = (self.contract()?, 0);
         for old in self.slices().after(from)?.into_iter().filter(|slice| slice.facts() > 0) {
-            let is_cut = contract.segment(old.times().start).0.end < old.times().end;
+            let is_cut = contract.cuts(old.times());
             if !is_cut && self.slices().has_fees(&old, contract)? {
                 continue;
             }
@@ -35,6 +35,21 @@ impl Book<'_> {
             }
         }
         Ok(true)
+    }
+
+    /// Splits the slices after `from` that straddle the periods of a changed schedule, as those of releases up to 0.1.3 can.
+    /// Until that is done, each rating reads their facts.
+    pub(super) fn split_old_slices(&mut self, contract: &Contract, from: Time) -> Fallible {
+        if !contract.mixes_schedules() {
+            return Ok(());
+        }
+        let slices = self.slices().after(from.max(contract.legacy.first_cut()))?;
+        if let Some(first) = slices.iter().find(|slice| contract.cuts(slice.range()))
+            && self.prepare(contract, first.range().start)?
+        {
+            self.align(first.range().start)?;
+        }
+        Ok(())
     }
 
     /// Fits the ranges of the [prepared](Self::prepare) slices that end after `from` to the contract, which is now stored.

@@ -7,12 +7,12 @@ use super::rows::{Table, Tables};
 use crate::digest::digest;
 use crate::{AccountAction, AccountCommand, Decimal};
 
-type Content = [u8; 8];
+pub(super) type Content = [u8; 8];
 
 /// The id of a command that is not for a grant.
 pub(super) struct CommandId {
     id: [u8; 12],
-    content: Content,
+    pub(super) content: Content,
     /// A preview leaves its id free for the command that applies it.
     is_preview: bool,
 }

@@ -5,7 +5,7 @@ use streams_dsl::Direction;
 use super::book::Book;
 use super::command_ids::{CommandId, Use};
 use super::decision::{Decision, Situation, decide};
-use super::outcomes::Outcome;
+use super::outcomes::{Outcome, Preview, Report};
 use super::rows::{Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
@@ -58,7 +58,7 @@ impl Book<'_> {
         } else {
             now.plus(STEP_INTERVAL_MS)
         };
-        self.keep_outcome(id.as_deref(), origin, (Outcome::Pending, ""))?;
+        self.keep_outcome(id.as_deref(), origin, written, Report::new(Outcome::Pending, ""))?;
         let key = self
             .tables
             .key(Table::Deferred, &[&deferred_key(written, origin, self.generation)]);
@@ -77,40 +77,42 @@ impl Book<'_> {
         earliest: Option<Time>,
     ) -> Fallible<bool> {
         let id = command.id.clone();
-        let (outcome, message) = self.attempt(command, origin, written, earliest)?;
-        if outcome != Outcome::Pending {
-            self.keep_outcome(id.as_deref(), origin, (outcome, &message))?;
+        let report = self.attempt(command, origin, written, earliest)?;
+        if report.outcome == Outcome::Pending {
+            return Ok(false);
         }
-        Ok(outcome != Outcome::Pending)
+        self.keep_outcome(id.as_deref(), origin, written, report)?;
+        Ok(true)
     }
 
-    /// Returns the outcome of a command, with a message that can be empty.
+    /// Returns the outcome of a command.
     fn attempt(
         &mut self,
         command: AccountCommand,
         origin: &Origin,
         written: Time,
         earliest: Option<Time>,
-    ) -> Fallible<(Outcome, String)> {
+    ) -> Fallible<Report> {
         let id = CommandId::of(&command)?;
+        let content = id.as_ref().map(|id| id.content).unwrap_or_default();
         let decision = match id.as_ref().map_or(Ok(Use::First), |id| id.look_up(&mut self.tables))? {
             Use::First => self.decide(command, written, earliest)?,
-            Use::Retry => return Ok((Outcome::Repeated, String::new())),
+            Use::Retry => return self.report_retry(&command.id.unwrap_or_default(), content),
             Use::Conflict => Err(Error(format!(
                 "another command has the id {:?}; send this one with a new id",
                 command.id.unwrap_or_default()
             ))),
         };
-        let outcome = match decision {
+        let report = match decision {
             Err(error) => {
                 self.reject(RejectReason::Refused, &error, origin);
-                return Ok((Outcome::Rejected, error.0));
+                return Ok(Report::new(Outcome::Rejected, &error.0));
             }
             Ok(Decision::NoEffect { notice }) => {
                 if let Some(text) = &notice {
                     self.reject(RejectReason::Adjusted, text, origin);
                 }
-                (Outcome::Repeated, notice.unwrap_or_default())
+                Report::new(Outcome::Repeated, &notice.unwrap_or_default())
             }
             Ok(Decision::Preview {
                 contract,
@@ -118,13 +120,16 @@ impl Book<'_> {
                 subscription,
             }) => {
                 if !self.prepare(&contract, start)? {
-                    return Ok((Outcome::Pending, String::new()));
+                    return Ok(Report::new(Outcome::Pending, ""));
                 }
-                self.preview(&contract, (start, &subscription), origin)?;
-                (
-                    Outcome::Applied,
-                    "nothing has changed; the preview is in the topic of statements".to_owned(),
-                )
+                let preview = self.preview(&contract, (start, &subscription), origin)?;
+                let message = format!(
+                    "nothing has changed; the preview takes the total from {} to {} {}",
+                    preview.total_before, preview.total_after, preview.currency
+                );
+                let mut report = Report::new(Outcome::Applied, &message);
+                report.preview = Some((content, preview));
+                report
             }
             Ok(Decision::Change {
                 contract,
@@ -132,17 +137,17 @@ impl Book<'_> {
                 notices,
             }) => {
                 if !self.prepare(&contract, from)? {
-                    return Ok((Outcome::Pending, String::new()));
+                    return Ok(Report::new(Outcome::Pending, ""));
                 }
                 notices
                     .iter()
                     .for_each(|text| self.reject(RejectReason::Adjusted, text, origin));
                 self.change_contract(contract, from)?;
-                (Outcome::Applied, notices.join("; "))
+                Report::new(Outcome::Applied, &notices.join("; "))
             }
         };
         id.map_or(Ok(()), |id| id.store(&mut self.tables))?;
-        Ok(outcome)
+        Ok(report)
     }
 
     fn decide(
@@ -220,7 +225,12 @@ impl Book<'_> {
     }
 
     /// Emits the difference that a contract would make in one period.
-    fn preview(&mut self, contract: &Contract, (start, subscription): (Time, &str), origin: &Origin) -> Fallible {
+    fn preview(
+        &mut self,
+        contract: &Contract,
+        (start, subscription): (Time, &str),
+        origin: &Origin,
+    ) -> Fallible<Preview> {
         // The draws of all earlier periods that are not final count too.
         let from = start.min(self.progress()?.open_from);
         let [old, new] = [&*self.contract()?, contract].map(|contract| -> Fallible<_> {
@@ -238,7 +248,19 @@ impl Book<'_> {
             lines::difference(&old.lines, &new.lines),
             &new.drawn.credits() - &old.drawn.credits(),
         );
-        self.emit(&PeriodRow::new(&old), (StatementKind::Preview, &name), &lines, &credits)
+        let (row, kind) = (PeriodRow::new(&old), (StatementKind::Preview, &*name));
+        self.emit(&row, kind, &lines, &credits)?;
+        let change = self.statement_of(&row, kind, &lines, &credits);
+        let total_before = self.statement_of(&row, kind, &old.lines, &old.drawn.credits()).total;
+        Ok(Preview {
+            statement: change.id,
+            currency: change.currency,
+            total_after: &total_before + &change.total,
+            total_before,
+            total: change.total,
+            credits: change.credits,
+            due: change.due,
+        })
     }
 }
 

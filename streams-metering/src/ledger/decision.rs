@@ -1,7 +1,8 @@
 //! Decides what a command does to a contract. This is a pure function.
 
+use super::notices;
 use crate::error::ensure;
-use crate::rating::{Contract, Credit, Cycle, Terms};
+use crate::rating::{Contract, Credit, Cycle, Terms, Timeline};
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, PricePlan, Time};
 
 /// Each past period gets its statements in the command's transaction. In history, the past ends at the history's own time.
@@ -22,7 +23,7 @@ pub(super) struct Situation<'a> {
 }
 
 pub(super) enum Decision {
-    /// It has a notice if the command concerns only time that can no longer change.
+    /// It has a notice if the sender may have expected an effect.
     NoEffect { notice: Option<String> },
     /// Show what `contract` would change in one period.
     Preview {
@@ -48,6 +49,10 @@ struct Change<'a> {
     asked: Time,
     /// That time, or the earliest one at which the account can still change.
     at: Time,
+    /// The timestamp of the command's record.
+    written: Time,
+    replaces_scheduled: bool,
+    notices: Vec<String>,
 }
 
 /// The time from which a command has changed the contract, if it has.
@@ -66,9 +71,8 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
     let (mut contract, asked) = (old.clone(), command.action.time().unwrap_or(written));
     // A period that straddles the start of what is kept must still end after it.
     let is_straddled = old.first_start(kept_from) < kept_from;
-    let at = asked
-        .max(kept_from.plus(is_straddled.into()))
-        .max(old.legacy.first_cut());
+    let first_change = kept_from.plus(is_straddled.into()).max(old.legacy.first_cut());
+    let at = asked.max(first_change);
     let mut notice = (at > asked).then(|| {
         format!("the account cannot change before {at}, so the command takes effect then instead of at {asked}")
     });
@@ -78,9 +82,12 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         id: command.id.unwrap_or_default(),
         asked,
         at,
+        written,
+        replaces_scheduled: command.action.replaces_scheduled(),
+        notices: Vec::new(),
     };
     let is_too_late = change.differs_before_at(&command.action, past_grant.as_ref());
-    let (mut is_preview, mut withdrawn) = (false, None);
+    let mut is_preview = false;
     let from = match command.action {
         AccountAction::Subscribe {
             schedule,
@@ -92,15 +99,16 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
                 (now.0 - at.0) / schedule.typical_ms() <= MAX_PAST_PERIODS,
                 "{at} is more than {MAX_PAST_PERIODS} periods ago; start the subscription later"
             );
-            change.set_terms(Some(Terms {
+            change.subscribe(Terms {
                 cycle: Cycle::Schedule(schedule),
                 plan,
                 keeps_period: keep_period,
-            }))?
+            })?
         }
-        AccountAction::Cancel { .. } => {
-            withdrawn = change.first_withdrawn().filter(|start| *start < now.max(written));
-            change.set_terms(None)?
+        AccountAction::Cancel { .. } => change.cancel(now, first_change)?,
+        AccountAction::Withdraw { at: stated } => {
+            notice = None;
+            change.withdraw(stated.unwrap_or(written.plus(1)))?
         }
         AccountAction::Grant(terms) => change.grant(terms, past_grant)?,
         AccountAction::Revoke { .. } if past_grant.is_some() => None,
@@ -115,28 +123,32 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
             "the command is backdated to {asked}, and the limit is {earliest}; correct its time, or raise `max_backdating`"
         )));
     }
-    let withdrawn = withdrawn.map(|start| {
-        format!("the cancellation has also withdrawn the subscription that started at {start}; subscribe again if that was not meant")
-    });
-    let (subscription, notices) = (change.subscription, notice.into_iter().chain(withdrawn).collect());
+    let Change {
+        subscription,
+        mut notices,
+        ..
+    } = change;
     Ok(match from {
-        None => Decision::NoEffect {
-            notice: is_too_late.then(|| {
-                format!(
-                    "the account cannot change before {at}, and the command changes nothing after that; settle the time \
-                     from {asked} in your invoicing system if it was billed wrongly"
-                )
-            }),
+        None if is_too_late => Decision::NoEffect {
+            notice: Some(format!(
+                "the account cannot change before {at}, and the command changes nothing after that; settle the time \
+                 from {asked} in your invoicing system if it was billed wrongly"
+            )),
         },
+        None => Decision::NoEffect { notice: notices.pop() },
         Some(start) if is_preview => Decision::Preview {
             contract,
             start,
             subscription,
         },
         Some(from) => Decision::Change {
+            notices: notice
+                .into_iter()
+                .chain(notices)
+                .chain(notices::idle_grants(old, &contract))
+                .collect(),
             contract,
             from,
-            notices,
         },
     })
 }
@@ -170,24 +182,91 @@ impl Change<'_> {
             .map(|(start, _)| *start)
     }
 
-    fn set_terms(&mut self, terms: Option<Terms>) -> Changed {
-        let (name, at) = (&self.subscription, self.at);
-        let timeline = self.contract.subscriptions.entry(name.clone()).or_default();
+    /// Returns the subscription's timeline, which the command needs for `purpose`.
+    fn timeline(&mut self, purpose: &str) -> Result<&mut Timeline, Error> {
+        let timeline = self.contract.subscriptions.get_mut(&self.subscription);
+        timeline
+            .filter(|timeline| !timeline.terms.is_empty())
+            .ok_or_else(|| match &*self.subscription {
+                "" => Error(format!("the customer has no subscription {purpose}")),
+                name => Error(format!("the customer has no subscription {name:?} {purpose}")),
+            })
+    }
+
+    /// Adds a notice, unless the command may be a retry. One with an id gets here only once.
+    fn report(&mut self, changed: Option<Time>, notice: Option<String>) {
+        if changed.is_some() || !self.id.is_empty() {
+            self.notices.extend(notice);
+        }
+    }
+
+    fn subscribe(&mut self, terms: Terms) -> Changed {
+        let (at, changed) = (self.at, self.set_terms(Some(terms))?);
+        let notice = notices::ending_entry(self.timeline("to change")?, at);
+        self.report(changed, notice);
+        Ok(changed)
+    }
+
+    fn cancel(&mut self, now: Time, first_change: Time) -> Changed {
+        let (at, written, replaces) = (self.at, self.written, self.replaces_scheduled);
+        let started = self
+            .first_withdrawn()
+            .filter(|start| !replaces && *start < now.max(written));
+        let timeline = self.timeline("to cancel")?;
+        if replaces
+            && let Some(earlier) = timeline.cancelled_before(at)
+            && earlier >= written.max(first_change)
+            && timeline.can_withdraw(earlier)
+        {
+            timeline.withdraw(earlier);
+            timeline.change(at, None);
+            return Ok(Some(earlier));
+        }
+        let notice = match started {
+            Some(start) => Some(format!(
+                "the cancellation has also withdrawn the subscription that started at {start}; subscribe again if that was not meant"
+            )),
+            // During a pause, it ends the subscription that would follow.
+            None if timeline.plans_during(at..Time::MAX).next().is_some() => None,
+            None => notices::earlier_cancellation(timeline, at, written),
+        };
+        let changed = self.set_terms(None)?;
+        self.report(changed, notice);
+        Ok(changed)
+    }
+
+    fn withdraw(&mut self, from: Time) -> Changed {
+        let (at, timeline) = (self.at, self.timeline("whose changes could be withdrawn")?);
+        let mut times = timeline.terms.keys().copied();
+        let Some(first) = times.find(|time| timeline.last_change(*time) >= Some(from)) else {
+            let notice =
+                format!("nothing is scheduled from {from} on; to withdraw an earlier change, give its time as `at`");
+            self.notices.push(notice);
+            return Ok(None);
+        };
         ensure!(
-            terms.is_some() || !timeline.terms.is_empty(),
-            "the customer has no subscription{} to cancel",
-            if name.is_empty() {
-                String::new()
-            } else {
-                format!(" {name:?}")
-            }
+            first >= at && timeline.can_withdraw(first),
+            "the change at {} is too old to be withdrawn; send a `subscribe` with \"replace_scheduled\": true instead",
+            timeline.last_change(first).unwrap_or(first)
         );
+        timeline.withdraw(first);
+        Ok(Some(first))
+    }
+
+    fn set_terms(&mut self, terms: Option<Terms>) -> Changed {
+        let at = self.at;
+        let timeline = self
+            .contract
+            .subscriptions
+            .entry(self.subscription.clone())
+            .or_default();
         let is_shifted = self.asked < at;
         let is_retry = match is_shifted {
             true => Terms::is_same(timeline.at(at), terms.as_ref()),
             false => timeline.terms.get(&at) == Some(&terms),
         };
-        let withdraws = terms.is_none() && timeline.terms.range(at.plus(1)..).next().is_some();
+        let withdraws =
+            (terms.is_none() || self.replaces_scheduled) && timeline.terms.range(at.plus(1)..).next().is_some();
         if is_retry && !withdraws {
             return Ok(None);
         }
@@ -197,6 +276,9 @@ impl Change<'_> {
             self.asked
         );
         timeline.change(at, terms);
+        if withdraws {
+            timeline.withdraw(at.plus(1));
+        }
         Ok(Some(at))
     }
 

@@ -20,6 +20,7 @@ mod guard;
 mod head;
 mod history;
 mod migration;
+mod notices;
 mod outcomes;
 mod query;
 mod replay;
@@ -52,10 +53,11 @@ pub use self::guard::{COMPARED, compared_mark};
 pub(crate) use self::head::{AccountRow, AccountRowSerde};
 pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
-pub use self::outcomes::{CommandRecord, Outcome};
+use self::outcomes::Report;
+pub use self::outcomes::{CommandRecord, Outcome, Preview};
 pub use self::query::{
-    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, remembered,
-    statement_by_id, subscriptions,
+    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, plans_between,
+    remembered, statement_by_id, subscriptions,
 };
 pub use self::rows::LEDGER_STORE;
 pub use self::series::{LevelRow, Series, SeriesPosition, SeriesQuery, SeriesRow};
@@ -241,7 +243,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                     book.output.push(Output::Reject(reject.clone()));
                     let id = id.map(str::from_utf8).transpose()?;
                     book.generation = generation(record.headers);
-                    book.keep_outcome(id, &reject.origin, (Outcome::Rejected, &reject.message))
+                    book.keep_outcome(id, &reject.origin, now, Report::new(Outcome::Rejected, &reject.message))
                 })
             }
             Entry::Added(fact) => self.update(cx, customer, now, |book| {

@@ -4,13 +4,16 @@ use serde::{Deserialize, Serialize};
 
 use super::Fallible;
 use super::book::Book;
+use super::command_ids::Content;
 use super::rows::Table;
 use crate::digest::digest;
-use crate::{Origin, Time};
+use crate::{Decimal, Origin, Time};
 
 /// The most records that are kept for one id.
 const MAX_RECORDS: usize = 16;
 const MAX_MESSAGE_CHARS: usize = 1_000;
+/// Precedes the [`Extra`]s of a row.
+const EXTRAS_VERSION: u8 = 1;
 
 /// What a command has done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +36,7 @@ pub struct CommandRecord {
     pub outcome: Outcome,
     /// Why it was rejected, or what its sender may not expect.
     pub message: Option<String>,
-    /// When it was processed.
+    /// When it was processed, or when it was written if the ledger had no time yet.
     pub time: Time,
     /// Its partition of the accounts topic.
     pub partition: i32,
@@ -42,6 +45,94 @@ pub struct CommandRecord {
     /// The generation of that offset. A row lists these after its records, unless all are 0.
     #[serde(skip)]
     pub generation: i64,
+    /// A row lists these after the generations, unless all are empty.
+    #[serde(skip)]
+    extra: Extra,
+}
+
+/// What a record has that earlier releases do not read.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Extra {
+    /// The id's records from this offset on have had the same outcome, and were merged into this one.
+    first_offset: Option<i64>,
+    /// With the digest of its command.
+    preview: Option<(Content, Preview)>,
+}
+
+/// What a re-rating would change.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Preview {
+    /// The id of the statement that has the lines.
+    pub statement: String,
+    /// The currency.
+    pub currency: String,
+    /// The period's total as it is.
+    pub total_before: Decimal,
+    /// Its total under the other plan.
+    pub total_after: Decimal,
+    /// The change of the total.
+    pub total: Decimal,
+    /// The change of the part that credits pay.
+    pub credits: Decimal,
+    /// The change of the amount due.
+    pub due: Decimal,
+}
+
+/// An outcome with its details.
+pub(super) struct Report {
+    pub(super) outcome: Outcome,
+    message: Option<String>,
+    pub(super) preview: Option<(Content, Preview)>,
+}
+
+impl Report {
+    /// The message can be empty.
+    pub(super) fn new(outcome: Outcome, message: &str) -> Self {
+        Report {
+            outcome,
+            message: (!message.is_empty()).then(|| message.chars().take(MAX_MESSAGE_CHARS).collect()),
+            preview: None,
+        }
+    }
+}
+
+impl CommandRecord {
+    /// Returns the amounts if the command is a preview.
+    #[must_use]
+    pub fn preview(&self) -> Option<&Preview> {
+        self.extra.preview.as_ref().map(|(_, preview)| preview)
+    }
+
+    /// Returns whether it stands for the record at a position. If several do, the oldest has its outcome.
+    #[must_use]
+    pub fn covers(&self, generation: i64, partition: i32, offset: i64) -> bool {
+        (self.generation, self.partition) == (generation, partition)
+            && (self.first_offset()..=self.offset).contains(&offset)
+    }
+
+    fn first_offset(&self) -> i64 {
+        self.extra.first_offset.unwrap_or(self.offset)
+    }
+
+    fn repeats(&self, older: &Self) -> bool {
+        (self.generation, self.partition) == (older.generation, older.partition)
+            && (self.outcome, &self.message, &self.extra.preview)
+                == (older.outcome, &older.message, &older.extra.preview)
+    }
+}
+
+/// Removes one record. Equal neighbours are merged first, so that every copy of a command keeps its outcome.
+fn shorten(records: &mut Vec<CommandRecord>) {
+    let is_repeated = |pair: &[CommandRecord]| matches!(pair, [newer, older] if newer.repeats(older));
+    if let Some(index) = records.windows(2).rposition(is_repeated) {
+        let older = records.remove(index + 1);
+        if let Some(newer) = records.get_mut(index) {
+            newer.extra.first_offset = Some(older.first_offset());
+        }
+    } else {
+        let oldest = records.iter().rposition(|it| it.outcome != Outcome::Applied);
+        records.remove(oldest.filter(|index| *index > 0).unwrap_or(MAX_RECORDS));
+    }
 }
 
 impl Book<'_> {
@@ -55,46 +146,74 @@ impl Book<'_> {
             return Ok(Vec::new());
         };
         let (mut records, rest) = postcard::take_from_bytes::<Vec<CommandRecord>>(&row)?;
-        if !rest.is_empty() {
-            for (record, generation) in records.iter_mut().zip(postcard::from_bytes::<Vec<i64>>(rest)?) {
-                record.generation = generation;
+        if rest.is_empty() {
+            return Ok(records);
+        }
+        let (generations, rest) = postcard::take_from_bytes::<Vec<i64>>(rest)?;
+        for (record, generation) in records.iter_mut().zip(generations) {
+            record.generation = generation;
+        }
+        if let [EXTRAS_VERSION, extras @ ..] = rest {
+            for (record, extra) in records.iter_mut().zip(postcard::from_bytes::<Vec<Extra>>(extras)?) {
+                record.extra = extra;
             }
         }
         Ok(records)
+    }
+
+    /// Returns the report for a retry. That of a preview has the original's amounts.
+    pub(super) fn report_retry(&mut self, id: &str, content: Content) -> Fallible<Report> {
+        let mut previews = self
+            .command_records(id)?
+            .into_iter()
+            .filter_map(|record| record.extra.preview);
+        Ok(Report {
+            preview: previews.find(|(own, _)| *own == content),
+            ..Report::new(Outcome::Repeated, "")
+        })
     }
 
     pub(super) fn keep_outcome(
         &mut self,
         id: Option<&str>,
         origin: &Origin,
-        (outcome, message): (Outcome, &str),
+        written: Time,
+        report: Report,
     ) -> Fallible {
         let Some(id) = id else { return Ok(()) };
-        let (mut records, Origin { partition, offset, .. }) = (self.command_records(id)?, origin.clone());
-        let message = (!message.is_empty()).then(|| message.chars().take(MAX_MESSAGE_CHARS).collect());
         let record = CommandRecord {
-            outcome,
-            message,
-            time: self.now(),
-            partition,
-            offset,
+            outcome: report.outcome,
+            message: report.message,
+            // History's commands are loaded before time starts to pass.
+            time: if self.now() > Time(0) { self.now() } else { written },
+            partition: origin.partition,
+            offset: origin.offset,
             generation: self.generation,
+            extra: Extra {
+                first_offset: None,
+                preview: report.preview,
+            },
         };
-        match records
-            .iter_mut()
-            .find(|it| (it.generation, it.partition, it.offset) == (self.generation, partition, offset))
-        {
-            Some(pending) => *pending = record,
-            None => records.insert(0, record),
+        let mut records = self.command_records(id)?;
+        let pending = records
+            .iter()
+            .rposition(|it| it.covers(record.generation, record.partition, record.offset));
+        match pending.and_then(|index| records.get_mut(index)) {
+            Some(own) if own.offset == record.offset => *own = record,
+            _ => records.insert(pending.map_or(0, |merged| merged + 1), record),
         }
         if records.len() > MAX_RECORDS {
-            let oldest = records.iter().rposition(|it| it.outcome != Outcome::Applied);
-            records.remove(oldest.filter(|index| *index > 0).unwrap_or(MAX_RECORDS));
+            shorten(&mut records);
         }
+        let key = self.outcomes_key(id);
         let generations = Vec::from_iter(records.iter().map(|record| record.generation));
-        if generations.iter().any(|generation| *generation != 0) {
-            return self.tables.put(&self.outcomes_key(id), &(records, generations));
+        let extras = Vec::from_iter(records.iter().map(|record| &record.extra));
+        if extras.iter().any(|extra| **extra != Extra::default()) {
+            self.tables.put(&key, &(&records, generations, EXTRAS_VERSION, extras))
+        } else if generations.iter().any(|generation| *generation != 0) {
+            self.tables.put(&key, &(&records, generations))
+        } else {
+            self.tables.put(&key, &records)
         }
-        self.tables.put(&self.outcomes_key(id), &records)
     }
 }

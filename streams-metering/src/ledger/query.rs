@@ -1,6 +1,7 @@
 //! Reads one account, from a task's committed state or from a copy of its rows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use streams_dsl::queries::TaskRows;
 use streams_dsl::{Direction, Serde};
@@ -22,7 +23,7 @@ use super::subscriptions::SubscriptionHistory;
 use super::window::{PeriodRow, Window, period_id, period_key};
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
 use crate::rating::{Balance, Contract, FactKind, without_voided};
-use crate::{Account, Counts, Credits, Line, Origin, PeriodState, Statement, Time};
+use crate::{Account, Counts, Credits, Line, Origin, PeriodState, PricePlan, Statement, Time};
 
 pub(super) const ONLY_TOTALS: &str = "an earlier release has stored only the totals of this usage, and not its events";
 
@@ -198,6 +199,19 @@ pub fn remembered(account: &mut AccountReader<'_>) -> Fallible<Remembered> {
 /// Returns the subscriptions as of `now`.
 pub fn subscriptions(account: &mut AccountReader<'_>, now: Time) -> Fallible<Vec<SubscriptionHistory>> {
     account.read(None, |book| book.subscriptions(now), |_| Ok(Vec::new()))
+}
+
+/// Returns the plans that may have priced a subscription's period, with those in force first. Expired ones are missing.
+pub fn plans_between(
+    account: &mut AccountReader<'_>,
+    subscription: &str,
+    period: &Range<Time>,
+) -> Fallible<Vec<PricePlan>> {
+    account.read(
+        None,
+        |book| book.plans_between(subscription, period),
+        |_| Ok(Vec::new()),
+    )
 }
 
 /// Returns the last records of the commands with this id, newest first.

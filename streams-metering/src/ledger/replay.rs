@@ -20,7 +20,8 @@ const STEP_INTERVAL: Duration = Duration::from_millis(100);
 impl Ledger {
     pub(super) fn open_guard(&mut self, cx: &mut Context<'_>) -> Fallible {
         let guard = Guard::open(cx, self.settings.readers.issued.get())?;
-        if guard.is_some() {
+        // A punctuation also makes a task without input commit that it has caught up, so the next start reads no statements.
+        if self.settings.readers.issued.get().is_some() {
             cx.schedule_every(STEP_INTERVAL, PunctuationType::WallClockTime);
         }
         (self.guard, self.has_stepped) = (guard.map(Into::into), false.into());

@@ -43,6 +43,7 @@ impl Book<'_> {
         let (stored, now) = (&*self.contract()?, self.now());
         let changed_from = self.head.changed_from.take_if(|_| emit == Emit::Everything);
         let from = self.progress()?.open_from.min(changed_from.unwrap_or(now));
+        self.split_old_slices(stored, from)?;
         let mut window = self.window(stored, from)?;
         window.unchanged_until = changed_from.or(self.head.changed_from).unwrap_or(Time::MAX);
         let spans = stored.spans(window.range.start, now);

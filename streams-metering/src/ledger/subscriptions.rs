@@ -1,5 +1,7 @@
 //! A customer's subscriptions, as queries show them.
 
+use std::ops::Range;
+
 use serde::Serialize;
 
 use super::Fallible;
@@ -32,6 +34,22 @@ pub struct Change {
 }
 
 impl Book<'_> {
+    pub(super) fn plans_between(&mut self, subscription: &str, period: &Range<Time>) -> Fallible<Vec<PricePlan>> {
+        let contract = self.contract()?;
+        let Some(timeline) = contract.subscriptions.get(subscription) else {
+            return Ok(Vec::new());
+        };
+        let mut plans = Vec::from_iter(timeline.rerated.get(&period.start).map(|(_, plan)| plan.clone()));
+        plans.extend(timeline.at(period.start).map(|terms| terms.plan.clone()));
+        for (at, terms) in timeline.terms.range(period.start.plus(1)..) {
+            // The first terms that are kept may have begun in an expired period.
+            if timeline.last_change(*at) < Some(period.end) {
+                plans.extend(terms.as_ref().map(|terms| terms.plan.clone()));
+            }
+        }
+        Ok(plans)
+    }
+
     pub(super) fn subscriptions(&mut self, now: Time) -> Fallible<Vec<SubscriptionHistory>> {
         let contract = self.contract()?;
         let histories = contract.subscriptions.iter().map(|(name, timeline)| {

@@ -68,8 +68,14 @@ impl Book<'_> {
     /// Subtracts the most that a fact can add to the current slice, and returns whether room is left.
     fn take_headroom(&mut self, fact: &Fact) -> Fallible<bool> {
         let mut has_room = true;
+        let is_delayed = self
+            .head
+            .slices
+            .slice()
+            .is_some_and(|slice| slice.range().end <= self.now());
         for reading in &fact.readings {
             if self.head.headroom.watches(&reading.meter) {
+                has_room &= !is_delayed || self.head.headroom.bounds_delayed(reading);
                 let growth = self.slices().max_growth(reading)?;
                 has_room &=
                     fact.kind == FactKind::Added && self.head.headroom.take(reading, fact.time, growth.as_ref());

@@ -11,7 +11,7 @@ use super::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Received};
 use super::{Metering, counter, dedupe, now, step};
 use crate::error::check_name;
 use crate::event::Details;
-use crate::history::written;
+use crate::history::{ImportMarker, written};
 use crate::issued::APPROVAL_HEADER;
 use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
 
@@ -76,8 +76,8 @@ pub(super) fn usage<E: UsageEvent>(
 pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Metering>) -> KStream<String, Entry> {
     let (own, settings) = (settings, Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, Vec<u8>>| {
-        // The service reads approvals when it starts. They must not advance event time.
-        if record.headers.last(APPROVAL_HEADER).is_some() {
+        // The service reads approvals and markers when it starts. They must not advance event time.
+        if record.headers.last(APPROVAL_HEADER).is_some() || ImportMarker::is_marker(record.value) {
             return Ok((Time(0), None));
         }
         let command = AccountCommand::parse(record.value)?;

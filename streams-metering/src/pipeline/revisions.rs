@@ -10,6 +10,9 @@ use crate::digest::digest;
 /// A clock has the second of the last change, or 0, followed by this many bits of the value's digest. So it only grows.
 const DIGEST_BITS: u32 = 24;
 
+/// Raise this when a release prices the same input differently.
+const RULE_VERSION: i64 = 1;
+
 /// A setting without a starting time.
 #[derive(Clone, Copy)]
 pub enum Setting {
@@ -17,6 +20,8 @@ pub enum Setting {
     Horizon,
     /// The grace period.
     Grace,
+    /// The rule for changes within a period, which an upgrade can correct.
+    Rule,
 }
 
 impl Setting {
@@ -25,6 +30,7 @@ impl Setting {
         match self {
             Setting::Horizon => "~set-horizon",
             Setting::Grace => "~set-grace",
+            Setting::Rule => "~set-rule",
         }
     }
 
@@ -42,14 +48,17 @@ impl Setting {
 }
 
 pub(crate) fn record(cx: &mut TaskContext, settings: &Metering) {
-    for (setting, value_ms) in [
+    for (setting, value) in [
         (Setting::Horizon, settings.horizon_ms),
         (Setting::Grace, settings.grace_ms),
+        (Setting::Rule, RULE_VERSION),
     ] {
-        let value = i64::from(u32::from_be_bytes(digest([&*value_ms.to_string()])) >> (u32::BITS - DIGEST_BITS));
+        let value = i64::from(u32::from_be_bytes(digest([&*value.to_string()])) >> (u32::BITS - DIGEST_BITS));
         let clock = cx.operator_time(setting.clock());
         let recorded = cx.observed(clock);
-        if recorded < 0 {
+        // Releases up to 0.1.3 have another rule, and do not record it.
+        let had_other_rule = matches!(setting, Setting::Rule) && cx.stream_time_ms() >= 0;
+        if recorded < 0 && !had_other_rule {
             cx.advance_clock(clock, value);
         } else if recorded % (1 << DIGEST_BITS) != value {
             let seconds = (cx.now_ms() / 1_000).max(recorded >> DIGEST_BITS) + 1;

@@ -6,7 +6,7 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 use super::{Credit, Legacy, LineKey, Span};
-use crate::{Percentage, PricePlan, Schedule, Time};
+use crate::{Percentage, Plan, PricePlan, Schedule, Time};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -82,9 +82,42 @@ impl Timeline {
         )
     }
 
+    /// Returns the plans that are agreed for some of `range`.
+    pub(crate) fn plans_during(&self, range: Range<Time>) -> impl Iterator<Item = &Plan> {
+        let first = self.at(range.start);
+        let later = self.terms.range(range).filter_map(|(_, terms)| terms.as_ref());
+        first.into_iter().chain(later).map(|terms| &terms.plan.plan)
+    }
+
+    /// Returns the time of the cancellation because of which there is no plan just before `time`.
+    pub(crate) fn cancelled_before(&self, time: Time) -> Option<Time> {
+        let cancellations = self.terms.range(..time).rev().take_while(|(_, terms)| terms.is_none());
+        cancellations.last().map(|(at, _)| *at)
+    }
+
+    /// Returns whether the terms that would continue without the entry at `time` are still known.
+    pub(crate) fn can_withdraw(&self, time: Time) -> bool {
+        let has_schedule = |terms: &Terms| matches!(terms.cycle, Cycle::Schedule(_));
+        self.moved.is_none_or(|(key, _)| key < time) && self.at(time.plus(-1)).is_none_or(has_schedule)
+    }
+
     /// Sets the terms from `at` to the next change. Terms that change nothing are kept, because others may be put before them.
-    /// A cancellation also withdraws all later changes.
     pub(crate) fn change(&mut self, at: Time, terms: Option<Terms>) {
+        self.edit(|all| drop(all.insert(at, terms)));
+    }
+
+    /// Removes the entries from `time` on. A subscription that loses all of them stays known, as one that was cancelled.
+    pub(crate) fn withdraw(&mut self, time: Time) {
+        self.edit(|all| {
+            all.split_off(&time);
+            if all.is_empty() {
+                all.insert(time, None);
+            }
+        });
+    }
+
+    /// Edits the terms, and ends or restores the re-ratings that depend on them.
+    fn edit(&mut self, edit: impl FnOnce(&mut BTreeMap<Time, Option<Terms>>)) {
         for (start, (until, plan)) in std::mem::take(&mut self.rerated) {
             let later = self
                 .terms
@@ -96,10 +129,7 @@ impl Timeline {
                 self.overridden.insert(start, Rerating { until, plan, replaced });
             }
         }
-        if terms.is_none() {
-            self.terms.split_off(&at);
-        }
-        self.terms.insert(at, terms);
+        edit(&mut self.terms);
         // A re-rating holds for as long as the terms are those that it has replaced.
         for (start, rerating) in std::mem::take(&mut self.overridden) {
             let times = self
@@ -262,6 +292,21 @@ impl Contract {
         cuts.filter(|cut| *cut >= self.legacy.first_cut())
     }
 
+    /// Returns whether a period can have plans with different schedules.
+    pub(crate) fn mixes_schedules(&self) -> bool {
+        self.subscriptions.values().any(|timeline| {
+            let terms = || timeline.terms.values().flatten();
+            terms()
+                .zip(terms().skip(1))
+                .any(|(old, new)| new.keeps_period && old.cycle != new.cycle)
+        })
+    }
+
+    /// Returns whether a [segment](Self::segment) ends within `range`.
+    pub(crate) fn cuts(&self, range: &Range<Time>) -> bool {
+        self.segment(range.start).0.end < range.end
+    }
+
     /// Returns the range around `time` in which no period, plan or grant changes, and whether a subscription covers it.
     pub(crate) fn segment(&self, time: Time) -> (Range<Time>, bool) {
         let spans = self.spans(time, time);
@@ -270,6 +315,12 @@ impl Contract {
         let cuts = parts
             .flat_map(|(part, _)| [part.start, part.end])
             .chain(changes.map(|(from, _)| from))
+            .chain(
+                spans
+                    .iter()
+                    .filter_map(|span| span.own_period_at(time))
+                    .flat_map(|own| [own.start, own.end]),
+            )
             .chain(self.grant_cuts())
             .chain([self.legacy.first_cut()]);
         let segment = cuts.fold(Time(0)..Time::MAX, |segment, cut| match cut <= time {

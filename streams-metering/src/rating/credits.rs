@@ -141,9 +141,14 @@ impl Credit {
                 .fold(Time::MAX, Time::min)
     }
 
+    /// Returns the currency that it pays, unless the customer has no plan that could give it one.
+    pub(crate) fn currency_in<'c>(&'c self, contract: &'c Contract) -> Option<&'c str> {
+        let known = self.terms.currency.as_deref().or(self.currency.as_deref());
+        known.or_else(|| contract.currency_from(self.starts, &self.subscription))
+    }
+
     fn balance(&self, id: &str, period: Option<&Span<'_>>, Facts { contract, used, .. }: &Facts<'_>) -> Balance {
         let (mut valid, mut amount) = (self.valid(), self.terms.amount.clone());
-        let currency = self.terms.currency.as_deref().or(self.currency.as_deref());
         if let Some(span @ Span { range, .. }) = period {
             let plan = &span.plan_at(range.start).plan;
             let share = span.share(range);
@@ -159,14 +164,13 @@ impl Credit {
             starts: valid.start,
             expires: Some(valid.end).filter(|end| *end < Time::MAX),
         };
-        let currency = currency.or_else(|| contract.currency_from(self.starts, &self.subscription));
         Balance {
             left: used
                 .get(&grant.id)
                 .map_or_else(|| grant.amount.clone(), |used| &grant.amount - used),
             grant,
             credit: id.to_owned(),
-            currency: currency.map(str::to_owned),
+            currency: self.currency_in(contract).map(str::to_owned),
             scope: self.terms.scope,
         }
     }

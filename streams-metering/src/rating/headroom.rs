@@ -15,6 +15,8 @@ use crate::{Decimal, Meter, Price, Rounding, RoundingMode, Time};
 
 /// A key of `prices` that is no meter's name. The headroom of 0.1.2 lacks it.
 const FOLDED: &str = "";
+/// Another such key. It marks that the price of a peak or a distinct count changes within a period.
+const CHANGED: &str = "\0";
 /// Segments are kept only if fewer events than this could use up the room without them.
 const FEW_EVENTS: i64 = 1_000;
 
@@ -72,7 +74,7 @@ impl Headroom {
 
     /// Notes the prices of these periods, if the spend is limited.
     pub(crate) fn note_prices(&mut self, spans: &[Span<'_>], meters: &[Meter]) {
-        for Span { parts, .. } in spans.iter().filter(|_| self.spend.is_some()) {
+        for span @ Span { parts, .. } in spans.iter().filter(|_| self.spend.is_some()) {
             for (plan, charge) in parts
                 .iter()
                 .flat_map(|(_, plan)| plan.plan.charges.iter().map(move |charge| (plan, charge)))
@@ -84,7 +86,14 @@ impl Headroom {
                 // A fee per event grows even while such a meter's quantity does not.
                 let has_event_fee = matches!(&charge.price, Price::Percentage(it) if it.per_event.is_positive());
                 let is_apart = |meter: &Meter| meter.name() == charge.meter && !meter.aggregation().adds_up();
-                let own = own.filter(|_| !(has_event_fee && meters.iter().any(is_apart)));
+                let gauge = meters.iter().find(|meter| is_apart(meter)).map(Meter::aggregation);
+                let mut own = own.filter(|_| !(has_event_fee && gauge.is_some()));
+                if gauge.is_some() && span.changes_charges(&charge.meter) {
+                    // An event can decide which usage each price sees. Seeing less must not cost more.
+                    let only_grows = matches!(gauge, Some(Aggregation::Max | Aggregation::Distinct));
+                    own = own.filter(|_| only_grows && !matches!(charge.price, Price::Volume(_)));
+                    self.prices.insert(CHANGED.to_owned(), None);
+                }
                 let known = self.prices.entry(charge.meter.clone()).or_insert_with(|| own.clone());
                 *known = known.take().zip(own).map(|(a, b)| (a.0.max(b.0), a.1.max(b.1)));
             }
@@ -134,6 +143,12 @@ impl Headroom {
             _ => {}
         }
         true
+    }
+
+    /// Returns whether a reading's effect has a bound even if it precedes a change of plan. It can make the next price take over
+    /// all earlier usage.
+    pub(crate) fn bounds_delayed(&self, reading: &Reading) -> bool {
+        reading.aggregation.adds_up() || !self.prices.contains_key(CHANGED)
     }
 
     pub(crate) fn has_room(&self) -> bool {

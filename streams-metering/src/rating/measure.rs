@@ -154,6 +154,16 @@ impl<'a> MeasuredLine<'a> {
         last.map(|(_, quantity)| quantity.clone()).unwrap_or_default()
     }
 
+    /// Returns the quantity of only the events in `range` that precede `until`.
+    pub(super) fn during(&self, range: &Range<Time>, until: Time) -> Quantity {
+        let end = range.end.min(until);
+        if self.steps.first().is_none_or(|(first, _)| range.start <= *first) {
+            return self.before(end);
+        }
+        let owned = self.owned_within(&(range.start..end)).collect();
+        MeasuredLine::new(self.key, self.usage, owned).before(end)
+    }
+
     /// Returns what the events in `range` that precede `until` add to a count or a sum.
     pub(super) fn within(&self, range: &Range<Time>, until: Time) -> Quantity {
         let (before, through) = (self.before(range.start.min(until)), self.before(range.end.min(until)));

@@ -117,6 +117,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
         let idle = measure::idle_usage(span, facts.meters);
         let pricing = Pricing {
             span,
+            own_periods: span.own_periods(),
             lines: owners.measure(index, span, facts.usage),
             idle: measure::measure_idle(span, &idle),
             level_tiers: opening.map(|opening| opening.level_tiers).unwrap_or_default(),

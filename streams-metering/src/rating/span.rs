@@ -20,6 +20,15 @@ pub(crate) struct Span<'c> {
     schedules: Vec<(Range<Time>, &'c Schedule)>,
 }
 
+/// The part of a billing period that lies in one period of its plans' own schedule.
+pub(super) struct OwnPeriod {
+    pub(super) range: Range<Time>,
+    /// The period as that schedule has it.
+    pub(super) whole: Range<Time>,
+    /// Since when usage counts. A count continues across a change of schedule if it began within the new schedule's period.
+    pub(super) counts_from: Time,
+}
+
 impl<'c> Span<'c> {
     /// Creates a period that is still empty.
     pub(super) fn new(subscription: &'c str, whole: Range<Time>, start: Time, first_plan: &'c PricePlan) -> Self {
@@ -71,6 +80,51 @@ impl<'c> Span<'c> {
     pub(super) fn schedule_at(&self, time: Time) -> Option<&'c Schedule> {
         let found = self.schedules.iter().find(|(part, _)| part.contains(&time));
         found.map(|(_, schedule)| *schedule)
+    }
+
+    /// Returns the period around `time` that [`schedule_at`](Self::schedule_at) has.
+    pub(super) fn own_period_at(&self, time: Time) -> Option<Range<Time>> {
+        Some(self.schedule_at(time)?.period_of(time))
+    }
+
+    /// Divides it by the periods of its plans' schedules. Returns nothing if they all agree with the first one.
+    pub(super) fn own_periods(&self) -> Vec<OwnPeriod> {
+        let (mut all, mut counts_from) = (Vec::<OwnPeriod>::new(), self.range.start);
+        for (part, _) in self.parts.iter().filter(|_| !self.schedules.is_empty()) {
+            let mut start = part.start;
+            while start < part.end {
+                let whole = self.own_period_at(start).unwrap_or_else(|| self.whole.clone());
+                let range = start..whole.end.min(part.end);
+                if whole.start > counts_from {
+                    counts_from = start;
+                }
+                start = range.end;
+                match all.last_mut().filter(|last| last.whole == whole) {
+                    Some(last) => last.range.end = range.end,
+                    None => all.push(OwnPeriod {
+                        range,
+                        whole,
+                        counts_from,
+                    }),
+                }
+            }
+        }
+        all
+    }
+
+    /// Returns whether a meter's charges or their schedule change within it.
+    pub(super) fn changes_charges(&self, meter: &str) -> bool {
+        let charges = |plan: &'c PricePlan| {
+            let own = plan
+                .plan
+                .charges
+                .iter()
+                .enumerate()
+                .filter(move |(_, charge)| charge.meter == meter);
+            own.map(move |(index, charge)| (charge, plan.pooled.contains(&index)))
+        };
+        let mut later = self.parts.iter().skip(1);
+        !self.schedules.is_empty() || later.any(|(_, plan)| !charges(plan).eq(charges(self.first_plan)))
     }
 
     /// Joins the consecutive parts that are `alike`. Each result has the plan of its last part.

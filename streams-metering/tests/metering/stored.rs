@@ -109,6 +109,27 @@ fn headers_keep_their_names() {
 }
 
 #[test]
+fn import_markers_keep_their_format() {
+    use streams_metering::__private::ImportMarker;
+    let finished = r#"{"metering_import":"finished/1","last_written":"2026-01-01T00:00:00.000Z","cutover":"2026-01-01T00:00:01.000Z"}"#;
+    let mut service = Service::summing();
+    for (json, marker) in [
+        (r#"{"metering_import":"started/1"}"#, Some(ImportMarker::Started)),
+        (finished, Some(ImportMarker::finished(time("01-01")))),
+        (r#"{"metering_import":"finished/2"}"#, None),
+    ] {
+        assert_eq!(ImportMarker::parse(json.as_bytes()), marker);
+        service.write("accounts", time("01-01"), json.as_bytes(), Headers::empty());
+    }
+    let command = with(
+        subscribe("01-01", per_unit("1")),
+        json!({"metering_import": "started/1"}),
+    );
+    service.command("01-01", &command);
+    assert_eq!(service.rejects(), [RejectReason::Invalid]);
+}
+
+#[test]
 fn equal_offsets_of_two_generations_stay_apart() {
     const TOPIC: &str = "billing-metering-by-customer-repartition";
     let metering = Metering::new().meter(Meter::sum("units", "units"));

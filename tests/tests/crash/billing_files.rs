@@ -1,5 +1,8 @@
 //! The tutorial's program on files in any order. Its horizon is 70 days.
 
+#[path = "billing_files/commands.rs"]
+mod commands;
+
 use std::process::{Command, Output};
 
 use serde_json::{Value, json};

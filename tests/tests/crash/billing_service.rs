@@ -1,5 +1,7 @@
 //! The example `saas-billing` as users run it with `--bootstrap`: its API, its pages and its commands.
 
+#[path = "billing_service/answers.rs"]
+mod answers;
 #[path = "billing_service/browser.rs"]
 mod browser;
 #[path = "billing_service/events.rs"]
@@ -12,6 +14,8 @@ mod export;
 mod failover;
 #[path = "billing_service/import.rs"]
 mod import;
+#[path = "billing_service/import_guards.rs"]
+mod import_guards;
 #[path = "billing_service/recovery.rs"]
 mod recovery;
 #[path = "billing_service/writes.rs"]

@@ -2,11 +2,10 @@
 
 import { badge, count, h, table, utc } from "../status/show.js";
 import { groupName } from "./chart.js";
+import { decimal, lineTable, quantity } from "./lines.js";
 
-const NAMES = { fee: "Fee", minimum: "Shortfall below the minimum" };
-
-/** Groups the digits of a decimal without converting it to a float. */
-const decimal = (text) => text.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ","));
+/** The commands of history are loaded before time starts to pass, at time 0. */
+const isDated = (text) => Date.parse(text) > 0;
 export const time = (text) => utc(Date.parse(text));
 
 /** Returns a zone's name, and a function that gives a time there as "2026-01-31 23:00". Browsers do not know every zone. */
@@ -34,13 +33,13 @@ function period(subscriptions, { subscription, start, end }) {
 
 export function state({ subscribed, allowed, as_of }) {
   const status = !subscribed ? badge("no subscription", "critical") : allowed ? badge("within its limits", "good") : badge("limit reached", "warning");
-  return [status, h("span", { class: "quiet" }, `last change ${time(as_of)} UTC`)];
+  return [status, h("span", { class: "quiet" }, isDated(as_of) && `last change ${time(as_of)} UTC`)];
 }
 
 export function summary(allowance, bill, subscriptions) {
   const tile = (title, value, note, bar) => h("div", {}, h("h3", {}, title), h("strong", {}, value), bar, h("small", {}, note));
   const limit = ({ name, meter, used, limit, remaining }) =>
-    tile(`${name} · ${meter ?? "amount"}`, decimal(used), `of ${decimal(limit)}; ${decimal(remaining)} left`, h("progress", { value: Math.max(0, used / limit) }));
+    tile(`${name} · ${meter ?? "amount"}`, quantity(used), [`of ${decimal(limit)}; `, quantity(remaining), " left"], h("progress", { value: Math.max(0, used / limit) }));
   const since = (it) => clockOf(subscriptions, it.subscription, it.start).at(it.start).replace(" 00:00", "");
   return [
     ...bill.periods.map((it) => tile(`${it.plan}, since ${since(it)}`, decimal(it.total), `${it.currency}; ${decimal(it.credits)} paid by credits`)),
@@ -50,13 +49,16 @@ export function summary(allowance, bill, subscriptions) {
   ];
 }
 
-export function lines(rows, currency) {
-  const tiers = (line) => (line.kind === "unpriced" ? badge("unpriced", "warning") : line.items?.map((item) => `${decimal(item.quantity)} × ${item.unit_price}`).join(" + "));
-  return table(rows, "Nothing is due.", [
-    ["Line", (line) => h("span", {}, NAMES[line.kind] ?? line.meter, h("small", {}, groupName(line.group))), "name text"],
-    ["Quantity", (line) => (line.meter ? decimal(line.quantity) : null), "number"],
-    ["Tiers", tiers, "text wide"],
-    [currency, (line) => decimal(line.amount), "number"],
+/** `accounts` and `bills` are maps by name, which can lack a customer. */
+export function customers(names, accounts, bills, empty) {
+  const tones = { active: "good", ending: "warning", scheduled: "info", cancelled: "quiet", no_subscription: "critical" };
+  const status = (it) => it && badge(it.state.replace("_", " "), tones[it.state]);
+  const totals = (periods) => (periods?.length > 0 ? periods.map((it) => h("div", {}, `${decimal(it.total)} ${it.currency}`)) : null);
+  return table(names, empty, [
+    ["Customer", (customer) => h("a", { href: `#${new URLSearchParams({ customer })}` }, customer), "name text"],
+    ["Plan", (name) => accounts.get(name)?.plans.join(", ") || null, "text"],
+    ["State", (name) => status(accounts.get(name))],
+    ["Bill so far", (name) => totals(bills.get(name)), "number wide"],
   ]);
 }
 
@@ -65,7 +67,7 @@ export function periods(bill, subscriptions) {
   const counts = (it) => ["billed", "duplicate", "voided", "rejected"].map((outcome) => `${count(it.counts[outcome])} ${outcome}`).join(", ");
   return bill.periods.flatMap((it) => [
     h("h3", { class: "period" }, `${it.plan}: ${period(subscriptions, it)}`, h("small", {}, `${it.state}; ${counts(it)}`)),
-    lines(it.lines, it.currency),
+    lineTable(it, it.currency, [["Total", it.total]]),
   ]);
 }
 
@@ -78,6 +80,11 @@ function describe(value) {
   return fields.map(([name, it]) => `${name.replaceAll("_", " ")}${typeof it === "object" ? ":" : ""} ${describe(it)}`).join(", ");
 }
 
+function charge({ meter, when, price, pooled, adjust: { discount_percent, minimum, cap } }) {
+  const parts = [describe(price), pooled && "pooled", Number(discount_percent) !== 0 && `discount ${discount_percent} %`, minimum && `minimum ${minimum}`, cap && `cap ${cap}`];
+  return h("small", {}, `${[meter, groupName(when)].join(" ").trim()}: ${parts.filter(Boolean).join("; ")}`);
+}
+
 function terms({ plan, schedule }) {
   if (!plan) return "Cancelled";
   const details = [
@@ -85,7 +92,6 @@ function terms({ plan, schedule }) {
     Number(plan.fee) !== 0 && `fee ${plan.fee}`,
     plan.minimum && `minimum ${plan.minimum}`,
   ];
-  const charge = ({ meter, when, price }) => h("small", {}, `${[meter, groupName(when)].join(" ").trim()}: ${describe(price)}`);
   return h("span", {}, h("b", {}, `${plan.name}, version ${plan.version}`), h("small", {}, details.filter(Boolean).join(", ")), plan.charges.map(charge));
 }
 
@@ -121,7 +127,7 @@ export function statements(issued, subscriptions) {
 export function rejected(rejects) {
   const record = ({ origin }) => origin && h("small", {}, `${origin.topic}-${origin.partition} @ ${origin.offset}`);
   return table(rejects, "No recent rejects name this customer.", [
-    ["Time (UTC)", (reject) => h("span", {}, time(reject.time), h("small", {}, badge(reject.reason.replace("_", " "), "warning")))],
+    ["Time (UTC)", (reject) => h("span", {}, isDated(reject.time) ? time(reject.time) : "in history", h("small", {}, badge(reject.reason.replace("_", " "), "warning")))],
     ["Message", (reject) => h("span", {}, reject.message, record(reject)), "text"],
   ]);
 }

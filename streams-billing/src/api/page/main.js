@@ -3,10 +3,12 @@
 import { byId, h, patch } from "../status/show.js";
 import * as account from "./account.js";
 import { charts } from "./chart.js";
+import { lineTable } from "./lines.js";
 
 const ANSWER_MS = 15000;
 const DAY_MS = 864e5;
 const DAYS = 62;
+const BILLS_AT_ONCE = 5;
 const MAX_USAGE_PAGES = 10;
 /** The status page uses the same key. */
 const TOKEN = "kafka-streams-token";
@@ -50,7 +52,7 @@ async function showCustomer(own) {
   const [bill, allowance, issued, { rejects }] = await Promise.all(["bill", "allowance", "statements", "rejects"].map((route) => get(customer, route)));
   // In a rolling deploy, the customer's instance can have a version without this route, and without levels.
   const { subscriptions } = await get(customer, "subscriptions").catch((error) => (error.status === 404 ? { subscriptions: [] } : Promise.reject(error)));
-  const daily = await usage(customer, bill.as_of, subscriptions);
+  const daily = await usage(customer, Date.parse(bill.as_of) > 0 ? bill.as_of : allowance.at, subscriptions);
   if (own !== shown) return;
   const parts = {
     ...daily,
@@ -74,26 +76,38 @@ function addStatements(own, { statements, next }) {
 }
 
 async function showLines(own, id, page) {
-  const { lines, pages } = await get(own.customer, "lines", { statement: id, page });
+  const { pages, ...found } = await get(own.customer, "lines", { statement: id, page });
   if (own !== shown) return;
+  const { currency, total, credits, due } = own.statements.find((it) => it.id === id);
+  const sums = [[pages > 1 ? "Total of all pages" : "Total", total], ["Paid by credits", credits], ["Due", due]];
   const turn = (to, text) => to >= 1 && to <= pages && h("button", { "data-statement": id, "data-page": to }, text);
   patch(byId("lines"), [
     h("h2", {}, "Lines", h("small", {}, pages > 1 ? `${id}, page ${page} of ${pages}` : id)),
-    h("div", { class: "scroll" }, account.lines(lines, own.statements.find((it) => it.id === id).currency)),
+    h("div", { class: "scroll" }, lineTable(found, currency, sums)),
     h("div", {}, turn(page - 1, "Previous"), turn(page + 1, "Next")),
   ]);
   byId("lines").hidden = false;
   byId("lines").scrollIntoView({ block: "nearest" });
 }
 
+function drawList({ prefix, customers, accounts, bills }) {
+  const empty = prefix ? "No customer starts with that. Names are case-sensitive." : "No customer has a subscription, a grant or an event yet.";
+  patch(byId("customers"), [account.customers(customers, accounts, bills, empty)]);
+}
+
 async function showList(own) {
-  const { customers, next } = await request("customers", { prefix: own.prefix, ...(own.next && { after: own.next }) });
+  const { customers, accounts = {}, next } = await request("customers", { prefix: own.prefix, ...(own.next && { after: own.next }) });
   if (own !== shown) return;
-  Object.assign(own, { customers: [...(own.customers ?? []), ...customers], next });
-  const links = own.customers.map((customer) => h("a", { href: `#${new URLSearchParams({ customer })}` }, customer));
-  const empty = own.prefix ? "No customer starts with that. Names are case-sensitive." : "No customer has sent a command or an event yet.";
-  patch(byId("customers"), links.length > 0 ? links : [h("p", {}, empty)]);
+  Object.assign(own, { customers: [...own.customers, ...customers], accounts: new Map([...own.accounts, ...Object.entries(accounts)]), next });
+  drawList(own);
   [byId("more").hidden, byId("list").hidden] = [!next, false];
+  // Each bill is priced on request, so the list does not wait for them. One that fails stays empty.
+  const load = async (name) => own.bills.set(name, (await get(name, "bill")).periods);
+  while (customers.length > 0) {
+    await Promise.allSettled(customers.splice(0, BILLS_AT_ONCE).map(load));
+    if (own !== shown) return;
+    drawList(own);
+  }
 }
 
 /** Runs a step, and shows its error unless the address has changed. */
@@ -104,7 +118,7 @@ async function attempt(step) {
 
 function show() {
   const [customer, prefix] = [parameter("customer"), parameter("prefix") ?? ""];
-  shown = { customer, prefix };
+  shown = { customer, prefix, customers: [], accounts: new Map(), bills: new Map() };
   byId("customer").value = customer ?? prefix;
   for (const id of ["main", "list", "lines", "error", "login"]) byId(id).hidden = true;
   byId("name").textContent = document.title = customer || "Customers";
@@ -129,8 +143,9 @@ byId("search").addEventListener("submit", (event) => {
   const prefix = byId("customer").value;
   attempt(async () => {
     const { customers } = await request("customers", { prefix, limit: 1 }).catch(() => ({ customers: [prefix] }));
+    // A name that is not in the list can still have rejects.
     const before = location.hash;
-    location.hash = new URLSearchParams(customers[0] === prefix ? { customer: prefix } : { prefix });
+    location.hash = new URLSearchParams(prefix && (customers[0] ?? prefix) === prefix ? { customer: prefix } : { prefix });
     if (location.hash === before) show();
   });
 });

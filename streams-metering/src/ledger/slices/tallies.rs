@@ -235,6 +235,21 @@ impl Slices<'_, '_> {
         Ok(tallies)
     }
 
+    /// Adds the usage of a slice that an earlier release has not divided at the periods of a changed schedule.
+    fn add_by_segment(&mut self, slice: &Slice, contract: &Contract, usage: &mut UsageByLine) -> Fallible {
+        let facts = self.facts_by_time(slice)?;
+        let mut rest = facts.as_slice();
+        while let Some(first) = rest.first() {
+            let (segment, _) = contract.segment(first.time);
+            let (own, later) = rest.split_at(rest.partition_point(|fact| fact.time < segment.end).max(1));
+            for (line, tally) in Tally::all(own, contract.event_bounds(first.time)) {
+                usage.entry(line).or_default().tallies.push((first.time, tally));
+            }
+            rest = later;
+        }
+        Ok(())
+    }
+
     /// Returns the usage in `slices`, which must be all from some time on.
     pub(crate) fn usage(
         &mut self,
@@ -242,8 +257,12 @@ impl Slices<'_, '_> {
         contract: &Contract,
         mut memo: Option<&mut Memo>,
     ) -> Fallible<UsageByLine> {
-        let mut usage = UsageByLine::new();
+        let (mut usage, mixes_schedules) = (UsageByLine::new(), contract.mixes_schedules());
         for slice in slices {
+            if mixes_schedules && !slice.is_indivisible && contract.cuts(&(slice.range.start..slice.times.end)) {
+                self.add_by_segment(slice, contract, &mut usage)?;
+                continue;
+            }
             let is_current = self.current.slice().is_some_and(|current| current.id == slice.id);
             for (line, tally) in self.tallies_with(slice, contract, memo.take_if(|_| is_current))? {
                 usage.entry(line).or_default().tallies.push((slice.range.start, tally));

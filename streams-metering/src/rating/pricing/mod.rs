@@ -1,30 +1,34 @@
 //! Prices a period up to any point in it.
 //!
-//! The rule is that each plan prices the usage of the whole period, and charges the share that belongs to its own time. [`tracks`]
-//! follows each line or pool through the period's plans, [`shares`] applies the rule, and [`refunds`] and [`bounds`] limit the
-//! results.
+//! Each plan charges the share that belongs to its own time. [`tracks`] follows each line or pool through the period's plans,
+//! [`shares`] prices them, and [`refunds`] and [`bounds`] limit the results.
 
+mod blocks;
 mod bounds;
 mod flat_fees;
+mod gauges;
+mod own_periods;
 mod refunds;
 mod runs;
 mod shares;
+mod sums;
 mod tracks;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use self::runs::{Run, charges_of};
+use self::runs::{Run, Seen, charges_of};
 use super::LevelTiers;
 use super::credits::Cost;
 use super::extent::{Extent, Extents};
 use super::measure::{MEAN, MeasuredLine};
 use super::ratio::Ratio;
 use super::segments::{Segment, Segments};
-use super::span::Span;
+use super::span::{OwnPeriod, Span};
+use super::tally::LineKey;
 use crate::account::LineTotal;
 use crate::meter::Aggregation;
-use crate::{Decimal, Line, LineKind, Price, PricePlan, Quantity, Time};
+use crate::{Decimal, Line, LineKind, PricePlan, Quantity, Time};
 
 /// A point in a period.
 #[derive(Clone, Copy)]
@@ -37,6 +41,8 @@ pub(super) struct Cutoff {
 
 pub(super) struct Pricing<'a> {
     pub(super) span: &'a Span<'a>,
+    /// Empty unless the schedule changes.
+    pub(super) own_periods: Vec<OwnPeriod>,
     /// The lines with usage, sorted by meter and group.
     pub(super) lines: Vec<MeasuredLine<'a>>,
     /// A line without usage for the `when` of each charge, sorted likewise.
@@ -48,6 +54,7 @@ pub(super) struct Pricing<'a> {
 #[derive(Clone, Copy)]
 struct Pass<'a> {
     span: &'a Span<'a>,
+    own_periods: &'a [OwnPeriod],
     at: Cutoff,
     level_tiers: LevelTiers,
     /// Whether it gives lines, or only their sum.
@@ -102,7 +109,15 @@ impl Pass<'_> {
         Ratio::new(1, length_ms(&self.span.whole)).times(&area).round(MEAN)
     }
 
-    fn usage(self, line: &MeasuredLine<'_>, run: &Range<Time>) -> RunUsage {
+    /// Returns the usage of each of a run's lines.
+    fn usages(self, run: &Run<'_>) -> Vec<RunUsage> {
+        let lines = run.lines.iter().enumerate();
+        lines
+            .map(|(index, line)| self.usage(line, &run.range, run.seen.get(index)))
+            .collect()
+    }
+
+    fn usage(self, line: &MeasuredLine<'_>, run: &Range<Time>, seen: Option<&Seen>) -> RunUsage {
         let aggregation = line.key.aggregation;
         let own = match aggregation {
             Aggregation::Count | Aggregation::Sum => line.within(run, self.at.until),
@@ -110,7 +125,7 @@ impl Pass<'_> {
                 units: self.level(line, run),
                 ..line.within(run, self.at.until)
             },
-            _ => line.before(self.at.until),
+            _ => seen.map_or_else(|| line.before(self.at.until), |seen| seen.quantity.clone()),
         };
         let is_used = !own.is_empty();
         RunUsage {
@@ -126,7 +141,7 @@ impl Pass<'_> {
         if run.lines.len() == 1 {
             return vec![amount];
         }
-        let quantities = run.lines.iter().map(|line| self.usage(line, &run.range).quantity);
+        let quantities = self.usages(run).into_iter().map(|usage| usage.quantity);
         let weights = Vec::from_iter(quantities.map(|quantity| quantity.max(Decimal::default())));
         amount.allocate(&weights, rounding.places).unwrap_or_else(|_| {
             let zeros = std::iter::repeat(Decimal::default().round(rounding));
@@ -163,7 +178,7 @@ impl Pass<'_> {
 
     fn bill_meter(self, lines: &[MeasuredLine<'_>], idle: &[MeasuredLine<'_>], bill: &mut Bill) {
         let mut tracks = tracks::of(self, lines, idle);
-        tracks.iter_mut().for_each(|track| shares::charge(self, track));
+        shares::charge(self, &mut tracks);
         refunds::limit(self, &mut tracks);
         bounds::apply_caps(self, &mut tracks);
         if self.is_end() {
@@ -182,8 +197,8 @@ impl Pass<'_> {
 
     fn add_lines(self, mut run: Run<'_>, bill: &mut Bill) {
         let (amounts, index) = (self.allocate(&run.amount, &run), run.charge.map(|(index, _)| index));
-        for (measured, amount) in run.lines.iter().zip(amounts) {
-            let (usage, key) = (self.usage(measured, &run.range), measured.key);
+        for ((measured, usage), amount) in run.lines.iter().zip(self.usages(&run)).zip(amounts) {
+            let key = measured.key;
             if !usage.is_used && amount.is_zero() {
                 continue;
             }
@@ -223,6 +238,7 @@ impl Pricing<'_> {
         let (span, level_tiers) = (self.span, self.level_tiers);
         Pass {
             span,
+            own_periods: &self.own_periods,
             at,
             level_tiers,
             is_detailed,
@@ -264,12 +280,13 @@ impl Pricing<'_> {
 
     /// Returns the segments of the meters whose prices have steps, for events in `range`, which ends at the cutoff.
     ///
-    /// A line is left out if its charge changes during the period, or if another subscription takes it for some of `range`.
+    /// A line is left out if its charge or the schedule changes during the period, or if another subscription takes it for some
+    /// of `range`.
     pub(super) fn segments(&self, range: Range<Time>, now: Time) -> BTreeMap<String, Segments> {
         let pass = self.pass(Cutoff { until: range.end, now }, false);
         let has_steps = |(meter, _): &(&String, _)| {
             let mut charges = self.span.plan_at(now).plan.charges.iter();
-            charges.any(|it| it.meter == **meter && !matches!(it.price, Price::PerUnit(_) | Price::Percentage(_)))
+            self.own_periods.is_empty() && charges.any(|it| it.meter == **meter && !it.price.is_linear())
         };
         let is_followed = |line: &&MeasuredLine<'_>| {
             let owned_ms: i64 = line.owned_within(&range).map(|part| length_ms(&part)).sum();
@@ -320,18 +337,38 @@ impl Pricing<'_> {
 
     /// Returns what the lines at the period's end measure.
     pub(super) fn extents(&self) -> Extents {
+        let mut seen = self.seen_ranges();
         let extent = |line: &MeasuredLine<'_>| {
             let (key, period) = (line.key, &self.span.range);
             let runs = charges_of(self.span, key).into_iter();
             let (ranges, period_ms) = match key.aggregation {
                 Aggregation::Count | Aggregation::Sum => (vec![period.clone()], 0),
                 Aggregation::Level => (runs.map(|run| run.range).collect(), length_ms(&self.span.whole)),
-                _ => (runs.map(|_| period.clone()).collect(), 0),
+                _ => (seen.remove(key).unwrap_or_else(|| vec![period.clone()]), 0),
             };
             let lines = ranges.iter().map(|range| line.measurements(range)).collect();
             ((key.meter.clone(), key.group.clone()), Extent { lines, period_ms })
         };
         self.lines.iter().map(extent).collect()
+    }
+
+    /// Returns the times that the prices of each gauge's line see, if the period has several plans.
+    fn seen_ranges(&self) -> BTreeMap<&LineKey, Vec<Range<Time>>> {
+        let (pass, mut ranges) = (self.pass(self.end(), false), BTreeMap::<_, Vec<_>>::new());
+        for (_, lines) in by_meter(&self.lines) {
+            if self.span.parts.len() == 1 || lines.iter().all(|line| line.key.aggregation.adds_up()) {
+                continue;
+            }
+            let mut tracks = tracks::of(pass, lines, &[]);
+            shares::charge(pass, &mut tracks);
+            for run in tracks.iter().flat_map(|track| &track.runs) {
+                for (index, line) in run.keys().enumerate() {
+                    let range = run.seen.get(index).map_or(&self.span.range, |seen| &seen.range);
+                    ranges.entry(line).or_default().push(range.clone());
+                }
+            }
+        }
+        ranges
     }
 
     fn end(&self) -> Cutoff {

@@ -16,18 +16,16 @@ const RATE: Rounding = Rounding::new(RoundingMode::HalfEven, 24);
 /// The part of a track's running total that one run has added.
 #[derive(Clone)]
 pub(super) struct Units {
-    range: Range<Decimal>,
+    pub(super) range: Range<Decimal>,
+    /// The running total from which their price counts.
+    pub(super) origin: Decimal,
     /// The total that selects a volume tier.
-    total: Decimal,
+    pub(super) total: Decimal,
     /// Their cost, where that does not follow from their position.
-    amount: Decimal,
+    pub(super) amount: Decimal,
 }
 
 impl Units {
-    pub(super) fn new(range: Range<Decimal>, total: Decimal, amount: Decimal) -> Self {
-        Units { range, total, amount }
-    }
-
     /// Returns the running total after them.
     pub(super) fn end(&self) -> &Decimal {
         &self.range.end
@@ -45,7 +43,7 @@ impl Units {
                 .unwrap_or_default(),
             Some(Charge { price, .. }) => {
                 let [start, end] = [from, to].map(|units| {
-                    let (quantity, total) = (&Quantity::of(units.clone()), &self.total);
+                    let (quantity, total) = (&Quantity::of(units - &self.origin), &self.total);
                     price.amount_at(Position {
                         quantity,
                         total,
@@ -132,7 +130,12 @@ fn limit_track<'a>(track: &mut Track<'a>, history: &History<'a>) {
                 .sum::<Decimal>()
                 .max(Decimal::default())..top.clone();
         bottom = Some(range.start.clone());
-        let units = Units::new(range, top.clone(), brought.iter().map(|(.., amount)| amount).sum());
+        let units = Units {
+            range,
+            origin: Decimal::default(),
+            total: top.clone(),
+            amount: brought.iter().map(|(.., amount)| amount).sum(),
+        };
         held.push(Held {
             units,
             charge: None,

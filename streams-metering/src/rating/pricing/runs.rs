@@ -12,8 +12,13 @@ use crate::rating::tally::LineKey;
 use crate::{Charge, Decimal, Group, Item, Price, PricePlan, Quantity, Time};
 
 /// A time in which a line, or a pool of lines, has one charge.
+#[derive(Clone)]
 pub(super) struct Run<'a> {
     pub(super) range: Range<Time>,
+    /// For a gauge, the period of its plan's schedule that its price is for.
+    pub(super) period: Range<Time>,
+    /// Earlier usage does not count towards its tiers.
+    pub(super) counts_from: Time,
     /// The last plan of that time.
     pub(super) plan: &'a PricePlan,
     /// The charge with its index in the plan; `None` if the line is unpriced.
@@ -23,15 +28,44 @@ pub(super) struct Run<'a> {
     pub(super) items: Vec<Item>,
     /// For a count or a sum, what it adds to the running total.
     pub(super) units: Option<Units>,
-    /// Its line has yet to be used, and so has reached no tier.
-    pub(super) is_dormant: bool,
+    /// For a gauge, what its price sees of each line. It is empty if that is the whole period.
+    pub(super) seen: Vec<Seen>,
+    /// For a count or a sum, its line reaches no tier before it is used.
+    pub(super) waits_for_usage: bool,
+    /// For a gauge or a level, its price has ended before its line's first use.
+    pub(super) is_unused: bool,
+    /// How much of that time another line pays the charge's flat fee for.
+    pub(super) waived_ms: i64,
     /// Another line or pool has paid the flat fee of the first tier for it.
     pub(super) is_first_tier_paid: bool,
     /// Its line is the idle one of a charge that is not pooled.
     pub(super) is_vacant: bool,
 }
 
+/// A line's quantity over some time.
+#[derive(Clone)]
+pub(super) struct Seen {
+    pub(super) range: Range<Time>,
+    pub(super) quantity: Quantity,
+}
+
 impl<'a> Run<'a> {
+    pub(super) fn aggregation(&self) -> Aggregation {
+        self.keys().next().map_or(Aggregation::Sum, |line| line.aggregation)
+    }
+
+    pub(super) fn is_linear(&self) -> bool {
+        self.price().is_some_and(Price::is_linear)
+    }
+
+    /// Returns whether its count has an event before `end`.
+    pub(super) fn has_events(&self, pass: Pass<'_>, end: Time) -> bool {
+        let range = self.counts_from..end;
+        self.lines
+            .iter()
+            .any(|line| line.within(&range, pass.at.until).events != 0)
+    }
+
     pub(super) fn price(&self) -> Option<&'a Price> {
         self.charge.map(|(_, charge)| &charge.price)
     }
@@ -84,13 +118,18 @@ fn stretches_of<'a>(span: &'a Span<'a>, line: &LineKey, flag: impl Fn(Time) -> b
     });
     let run = |(range, plan): (Range<Time>, &'a PricePlan)| Run {
         range,
+        period: span.whole.clone(),
+        counts_from: span.range.start,
         plan,
         charge: plan.plan.charge(&line.meter, &line.group),
         lines: Vec::new(),
         amount: Decimal::default(),
         items: Vec::new(),
         units: None,
-        is_dormant: false,
+        seen: Vec::new(),
+        waits_for_usage: false,
+        is_unused: false,
+        waived_ms: 0,
         is_first_tier_paid: false,
         is_vacant: false,
     };
@@ -98,7 +137,7 @@ fn stretches_of<'a>(span: &'a Span<'a>, line: &LineKey, flag: impl Fn(Time) -> b
 }
 
 /// Returns whether a line has usage that a run which ends at `end` must price.
-fn is_present(pass: Pass<'_>, line: &MeasuredLine<'_>, end: Time) -> bool {
+pub(super) fn is_present(pass: Pass<'_>, line: &MeasuredLine<'_>, end: Time) -> bool {
     let so_far = pass.span.range.start..end;
     let has_events = |until: Time| !line.before(until.min(pass.at.until)).is_empty();
     match line.key.aggregation {
@@ -172,7 +211,7 @@ pub(super) fn of<'a>(
         // A line does not count as having been in a pool, or out of one, before its first use.
         retain_stretches(&mut own, |a, b| (a.when(), a.pool()) == (b.when(), b.pool()), is_due);
         for mut run in own {
-            run.is_dormant = run.pool().is_none() && !is_due(&run);
+            run.waits_for_usage = run.pool().is_none() && firsts.get(&run.when()) != Some(&line.key);
             used.insert((run.when(), run.range.start, run.range.end));
             runs.entry(key(&run, line.key)).or_insert(run).lines.push(line);
         }

@@ -1,14 +1,11 @@
-//! What each run of a track charges before caps and minimums: its own plan's price of the period's usage, as far as that belongs to
-//! its own time.
+//! What each run charges before caps and minimums: the share of its own plan's price that belongs to its own time.
 
-use std::mem::discriminant;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::flat_fees::Reached;
-use super::refunds::Units;
-use super::runs::Run;
+use super::runs::{Run, is_present};
 use super::tracks::Track;
-use super::{Pass, length_ms};
+use super::{Pass, gauges, length_ms, own_periods, sums};
 use crate::meter::Aggregation;
 use crate::price::Position;
 use crate::rating::LevelTiers;
@@ -16,13 +13,49 @@ use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
 use crate::{Decimal, Item, Price, Quantity, Time};
 
-/// Sets the amounts and items of a track's runs, and removes those that charge nothing yet.
-pub(super) fn charge(pass: Pass<'_>, track: &mut Track<'_>) {
-    let first = track.runs.first().and_then(|run| run.lines.first());
-    match first.map(|line| line.key.aggregation) {
-        Some(Aggregation::Count | Aggregation::Sum) => by_units(pass, track),
-        Some(Aggregation::Level) => by_level(pass, &mut track.runs),
-        _ => by_time(pass, &mut track.runs),
+/// Sets the amounts and items of a meter's runs, and removes those that charge nothing yet.
+pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
+    own_periods::divide(pass, tracks);
+    // During a rollout, an instance can lack a meter, and then takes its idle line for a sum.
+    let kind = |track: &Track<'_>| track.runs.first().map(Run::aggregation);
+    for tracks in tracks.chunk_by_mut(|a, b| kind(a) == kind(b)) {
+        match tracks.first().and_then(kind) {
+            Some(Aggregation::Count | Aggregation::Sum) => sums::charge(pass, tracks),
+            Some(Aggregation::Level) => {
+                tracks.iter_mut().for_each(|track| by_level(pass, &mut track.runs));
+                waive_unused(pass, tracks);
+            }
+            _ => {
+                if pass.span.parts.len() > 1 {
+                    gauges::measure(pass, tracks);
+                    waive_unused(pass, tracks);
+                }
+                tracks.iter_mut().for_each(|track| by_time(pass, &mut track.runs));
+            }
+        }
+    }
+}
+
+/// A price that has ended before a line's first use charges that line nothing, unless the charge has no other line for its flat fee.
+fn waive_unused(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
+    if pass.span.parts.len() == 1 {
+        return;
+    }
+    let has_fee = |price: &Price| !price.unchecked_amount(&Quantity::default()).is_zero();
+    let mut runs = Vec::from_iter(tracks.iter_mut().flat_map(|track| &mut track.runs));
+    runs.retain(|run| run.price().is_some_and(has_fee));
+    runs.sort_by_key(|run| (run.is_unused, run.keys().next()));
+    let mut paid = BTreeSet::new();
+    for run in runs {
+        for (part, _) in &pass.span.parts {
+            let shared = part.start.max(run.range.start)..part.end.min(run.range.end);
+            if !shared.is_empty() && !paid.insert((run.when(), shared.start)) && run.is_unused {
+                run.waived_ms += length_ms(&shared);
+            }
+        }
+        if run.waived_ms == length_ms(&run.range) {
+            (run.amount, run.items) = (Decimal::default().round(run.plan.plan.rounding), Vec::new());
+        }
     }
 }
 
@@ -33,25 +66,46 @@ impl Run<'_> {
             .collect()
     }
 
-    fn within(&self, until: Time) -> Quantity {
+    pub(super) fn during(&self, range: &Range<Time>, until: Time) -> Quantity {
+        Vec::from_iter(self.lines.iter().map(|line| line.during(range, until)))
+            .iter()
+            .collect()
+    }
+
+    /// Returns the quantity of a gauge that its price sees.
+    pub(super) fn gauge(&self, pass: Pass<'_>) -> Quantity {
+        if self.seen.is_empty() {
+            return self.before(pass.at.until);
+        }
+        self.seen.iter().map(|seen| &seen.quantity).collect()
+    }
+
+    pub(super) fn within(&self, until: Time) -> Quantity {
         let quantities = self.lines.iter().map(|line| line.within(&self.range, until));
         Vec::from_iter(quantities).iter().collect()
     }
 
-    fn discount(&self) -> Option<&Decimal> {
+    /// Returns the part of a price that its discount leaves.
+    pub(super) fn rate(&self) -> Decimal {
+        self.charge
+            .map(|(_, charge)| charge.adjust.discounted(&1.into()))
+            .unwrap_or_default()
+    }
+
+    pub(super) fn discount(&self) -> Option<&Decimal> {
         self.charge.map(|(_, charge)| &charge.adjust.discount_percent)
     }
 
     /// Charges the growth of a price. Both ends are rounded, so that consecutive runs add up to one rounded price.
-    fn charge_between(&mut self, start: &Ratio, end: &Ratio) {
-        if let Some((_, charge)) = self.charge {
-            let rate = charge.adjust.discounted(&1.into());
+    pub(super) fn charge_between(&mut self, start: &Ratio, end: &Ratio) {
+        if self.charge.is_some() {
+            let rate = self.rate();
             let [start, end] = [start, end].map(|price| price.times(&rate).round(self.plan.plan.rounding));
             self.amount = &end - &start;
         }
     }
 
-    fn set_items(&mut self, mut items: Vec<Item>, share: &Ratio) {
+    pub(super) fn set_items(&mut self, mut items: Vec<Item>, share: &Ratio) {
         for item in &mut items {
             if !share.is_one() {
                 item.quantity = share.times(&item.quantity).round(MEAN);
@@ -76,69 +130,30 @@ fn charge_parts<'r, 'a: 'r>(parts: impl Iterator<Item = (&'r mut Run<'a>, Ratio)
     }
 }
 
-/// For a count or a sum, a run's share is its own units, and the flat fees of the tiers that it reaches first.
-fn by_units(pass: Pass<'_>, track: &mut Track<'_>) {
-    track.runs.retain(|run| pass.at.has_reached(run.range.start));
-    let Some(mut running) = track.runs.first().map(|run| run.before(run.range.start)) else {
-        return;
-    };
-    let mut steps = Vec::from_iter(track.runs.iter_mut().map(|run| {
-        let through = Quantity::from_iter([&running, &run.within(pass.at.until)]);
-        (run, std::mem::replace(&mut running, through.clone()), through)
-    }));
-    let mut reached = Reached::default();
-    for steps in steps.chunk_by_mut(|(a, ..), (b, ..)| a.price().map(discriminant) == b.price().map(discriminant)) {
-        let total = &steps
-            .last()
-            .map(|(.., through)| through.units.clone())
-            .unwrap_or_default();
-        for (run, before, through) in steps {
-            let (range, total_units) = (before.units.clone()..through.units.clone(), total.clone());
-            run.units = Some(Units::new(range, total_units, &through.event_fees - &before.event_fees));
-            let Some(price) = run.price() else { continue };
-            reached.change(price, &before.units, run.is_first_tier_paid);
-            let paid = reached.flags.clone();
-            if !run.is_dormant {
-                // Without units of its own, it reaches only the first tier.
-                let zero = Decimal::default();
-                reached.reach(
-                    if through.units > before.units {
-                        &through.units
-                    } else {
-                        &zero
-                    },
-                    total,
-                );
-            }
-            let [start, end] = [(&*before, &paid), (&*through, &reached.flags)].map(|(quantity, due)| Position {
-                quantity,
-                total,
-                flat_fees: Some(due),
-            });
-            run.charge_between(&price.amount_at(start).into(), &price.amount_at(end).into());
-            if pass.is_detailed {
-                run.set_items(price.items(Some(start), end), &Ratio::new(1, 1));
-            }
-        }
-    }
-}
-
-/// A quantity such as a maximum belongs to the period as a whole, so a run's share is that of its time.
+/// A gauge's price is for a whole period, so a run's share is that of its time.
 fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
     // The share of a later run is due at once if it only continues the price.
-    let stretches =
-        runs.chunk_by(|a, b| (a.price(), a.discount(), a.range.end) == (b.price(), b.discount(), b.range.start));
+    let stretches = runs.chunk_by(|a, b| {
+        (a.price(), a.discount(), &a.period, a.range.end) == (b.price(), b.discount(), &b.period, b.range.start)
+    });
     let started = stretches.take_while(|runs| runs.iter().any(|run| pass.at.has_reached(run.range.start)));
     runs.truncate(started.map(<[_]>::len).sum());
     let mut priced = Vec::from_iter(runs.iter_mut().filter_map(|run| {
-        let (price, quantity) = (run.price()?, run.before(pass.at.until));
-        let share = Ratio::new(length_ms(&run.range), length_ms(&pass.span.range));
-        if pass.is_detailed {
+        gauges::prefer_whole_period(pass, run);
+        let (price, quantity) = (run.price()?, run.gauge(pass));
+        // A billing period that is cut short does not lower the price.
+        let period = if run.period == pass.span.whole {
+            &pass.span.range
+        } else {
+            &run.period
+        };
+        let share = Ratio::new(length_ms(&run.range) - run.waived_ms, length_ms(period));
+        if pass.is_detailed && share.is_positive() {
             run.set_items(price.items(None, Position::end(&quantity)), &share);
         }
         Some((run, price.unchecked_amount(&quantity), share))
     }));
-    for same in priced.chunk_by_mut(|(_, a, _), (_, b, _)| a == b) {
+    for same in priced.chunk_by_mut(|(first, a, _), (second, b, _)| a == b && first.period == second.period) {
         charge_parts(
             same.iter_mut()
                 .map(|(run, price, share)| (&mut **run, share.times(price))),
@@ -225,6 +240,10 @@ fn by_level(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
         pass.level_tiers == LevelTiers::Mean && schedule(first) == schedule(second) && agree(a, b)
     }) {
         share_level(pass, same);
+        let end = same.last().map_or(pass.span.range.end, |(.., run)| run.range.end);
+        for (.., run) in same {
+            run.is_unused = end < pass.span.range.end && !run.lines.iter().any(|line| is_present(pass, line, end));
+        }
     }
 }
 

@@ -233,6 +233,17 @@ impl History {
         }
     }
 
+    /// Makes the units of each first tier free.
+    pub(super) fn include_first_tiers(&mut self) {
+        let timelines = self.customers.iter_mut().flat_map(|it| &mut it.subscriptions);
+        for terms in timelines.flat_map(|timeline| timeline.values_mut().flatten()) {
+            let price = &mut terms.plan.charge.price;
+            if [Model::Graduated, Model::Volume, Model::GraduatedBlocks].contains(&price.model) {
+                price.units[0] = 0;
+            }
+        }
+    }
+
     /// Returns the records in an order of arrival. Events are up to three weeks late, and commands a month early or late.
     pub(super) fn inputs(&self, random: &mut Rng) -> Vec<Input> {
         let (mut inputs, lateness_ms) = (Vec::new(), random.choice([1, DAY_MS, DAY_MS]).unwrap());

@@ -1,7 +1,9 @@
 //! Compares random histories, each in several orders of arrival, with a batch computation and the rules for changes.
 //! `METERING_HISTORIES=FROM..TO` chooses other seeds.
 
+mod gauges;
 mod history;
+mod metered;
 mod oracle;
 mod prices;
 mod rules;
@@ -130,7 +132,11 @@ fn compare(history: &History, statements: &[Statement]) {
 fn check(seed: u64) -> [usize; 3] {
     let (mut corrections, mut credited, mut explained) = (0, 0, 0);
     let random = &mut Rng::with_seed(seed);
-    let (history, mut first) = (History::random(random), None);
+    let (mut history, mut first) = (History::random(random), None);
+    if seed % 4 == 3 {
+        history.include_first_tiers();
+    }
+    crate::fairness::check(seed);
     for order in [
         ProcessingOrder::LogTime,
         ProcessingOrder::LogTime,
@@ -138,7 +144,16 @@ fn check(seed: u64) -> [usize; 3] {
     ] {
         let mut service = run(&history, order, random, &mut explained);
         let mut rejects = service.read::<Reject>("rejects");
-        rejects.retain(|reject| reject.reason != RejectReason::NoSubscription);
+        // Commands arrive in any order, and grants have any times.
+        let notices = [
+            "this plan applies only until",
+            "already ends the subscription",
+            "cannot pay anything",
+        ];
+        rejects.retain(|reject| match reject.reason {
+            RejectReason::Adjusted => !notices.iter().any(|text| reject.message.contains(text)),
+            reason => reason != RejectReason::NoSubscription,
+        });
         assert_eq!((rejects, service.read::<Conflict>("conflicts")), (vec![], vec![]));
 
         let (statements, mut ids) = (service.statements(), BTreeSet::new());

@@ -6,7 +6,8 @@ use std::ops::Range;
 use jiff::civil::DateTime;
 use jiff::{Span, tz::TimeZone};
 
-use super::prices::{Charge, Held, Model, Run, capped, level_shares, money, sum_shares};
+use super::metered::Metered;
+use super::prices::{Charge, Model, Run, money};
 
 pub(super) const METERS: [&str; 8] = ["count", "sum", "min", "max", "mean", "latest", "distinct", "level"];
 /// The meters whose charges can be pooled.
@@ -68,8 +69,8 @@ pub(super) struct Customer {
 }
 
 pub(super) struct Part<'a> {
-    start: i64,
-    end: i64,
+    pub(super) start: i64,
+    pub(super) end: i64,
     pub(super) plan: Plan,
     schedule: &'a Terms,
 }
@@ -112,8 +113,39 @@ impl Plan {
 }
 
 impl Period<'_> {
+    /// Returns the period as its first schedule has it.
+    pub(super) fn whole(&self) -> (i64, i64) {
+        self.parts[0].schedule.period_of(self.start)
+    }
+
+    /// Divides a run where the period of its plan's own schedule changes.
+    pub(super) fn by_own_period(&self, run: &Run) -> Vec<Run> {
+        let (mut pieces, mut time, mut counts_from) = (Vec::<Run>::new(), self.start, self.start);
+        while time < run.end {
+            let part = self.parts.iter().find(|part| time < part.end).unwrap();
+            let own_period = part.schedule.period_of(time);
+            let end = own_period.1.min(part.end);
+            if counts_from < own_period.0 {
+                counts_from = time;
+            }
+            match pieces.last_mut() {
+                _ if time < run.start => {}
+                Some(last) if last.own_period == own_period => last.end = end,
+                _ => pieces.push(Run {
+                    start: time,
+                    end,
+                    own_period,
+                    counts_from,
+                    ..run.clone()
+                }),
+            }
+            time = end;
+        }
+        pieces
+    }
+
     /// Returns how many periods of the parts' own schedules lie between two times.
-    fn periods(&self, from: i64, until: i64) -> f64 {
+    pub(super) fn periods(&self, from: i64, until: i64) -> f64 {
         let mut periods = 0.0;
         for part in &self.parts {
             let (mut time, until) = (from.max(part.start), until.min(part.end));
@@ -127,8 +159,8 @@ impl Period<'_> {
     }
 
     /// Returns the runs in which `select` gives one charge and one set of groups.
-    fn runs(&self, meter: &str, select: impl Fn(&Part<'_>) -> Option<(Charge, Vec<u8>)>) -> Vec<Run> {
-        let (mut runs, whole) = (Vec::<Run>::new(), self.parts[0].schedule.period_of(self.start));
+    pub(super) fn runs(&self, meter: &str, select: impl Fn(&Part<'_>) -> Option<(Charge, Vec<u8>)>) -> Vec<Run> {
+        let (mut runs, whole) = (Vec::<Run>::new(), self.whole());
         for part @ &Part { start, end, .. } in &self.parts {
             let Some((charge, groups)) = select(part) else {
                 continue;
@@ -148,6 +180,9 @@ impl Period<'_> {
                     charge,
                     is_special,
                     is_first_tier_paid: false,
+                    waits_for_usage: false,
+                    own_period: whole,
+                    counts_from: self.start,
                     groups,
                     schedule,
                 }),
@@ -216,7 +251,7 @@ impl Customer {
         periods
     }
 
-    fn has_add_on(&self, time_ms: i64) -> bool {
+    pub(super) fn has_add_on(&self, time_ms: i64) -> bool {
         let last = self.subscriptions[1].range(..=time_ms).next_back();
         last.is_some_and(|(_, terms)| terms.is_some())
     }
@@ -339,165 +374,5 @@ impl Customer {
             ((period.start, period.subscription), [total, credits.sum()])
         });
         bills.collect()
-    }
-}
-
-/// One meter in a period, before a time.
-struct Metered<'a> {
-    customer: &'a Customer,
-    period: &'a Period<'a>,
-    meter: &'a str,
-    until: i64,
-}
-
-impl Metered<'_> {
-    /// Returns the times and values of the events that some groups have in this subscription.
-    fn events(&self, groups: &[u8], from: i64, until: i64) -> Vec<(i64, i64)> {
-        let is_own = |time| self.meter != "sum" || self.customer.has_add_on(time) == (self.period.subscription == 1);
-        let events = self
-            .customer
-            .events
-            .iter()
-            .filter(|it| groups.contains(&it.group) && is_own(it.time_ms));
-        let events = events.filter(|it| (from..until.min(self.until)).contains(&it.time_ms));
-        Vec::from_iter(events.map(|it| (it.time_ms, if self.meter == "count" { 1 } else { it.value })))
-    }
-
-    fn area(&self, groups: &[u8], from: i64, until: i64) -> i64 {
-        let changes = self.events(groups, 0, until).into_iter();
-        changes
-            .map(|(time, by)| by * (until.min(self.until) - time.max(from)))
-            .sum()
-    }
-
-    fn has_usage(&self, group: u8, until: i64) -> bool {
-        let has_events = |until| !self.events(&[group], self.period.start, until).is_empty();
-        match self.meter {
-            "count" | "sum" => has_events(until),
-            "level" => has_events(until) || self.area(&[group], self.period.start, until) != 0,
-            _ => has_events(self.period.end),
-        }
-    }
-
-    fn cost(&self) -> f64 {
-        let (period, meter) = (self.period, self.meter);
-        let is_pooled = period.parts[0].plan.is_pooled && POOLED.contains(&meter);
-        let general = |plan: &Plan, groups| Some((plan.charge_of(meter), groups)).filter(|_| !is_pooled);
-        let first = period.runs(meter, |Part { plan, .. }| {
-            plan.special.map(|it| (it, vec![0])).or(general(plan, vec![0]))
-        });
-        // A line exists under a charge if it has usage by the time that it leaves that charge.
-        let stretches = first.chunk_by(|a, b| (a.is_special, a.end) == (b.is_special, b.start));
-        let exists = stretches.flat_map(|runs| vec![self.has_usage(0, runs[runs.len() - 1].end); runs.len()]);
-        let exists = Vec::from_iter(exists);
-        let has_idle_special = first.iter().zip(&exists).any(|(run, exists)| run.is_special && !exists);
-        let first = first
-            .into_iter()
-            .zip(exists)
-            .filter(|(run, exists)| *exists || run.is_special);
-        let mut first = Vec::from_iter(first.map(|(run, _)| run));
-        let shared = Vec::from_iter(first.iter().filter(|run| !run.is_special));
-
-        // Where a charge has no line, it has one that is idle. That is like the group 1 without usage.
-        let is_idle = !is_pooled && !self.has_usage(1, period.end);
-        let mut second = period.runs(meter, |part| {
-            let groups = Vec::from_iter(u8::from(!is_pooled || part.plan.special.is_some())..2);
-            let has_line = shared.iter().any(|run| (run.start..run.end).contains(&part.start));
-            (!(is_idle && has_line)).then_some((part.plan.charge_of(meter), groups))
-        });
-
-        // A charge's first line reaches its first tier at once, and the other one when it is used.
-        let rank = |group, runs: &[&Run]| {
-            let own = runs.chunk_by(|a, b| a.end == b.start).next()?;
-            let fees = own.chunk_by(|a, b| a.charge.price.of(0.0, 0) == b.charge.price.of(0.0, 0));
-            let unused = fees.take_while(|runs| !self.has_usage(group, runs[runs.len() - 1].end));
-            Some((own[0].start, unused.count(), group))
-        };
-        let ranks = [rank(0, &shared), rank(1, &Vec::from_iter(&second)).filter(|_| !is_idle)];
-        let leader = ranks.into_iter().flatten().min().map(|(.., group)| group);
-        let joined = shared
-            .first()
-            .map(|run| run.start)
-            .filter(|_| is_idle && !second.is_empty());
-        if let Some(joined) = joined {
-            let has_paid = second.iter().any(|run| run.start < joined && run.has_tiers());
-            first
-                .iter_mut()
-                .for_each(|run| run.is_first_tier_paid = has_paid && run.start >= joined);
-            second
-                .iter_mut()
-                .for_each(|run| run.is_first_tier_paid = run.start >= joined);
-        }
-
-        // What has one minimum: each line, unless a charge is idle for part of the time.
-        let mut sums = BTreeMap::<_, (f64, Option<f64>)>::new();
-        for (group, runs) in [(0, first), (1, second)] {
-            let unused = runs.iter().take_while(|run| !self.has_usage(group, run.end)).count();
-            let leads = is_pooled || leader.is_none_or(|leader| leader == group) || (group == 1 && is_idle);
-            for (run, amount) in runs.iter().zip(self.track(&runs, if leads { 0 } else { unused })) {
-                let is_apart = run.is_special && (has_idle_special || joined.is_some());
-                let (sum, least) = sums.entry((group == 1 && joined.is_none(), is_apart)).or_default();
-                *sum += amount;
-                if let Some(minimum) = run.charge.minimum.filter(|_| self.until == period.end) {
-                    *least.get_or_insert(0.0) += money(minimum) * period.periods(run.start, run.end);
-                }
-            }
-        }
-        sums.into_values()
-            .map(|(sum, least)| sum.max(least.unwrap_or(f64::MIN)))
-            .sum()
-    }
-
-    /// Returns what the runs of a line or a pool cost, as far as they have started.
-    fn track(&self, runs: &[Run], unused: usize) -> Vec<f64> {
-        let (period, is_gauge) = (self.period, !["count", "sum", "level"].contains(&self.meter));
-        let continues = |a: &Run, b: &Run| {
-            is_gauge
-                && (a.end, a.charge.price, a.charge.discount_percent)
-                    == (b.start, b.charge.price, b.charge.discount_percent)
-        };
-        let runs = &runs[..runs
-            .chunk_by(continues)
-            .filter(|runs| runs[0].start < self.until)
-            .flatten()
-            .count()];
-        let values =
-            |run: &Run| Vec::from_iter(self.events(&run.groups, run.start, run.end).into_iter().map(|it| it.1));
-        let held = |run: &Run| Held {
-            area: self.area(&run.groups, run.start, run.end),
-            length_ms: run.end.min(self.until) - run.start,
-            events: values(run).len(),
-            periods: period.periods(run.start, run.end.min(self.until)),
-        };
-        let by_time = |run: &Run| {
-            let quantity = run.groups.iter().map(|group| self.gauge(*group)).sum();
-            let price = run
-                .charge
-                .price
-                .of(quantity, self.events(&run.groups, period.start, period.end).len());
-            (
-                run.charge.rate() * price * (run.end - run.start) as f64 / (period.end - period.start) as f64,
-                true,
-            )
-        };
-        let shares = match self.meter {
-            "count" | "sum" => sum_shares(runs, &Vec::from_iter(runs.iter().map(values)), unused),
-            "level" => level_shares(runs, &Vec::from_iter(runs.iter().map(held))),
-            _ => runs.iter().map(by_time).collect(),
-        };
-        capped(runs, shares)
-    }
-
-    fn gauge(&self, group: u8) -> f64 {
-        let events = self.events(&[group], self.period.start, self.period.end);
-        let values = events.iter().map(|(_, value)| *value);
-        let quantity = match self.meter {
-            "min" => values.min(),
-            "max" => values.max(),
-            "latest" => events.iter().max().map(|(_, value)| *value),
-            "distinct" => Some(BTreeSet::from_iter(values).len() as i64),
-            _ => return values.sum::<i64>() as f64 / events.len().max(1) as f64,
-        };
-        quantity.unwrap_or(0) as f64
     }
 }

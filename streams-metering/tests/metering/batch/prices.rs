@@ -39,12 +39,18 @@ pub(super) enum Model {
 }
 
 /// A time in which a line or pool has one charge.
+#[derive(Clone)]
 pub(super) struct Run {
     pub(super) start: i64,
     pub(super) end: i64,
     pub(super) charge: Charge,
     pub(super) is_special: bool,
     pub(super) is_first_tier_paid: bool,
+    /// It reaches no tier before its first event.
+    pub(super) waits_for_usage: bool,
+    /// The period of its plan's schedule.
+    pub(super) own_period: (i64, i64),
+    pub(super) counts_from: i64,
     /// The groups in it.
     pub(super) groups: Vec<u8>,
     /// For a level, its schedule if that has other periods than the first one.
@@ -56,6 +62,26 @@ pub(super) fn money(thousandths: i64) -> f64 {
 }
 
 impl Price {
+    pub(super) fn is_linear(&self) -> bool {
+        [Model::PerUnit, Model::Percentage, Model::BoundedPercentage].contains(&self.model)
+    }
+
+    pub(super) fn has_blocks(&self) -> bool {
+        [Model::Package, Model::GraduatedBlocks, Model::VolumeBlocks].contains(&self.model)
+    }
+
+    /// Returns the size of the block that the unit `nth` is in, and how many units follow in it, unless it is free.
+    fn block(&self, nth: i64, total: f64) -> Option<(i64, i64)> {
+        let (first, size, price) = match self.model {
+            Model::Package => (1, self.limit, self.units[0]),
+            Model::GraduatedBlocks if nth > 2 * self.limit => (2 * self.limit, 3, self.units[1]),
+            Model::VolumeBlocks if total > 2.0 * self.limit as f64 => (0, 3, self.units[1]),
+            Model::GraduatedBlocks | Model::VolumeBlocks => (0, 2, self.units[0]),
+            _ => return None,
+        };
+        (nth > first && price > 0).then_some((size, (first - nth).rem_euclid(size)))
+    }
+
     fn tier(&self, quantity: f64) -> usize {
         usize::from(quantity > self.limit as f64)
     }
@@ -117,19 +143,39 @@ impl Charge {
 /// What a run charges before its cap, and whether the usage so far is negative.
 pub(super) type Share = (f64, bool);
 
-/// Prices a count or a sum, given the values of each run's events. No tier is reached before the run `first`.
-pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec<Share> {
+/// Prices a count or a sum, given the values that a run's groups have between two times.
+pub(super) fn sum_shares(runs: &[Run], between: impl Fn(&Run, i64, i64) -> Vec<i64>) -> Vec<Share> {
+    let values = Vec::from_iter(runs.iter().map(|run| between(run, run.start, run.end)));
+    // The running totals from which the tiers and the blocks count, and the block that was charged last.
+    let (mut zero, mut origin, mut paid) = (0, 0, None);
     let total_through = |run: usize| values[..=run].iter().flatten().sum::<i64>();
     // The charged and the credited units by their positions, each with its charge and its cost.
     let mut open: [BTreeMap<i64, (Charge, f64)>; 2] = Default::default();
     let (mut is_entered, mut has_volume_fee, mut shares) = ([false; 2], false, Vec::new());
-    for (number, Run { charge, .. }) in runs.iter().enumerate() {
+    for (number, run @ Run { charge, .. }) in runs.iter().enumerate() {
         let (price, through) = (charge.price, total_through(number));
         let before = through - values[number].iter().sum::<i64>();
+        let previous = runs[..number].last().filter(|it| it.counts_from == run.counts_from);
+        if previous.is_none() {
+            zero = before - between(run, run.counts_from, run.start).iter().sum::<i64>();
+            (is_entered, has_volume_fee, paid) = ([false, before - zero > price.limit], false, None);
+        }
         let alike = runs[number..]
             .iter()
-            .take_while(|run| run.charge.price.model == price.model);
-        let total = total_through(number + alike.count() - 1) as f64;
+            .take_while(|it| it.charge.price.model == price.model && it.counts_from == run.counts_from);
+        let total = (total_through(number + alike.count() - 1) - zero) as f64;
+        if previous.is_none_or(|it| it.charge.price != price) {
+            origin = zero
+                + match (price.block(before - zero, total), paid) {
+                    (Some((size, left)), Some((paid_size, paid_left @ 1..))) if size == paid_size => paid_left - left,
+                    (Some((size, left)), _) => (size - left) % size,
+                    (None, _) => 0,
+                };
+        }
+        if through != before {
+            paid = price.block(through - origin, total);
+        }
+        let up_to = |nth: i64| price.of_units((nth - origin) as f64, total);
         let mut fees: f64 = values[number].iter().map(|value| price.of_event(*value)).sum();
         let is_bounded = price.model == Model::BoundedPercentage;
         let mean_fee = if is_bounded {
@@ -137,8 +183,8 @@ pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec
         } else {
             0.0
         };
-        let unit = |nth: i64| mean_fee + price.of_units(nth as f64, total) - price.of_units((nth - 1) as f64, total);
-        let mut amount = charge.rate() * (price.of_units(through as f64, total) - price.of_units(before as f64, total));
+        let unit = |nth: i64| mean_fee + up_to(nth) - up_to(nth - 1);
+        let mut amount = charge.rate() * (up_to(through) - up_to(before));
 
         // Units that cancel earlier ones at least undo their cost.
         let (sign, units) = if through < before {
@@ -164,19 +210,19 @@ pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec
 
         let (reached, last) = (
             if through > before {
-                price.tier(through as f64)
+                price.tier((through - zero) as f64)
             } else {
                 0
             },
             price.tier(total),
         );
-        if before > 0 && runs[number].has_tiers() && !runs[number - 1].has_tiers() {
-            is_entered[..=price.tier(before as f64)].fill(true);
+        if before > zero && run.has_tiers() && previous.is_some_and(|it| !it.has_tiers()) {
+            is_entered[..=price.tier((before - zero) as f64)].fill(true);
         }
         is_entered[0] |= runs[number].is_first_tier_paid;
         has_volume_fee &= price.model == Model::Volume;
         let entered = match price.model {
-            _ if number < first || has_volume_fee => 0,
+            _ if (run.waits_for_usage && between(run, run.counts_from, run.end).is_empty()) || has_volume_fee => 0,
             Model::Graduated => reached.min(last) + 1,
             Model::Volume if reached >= last => last + 1,
             _ => 0,
@@ -219,7 +265,8 @@ impl Held {
     }
 }
 
-pub(super) fn level_shares(runs: &[Run], held: &[Held]) -> Vec<Share> {
+/// Returns the runs that share one mean.
+pub(super) fn level_stretches<'r>(runs: &'r [Run], held: &[Held]) -> Vec<&'r [Run]> {
     let all = [held, &[Held::total(held)]].concat();
     let agree = |a: &Run, b: &Run| {
         let is_equal = |it: &Held| {
@@ -227,8 +274,12 @@ pub(super) fn level_shares(runs: &[Run], held: &[Held]) -> Vec<Share> {
         };
         a.schedule == b.schedule && all.iter().all(is_equal)
     };
+    runs.chunk_by(agree).collect()
+}
+
+pub(super) fn level_shares(runs: &[Run], held: &[Held]) -> Vec<Share> {
     let mut shares = Vec::new();
-    for runs in runs.chunk_by(agree) {
+    for runs in level_stretches(runs, held) {
         let (price, held) = (runs[0].charge.price, &held[shares.len()..][..runs.len()]);
         let cost = |it: &Held| price.variable(it.mean(), it.events) * it.periods;
         let (whole, sum) = (Held::total(held), held.iter().map(cost).sum::<f64>());

@@ -45,7 +45,22 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     service.send("usage", [odd, renamed]);
     let grant = json!({"customer": "customer-1", "action": "grant", "id": "top-up", "amount": 50});
     let cancel = json!({"customer": "customer-1", "action": "cancel", "at": Time(now + 40 * DAY_MS)});
-    service.send("accounts", [grant, cancel]);
+    let mut plan = sample::pay_as_you_go();
+    (plan["name"], plan["fee"], plan["minimum"]) = (json!("scale"), json!(30), json!(200));
+    plan["charges"] = json!([
+        {"meter": "input_tokens", "price": {"per_unit": "0.0001"}, "pooled": true, "adjust": {"discount_percent": 20}},
+        {"meter": "output_tokens", "price": {"per_unit": "0.01"}, "adjust": {"cap": 25}},
+        {"meter": "requests", "price": {"per_unit": "0.5"}, "adjust": {"minimum": 5}},
+        {"meter": "cloud_cost", "price": {"per_unit": 1}},
+    ]);
+    service.send(
+        "accounts",
+        [grant, cancel, subscription("globex", service.last_month, &plan)],
+    );
+    let [large, mut small, mut refund] = ["1", "2", "3"].map(|id| event("globex", id, now, 307_250));
+    small["data"] = json!({"model": "small", "input_tokens": 299_522, "output_tokens": 4_000});
+    (refund["type"], refund["data"]) = (json!("cloud_cost"), json!({"cost": "-4.773091523297"}));
+    service.send("usage", [large, small, refund]);
     broker().wait_until(&service.topic("rejects"), LIMIT, |all| all.len() == 3)?;
 
     let browser = Browser::start()?;
@@ -59,12 +74,15 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     assert_eq!(browser.evaluate(UNREADABLE)?, json!([]));
 
     browser.click("#pages a")?;
-    browser.wait_for("#customers", "=<img src=x>.*customer-0.*customer-1")?;
+    browser.wait_for(
+        "#customers",
+        "=<img src=x>.*no subscription.*customer-0.*customer-1.*team.*ending.*globex.*scale.*active.*200.00 USD",
+    )?;
     browser.screenshot(1400, "light", &folder.join("customers.png"))?;
     browser.type_into("#customer", "customer-1\n")?;
     for (part, text) in [
         ("#usage", "input_tokens.*model=large.*model=small"),
-        ("#bill", r"team.*Fee.*input_tokens.*× 0"),
+        ("#bill", r"team.*Fee.*input_tokens.*×.0"),
         ("#statements", "-01 to [0-9-]+-01, Asia.Kolkata.*final.*correction-1"),
         (
             "#subscriptions",
@@ -85,6 +103,20 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     browser.wait_for("#usage", "seats.*level")?;
     let heights = "[...document.querySelectorAll('.level .day div')].map((it) => it.style.height)";
     assert_eq!(browser.evaluate(heights)?, json!(["50%", "100%", "100%", "20%"]));
+
+    browser.open(&format!("http://{address}/billing#customer=globex"))?;
+    for text in [
+        "606,772.×.0.0001.*60.68.*Discount of 20 %.*-12.14.*Shared by quantity.*48.54.*24.58.*23.96",
+        "40.00.*Cap of 25.*-15.00.*25.00.*Minimum of 5.*4.00.*Total.*200.00",
+        "-4.773.×.1",
+    ] {
+        browser.wait_for("#bill", text)?;
+    }
+    browser.wait_for("#subscriptions", "pooled; discount 20 %.*cap 25.*minimum 5")?;
+    for (width, name) in [(1400, "calculations.png"), (420, "calculations-phone.png")] {
+        browser.screenshot(width, "light", &folder.join(name))?;
+        assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
+    }
 
     browser.open(&format!("http://{address}/billing#customer={ODD_IN_URL}"))?;
     browser.wait_for("#usage", "model==<img src=x>")?;

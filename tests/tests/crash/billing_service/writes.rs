@@ -65,7 +65,7 @@ pub(super) fn subscribe(customer: &str, at: Time) -> Value {
     command
 }
 
-fn customers(address: &str, query: &str) -> Value {
+pub(super) fn customers(address: &str, query: &str) -> Value {
     let mut answer = Value::Null;
     let listed = wait_until("the list", LIMIT, || {
         let (head, body) = request(address, &format!("GET /billing/customers?{query}"), AUTHORIZED, "").unwrap();
@@ -131,10 +131,10 @@ fn every_command_gets_its_outcome_from_any_instance() {
             !status.contains("Poison pill") && !status.contains("Dropped records"),
             "{status}"
         );
-        let first = customers(address, "limit=2");
-        assert_eq!(first["customers"], json!([ODD, "acme"]));
-        let rest = customers(address, &format!("limit=2&after={}", first["next"].as_str().unwrap()));
-        assert_eq!(rest, json!({"customers": ["initech"], "next": null}));
+        let first = customers(address, "limit=1");
+        assert_eq!(first["customers"], json!([ODD]));
+        let rest = customers(address, &format!("limit=1&after={}", first["next"].as_str().unwrap()));
+        assert_eq!([&rest["customers"], &rest["next"]], [&json!(["acme"]), &Value::Null]);
         assert_eq!(customers(address, "prefix=ac")["customers"], json!(["acme"]));
     }
     for (query, expected) in [

@@ -49,9 +49,10 @@ fn a_released_import_is_recognized_and_billed() {
     assert!(import.wait(LIMIT).unwrap().is_success(), "{:#?}", import.lines());
     let reports = import.lines().join("\n");
     assert_eq!(reports.matches("wrote 0 record(s)").count(), 2, "{reports}");
+    assert!(reports.contains(&read("cutover")), "{reports}");
 
     let (program, _) = current_program();
-    let mut app = service.start(program.env("STREAMS_LOG_TIME_CUTOVER", read("cutover")), &state_dir);
+    let mut app = service.start(program, &state_dir);
     let expected = released_outputs("92ef3085/import-outputs.txt");
     assert_extends(&log_time::finish(&service, &mut app), &expected);
     assert_eq!(input().concat().len(), lines);

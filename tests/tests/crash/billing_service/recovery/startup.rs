@@ -1,5 +1,9 @@
 //! When a start reads the issued statements, and which permissions that needs.
 
+use streams_core::__private::group_target;
+use streams_core::codec::CommitMetadata;
+use streams_core::config::ClientIds;
+use streams_core::kafka::group::offsets_so_far;
 use streams_core::kafka::upgrade::Clients;
 use streams_testkit::Transaction;
 use streams_tests::acls::{Operation, Resource, deny};
@@ -86,6 +90,22 @@ fn an_upgrade_with_an_idle_task_is_no_replay() {
     let (before, mut running) = (ends(), bill.start(order));
     wait_until("a statement", LIMIT, || {
         Ok(running.exit()?.is_some() || ends() != before)
+    })
+    .unwrap();
+    stop(running);
+}
+
+/// A start reads the statements as long as some task has not committed.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn an_idle_task_commits_that_it_has_caught_up() {
+    let bill = Bill::partitioned(broker(), 2, 100, 20);
+    let running = bill.start("--set=processing.order=arrival");
+    let target = group_target(&bill.config(), &ClientIds::new(&bill.config(), "test"), 1).unwrap();
+    let has_mark = |metadata: &str| CommitMetadata::decode(metadata).unwrap().entries.get("~compared") == Some(&1);
+    wait_until("the offsets of both tasks", LIMIT, || {
+        let offsets = offsets_so_far(&target).unwrap();
+        Ok(offsets.iter().filter(|it| has_mark(&it.metadata)).count() == 2)
     })
     .unwrap();
     stop(running);

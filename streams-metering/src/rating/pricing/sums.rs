@@ -1,0 +1,99 @@
+//! The shares of a count or a sum: each run's own units, and the flat fees of the tiers that it reaches first.
+
+use std::collections::BTreeMap;
+use std::mem::discriminant;
+
+use super::Pass;
+use super::blocks::{OpenBlock, Paid};
+use super::flat_fees::Reached;
+use super::refunds::Units;
+use super::runs::Run;
+use super::tracks::Track;
+use crate::price::Position;
+use crate::rating::ratio::Ratio;
+use crate::{Decimal, Quantity};
+
+/// A running total that tiers and included units apply to. A track has several if the schedule changes.
+#[derive(Default)]
+struct Count<'a> {
+    used: Quantity,
+    /// The track's units before the count began.
+    earlier: Decimal,
+    reached: Reached<'a>,
+    block: OpenBlock<'a>,
+}
+
+pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
+    // The blocks that ended tracks leave to their successors.
+    let mut blocks = BTreeMap::new();
+    for Track { runs, .. } in tracks {
+        runs.retain(|run| pass.at.has_reached(run.range.start));
+        let Some(first) = runs.first() else { continue };
+        let mut paid: Option<Paid> = first.keys().find_map(|line| blocks.remove(&(first.range.start, line)));
+        if let Some(paid) = paid.as_mut().filter(|_| first.lines.len() > 1) {
+            paid.left = None;
+        }
+        let mut units = first.before(first.range.start).units;
+        for runs in runs.chunk_by_mut(|a, b| a.counts_from == b.counts_from) {
+            let mut count = Count::default();
+            if let Some(first) = runs.first().filter(|first| first.counts_from < first.range.start) {
+                count.used = first.during(&(first.counts_from..first.range.start), pass.at.until);
+                count.block.paid = paid;
+            }
+            count.earlier = &units - &count.used.units;
+            for runs in runs.chunk_by_mut(|a, b| a.price().map(discriminant) == b.price().map(discriminant)) {
+                count.add_all(pass, runs);
+            }
+            (units, paid) = (&count.earlier + &count.used.units, count.block.paid);
+        }
+        if let Some(last) = runs.last().filter(|last| last.range.end < pass.span.range.end) {
+            blocks.extend(last.keys().next().map(|line| (last.range.end, line)).zip(paid));
+        }
+    }
+}
+
+impl<'a> Count<'a> {
+    /// Charges consecutive runs with one kind of price. Volume prices share their total.
+    fn add_all(&mut self, pass: Pass<'_>, runs: &mut [Run<'a>]) {
+        let quantities = Vec::from_iter(runs.iter().map(|run| run.within(pass.at.until)));
+        let total = &self.used.units + &quantities.iter().map(|own| &own.units).sum();
+        for (run, own) in runs.iter_mut().zip(&quantities) {
+            self.add(pass, run, own, &total);
+        }
+    }
+
+    fn add(&mut self, pass: Pass<'_>, run: &mut Run<'a>, own: &Quantity, total: &Decimal) {
+        let skipped = self.block.change(run, &self.used.units, total);
+        let mut before = self.used.clone();
+        self.used = Quantity::from_iter([&before, own]);
+        run.units = Some(Units {
+            range: &self.earlier + &before.units..&self.earlier + &self.used.units,
+            origin: &self.earlier + &skipped,
+            total: total.clone(),
+            amount: own.event_fees.clone(),
+        });
+        before.units -= &skipped;
+        let through = Quantity::from_iter([&before, own]);
+        if !own.units.is_zero() {
+            self.block.reach(&through.units, total);
+        }
+        let Some(price) = run.price() else { return };
+        self.reached.change(price, &before.units, run.is_first_tier_paid);
+        let paid = self.reached.flags.clone();
+        if own.units.is_positive() {
+            self.reached.reach(&through.units, total);
+        } else if !run.waits_for_usage || run.has_events(pass, run.range.end) {
+            // Without units of its own, it reaches only the first tier.
+            self.reached.reach(&Decimal::default(), total);
+        }
+        let [start, end] = [(&before, &paid), (&through, &self.reached.flags)].map(|(quantity, due)| Position {
+            quantity,
+            total,
+            flat_fees: Some(due),
+        });
+        run.charge_between(&price.amount_at(start).into(), &price.amount_at(end).into());
+        if pass.is_detailed {
+            run.set_items(price.items(Some(start), end), &Ratio::new(1, 1));
+        }
+    }
+}

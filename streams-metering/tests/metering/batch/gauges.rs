@@ -1,0 +1,132 @@
+//! The guide's rule for peaks, distinct counts and similar meters. It compares prices unit by unit.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use super::metered::{Metered, charged_ms};
+use super::prices::{Model, Price, Run, Share};
+
+/// Returns whether `holds` for the amounts of two prices at every quantity up to `most`.
+fn always(old: Price, new: Price, most: f64, holds: impl Fn(f64, f64) -> bool) -> bool {
+    let has_same_first_tier = old.model == new.model && old.model != Model::Package && old.units[0] == new.units[0];
+    let has_same_blocks = old == new || (has_same_first_tier && most <= 2.0 * old.limit.min(new.limit) as f64);
+    let quantities = (0..most.ceil() as i32).map(f64::from).flat_map(|it| [it, it + 1e-6]);
+    (has_same_blocks || !(old.has_blocks() || new.has_blocks()))
+        && holds(old.of(0.0, 1), new.of(0.0, 1))
+        && quantities
+            .chain([0.0, most])
+            .all(|it| holds(old.of(it, 0), new.of(it, 0)))
+}
+
+impl Metered<'_> {
+    pub(super) fn gauge_shares(&self, tracks: &[Vec<Run>; 2], track: usize) -> Vec<Share> {
+        let unused = tracks.each_ref().map(|runs| {
+            Vec::from_iter(
+                runs.iter()
+                    .map(|run| !self.is_used(run, self.seen(tracks, run, run.groups[0]).end)),
+            )
+        });
+        let terms = |run: &Run| (run.charge.price, run.charge.discount_percent, run.own_period);
+        let prices = tracks[track].chunk_by(|a, b| a.end == b.start && terms(a) == terms(b));
+        let mut shares = Vec::new();
+        for (index, run) in prices.filter(|runs| runs[0].start < self.until).flatten().enumerate() {
+            let (mut quantity, mut events) = (0.0, 0);
+            for group in &run.groups {
+                let seen = self.seen(tracks, run, *group);
+                quantity += self.gauge(*group, &seen);
+                events += self.events(&[*group], seen.start, seen.end).len();
+            }
+            let is_first_schedule = run.own_period == self.period.whole();
+            let (start, end) = if is_first_schedule {
+                (self.period.start, self.period.end)
+            } else {
+                run.own_period
+            };
+            let share = charged_ms(tracks, &unused, track, index) as f64 / (end - start) as f64;
+            shares.push((run.charge.rate() * run.charge.price.of(quantity, events) * share, true));
+        }
+        shares
+    }
+
+    /// Returns the times of a group's events that a run prices.
+    fn seen(&self, tracks: &[Vec<Run>; 2], run: &Run, group: u8) -> Range<i64> {
+        let mut runs = tracks.concat();
+        runs.retain(|it| it.groups.contains(&group) && it.counts_from == run.counts_from);
+        runs.sort_by_key(|it| it.start);
+        let is_pool = |it: &Run| self.is_pooled() && !it.is_special;
+        let counts_alike = |a: &Run, b: &Run| {
+            let is_linear = a.charge.price.is_linear() && b.charge.price.is_linear();
+            is_pool(a) == is_pool(b) || is_linear || !self.has_usage(1, self.period.end)
+        };
+        let count = runs
+            .chunk_by(counts_alike)
+            .find(|runs| runs[runs.len() - 1].end > run.start)
+            .unwrap();
+        let (mut seen, mut previous) = (0..0, None);
+        for same in self
+            .prices(count)
+            .into_iter()
+            .take_while(|same| same[0].start <= run.start)
+        {
+            if !previous.is_some_and(|old| self.continues(old, &same[0], &seen)) {
+                seen.start = same[0].start;
+            }
+            (seen.end, previous) = (same[same.len() - 1].end, same.last());
+        }
+        seen
+    }
+
+    /// Divides runs where the price really changes.
+    fn prices<'r>(&self, runs: &'r [Run]) -> Vec<&'r [Run]> {
+        let (start, end) = (runs[0].start, runs[runs.len() - 1].end);
+        for at in (1..runs.len()).rev() {
+            let (old, new) = (&runs[at - 1], &runs[at]);
+            let reached = [
+                (old, start..old.end),
+                (new, old.end..end),
+                (old, start..end),
+                (new, start..end),
+            ];
+            let is_same = reached.iter().all(|(run, times)| {
+                always(old.charge.price, new.charge.price, self.quantity(run, times), |a, b| {
+                    (a - b).abs() < 1e-11
+                })
+            });
+            if !is_same
+                || (old.own_period, old.charge.discount_percent) != (new.own_period, new.charge.discount_percent)
+            {
+                return [self.prices(&runs[..at]), self.prices(&runs[at..])].concat();
+            }
+        }
+        vec![runs]
+    }
+
+    /// Returns whether the earlier usage was charged, and the change is no downgrade.
+    fn continues(&self, old: &Run, new: &Run, earlier: &Range<i64>) -> bool {
+        let daily = |run: &Run, amount: f64| {
+            let days = (run.own_period.1 - run.own_period.0) as f64 / 864e5;
+            run.charge.rate() * (amount - run.charge.price.of(0.0, 0)) / days
+        };
+        let (first, second, used) = (old.charge.price, new.charge.price, self.quantity(old, earlier));
+        let events = self.events(&old.groups, earlier.start, earlier.end).len();
+        let is_no_dearer = always(first, second, used, |a, b| daily(new, b) <= daily(old, a) + 1e-12);
+        daily(old, first.of(used, events)) > 1e-12 && (is_no_dearer || (first.is_linear() && second.is_linear()))
+    }
+
+    fn quantity(&self, run: &Run, times: &Range<i64>) -> f64 {
+        run.groups.iter().map(|group| self.gauge(*group, times)).sum()
+    }
+
+    fn gauge(&self, group: u8, times: &Range<i64>) -> f64 {
+        let events = self.events(&[group], times.start, times.end);
+        let values = events.iter().map(|(_, value)| *value);
+        let quantity = match self.meter {
+            "min" => values.min(),
+            "max" => values.max(),
+            "latest" => events.iter().max().map(|(_, value)| *value),
+            "distinct" => Some(BTreeSet::from_iter(values).len() as i64),
+            _ => return values.sum::<i64>() as f64 / events.len().max(1) as f64,
+        };
+        quantity.unwrap_or(0) as f64
+    }
+}
