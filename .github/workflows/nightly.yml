@@ -19,7 +19,7 @@ jobs:
         stages:
           - properties features docs msrv advisories sbom fuzz
           - simulator seeds seeds-classic seeds-savepoints differential
-          - ledger
+          - ledger topologies
           - mutants
           - chaos log-time release-upgrade
           - soak memory

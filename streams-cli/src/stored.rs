@@ -1,6 +1,7 @@
 //! Decodes the rows of stores and changelogs for display.
 
 use serde_json::{Value, json};
+use streams_core::__private::JsonForm;
 use streams_dsl::lock::{LockedStore, TopologyLock};
 use streams_dsl::{StoredRow, StreamsConfig};
 
@@ -30,8 +31,8 @@ pub(crate) struct Rows {
 #[derive(Clone, Debug)]
 pub(crate) struct Reading {
     pub(crate) store: Option<LockedStore>,
-    key: Format,
-    value: Format,
+    key: Column,
+    value: Column,
     has_time: bool,
 }
 
@@ -74,7 +75,7 @@ impl Rows {
             },
         };
         let of = |given: Option<Format>, form: fn(&LockedStore) -> &str| {
-            given.unwrap_or_else(|| known.as_ref().map_or(Format::Auto, |store| named(form(store))))
+            given.map_or_else(|| Column::named(known.as_ref().map_or("", form)), Column::Plain)
         };
         Ok(Reading {
             key: of(self.key_format, |store| &store.key),
@@ -85,15 +86,52 @@ impl Rows {
     }
 }
 
-/// The names of [`Serde::format`](streams_dsl::Serde::format).
-fn named(format: &str) -> Format {
-    match format {
-        "string" => Format::String,
-        "json" => Format::Json,
-        "integer" => Format::I32,
-        "long" => Format::I64,
-        "double" => Format::F64,
-        _ => Format::Auto,
+/// The format of a store's keys or values.
+#[derive(Clone, Debug)]
+enum Column {
+    Plain(Format),
+    /// A binary format that is shown and entered as JSON.
+    Converted(JsonForm),
+}
+
+impl Column {
+    /// Takes a name of [`Serde::format`](streams_dsl::Serde::format).
+    fn named(format: &str) -> Self {
+        match format {
+            "string" => Column::Plain(Format::String),
+            "json" => Column::Plain(Format::Json),
+            "integer" => Column::Plain(Format::I32),
+            "long" => Column::Plain(Format::I64),
+            "double" => Column::Plain(Format::F64),
+            _ => JsonForm::of(format).map_or(Column::Plain(Format::Auto), Column::Converted),
+        }
+    }
+
+    fn show<T>(&self, bytes: Option<&[u8]>, show: fn(Format, Option<&[u8]>) -> T) -> T {
+        match self {
+            Column::Plain(format) => show(*format, bytes),
+            Column::Converted(form) => match bytes.and_then(|bytes| form.to_json(bytes)) {
+                Some(json) => show(Format::Json, Some(json.as_bytes())),
+                None => show(Format::Auto, bytes),
+            },
+        }
+    }
+
+    fn text(&self, bytes: Option<&[u8]>) -> String {
+        self.show(bytes, Format::text)
+    }
+
+    fn json(&self, bytes: Option<&[u8]>) -> Value {
+        self.show(bytes, Format::json)
+    }
+
+    fn bytes(&self, text: &str) -> Result<Vec<u8>, String> {
+        match self {
+            Column::Plain(format) => format.bytes(text),
+            Column::Converted(form) => form
+                .to_bytes(text)
+                .ok_or_else(|| format!("`{text}` is not a key of this store; write it as JSON, as its rows are shown")),
+        }
     }
 }
 
@@ -117,7 +155,7 @@ pub(crate) fn formatted(format: &str, bytes: Option<&[u8]>) -> String {
             let start = moment(i64::from_be_bytes(*start));
             format!("{}@{start}", formatted(inner, Some(key)))
         }
-        _ => named(format).text(bytes),
+        _ => Column::named(format).text(bytes),
     }
 }
 

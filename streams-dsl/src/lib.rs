@@ -105,7 +105,7 @@ pub use config::{
 pub use grouped::{
     CogroupWindows, CogroupedKStream, CountWindowedKStream, EmitStrategy, KGroupedStream, KGroupedTable,
     SessionWindowedCogroupedKStream, SessionWindowedKStream, SpreadKGroupedStream, TimeWindowedCogroupedKStream,
-    TimeWindowedKStream, Top, TopSerde, WindowsOf,
+    TimeWindowedKStream, Top, TopSerde, WindowValues, WindowsOf,
 };
 pub use kstream::{AsOf, Branched, BranchedKStream, DuplicatesWithin, KStream, NewRecord, RecordMeta, TableKey};
 pub use ktable::{GlobalKTable, KTable, ValueTransformer, ValueTransformerContext};

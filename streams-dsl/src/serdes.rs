@@ -1,6 +1,7 @@
 //! Serdes for keys and values, byte-compatible with Java's `Serdes` and `WindowedSerdes`.
 //!
 //! A type declares its default serde in one line: `impl DefaultSerde for Usage { type Serde = Json<Self>; }`.
+//! Numbers, strings, tuples, ordered collections and `serde_json::Value` already have one, which `T::shared()` returns.
 //! Use the serdes in this module with the `…_with` methods or to build custom serdes.
 //!
 //! ```

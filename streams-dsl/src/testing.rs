@@ -12,8 +12,8 @@
 //! ```
 //!
 //! A record is `(key, value, at(event_time_ms))`. Keys and values are `&str`, `i64`, an `Option` of those for nulls, a
-//! [`window`], a [`session`] or another type that implements [`Sample`]. For headers, stores and settings, use
-//! [`TopologyTestDriver`].
+//! pair, a `Vec`, a [`window`], a [`session`] or another type that implements [`Sample`]. For headers, stores and
+//! settings, use [`TopologyTestDriver`].
 //!
 //! # Panics
 //!
@@ -60,6 +60,20 @@ impl<S: Sample> Sample for Option<S> {
     type Typed = Option<S::Typed>;
     fn typed(self) -> Self::Typed {
         self.map(Sample::typed)
+    }
+}
+
+impl<A: Sample, B: Sample> Sample for (A, B) {
+    type Typed = (A::Typed, B::Typed);
+    fn typed(self) -> Self::Typed {
+        (self.0.typed(), self.1.typed())
+    }
+}
+
+impl<S: Sample> Sample for Vec<S> {
+    type Typed = Vec<S::Typed>;
+    fn typed(self) -> Self::Typed {
+        self.into_iter().map(Sample::typed).collect()
     }
 }
 

@@ -2,6 +2,7 @@
 //! can be displayed without its types. Custom formats appear as `{"base64": …}`.
 
 use serde_json::{Value, json};
+use streams_core::__private::JsonForm;
 use streams_core::serde::round_trip::{float_value, json_value};
 
 use crate::wire::Bytes;
@@ -25,7 +26,7 @@ pub(crate) fn to_json(format: &str, bytes: &[u8]) -> Value {
         "float" => number(bytes, |bytes| float_value(f32::from_be_bytes(bytes).into())),
         "boolean" => number(bytes, |[byte]: [u8; 1]| byte != 0),
         "void" => Some(Value::Null),
-        _ => None,
+        _ => JsonForm::of(format).and_then(|form| json_value(form.to_json(bytes)?.as_bytes())),
     };
     value.unwrap_or_else(|| json!({ "base64": Bytes::text(bytes) }))
 }
@@ -46,7 +47,7 @@ pub(crate) fn key_bytes(format: &str, text: &str) -> Result<Vec<u8>, String> {
         "double" => parse(text, f64::to_be_bytes),
         "float" => parse(text, f32::to_be_bytes),
         "boolean" => parse(text, |value: bool| [u8::from(value)]),
-        _ => None,
+        _ => JsonForm::of(format).and_then(|form| form.to_bytes(text)),
     };
     bytes.ok_or_else(|| format!("`{text}` is not a valid `{format}` key; to pass raw bytes, use {RAW}…"))
 }
@@ -64,6 +65,8 @@ mod tests {
             ("json", "18446744073709551617", json!("18446744073709551617")),
             ("string", "ann", json!("ann")),
             ("long", "-7", json!(-7)),
+            ("uint64", "7", json!(7)),
+            ("tuple(string+long)", "[\"ann\",7]", json!(["ann", 7])),
             ("integer", "7", json!(7)),
             ("double", "0.5", json!(0.5)),
             ("boolean", "true", json!(true)),

@@ -67,6 +67,8 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let histories = histories.args(["--config", "profile.dev.opt-level=3"]);
     let histories = histories.args(["batch::"]).env("METERING_HISTORIES", "0..10000");
     stages.push(Stage::cargo("ledger", histories));
+    let topologies = test::whole().args(["--test", "dsl", "event_time::generated::"]);
+    stages.push(Stage::cargo("topologies", topologies.env("TOPOLOGY_SEEDS", "0..10000")));
     // 200 kills instead of the 5 in CI.
     let crash = test::test_binary("crash", metadata)?;
     if let [call] = crash.calls() {

@@ -4,13 +4,27 @@ use std::time::Duration;
 
 use anyhow::bail;
 use streams_dsl::{
-    Grouped, JoinWindows, Joined, KTable, Materialized, SessionWindows, StreamJoined, StreamsBuilder, Suppressed,
-    TableJoined, TimeWindows, Topology, Windowed,
+    EmitStrategy, Grouped, JoinWindows, Joined, KTable, Materialized, SessionWindows, StreamJoined, StreamsBuilder,
+    Suppressed, TableJoined, TimeWindows, Topology, Windowed,
 };
 
 /// The modes that there are.
-pub const NAMES: [&str; 14] = [
-    "copy", "map", "sum", "rsum", "window", "suppress", "session", "words", "pairs", "inner", "join", "fk", "rcopy",
+pub const NAMES: [&str; 16] = [
+    "copy",
+    "map",
+    "sum",
+    "rsum",
+    "window",
+    "suppress",
+    "final",
+    "session",
+    "final-session",
+    "words",
+    "pairs",
+    "inner",
+    "join",
+    "fk",
+    "rcopy",
     "rwindow",
 ];
 
@@ -47,6 +61,10 @@ fn duration(variable: &str, default_ms: u64) -> Duration {
 /// When there is no such mode.
 pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::Result<Topology> {
     let builder = StreamsBuilder::new();
+    let emit = match mode {
+        "final" | "final-session" => EmitStrategy::OnWindowClose,
+        _ => EmitStrategy::OnWindowUpdate,
+    };
     match mode {
         "metering" => return super::metering::topology(input, output, second),
         "copy" => {
@@ -96,24 +114,21 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
             sums.select_key(|windowed, _| format!("{}@{}", windowed.key, windowed.window.start_ms))
                 .to(output);
         }
-        "window" => {
-            let sums: KTable<Windowed<String>, i64> = windows(&builder, input);
+        "window" | "suppress" | "final" => {
+            let sums = match mode {
+                "suppress" => windows(&builder, input, emit).suppress(Suppressed::until_window_closes()),
+                _ => windows(&builder, input, emit),
+            };
             let stream = sums
                 .to_stream()
                 .select_key(|windowed, _| format!("{}@{}", windowed.key, windowed.window.start_ms));
             stream.to(output);
         }
-        "suppress" => {
-            let sums = windows(&builder, input).suppress(Suppressed::until_window_closes());
-            let stream = sums
-                .to_stream()
-                .select_key(|windowed, _| format!("{}@{}", windowed.key, windowed.window.start_ms));
-            stream.to(output);
-        }
-        "session" => {
+        // Java's peer lacks `final-session`, which has a budget in the tests of costs.
+        "session" | "final-session" => {
             let windows = SessionWindows::of(duration("GAP_MS", 5_000)).grace(duration("GRACE_MS", 5_000));
             let grouped = builder.stream::<String, String>(input).group_by_key();
-            let sums = grouped.windowed_by(windows).aggregate(
+            let sums = grouped.windowed_by(windows).emit_strategy(emit).aggregate(
                 || 0,
                 |_, value, sum| sum + amount(value),
                 |_, left, right| left + right,
@@ -179,10 +194,11 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
     Ok(builder.build()?)
 }
 
-fn windows(builder: &StreamsBuilder, input: &str) -> KTable<Windowed<String>, i64> {
+fn windows(builder: &StreamsBuilder, input: &str, emit: EmitStrategy) -> KTable<Windowed<String>, i64> {
     let windows = TimeWindows::of(duration("WINDOW_MS", 10_000)).grace(duration("GRACE_MS", 5_000));
     let grouped = builder.stream::<String, String>(input).group_by_key();
     grouped
         .windowed_by(windows)
+        .emit_strategy(emit)
         .aggregate(|| 0, |_, value, sum| sum + amount(value), "wsums")
 }

@@ -59,8 +59,7 @@ pub fn topology(name: &str) -> Result<Topology, TopologyError> {
         .windowed_by(SessionWindows::of(30 * MINUTE).grace(10 * MINUTE))
         .reduce(|_user, more, visit| visit.merge(more.clone()), "visits")
         .suppress(Suppressed::until_window_closes().with_name("open-visits"))
-        .to_stream()
-        .flat_map_values(|_session, visit| visit.clone())
+        .values()
         .select_key(|session, _visit| session.key.clone())
         .to(&format!("{name}.visits"));
     builder.build()

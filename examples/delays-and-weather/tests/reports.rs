@@ -10,7 +10,8 @@ use serde_json::json;
 use streams_app::prelude::*;
 
 fn reports(sent: &[Sent]) -> BTreeMap<String, Report> {
-    let mut driver = App::new("t", topology("t")).test_driver().unwrap();
+    let app = App::new("t", topology("t")).defaults(|config| config.windows_follow_own_inputs(true));
+    let mut driver = app.test_driver().unwrap();
     for (topic, key, value) in sent {
         let input = TestInput::<String, String>::of(&format!("t.{topic}"));
         input.pipe(&mut driver, key, value.to_string(), 0).unwrap();

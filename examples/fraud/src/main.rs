@@ -7,7 +7,11 @@ use streams_app::prelude::*;
 const NAME: &str = "fraud";
 
 fn main() -> ExitCode {
-    App::new(NAME, topology(NAME)).sample(events).report(report).run()
+    App::new(NAME, topology(NAME))
+        .defaults(|config| config.windows_follow_own_inputs(true))
+        .sample(events)
+        .report(report)
+        .run()
 }
 
 fn events() -> Result<Vec<Event>, BoxError> {

@@ -33,5 +33,7 @@ fn topology() -> Result<Topology, TopologyError> {
 }
 
 fn main() -> ExitCode {
-    App::new("billing", topology()).run()
+    App::new("billing", topology())
+        .defaults(|config| config.windows_follow_own_inputs(true))
+        .run()
 }

@@ -19,7 +19,9 @@ use crate::topology::{self, OnDeparture};
 /// # Errors
 /// Fails if the topology fails.
 pub fn run(feed: &Feed, names: &Names, on_departure: OnDeparture) -> Result<Results> {
-    let config = StreamsConfig::new("", "").processing_order(ProcessingOrder::EventTime);
+    let config = StreamsConfig::new("", "")
+        .processing_order(ProcessingOrder::EventTime)
+        .windows_follow_own_inputs(true);
     let topology = topology::build(names, on_departure)?.with_time_settings(&config);
     let handlers = ErrorHandlers {
         deserialization: Arc::new(LogAndContinue),
@@ -75,6 +77,7 @@ pub fn bill(data: &DataDir, crash: bool) -> Result<()> {
         "usage-billing",
         topology::build(&names, topology::counting(Arc::default())),
     );
+    let app = app.defaults(|config| config.windows_follow_own_inputs(true));
     let app = app.dead_letters(&names.dead_letters()).sample(|| Ok(events));
     let app = app.report(move |driver| {
         let results = results(driver, &names)?;

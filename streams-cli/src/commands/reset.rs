@@ -3,8 +3,7 @@
 use std::path::PathBuf;
 
 use serde_json::json;
-use streams_core::__private::redriven_in;
-use streams_dsl::TopicPartition;
+use streams_core::__private::redriven_after_reset;
 use streams_dsl::reset::{MovedOffset, Reset, ResetPlan, ResetTo};
 
 use crate::application::{Application, Target, lockfile};
@@ -68,14 +67,10 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     }
     let plan = if args.apply { reset.apply() } else { reset.plan() };
     let plan = plan.map_err(Failure::of)?;
-    let replayed = plan
-        .offsets
-        .iter()
-        .map(|it| (TopicPartition::new(&*it.topic, it.partition), it.to..i64::MAX));
     let redriven = if args.to_latest {
         None
     } else {
-        redriven_in(&config, &replayed.collect())
+        redriven_after_reset(&config, &plan)
     };
     Ok(Report {
         text: text(&plan, redriven.as_deref(), args.apply),

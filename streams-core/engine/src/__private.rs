@@ -1,8 +1,10 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
 pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
+pub use crate::dead_letters::redriven::RedrivenRuns;
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::progress::clock_lead_ms;
+pub use crate::processor::context::progress::held::{Buffer, Holder, await_other_tasks, held_from_ms, report_held};
 pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
 pub use crate::publish::savepoints::SavepointMetrics;
@@ -21,6 +23,10 @@ pub use crate::runtime::guards::{mirror_error, retired_reason};
 pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
 pub use crate::runtime::startup::set_known_restores;
+pub use crate::stores::deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
+pub use crate::stores::session::take_only_session;
+pub use crate::stores::suppress::first_suppressed_key;
+pub use crate::stores::window_rows::values_between;
 pub use crate::task::lineage::restore_marks;
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
 pub use crate::test_driver::broker::repair::MemoryRepair;
@@ -29,3 +35,4 @@ pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,
 };
 pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};
+pub use crate::topology::order::timelines::declare_wall_clock_closing;

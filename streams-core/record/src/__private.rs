@@ -6,3 +6,6 @@ pub use crate::codec::commit_metadata::marks::KeptMarks;
 pub use crate::codec::commit_metadata::restored::{MOVED, RestoreMarks, UNFINISHED_RESTORE};
 pub use crate::codec::manifest::{CommitMarks, InputRange, Manifest, OutputRange};
 pub use crate::codec::savepoint::{ChunkDecoder, ChunkEncoder, SavedRecord};
+pub use crate::codec::source_time::{set_task_progress, task_progress};
+pub use crate::serde::defaults::as_json::JsonForm;
+pub use crate::serde::round_trip::trace::trace_collections;

@@ -22,6 +22,7 @@ pub fn targets() -> impl Iterator<Item = &'static Target> {
         clients::TARGETS,
         records::TARGETS,
         serdes::TARGETS,
+        serdes::JSON_FORM,
         stored::TARGETS,
     ];
     parts.into_iter().flatten()

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use ::serde::{Deserialize, Serialize};
 
 use super::{Target, law};
+use crate::__private::JsonForm;
 use crate::serde::{
     Boolean, Bytes, ChangeSerde, DefaultSerde, Double, Float, Integer, Json, List, Long, OptionSerde, Part, PartOfKey,
     PartOfValue, Parts, PartsList, Serde, SessionWindowed, Short, TimeWindowed, Utf8, UuidText, Void,
@@ -45,7 +46,35 @@ pub(super) const TARGETS: &[Target] = serdes! {
     "serde_parts_list" Parts<String>, PartsList(Utf8), [Parts([(0, "a".to_owned()), (3, String::new())].into())];
     "serde_json" Sample, Json::<Sample>::new(), [Sample::some(), Sample::default()];
     "serde_json_of_any_shape" serde_json::Value, Json::<serde_json::Value>::new(), [Sample::some().into()];
+    "serde_nested" Nested, Nested::shared(), [nested()];
+    "serde_decimal" rust_decimal::Decimal, rust_decimal::Decimal::shared(), [rust_decimal::Decimal::new(-125, 1)];
+    "serde_big_decimal" bigdecimal::BigDecimal, bigdecimal::BigDecimal::shared(), [1_200.into()];
 };
+
+pub(super) const JSON_FORM: &[Target] = &[Target {
+    name: "serde_json_form",
+    check: |bytes| {
+        let form = JsonForm::of(&Nested::shared().format()).ok_or("the format has a JSON form")?;
+        let _ = form.to_bytes(&String::from_utf8_lossy(bytes));
+        law(
+            form.to_json(bytes).is_none_or(|json| form.to_bytes(&json).is_some()),
+            "what is shown can be entered",
+        )
+    },
+    seeds: || {
+        [
+            seeds(&Nested::shared(), [nested()]),
+            vec![br#"[7,null,{"a":[1]}]"#.to_vec()],
+        ]
+        .concat()
+    },
+}];
+
+type Nested = (u64, Option<String>, BTreeMap<String, Vec<u16>>);
+
+fn nested() -> Nested {
+    (7, None, [("a".to_owned(), vec![1])].into())
+}
 
 /// A type with the usual parts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

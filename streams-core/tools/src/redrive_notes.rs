@@ -3,7 +3,9 @@
 //! A redriven record is in its topic twice. A replay that starts at or before the original processes both.
 
 use std::fmt;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
+
+use streams_core_engine::__private::RedrivenRuns;
 
 use crate::TopicPartition;
 use crate::dead_letters::REDRIVEN_HEADER;
@@ -18,24 +20,17 @@ pub(crate) struct Note {
     pub(crate) at: TopicPartition,
     /// The generation of their offsets.
     pub(crate) generation: i64,
-    runs: Vec<Range<i64>>,
+    runs: Vec<RangeInclusive<i64>>,
 }
 
 impl Note {
     /// Parses a record of a dead-letter topic, if it is a note.
     pub(crate) fn of(record: &FetchedRecord<'_>) -> Option<Self> {
-        let headers: crate::Headers = record.headers.clone().collect();
-        let text = str::from_utf8(headers.last(REDRIVEN_HEADER)?.value.as_deref()?).ok()?;
-        let (place, offsets) = text.rsplit_once('@')?;
-        let (topic, partition) = place.rsplit_once('-')?;
-        let (topic, generation) = topic.split_once('@').unwrap_or((topic, "0"));
-        let mut runs = Vec::new();
-        for run in offsets.split(',') {
-            let (first, last) = run.split_once('-').unwrap_or((run, run));
-            runs.push(first.parse().ok()?..last.parse::<i64>().ok()?.saturating_add(1));
-        }
+        let (_, value) = record.headers.clone().find(|(name, _)| *name == REDRIVEN_HEADER)?;
+        let RedrivenRuns { place, runs } = RedrivenRuns::parse(value?)?;
+        let (topic, generation) = place.topic.split_once('@').unwrap_or((&place.topic, "0"));
         Some(Note {
-            at: TopicPartition::new(topic, partition.parse().ok()?),
+            at: TopicPartition::new(topic, place.partition),
             generation: generation.parse().ok()?,
             runs,
         })
@@ -53,7 +48,11 @@ impl Originals {
     /// Adds those records of a note that have these offsets.
     pub(crate) fn add(&mut self, note: &Note, offsets: &Range<i64>) {
         for run in &note.runs {
-            let (at, first, end) = (&note.at, run.start.max(offsets.start), run.end.min(offsets.end));
+            let (at, first, end) = (
+                &note.at,
+                offsets.start.max(*run.start()),
+                offsets.end.min(run.end().saturating_add(1)),
+            );
             match end.abs_diff(first) {
                 _ if end <= first => {}
                 count if self.named.len() == NAMED_RUNS => self.more = self.more.saturating_add(count),

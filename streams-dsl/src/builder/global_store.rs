@@ -14,7 +14,7 @@ impl StreamsBuilder {
     /// Adds a store that is fully replicated to every instance and updated by a processor that receives every record of
     /// `topic`.
     ///
-    /// All other processors can read it through `global_store` without connecting to it. See
+    /// All other processors can read it through `global_table` without connecting to it. See
     /// [`TopologyBuilder::add_global_store`](crate::TopologyBuilder::add_global_store).
     ///
     /// ```
@@ -32,7 +32,7 @@ impl StreamsBuilder {
     /// struct Convert;
     /// impl Processor<String, i64, String, i64> for Convert {
     ///     fn process(&mut self, cx: &mut ProcessorContext<'_, String, i64>, record: Record<'_, String, i64>) -> Result<(), BoxError> {
-    ///         let rate = cx.global_store::<String, i64>("rates")?.get(cx, record.key)?.map_or(1, |row| row.value);
+    ///         let rate = cx.global_table::<String, i64>("rates")?.get(cx, record.key)?.map_or(1, |row| row.value);
     ///         Ok(cx.forward(record.with_value(&(record.value * rate)))?)
     ///     }
     /// }

@@ -1,9 +1,11 @@
 //! The graph that a builder records: its steps in call order, before they become a topology.
 
 mod explicit_names;
+mod holders;
 mod joins;
 mod node;
 mod optimize;
+mod role;
 mod write;
 
 use std::collections::BTreeMap;
@@ -14,10 +16,12 @@ use streams_state::StoreKind;
 
 use crate::names::Names;
 
+pub(crate) use holders::Upstream;
 pub(crate) use node::{
     Companion, FilterFactory, GlobalTable, GraphNode, Kind, LateOutlet, NodeFlags, NodeId, OneStoreJoin, Processor,
     Repartition, RetryTier, Source, TableSource,
 };
+pub(crate) use role::{Role, Suppression};
 
 /// The recorded graph, shared by the builder and all handles.
 #[derive(Clone, Default)]

@@ -76,6 +76,14 @@ pub(crate) struct NodeFlags {
     pub(crate) delay_ms: Option<i64>,
     /// For a windowed aggregation: how far the timestamp of a result can be before the end of its window.
     pub(crate) window_span_ms: i64,
+    /// For a windowed aggregation: the distance between the times at which its windows close, if that is constant.
+    pub(crate) window_step_ms: Option<i64>,
+    /// For windows that close by the wall clock: how far they stay behind it.
+    pub(crate) wall_lag_ms: Option<i64>,
+    /// Set for a `suppress` whose results depend only on the last update of each key.
+    pub(crate) suppression: Option<super::Suppression>,
+    /// It is a table's `filter` or `map_values`.
+    pub(crate) is_row_function: bool,
     /// The node may change values, so a downstream repartition cannot move above it.
     pub(crate) value_changing: bool,
     /// It runs a user's processor, which can have side outputs.

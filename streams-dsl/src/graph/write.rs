@@ -22,8 +22,12 @@ impl Graph {
             optimizer.join_on_one_store();
         }
         let Optimizer { mut graph, merged } = optimizer;
+        graph.assign_roles();
         let mut topology = Topology::new();
         topology.built_with(config);
+        if graph.nodes.iter().any(|node| node.flags.wall_lag_ms.is_some()) {
+            streams_core::__private::declare_wall_clock_closing(&mut topology);
+        }
         for store in std::mem::take(&mut graph.stores) {
             topology.add_store(store.by(&config));
         }

@@ -9,6 +9,7 @@ use streams_core::stores::{TableStore, Update, ValueAndTimestamp};
 use streams_core::{Change, ProcessResult, Record};
 
 use super::KGroupedStream;
+use super::adder::Adder;
 use super::store::{Names, Seed, some_unless_null};
 use crate::config::Materialized;
 use crate::ktable::KTable;
@@ -53,7 +54,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     ) -> KTable<K, A> {
         let materialized = materialized.into();
         let serde = materialized.value.resolve(None);
-        self.aggregate_rows(AGGREGATE, materialized, move |key, value, row| {
+        self.aggregate_rows(AGGREGATE, materialized, move |key: &K, value: &V, row: Option<A>| {
             some_unless_null(&*serde, add(key, value, row.unwrap_or_else(&init)))
         })
     }
@@ -75,7 +76,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         row: F,
     ) -> KTable<K, A>
     where
-        F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+        F: Adder<K, V, A>,
     {
         let serde = materialized.value.resolve(None);
         let value = Arc::clone(&self.value);
@@ -96,12 +97,13 @@ pub(super) fn factory<K: 'static, V: 'static, A: 'static, F>(
     row: Arc<F>,
 ) -> Arc<dyn NodeFactory>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+    F: Adder<K, V, A>,
 {
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
         let children = Rc::new(builder.children::<K, Change<A>>()?);
         let store = builder.table_store::<K, A>(&seed.store)?;
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), seed.flags.sends_old());
+        super::suppress_link::connect_table(builder, &store);
         let node = Aggregate {
             name: builder.name(),
             children,
@@ -125,7 +127,7 @@ struct Aggregate<K: 'static, V, A, F> {
 
 impl<K: 'static, V: 'static, A: 'static, F> Downstream<K, V> for Aggregate<K, V, A, F>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
+    F: Adder<K, V, A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.value.is_null(record.value) {
@@ -138,7 +140,7 @@ where
         let update = self.store.update(cx, record.key, record, |cx, before| {
             let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
             time = timestamp_ms;
-            let row = cx.call_user(&self.name, || (self.row)(record.key, record.value, before))?;
+            let row = cx.try_user(&self.name, || self.row.add(record.key, record.value, before))?;
             Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match update {

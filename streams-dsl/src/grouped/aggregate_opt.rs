@@ -59,11 +59,11 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
         let functions = Functions {
             add,
             merge: move |key: &K, one: Option<A>, other: A| match one {
-                Some(one) => merge(key, one, other),
-                None => Some(other),
+                Some(one) => Ok(merge(key, one, other)),
+                None => Ok(Some(other)),
             },
         };
-        self.aggregate_rows(AGGREGATE, materialized.into(), functions)
+        self.aggregate_rows(AGGREGATE, materialized.into(), None, functions)
     }
 }
 
@@ -90,7 +90,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
         subtract: impl Fn(&K, &V, A) -> Option<A> + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, A>>,
     ) -> KTable<K, A> {
-        self.aggregate_rows(materialized.into(), add, move |key, value, row| {
+        self.aggregate_rows(materialized.into(), add, move |key: &K, value: &V, row: Option<A>| {
             subtract(key, value, row?)
         })
     }

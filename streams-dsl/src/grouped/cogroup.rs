@@ -1,24 +1,23 @@
 //! Aggregation of several grouped streams into one table. Java counterpart: `CogroupedKStream` (KIP-150) and
 //! `CogroupedStreamAggregateBuilder`.
 
+mod input;
+
 use std::sync::Arc;
 
-use streams_core::processor::NodeFactory;
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{SessionLayout, WindowLayout};
-use streams_core::{Change, Windowed};
+use streams_core::{BoxError, Windowed};
 
+use self::input::{How, Input, Kind, Merge};
 use super::KGroupedStream;
 use super::emission::Clocks;
-use super::store::{Added, Seed, some_unless_null, typed_view};
-use super::window_node::{Parts, missed_windows};
+use super::store::{Added, Seed, typed_view};
 use super::windowed::{WindowKind, sizes};
-use super::{aggregate, session_aggregate, windowed_aggregate};
 use crate::config::Materialized;
-use crate::graph::{Companion, Graph, LateOutlet, NodeId, Processor};
+use crate::graph::{Companion, Graph, NodeId, Processor};
 use crate::ktable::{KTable, TableFlags, View};
 use crate::names::Step;
-use crate::node::{PassThrough, factory};
 use crate::stores::{Shape, StateStore};
 use crate::windows::{CalendarWindows, SessionWindows, SlidingWindows, TimeWindows};
 
@@ -64,10 +63,19 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// Java counterpart: `KGroupedStream.cogroup`.
     pub fn cogroup<A: 'static>(&self, add: impl Fn(&K, &V, A) -> A + Send + Sync + 'static) -> CogroupedKStream<K, A> {
         CogroupedKStream {
-            first: Arc::new(TypedInput {
-                grouped: self.clone(),
-                add: Arc::new(add),
-            }),
+            first: input::owning(self, add),
+            others: Vec::new(),
+        }
+    }
+
+    /// Starts an aggregation like [`cogroup`](Self::cogroup), with an adder that can fail as in
+    /// [`try_aggregate`](Self::try_aggregate).
+    pub fn try_cogroup<A: 'static>(
+        &self,
+        add: impl Fn(&K, &V, &A) -> Result<A, BoxError> + Send + Sync + 'static,
+    ) -> CogroupedKStream<K, A> {
+        CogroupedKStream {
+            first: input::fallible(self, add),
             others: Vec::new(),
         }
     }
@@ -83,10 +91,18 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
         grouped: &KGroupedStream<K, V>,
         add: impl Fn(&K, &V, A) -> A + Send + Sync + 'static,
     ) -> Self {
-        self.others.push(Arc::new(TypedInput {
-            grouped: grouped.clone(),
-            add: Arc::new(add),
-        }));
+        self.others.push(input::owning(grouped, add));
+        self
+    }
+
+    /// Adds another stream, with an adder that can fail as in [`KGroupedStream::try_aggregate`].
+    #[must_use]
+    pub fn try_cogroup<V: 'static>(
+        mut self,
+        grouped: &KGroupedStream<K, V>,
+        add: impl Fn(&K, &V, &A) -> Result<A, BoxError> + Send + Sync + 'static,
+    ) -> Self {
+        self.others.push(input::fallible(grouped, add));
         self
     }
 
@@ -177,6 +193,12 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
             let name = graph.names.node(Step::CogroupMerge, None);
             let node = graph.add(name, &nodes, Processor::stateless(how.merge()));
             if let Some(added) = graph.node_mut(node) {
+                if let Kind::Windows(windows, _) = how.kind
+                    && let Shape::Window { ends, .. } = shape
+                {
+                    added.flags.window_span_ms = ends.longest_ms();
+                    added.flags.window_step_ms = windows.step_ms();
+                }
                 added.own_suffix = "-cogroup-merge";
                 let named = nodes.iter().enumerate();
                 added.companions = named
@@ -325,11 +347,32 @@ impl<K: Clone + 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
         merge: impl Fn(&K, A, A) -> A + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, A>>,
     ) -> KTable<Windowed<K>, A> {
-        let materialized = materialized.into();
+        let merge = move |key: &K, one: A, other: A| Ok(merge(key, one, other));
+        self.aggregate_rows(init, Arc::new(merge), &materialized.into())
+    }
+
+    /// Aggregates like [`aggregate`](Self::aggregate), with a `merge` that can fail as in
+    /// [`SessionWindowedKStream::try_aggregate`](crate::SessionWindowedKStream::try_aggregate).
+    pub fn try_aggregate(
+        &self,
+        init: impl Fn() -> A + Send + Sync + 'static,
+        merge: impl Fn(&K, &A, &A) -> Result<A, BoxError> + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, A>>,
+    ) -> KTable<Windowed<K>, A> {
+        let merge = move |key: &K, one: A, other: A| merge(key, &one, &other);
+        self.aggregate_rows(init, Arc::new(merge), &materialized.into())
+    }
+
+    fn aggregate_rows(
+        &self,
+        init: impl Fn() -> A + Send + Sync + 'static,
+        merge: Arc<Merge<K, A>>,
+        materialized: &Materialized<K, A>,
+    ) -> KTable<Windowed<K>, A> {
         let (shape, too_short) = super::session::shape(self.windows, materialized.retention);
-        let kind = Kind::Sessions(self.windows, shape.retention_ms(), Arc::new(merge));
-        let how = How::of(init, &materialized, kind);
-        let (added, key) = self.cogrouped.add(&materialized, shape, &how);
+        let kind = Kind::Sessions(self.windows, shape.retention_ms(), merge);
+        let how = How::of(init, materialized, kind);
+        let (added, key) = self.cogrouped.add(materialized, shape, &how);
         let view = typed_view::<SessionLayout<K>, A>(&added);
         let key: SharedSerde<Windowed<K>> = Arc::new(streams_core::serde::SessionWindowed(key));
         let table = self.cogrouped.table(added, key, how.nulls, view);
@@ -339,131 +382,6 @@ impl<K: Clone + 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
         KTable {
             closing: Some(self.windows.closing()),
             ..table
-        }
-    }
-}
-
-type Merge<K, A> = dyn Fn(&K, A, A) -> A + Send + Sync;
-
-/// The kind of aggregation.
-enum Kind<K, A> {
-    Plain,
-    Windows(WindowKind<K>, i64),
-    Sessions(SessionWindows, i64, Arc<Merge<K, A>>),
-}
-
-/// The settings that all inputs share.
-struct How<K, A> {
-    init: Arc<dyn Fn() -> A + Send + Sync>,
-    nulls: SharedSerde<A>,
-    kind: Kind<K, A>,
-}
-
-impl<K: 'static, A: 'static> How<K, A> {
-    fn of(init: impl Fn() -> A + Send + Sync + 'static, materialized: &Materialized<K, A>, kind: Kind<K, A>) -> Self {
-        How {
-            init: Arc::new(init),
-            nulls: materialized.value.resolve(None),
-            kind,
-        }
-    }
-
-    /// Creates the node that forwards the changes of all inputs.
-    fn merge(&self) -> Arc<dyn NodeFactory> {
-        match self.kind {
-            Kind::Plain => factory::<K, Change<A>, K, Change<A>, _>(PassThrough),
-            Kind::Windows(..) | Kind::Sessions(..) => {
-                factory::<Windowed<K>, Change<A>, Windowed<K>, Change<A>, _>(PassThrough)
-            }
-        }
-    }
-}
-
-/// One input, with its value type erased.
-trait Input<K, A>: Send + Sync {
-    fn builder(&self) -> crate::graph::Shared;
-    fn key(&self) -> SharedSerde<K>;
-    /// Returns the stream's sources before any repartition.
-    fn read_from(&self) -> Vec<NodeId>;
-    /// Returns the node that the aggregation reads, and that node's sources.
-    fn parent(&self, graph: &mut Graph, store: &str) -> (NodeId, Vec<NodeId>);
-    fn factory(&self, seed: Seed, how: &How<K, A>, key: &SharedSerde<K>) -> Arc<dyn NodeFactory>;
-    /// Declares where this input's late records can be read: at its aggregating node, for the cogroup's merge node.
-    fn offer_late(&self, graph: &mut Graph, nodes: (NodeId, NodeId), sources: &[NodeId], shape: Shape);
-}
-
-struct TypedInput<K, V, F> {
-    grouped: KGroupedStream<K, V>,
-    add: Arc<F>,
-}
-
-impl<K: Clone + 'static, V: 'static, A: 'static, F> Input<K, A> for TypedInput<K, V, F>
-where
-    F: Fn(&K, &V, A) -> A + Send + Sync + 'static,
-{
-    fn builder(&self) -> crate::graph::Shared {
-        self.grouped.stream.builder.clone()
-    }
-
-    fn key(&self) -> SharedSerde<K> {
-        Arc::clone(&self.grouped.key)
-    }
-
-    fn read_from(&self) -> Vec<NodeId> {
-        self.grouped.stream.sources.clone()
-    }
-
-    fn parent(&self, graph: &mut Graph, store: &str) -> (NodeId, Vec<NodeId>) {
-        self.grouped.input(graph, store)
-    }
-
-    fn offer_late(&self, graph: &mut Graph, (parent, result): (NodeId, NodeId), sources: &[NodeId], shape: Shape) {
-        match shape {
-            Shape::KeyValue => self.grouped.stream.offer_late(graph, (parent, result), sources),
-            Shape::Window { .. } | Shape::Session { .. } => graph.late_outlets.push(LateOutlet {
-                result,
-                input: self.grouped.stream.node,
-                parent,
-                sources: sources.to_vec(),
-                kind: missed_windows::<K, V>(),
-            }),
-        }
-    }
-
-    fn factory(&self, seed: Seed, how: &How<K, A>, key: &SharedSerde<K>) -> Arc<dyn NodeFactory> {
-        let (add, init, nulls) = (Arc::clone(&self.add), Arc::clone(&how.init), Arc::clone(&how.nulls));
-        let row = move |key: &K, value: &V, row: Option<A>| {
-            some_unless_null(&*nulls, add(key, value, row.unwrap_or_else(|| init())))
-        };
-        let (key, value) = (Arc::clone(key), Arc::clone(&self.grouped.value));
-        match &how.kind {
-            Kind::Plain => aggregate::factory::<K, V, A, _>(seed, value, Arc::new(row)),
-            Kind::Windows(windows, retention_ms) => {
-                let parts = Parts {
-                    key,
-                    value,
-                    retention_ms: *retention_ms,
-                    row,
-                    wall: None,
-                    distinct: None,
-                };
-                windowed_aggregate::factory::<K, V, A, _>(*windows, seed, parts)
-            }
-            Kind::Sessions(windows, retention_ms, merge) => {
-                let (merge, init, nulls) = (Arc::clone(merge), Arc::clone(&how.init), Arc::clone(&how.nulls));
-                let merge = move |key: &K, one: Option<A>, other: A| {
-                    some_unless_null(&*nulls, merge(key, one.unwrap_or_else(|| init()), other))
-                };
-                let parts = Parts {
-                    key,
-                    value,
-                    retention_ms: *retention_ms,
-                    row: session_aggregate::Functions { add: row, merge },
-                    wall: None,
-                    distinct: None,
-                };
-                session_aggregate::factory::<K, V, A, _, _>(*windows, seed, parts)
-            }
         }
     }
 }

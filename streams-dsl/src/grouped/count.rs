@@ -25,7 +25,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     ///
     /// Java counterpart: `KGroupedStream.count`.
     pub fn count(&self, materialized: impl Into<Materialized<K, i64>>) -> KTable<K, i64> {
-        self.aggregate_rows(COUNT, materialized.into(), |_, _, count| Some(count.unwrap_or(0) + 1))
+        self.aggregate_rows(COUNT, materialized.into(), one_more::<K, V>)
     }
 }
 
@@ -35,6 +35,12 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     ///
     /// Java counterpart: `TimeWindowedKStream.count`.
     pub fn count(&self, materialized: impl Into<Materialized<K, i64>>) -> KTable<Windowed<K>, i64> {
-        self.aggregate_rows(COUNT, materialized.into(), |_, _, count| Some(count.unwrap_or(0) + 1))
+        self.aggregate_rows(COUNT, materialized.into(), one_more::<K, V>)
     }
+}
+
+/// The adder of a count.
+#[allow(clippy::unnecessary_wraps, reason = "the signature of an adder")]
+pub(super) fn one_more<K, V>(_: &K, _: &V, count: Option<i64>) -> Option<i64> {
+    Some(count.unwrap_or(0) + 1)
 }

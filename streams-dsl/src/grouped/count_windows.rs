@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
-use streams_core::{ProcessResult, Record};
+use streams_core::{BoxError, ProcessResult, Record};
 
 use super::KGroupedStream;
 use super::store::{Names, Seed, some_unless_null};
@@ -77,8 +77,8 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
         V: Clone,
     {
         let add = move |key: &K, value: &V, sum: Option<V>| match sum {
-            Some(sum) => combine(key, value, sum),
-            None => value.clone(),
+            Some(sum) => Ok(combine(key, value, sum)),
+            None => Ok(value.clone()),
         };
         self.aggregate_rows(add, materialized.into().or_value_serde(&self.grouped.value))
     }
@@ -108,13 +108,13 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
         add: impl Fn(&K, &V, A) -> A + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, A>>,
     ) -> KStream<K, A> {
-        let add = move |key: &K, value: &V, row: Option<A>| add(key, value, row.unwrap_or_else(&init));
+        let add = move |key: &K, value: &V, row: Option<A>| Ok(add(key, value, row.unwrap_or_else(&init)));
         self.aggregate_rows(add, materialized.into())
     }
 
-    fn aggregate_rows<A: 'static>(
+    pub(super) fn aggregate_rows<A: 'static>(
         &self,
-        add: impl Fn(&K, &V, Option<A>) -> A + Send + Sync + 'static,
+        add: impl Fn(&K, &V, Option<A>) -> Result<A, BoxError> + Send + Sync + 'static,
         materialized: Materialized<K, A>,
     ) -> KStream<K, A> {
         let value = materialized.value.resolve(None);
@@ -163,7 +163,7 @@ struct Fill<V, A, F> {
 impl<V: 'static, A: 'static, F> Fill<V, A, F> {
     fn factory<K: 'static>(self, seed: Seed) -> Arc<dyn NodeFactory>
     where
-        F: Fn(&K, &V, Option<A>) -> A + Send + Sync + 'static,
+        F: Fn(&K, &V, Option<A>) -> Result<A, BoxError> + Send + Sync + 'static,
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let node = CountWindow {
@@ -193,7 +193,7 @@ struct CountWindow<K: 'static, V, A: 'static, F> {
 
 impl<K: 'static, V: 'static, A: 'static, F> Downstream<K, V> for CountWindow<K, V, A, F>
 where
-    F: Fn(&K, &V, Option<A>) -> A,
+    F: Fn(&K, &V, Option<A>) -> Result<A, BoxError>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.input.is_null(record.value) {
@@ -207,7 +207,7 @@ where
                 None => (0, None, -1),
             };
             let timestamp_ms = before_ms.max(record.timestamp_ms);
-            let added = cx.call_user(&self.name, || (self.add)(record.key, record.value, aggregate))?;
+            let added = cx.try_user(&self.name, || (self.add)(record.key, record.value, aggregate))?;
             let Some(added) = added else { return Ok(None) };
             let number = count.saturating_add(1);
             if number >= self.size {

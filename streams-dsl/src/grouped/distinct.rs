@@ -7,10 +7,11 @@ use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskCo
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore};
 use streams_core::topology::{StoreDefinition, TopologyError};
-use streams_core::{ProcessResult, Record, Window, Windowed};
+use streams_core::{ProcessResult, Record, Windowed};
 
-use super::count::COUNT;
+use super::count::{COUNT, one_more};
 use super::pair::PairSerde;
+use super::window_node::{AddItem, KeepFrom, WindowItems};
 use super::windowed::WindowKind;
 use super::{KGroupedStream, TimeWindowedKStream};
 use crate::config::Materialized;
@@ -105,8 +106,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
         };
         let (items, definition) = Items::new(&self.grouped, item, &materialized, shape);
         let store = Arc::clone(&items.store);
-        let count = |_: &K, _: &V, count: Option<i64>| Some(count.unwrap_or(0) + 1);
-        let table = self.aggregate_distinct(COUNT, materialized, Some(Arc::new(items)), count);
+        let table = self.aggregate_items(COUNT, materialized, Some(Arc::new(items)), one_more::<K, V>);
         table.builder.with(|graph| {
             if matches!(self.windows, WindowKind::Sliding(_)) {
                 graph.found("`count_distinct` does not support sliding windows; use hopping windows");
@@ -151,18 +151,17 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
     }
 }
 
-/// Stores a record's item in a window, and returns whether it is new there.
-pub(super) type AddItem<K, V> = Box<dyn Fn(&mut TaskContext, Window, Record<'_, K, V>) -> ProcessResult<bool>>;
-/// Returns the earliest window start that a store must keep.
-type KeepFrom = Box<dyn Fn(&TaskContext) -> Option<i64>>;
-
-/// [`Items`] in windows, without the type of the items.
-pub(super) trait WindowItems<K, V>: Send + Sync {
-    fn open(&self, builder: &mut NodeBuilder<'_>, keep_from: KeepFrom) -> Result<AddItem<K, V>, TopologyError>;
-}
-
 impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, V, I> {
-    fn open(&self, builder: &mut NodeBuilder<'_>, keep_from: KeepFrom) -> Result<AddItem<K, V>, TopologyError> {
+    fn takes_nulls(&self) -> bool {
+        true
+    }
+
+    fn open(
+        &self,
+        builder: &mut NodeBuilder<'_>,
+        _: &str,
+        keep_from: KeepFrom,
+    ) -> Result<AddItem<K, V>, TopologyError> {
         let store = builder.store::<WindowStore<(K, I), bool>>(&self.store)?;
         store.keep_from(keep_from);
         let (name, item) = (builder.name(), Arc::clone(&self.item));

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::__private::{await_other_tasks, clock_lead_ms, held_from_ms};
 use streams_core::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
 use streams_core::{Headers, ProcessResult};
 
-use crate::config::Materialized;
-use crate::graph::Graph;
+use crate::graph::{Graph, NodeId, Role, Upstream};
 use crate::windows::{Closing, millis};
 
 /// When a windowed aggregation emits its results. Java counterpart: `EmitStrategy` (KIP-825).
@@ -19,22 +19,12 @@ pub enum EmitStrategy {
     #[default]
     OnWindowUpdate,
     /// Emits each window's final result once, when a record arrives and the window is closed, ordered by window and
-    /// key. This disables the cache. Progress is committed with the offsets, so no result is duplicated or lost after a
-    /// restart.
+    /// key. Progress is committed with the offsets, so no result is duplicated or lost after a restart. With the cache on,
+    /// the changelog gets one record per row and commit.
     ///
     /// Unlike in Java, a window is emitted as soon as it closes rather than once a second, and even if stream time
     /// jumps far beyond its retention.
     OnWindowClose,
-}
-
-impl EmitStrategy {
-    /// Turns the cache off if results are emitted on close.
-    pub(super) fn configure<K: 'static, A: 'static>(self, materialized: Materialized<K, A>) -> Materialized<K, A> {
-        match self {
-            EmitStrategy::OnWindowUpdate => materialized,
-            EmitStrategy::OnWindowClose => materialized.caching(false),
-        }
-    }
 }
 
 /// The times of a windowed aggregation in the offset-commit metadata.
@@ -153,13 +143,16 @@ pub(super) struct WallClock {
     lag_ms: i64,
     /// The limit applies only if no record has arrived for `lag_ms`.
     when_idle: bool,
+    /// How far the stream time can be ahead of a record that still joins all its windows.
+    grace_ms: i64,
 }
 
 impl WallClock {
-    pub(super) fn of(lag: Duration, when_idle: bool) -> Self {
+    pub(super) fn of(lag: Duration, when_idle: bool, grace_ms: i64) -> Self {
         WallClock {
             lag_ms: millis(lag),
             when_idle,
+            grace_ms,
         }
     }
 
@@ -172,6 +165,13 @@ impl WallClock {
         }
     }
 
+    /// Notes in the graph whether the windows of `node` close by the wall clock.
+    pub(super) fn declare(wall: Option<WallClock>, graph: &mut Graph, node: NodeId) {
+        if let Some(node) = graph.node_mut(node) {
+            node.flags.wall_lag_ms = wall.map(|wall| wall.lag_ms);
+        }
+    }
+
     /// Schedules the punctuation that closes the windows of `node`.
     pub(super) fn watch<N: EmitsClosed + 'static>(
         self,
@@ -179,13 +179,17 @@ impl WallClock {
         node: Rc<N>,
         clocks: Rc<OpenClocks>,
     ) {
+        let upstream = Role::of(builder).upstream;
+        if !upstream.holders.is_empty() {
+            await_other_tasks(builder.context());
+        }
         builder.on_init(move |cx| {
             // The arrival time of the last record does not survive a restart, so the idle period starts again.
             clocks.last_record_ms.set(cx.now_ms());
             let interval_ms = (self.lag_ms / 4).clamp(100, 10_000);
             cx.track_input_progress(interval_ms.min(1_000));
             cx.schedule(PunctuationType::WallClockTime, interval_ms, move |cx, _, _| {
-                self.close(cx, &*node, &clocks)
+                self.close(cx, &*node, &clocks, &upstream)
             });
             Ok(())
         });
@@ -193,19 +197,36 @@ impl WallClock {
 
     /// Advances the operator's time and emits the windows that this closes. Both are committed together: the time is in the
     /// offset metadata, which every commit epoch with a punctuation writes.
-    fn close(self, cx: &mut TaskContext, node: &impl EmitsClosed, clocks: &OpenClocks) -> ProcessResult {
+    fn close(
+        self,
+        cx: &mut TaskContext,
+        node: &impl EmitsClosed,
+        clocks: &OpenClocks,
+        upstream: &Upstream,
+    ) -> ProcessResult {
         let Some(drained_ms) = cx.input_drained_at_ms() else {
             return Ok(());
         };
-        let time_ms = drained_ms.saturating_sub(self.lag_ms);
         // Before the first record there is nothing to close, and no time to be late for.
         let observed = cx.observed(clocks.observed);
-        let is_busy = self.when_idle && time_ms < clocks.last_record_ms.get();
-        let time_ms = time_ms.saturating_sub(streams_core::__private::clock_lead_ms(cx));
+        let is_busy = self.when_idle && drained_ms.saturating_sub(self.lag_ms) < clocks.last_record_ms.get();
+        let time_ms = self.stream_time_ms(cx, drained_ms.saturating_sub(clock_lead_ms(cx)), upstream);
         if observed < 0 || time_ms <= observed || is_busy {
             return Ok(());
         }
         cx.advance_clock(clocks.observed, time_ms);
         clocks.emit_closed(cx, node, Headers::empty())
+    }
+
+    /// Returns the stream time for a wall-clock time. It makes no record late that the operators upstream hold, or still accept.
+    fn stream_time_ms(self, cx: &TaskContext, wall_ms: i64, upstream: &Upstream) -> i64 {
+        let behind_ms = self.lag_ms.max(upstream.wall_lag_ms).saturating_add(upstream.delay_ms);
+        let mut complete_ms = wall_ms.saturating_sub(behind_ms);
+        for holder in upstream.holders.values() {
+            complete_ms = complete_ms.min(held_from_ms(cx, &holder.clock));
+        }
+        wall_ms
+            .saturating_sub(self.lag_ms)
+            .min(complete_ms.saturating_add(self.grace_ms))
     }
 }

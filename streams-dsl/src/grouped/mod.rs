@@ -1,8 +1,10 @@
 //! Grouped streams: `count`, `reduce` and `aggregate`, with or without windows.
 
+mod adder;
 mod aggregate;
 mod aggregate_opt;
 mod cogroup;
+mod collect;
 mod count;
 mod count_windows;
 mod distinct;
@@ -13,10 +15,13 @@ mod reduce;
 mod session;
 mod session_aggregate;
 mod sliding_aggregate;
+mod sliding_plan;
 mod spread;
 mod store;
+mod suppress_link;
 mod table;
 mod top;
+mod try_aggregate;
 mod wall_clock;
 mod window_node;
 mod windowed;
@@ -31,10 +36,12 @@ use crate::graph::{Graph, NodeId};
 use crate::kstream::{KStream, RepartitionParts};
 
 pub use cogroup::{CogroupWindows, CogroupedKStream, SessionWindowedCogroupedKStream, TimeWindowedCogroupedKStream};
+pub use collect::WindowValues;
 pub use count_windows::CountWindowedKStream;
 pub use emission::EmitStrategy;
 pub use session::SessionWindowedKStream;
 pub use spread::SpreadKGroupedStream;
+pub(crate) use suppress_link::SuppressLink;
 pub use table::KGroupedTable;
 pub use top::{Top, TopSerde};
 pub use windowed::{TimeWindowedKStream, WindowsOf};

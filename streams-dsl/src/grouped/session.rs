@@ -6,13 +6,14 @@ use std::time::Duration;
 use streams_core::Windowed;
 
 use super::KGroupedStream;
+use super::adder::{Adder, NextRow};
 use super::aggregate::AGGREGATE;
-use super::count::COUNT;
+use super::count::{COUNT, one_more};
 use super::emission::{EmitStrategy, WallClock};
 use super::reduce::REDUCE;
 use super::session_aggregate::{Functions, factory};
 use super::store::{Names, Seed, some_unless_null};
-use super::window_node::Parts;
+use super::window_node::{Parts, WindowItems};
 use super::windowed::WindowsOf;
 use crate::config::Materialized;
 use crate::ktable::KTable;
@@ -22,7 +23,7 @@ use crate::windows::{SessionWindows, millis};
 /// A stream grouped by key and session window. Java counterpart: `SessionWindowedKStream`.
 pub struct SessionWindowedKStream<K, V> {
     pub(super) grouped: KGroupedStream<K, V>,
-    windows: SessionWindows,
+    pub(super) windows: SessionWindows,
     emit: EmitStrategy,
     pub(super) wall: Option<WallClock>,
 }
@@ -101,11 +102,19 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
     ///
     /// Java counterpart: `SessionWindowedKStream.count`.
     pub fn count(&self, materialized: impl Into<Materialized<K, i64>>) -> KTable<Windowed<K>, i64> {
+        self.count_items(materialized.into(), None)
+    }
+
+    pub(super) fn count_items(
+        &self,
+        materialized: Materialized<K, i64>,
+        items: Option<Arc<dyn WindowItems<K, V>>>,
+    ) -> KTable<Windowed<K>, i64> {
         let functions = Functions {
-            add: |_: &K, _: &V, count: Option<i64>| Some(count.unwrap_or(0) + 1),
-            merge: |_: &K, one: Option<i64>, other: i64| Some(one.unwrap_or(0) + other),
+            add: one_more::<K, V>,
+            merge: |_: &K, one: Option<i64>, other: i64| Ok(Some(one.unwrap_or(0) + other)),
         };
-        self.aggregate_rows(COUNT, materialized.into(), functions)
+        self.aggregate_rows(COUNT, materialized, items, functions)
     }
 
     /// Combines the values of each session like [`KGroupedStream::reduce`]. Merging sessions are combined too, earliest
@@ -140,10 +149,10 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
                     Some(one) => merge(key, &other, one),
                     None => other,
                 };
-                some_unless_null(&*unless_null, merged)
+                Ok(some_unless_null(&*unless_null, merged))
             },
         };
-        self.aggregate_rows(REDUCE, materialized, functions)
+        self.aggregate_rows(REDUCE, materialized, None, functions)
     }
 
     /// Aggregates the records of each session.
@@ -194,24 +203,27 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
                 some_unless_null(&*nulls, add(key, value, row.unwrap_or_else(|| init())))
             },
             merge: move |key: &K, one: Option<A>, other: A| {
-                some_unless_null(&*unless_null, merge(key, one.unwrap_or_else(|| start()), other))
+                Ok(some_unless_null(
+                    &*unless_null,
+                    merge(key, one.unwrap_or_else(|| start()), other),
+                ))
             },
         };
-        self.aggregate_rows(AGGREGATE, materialized, functions)
+        self.aggregate_rows(AGGREGATE, materialized, None, functions)
     }
 
     pub(super) fn aggregate_rows<A: 'static, F, M>(
         &self,
         names: Names,
         materialized: Materialized<K, A>,
+        items: Option<Arc<dyn WindowItems<K, V>>>,
         functions: Functions<F, M>,
     ) -> KTable<Windowed<K>, A>
     where
-        F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
-        M: Fn(&K, Option<A>, A) -> Option<A> + Send + Sync + 'static,
+        F: Adder<K, V, A>,
+        M: Fn(&K, Option<A>, A) -> NextRow<A> + Send + Sync + 'static,
     {
         let on_close = self.emit == EmitStrategy::OnWindowClose;
-        let materialized = self.emit.configure(materialized);
         let serde = materialized.value.resolve(None);
         let (shape, too_short) = shape(self.windows, materialized.retention);
         let builder = &self.grouped.stream.builder;
@@ -225,12 +237,13 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
             retention_ms: shape.retention_ms(),
             row: functions,
             wall: self.wall,
-            distinct: None,
+            items,
         };
         let make = |seed: Seed| factory::<K, V, A, F, M>(self.windows, seed, parts);
         let added = self
             .grouped
             .add(names, &materialized, Arc::clone(&serde), (shape, on_close), make);
+        builder.with(|graph| WallClock::declare(self.wall, graph, added.node));
         self.grouped
             .session_table(added, &materialized, serde, self.windows.closing())
     }

@@ -3,10 +3,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::__private::take_only_session;
+use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update};
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
+use super::adder::{Adder, NextRow};
 use super::emission::EmitsClosed;
 use super::store::Seed;
 use super::window_node::{Parts, WindowNode};
@@ -24,8 +26,8 @@ pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F, M>(
     parts: Parts<K, V, Functions<F, M>>,
 ) -> Arc<dyn NodeFactory>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
-    M: Fn(&K, Option<A>, A) -> Option<A> + Send + Sync + 'static,
+    F: Adder<K, V, A>,
+    M: Fn(&K, Option<A>, A) -> NextRow<A> + Send + Sync + 'static,
 {
     let parts = Arc::new(parts);
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
@@ -56,12 +58,11 @@ struct SessionAggregate<K: 'static, V, A, F, M> {
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, M> Downstream<K, V> for SessionAggregate<K, V, A, F, M>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
-    M: Fn(&K, Option<A>, A) -> Option<A>,
+    F: Adder<K, V, A>,
+    M: Fn(&K, Option<A>, A) -> NextRow<A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        if self.node.parts.key.is_null(record.key) {
-            cx.drop_record(DropReason::NullKey);
+        if self.node.drops_null(cx, record) {
             return Ok(());
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
@@ -69,10 +70,27 @@ where
         // A closed session is final: it accepts no more records, even within its gap.
         let first_open_end = self.windows.closing().last_closed_end_ms(observed).saturating_add(1);
         let from_end = time.saturating_sub(gap).max(first_open_end);
-        let found = self
-            .node
-            .store
-            .find(cx, record.key, from_end, time.saturating_add(gap))?;
+        let to_start = time.saturating_add(gap);
+        // Updates that bypass the cache have no headers, and a deferred one must equal them.
+        let update = if self.node.is_deferring {
+            record.with_headers(Headers::empty())
+        } else {
+            record
+        };
+        let (found, stored) = match take_only_session(&self.node.store, cx, update, from_end, to_start)? {
+            Some((window, aggregate)) => {
+                if self.node.clocks.emits_on_close() {
+                    self.pending
+                        .note(cx, &Windowed::new(record.key.clone(), window), false)?;
+                }
+                (vec![(window, aggregate)], Vec::new())
+            }
+            None => {
+                let found = self.node.store.find(cx, record.key, from_end, to_start)?;
+                let stored = Vec::from_iter(found.iter().map(|(window, _)| *window));
+                (found, stored)
+            }
+        };
         let session = found
             .iter()
             .fold(Window::new(time, time), |session, (window, _)| Window {
@@ -82,40 +100,50 @@ where
         if self.windows.closing().is_closed(session.end_ms, observed) {
             self.node.miss(cx, session, record)?;
         } else {
-            self.merge(cx, session, found, record)?;
+            self.merge(cx, session, found, &stored, update)?;
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
     }
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A, F, M> {
-    /// Merges the record and the sessions it touches into one session.
+    /// Merges the record and the sessions it touches into one session. `stored` are those that are still in the store.
     fn merge(
         &self,
         cx: &mut TaskContext,
         session: Window,
         found: Vec<(Window, A)>,
+        stored: &[Window],
         record: Record<'_, K, V>,
     ) -> ProcessResult
     where
-        F: Fn(&K, &V, Option<A>) -> Option<A>,
-        M: Fn(&K, Option<A>, A) -> Option<A>,
+        F: Adder<K, V, A>,
+        M: Fn(&K, Option<A>, A) -> NextRow<A>,
     {
-        let windows: Vec<Window> = found.iter().map(|(window, _)| *window).collect();
-        let aggregate = cx.call_user(&self.node.name, || {
-            let merge = |one, (_, other)| (self.node.parts.row.merge)(record.key, one, other);
-            let merged = found.into_iter().fold(None, merge);
-            (self.node.parts.row.add)(record.key, record.value, merged)
+        let is_taken = found.len() > stored.len();
+        let aggregate = cx.try_user(&self.node.name, || {
+            let mut merged = None;
+            for (_, other) in found {
+                merged = (self.node.parts.row.merge)(record.key, merged, other)?;
+            }
+            self.node.parts.row.add.add(record.key, record.value, merged)
         })?;
-        let Some(aggregate) = aggregate else { return Ok(()) };
+        let Some(aggregate) = aggregate else {
+            if is_taken {
+                let error = "a handler skipped a record although its `may_resume` is false, which would lose a session";
+                return Err(cx.failed_for_good(&self.node.name, &error));
+            }
+            return Ok(());
+        };
         // Merged sessions are deleted, even one that the record does not extend. A session is left in place only if it
         // consists of the record's single timestamp (`KStreamSessionWindowAggregate`).
         if session != Window::new(record.timestamp_ms, record.timestamp_ms) {
-            for window in windows {
-                self.put(cx, window, None, record)?;
+            for window in stored {
+                self.put(cx, *window, None, record)?;
             }
         }
-        self.put(cx, session, aggregate, record)
+        self.put(cx, session, aggregate, record)?;
+        self.node.add_item(cx, session, record).map(drop)
     }
 
     fn put(
@@ -127,12 +155,13 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
     ) -> ProcessResult {
         let key = Windowed::new(record.key.clone(), window);
         let exists = aggregate.is_some();
-        let Update::Changed(change, _) = self.node.store.put(cx, &key, aggregate, record)? else {
-            return Ok(());
-        };
+        let update = self.node.store.put(cx, &key, aggregate, record)?;
         if self.node.clocks.emits_on_close() {
             return self.pending.note(cx, &key, exists);
         }
+        let Update::Changed(change, _) = update else {
+            return Ok(());
+        };
         let session = Record::new(&key, &change, window.end_ms);
         self.node.children.forward(cx, session.with_headers(Headers::empty()))
     }

@@ -1,17 +1,17 @@
-//! The node of an aggregation in sliding windows. Java counterpart: `KStreamSlidingWindowAggregate`, read from newest to
-//! oldest; windows are updated and forwarded in its order.
+//! The node of an aggregation in sliding windows. Java counterpart: `KStreamSlidingWindowAggregate`.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
-use streams_core::stores::{Direction, PendingWindows, StoredWindow, Update, ValueAndTimestamp, WindowLayout};
-use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
+use streams_core::stores::{Direction, PendingWindows, ValueAndTimestamp, WindowLayout};
+use streams_core::{Headers, ProcessResult, Record, Window};
 
-use super::aggregate::before_and_time;
+use super::adder::{Adder, TryAdd};
 use super::emission::EmitsClosed;
+use super::sliding_plan::{Base, Plan, Step};
 use super::store::Seed;
-use super::window_node::{Parts, WindowNode};
+use super::window_node::{NewRow, Parts, WindowNode};
 use crate::node::ForwardChanges;
 use crate::windows::SlidingWindows;
 
@@ -21,7 +21,7 @@ pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F>(
     parts: Parts<K, V, F>,
 ) -> Arc<dyn NodeFactory>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+    F: Adder<K, V, A>,
 {
     let parts = Arc::new(parts);
     // A record that is not late reads windows that start up to twice the difference before it.
@@ -43,35 +43,9 @@ struct SlidingAggregate<K: 'static, V, A, F> {
     pending: Rc<PendingWindows<WindowLayout<K>, A>>,
 }
 
-/// The window that a record is added to.
-enum Base<'w> {
-    /// The window's row.
-    Stored,
-    /// A new window, which starts from another window's value, if any, and ignores its own stored row. A record may
-    /// create the same window in two roles but must be counted in it once. (It is then forwarded twice, as in Java.)
-    New(Option<&'w StoredWindow>),
-}
-
-/// A summary of the stored windows around a record.
-#[derive(Default)]
-struct Around {
-    /// The start times of the windows that were found.
-    starts: Vec<i64>,
-    /// The window that ends last before the record.
-    before: Option<StoredWindow>,
-    /// The first window found that contains the record's time and extends past it.
-    after: Option<StoredWindow>,
-    /// Whether the record's own left window is already stored.
-    own_left: bool,
-    /// Whether the record's own right window is already stored.
-    own_right: bool,
-    /// The time of the record before.
-    previous_ms: Option<i64>,
-}
-
 impl<K: Clone + 'static, V: 'static, A: 'static, F> Downstream<K, V> for SlidingAggregate<K, V, A, F>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
+    F: Adder<K, V, A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.node.parts.key.is_null(record.key) || self.node.parts.value.is_null(record.value) {
@@ -85,10 +59,20 @@ where
             let start = record.timestamp_ms.saturating_sub(self.windows.difference_ms()).max(0);
             return self.node.miss(cx, self.window(start), record);
         }
-        if record.timestamp_ms < self.windows.difference_ms() {
-            self.process_early(cx, record)?;
-        } else {
-            self.process_ordinary(cx, record)?;
+        let (time, difference) = (record.timestamp_ms, self.windows.difference_ms());
+        let (from, to) = (
+            time.saturating_sub(difference.saturating_mul(2)),
+            time.saturating_add(1),
+        );
+        let rows = self
+            .node
+            .store
+            .fetch_key(cx, record.key, from, to, Direction::Forward)?;
+        let steps = Plan::steps(time, difference, &rows);
+        self.node.add_item(cx, self.window(time), record)?;
+        match self.node.parts.row.borrowing() {
+            Some(add) => self.apply_all_or_none(cx, &steps, record, add)?,
+            None => self.apply(cx, &steps, record)?,
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
     }
@@ -96,184 +80,82 @@ where
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F> SlidingAggregate<K, V, A, F>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
+    F: Adder<K, V, A>,
 {
     fn window(&self, start_ms: i64) -> Window {
         Window::of_size(start_ms, self.windows.difference_ms())
     }
 
-    /// Processes a record whose left window does not start before the epoch.
-    fn process_ordinary(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let (time, difference) = (record.timestamp_ms, self.windows.difference_ms());
-        let from = time.saturating_sub(difference.saturating_mul(2)).max(0);
-        let to = time.saturating_add(1);
-        let rows = self
-            .node
-            .store
-            .fetch_key(cx, record.key, from, to, Direction::Reverse)?;
-        let mut around = Around::default();
-        for row in rows {
-            let end = row.start_ms.saturating_add(difference);
-            around.starts.push(row.start_ms);
-            if row.start_ms == to {
-                around.own_right = true;
-            } else if end > time {
-                self.update(cx, row.start_ms, record, Base::Stored)?;
-                around.after.get_or_insert(row);
-            } else if end == time {
-                around.own_left = true;
-                self.update(cx, row.start_ms, record, Base::Stored)?;
-                if row.timestamp_ms >= time {
-                    // An earlier record had the same time, so all its windows exist.
-                    return Ok(());
-                }
-                around.previous_ms = Some(row.timestamp_ms);
+    fn is_closed(&self, cx: &TaskContext, window: Window) -> bool {
+        let observed = cx.observed(self.node.clocks.observed);
+        self.windows.closing().is_closed(window.end_ms, observed)
+    }
+
+    fn apply(&self, cx: &mut TaskContext, steps: &[Step<'_>], record: Record<'_, K, V>) -> ProcessResult {
+        for step in steps {
+            let window = self.window(step.start_ms);
+            if self.is_closed(cx, window) {
+                self.node.miss(cx, window, record)?;
             } else {
-                around.previous_ms = Some(row.timestamp_ms);
-                around.before = Some(row);
-                break;
+                let next = |cx: &mut TaskContext, stored| self.next_row(cx, step.base, record, stored);
+                self.node.update(cx, window, record, Some(&self.pending), next)?;
             }
         }
-        self.make_windows(cx, record, &around)
+        Ok(())
     }
 
-    /// Creates the windows that a record adds: the previous record's right window, and its own left and right windows.
-    fn make_windows(&self, cx: &mut TaskContext, record: Record<'_, K, V>, around: &Around) -> ProcessResult {
-        let (time, difference) = (record.timestamp_ms, self.windows.difference_ms());
-        if let Some(previous) = around.previous_ms {
-            let start = previous.saturating_add(1);
-            if !around.starts.contains(&start) && start.saturating_add(difference) >= time {
-                self.update(cx, start, record, Base::New(None))?;
-            }
-        }
-        if !around.own_left {
-            let start = time.saturating_sub(difference);
-            let reaches = around.previous_ms.is_some_and(|previous| previous >= start);
-            let seed = around.before.as_ref().filter(|_| reaches);
-            self.update(cx, start, record, Base::New(seed))?;
-        }
-        self.make_own_right(cx, record, around)
-    }
-
-    fn make_own_right(&self, cx: &mut TaskContext, record: Record<'_, K, V>, around: &Around) -> ProcessResult {
-        match &around.after {
-            Some(after) if !around.own_right && after.timestamp_ms > record.timestamp_ms => {
-                self.copy(cx, record.timestamp_ms.saturating_add(1), record, after)
-            }
-            _ => Ok(()),
-        }
-    }
-
-    /// Processes a record whose left window would start before the epoch. All such records share the window that starts
-    /// at 0.
-    fn process_early(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let time = record.timestamp_ms;
-        let rows = self
-            .node
-            .store
-            .fetch_key(cx, record.key, 0, time.saturating_add(1), Direction::Forward)?;
-        let mut around = Around::default();
-        let mut combined = None;
-        for row in rows {
-            around.starts.push(row.start_ms);
-            if row.start_ms == 0 {
-                around.previous_ms = (row.timestamp_ms < time).then_some(row.timestamp_ms);
-                combined = Some(row);
-            } else if row.start_ms <= time {
-                self.update(cx, row.start_ms, record, Base::Stored)?;
-                around.after = Some(row);
-            } else {
-                around.own_right = true;
-            }
-        }
-        let is_new = combined.is_none();
-        // With no window in between, all records of the shared window are after this one.
-        if around.after.is_none() {
-            around.after = combined.filter(|row| row.timestamp_ms > time);
-        }
-        self.make_own_right(cx, record, &around)?;
-        if let Some(previous) = around.previous_ms {
-            let start = previous.saturating_add(1);
-            if !around.starts.contains(&start) {
-                self.update(cx, start, record, Base::New(None))?;
-            }
-        }
-        let shared = if is_new { Base::New(None) } else { Base::Stored };
-        self.update(cx, 0, record, shared)
-    }
-
-    /// Adds the record to a window, unless the window is closed.
-    fn update(&self, cx: &mut TaskContext, start_ms: i64, record: Record<'_, K, V>, base: Base<'_>) -> ProcessResult {
-        let window = self.window(start_ms);
-        if self
-            .windows
-            .closing()
-            .is_closed(window.end_ms, cx.observed(self.node.clocks.observed))
-        {
-            return self.node.miss(cx, window, record);
-        }
-        let seed = match base {
-            Base::Stored => None,
-            Base::New(seed) => Some(seed.map(|seed| self.node.store.decode(cx, seed)).transpose()?),
-        };
-        let mut time = record.timestamp_ms;
-        let update = self
-            .node
-            .store
-            .update_window(cx, record.key, window, record, |cx, before| {
-                let before = match seed {
-                    Some(seed) => seed.map(|seed| seed.value),
-                    None => {
-                        let (before, timestamp_ms) = before_and_time(before, time);
-                        time = timestamp_ms;
-                        before
-                    }
-                };
-                let row = cx.call_user(&self.node.name, || {
-                    (self.node.parts.row)(record.key, record.value, before)
-                })?;
-                let timestamp_ms = time;
-                Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
-            })?;
-        self.updated(cx, window, update, record, time)
-    }
-
-    /// Creates a window from the records of another window that are after the current record.
-    fn copy(
+    /// Applies the steps, unless `add` fails for one of them.
+    fn apply_all_or_none(
         &self,
         cx: &mut TaskContext,
-        start_ms: i64,
+        steps: &[Step<'_>],
         record: Record<'_, K, V>,
-        from: &StoredWindow,
+        add: &TryAdd<K, V, A>,
     ) -> ProcessResult {
-        let window = self.window(start_ms);
-        let row = self.node.store.decode(cx, from)?;
-        let time = row.timestamp_ms;
-        let update = self
-            .node
-            .store
-            .update_window(cx, record.key, window, record, |_, _| Ok(Some(Some(row))))?;
-        self.updated(cx, window, update, record, time)
+        let (mut closed, mut rows) = (Vec::new(), Vec::with_capacity(steps.len()));
+        for step in steps {
+            let window = self.window(step.start_ms);
+            if self.is_closed(cx, window) {
+                closed.push(window);
+                continue;
+            }
+            let row = match step.base {
+                Base::Stored => self.node.try_next_row(cx, window, record, add)?,
+                Base::New(_) | Base::CopyOf(_) => self.next_row(cx, step.base, record, None)?,
+            };
+            let Some(row) = row else { return Ok(()) };
+            rows.push((window, row));
+        }
+        for window in closed {
+            self.node.miss(cx, window, record)?;
+        }
+        for (window, row) in rows {
+            self.node
+                .update(cx, window, record, Some(&self.pending), |_, _| Ok(Some(row)))?;
+        }
+        Ok(())
     }
 
-    fn updated(
+    fn next_row(
         &self,
         cx: &mut TaskContext,
-        window: Window,
-        update: Update<A>,
+        base: Base<'_>,
         record: Record<'_, K, V>,
-        time: i64,
-    ) -> ProcessResult {
-        let Update::Changed(change, _) = update else {
-            return Ok(());
+        stored: Option<ValueAndTimestamp<A>>,
+    ) -> ProcessResult<Option<NewRow<A>>> {
+        let before = match base {
+            Base::Stored => stored,
+            Base::New(None) => None,
+            Base::New(Some(other)) => Some(self.node.store.decode(cx, other)?),
+            Base::CopyOf(other) => {
+                let ValueAndTimestamp { value, timestamp_ms } = self.node.store.decode(cx, other)?;
+                return Ok(Some(NewRow {
+                    value: Some(value),
+                    timestamp_ms,
+                }));
+            }
         };
-        let key = Windowed::new(record.key.clone(), window);
-        if self.node.clocks.emits_on_close() {
-            return self.pending.note(cx, &key, change.new.is_some());
-        }
-        self.node
-            .children
-            .forward(cx, record.with_key(&key).with_value(&change).with_timestamp(time))
+        self.node.next_row(cx, record, before)
     }
 }
 

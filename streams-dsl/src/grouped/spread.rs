@@ -8,6 +8,8 @@ use streams_core::serde::{Part, PartOfKey, PartOfValue, Parts, PartsList, Shared
 use streams_core::{ProcessResult, Record};
 
 use super::KGroupedStream;
+use super::adder::{Adder, NextRow};
+use super::aggregate::AGGREGATE;
 use super::store::some_unless_null;
 use crate::config::{Grouped, Materialized};
 use crate::kstream::{KStream, Keys};
@@ -137,9 +139,9 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
         self.aggregate_rows(add, merge, materialized)
     }
 
-    fn aggregate_rows<A: Clone + 'static>(
+    pub(super) fn aggregate_rows<A: Clone + 'static>(
         &self,
-        add: impl Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+        add: impl Adder<K, V, A>,
         merge: impl Fn(&K, A, A) -> A + Send + Sync + 'static,
         materialized: Materialized<K, A>,
     ) -> KTable<K, A> {
@@ -156,9 +158,11 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
 
         let part_key: SharedSerde<Part<K>> = Arc::new(PartOfKey(Arc::clone(&key)));
         let grouped = Grouped::with(Arc::clone(&part_key), Arc::clone(&self.grouped.value)).with_name(&part_name);
-        let add = move |part: &Part<K>, value: &V, row: Option<A>| add(&part.of, value, row);
         let store = stored_as(part_name, part_key, Arc::clone(&value), &materialized);
-        let parts = self.salted(&key).group_by_key_with(grouped).aggregate_opt(add, store);
+        let parts = self
+            .salted(&key)
+            .group_by_key_with(grouped)
+            .aggregate_rows(AGGREGATE, store, ToPart(add));
 
         let updates = parts.to_stream().map(|part: &Part<K>, value: &Option<A>| {
             let update = Part {
@@ -193,6 +197,15 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
             Keys::Changed,
             Some(Arc::clone(&self.grouped.value)),
         )
+    }
+}
+
+/// Adds a value to one part of its key.
+struct ToPart<F>(F);
+
+impl<K, V, A, F: Adder<K, V, A>> Adder<Part<K>, V, A> for ToPart<F> {
+    fn add(&self, part: &Part<K>, value: &V, row: Option<A>) -> NextRow<A> {
+        self.0.add(&part.of, value, row)
     }
 }
 

@@ -13,7 +13,9 @@ use streams_core::stores::{TableStore, Update, ValueAndTimestamp};
 use streams_core::topology::SourceTopic;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
+use super::adder::Adder;
 use super::aggregate::before_and_time;
+use super::count::one_more;
 use super::store::some_unless_null;
 use crate::config::Materialized;
 use crate::graph::{Companion, Graph, Kind, NodeId, Processor, Repartition, Shared};
@@ -50,12 +52,9 @@ pub struct KGroupedTable<K, V> {
     pub(crate) drops_unchanged: Arc<AtomicBool>,
 }
 
-/// Applies a value to an aggregate. `None` means no row.
-type Apply<K, V, A> = dyn Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync;
-
 struct Functions<K, V, A> {
-    add: Box<Apply<K, V, A>>,
-    subtract: Box<Apply<K, V, A>>,
+    add: Box<dyn Adder<K, V, A>>,
+    subtract: Box<dyn Adder<K, V, A>>,
 }
 
 impl<K: 'static, V: 'static> KGroupedTable<K, V> {
@@ -84,8 +83,8 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
     /// Java counterpart: `KGroupedTable.count`. See [`KTable::group_by`] for an example.
     pub fn count(&self, materialized: impl Into<Materialized<K, i64>>) -> KTable<K, i64> {
         let functions = Functions {
-            add: Box::new(|_: &K, _: &V, count| Some(count.unwrap_or(0) + 1)),
-            subtract: Box::new(|_: &K, _: &V, count| count.map(|count| count - 1)),
+            add: Box::new(one_more::<K, V>),
+            subtract: Box::new(|_: &K, _: &V, count: Option<i64>| count.map(|count| count - 1)),
         };
         self.add_aggregation(Step::TableAggregate, materialized.into(), functions)
     }
@@ -179,8 +178,8 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
     pub(super) fn aggregate_rows<A: 'static>(
         &self,
         materialized: Materialized<K, A>,
-        add: impl Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
-        subtract: impl Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+        add: impl Adder<K, V, A>,
+        subtract: impl Adder<K, V, A>,
     ) -> KTable<K, A> {
         let functions = Functions {
             add: Box::new(add),
@@ -292,6 +291,7 @@ fn factory<K: 'static, V: 'static, A: 'static>(
         let children = Rc::new(builder.children::<K, Change<A>>()?);
         let store = builder.table_store::<K, A>(&store)?;
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), flags.sends_old());
+        super::suppress_link::connect_table(builder, &store);
         let node = TableAggregate {
             name: builder.name(),
             children,
@@ -313,19 +313,23 @@ struct TableAggregate<K: 'static, V, A> {
 impl<K: 'static, V: 'static, A: 'static> TableAggregate<K, V, A> {
     /// Subtracts the old value, then adds the new one. The row's previous timestamp counts only if one of them is
     /// applied.
-    fn apply(&self, record: Record<'_, K, Change<V>>, before: Option<ValueAndTimestamp<A>>) -> (Option<A>, i64) {
+    fn apply(
+        &self,
+        record: Record<'_, K, Change<V>>,
+        before: Option<ValueAndTimestamp<A>>,
+    ) -> Result<(Option<A>, i64), BoxError> {
         let change = record.value;
         let (mut row, combined_ms) = before_and_time(before, record.timestamp_ms);
         let mut timestamp_ms = record.timestamp_ms;
         if let (Some(old), true) = (&change.old, row.is_some()) {
-            row = (self.functions.subtract)(record.key, old, row);
+            row = self.functions.subtract.add(record.key, old, row)?;
             timestamp_ms = combined_ms;
         }
         if let Some(new) = &change.new {
-            row = (self.functions.add)(record.key, new, row);
+            row = self.functions.add.add(record.key, new, row)?;
             timestamp_ms = combined_ms;
         }
-        (row, timestamp_ms)
+        Ok((row, timestamp_ms))
     }
 }
 
@@ -334,7 +338,7 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
         // Tracked separately, because the store keeps no timestamp for a deleted row.
         let mut time = record.timestamp_ms;
         let update = self.store.update(cx, record.key, record, |cx, before| {
-            let applied = cx.call_user(&self.name, || self.apply(record, before))?;
+            let applied = cx.try_user(&self.name, || self.apply(record, before))?;
             Ok(applied.map(|(row, timestamp_ms)| {
                 time = timestamp_ms;
                 row.map(|value| ValueAndTimestamp { value, timestamp_ms })

@@ -14,8 +14,10 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Input counts as silent only when the brokers confirm that no record is waiting, in this task's topics or upstream of
     /// them. A backlog, a blocked step, a partition without a leader or a network failure delays the results and makes no
     /// record late. After a failure, closing resumes 15 seconds after the brokers respond again, so that producers can
-    /// deliver what they have buffered. Records that an upstream `suppress`, join grace or window holds in its store are not
-    /// seen: add their delay to this window's grace.
+    /// deliver what they have buffered.
+    ///
+    /// A window also waits for the windows, `suppress` and joins upstream of it, in any task: for their delay, and for as long
+    /// as they hold a record that belongs in it. It does not close them.
     ///
     /// The operator's time is committed in the same transaction as the results, so each window closes once, and a record that
     /// is late for it stays late after a restart. (Under at-least-once a crash can repeat results.) The wall clock is checked
@@ -39,7 +41,7 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Not in Java.
     #[must_use]
     pub fn close_when_idle(mut self, idle: Duration) -> Self {
-        self.wall = Some(WallClock::of(idle, true));
+        self.wall = Some(WallClock::of(idle, true, self.windows.grace_ms()));
         self
     }
 
@@ -48,7 +50,7 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// processed first, as for [`close_when_idle`](Self::close_when_idle).
     #[must_use]
     pub fn close_by_wall_clock(mut self, lag: Duration) -> Self {
-        self.wall = Some(WallClock::of(lag, false));
+        self.wall = Some(WallClock::of(lag, false, self.windows.grace_ms()));
         self
     }
 }
@@ -57,14 +59,14 @@ impl<K: 'static, V: 'static> SessionWindowedKStream<K, V> {
     /// Closes sessions when the input is idle; see [`TimeWindowedKStream::close_when_idle`].
     #[must_use]
     pub fn close_when_idle(mut self, idle: Duration) -> Self {
-        self.wall = Some(WallClock::of(idle, true));
+        self.wall = Some(WallClock::of(idle, true, self.windows.grace_ms()));
         self
     }
 
     /// Closes sessions by the wall clock; see [`TimeWindowedKStream::close_by_wall_clock`].
     #[must_use]
     pub fn close_by_wall_clock(mut self, lag: Duration) -> Self {
-        self.wall = Some(WallClock::of(lag, false));
+        self.wall = Some(WallClock::of(lag, false, self.windows.grace_ms()));
         self
     }
 }

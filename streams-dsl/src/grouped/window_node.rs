@@ -3,8 +3,11 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{cache_values, window_end_ms};
 use streams_core::metrics::meters::NodeMeter;
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext, catch_user,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
     FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
@@ -12,10 +15,11 @@ use streams_core::stores::{
 use streams_core::topology::TopologyError;
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
+use super::adder::{Adder, TryAdd};
 use super::aggregate::before_and_time;
-use super::distinct::{AddItem, WindowItems};
 use super::emission::{CloseTimer, EmitsClosed, OpenClocks, WallClock};
 use super::store::Seed;
+use super::suppress_link;
 use crate::graph::{Kind, Processor};
 use crate::node;
 use crate::windows::Closing;
@@ -27,8 +31,26 @@ pub(super) struct Parts<K, V, F> {
     pub(super) retention_ms: i64,
     pub(super) row: F,
     pub(super) wall: Option<WallClock>,
-    /// Set by `count_distinct`.
-    pub(super) distinct: Option<Arc<dyn WindowItems<K, V>>>,
+    pub(super) items: Option<Arc<dyn WindowItems<K, V>>>,
+}
+
+/// Stores a record's item in a window, and returns whether the record counts there.
+pub(super) type AddItem<K, V> = Box<dyn Fn(&mut TaskContext, Window, Record<'_, K, V>) -> ProcessResult<bool>>;
+/// Returns the earliest window start that a store must keep.
+pub(super) type KeepFrom = Box<dyn Fn(&TaskContext) -> Option<i64>>;
+
+/// The second store of `count_distinct` or `collect`, which has a row for each item of a window.
+pub(super) trait WindowItems<K, V>: Send + Sync {
+    /// Opens the store. `counts` is the name of the aggregation's own store.
+    fn open(
+        &self,
+        builder: &mut NodeBuilder<'_>,
+        counts: &str,
+        keep_from: KeepFrom,
+    ) -> Result<AddItem<K, V>, TopologyError>;
+
+    /// Returns whether a record with a null value has an item.
+    fn takes_nulls(&self) -> bool;
 }
 
 /// A windowed aggregation in one task, without the logic of its window type. `L` is the layout of its store.
@@ -41,6 +63,8 @@ pub(super) struct WindowNode<K: 'static, V, A, F, L: InWindows<K>> {
     pub(super) clocks: Rc<OpenClocks>,
     pub(super) parts: Arc<Parts<K, V, F>>,
     add_item: Option<AddItem<K, V>>,
+    /// Whether the store defers its updates for a `suppress`.
+    pub(super) is_deferring: bool,
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<K, V, A, F, L> {
@@ -57,17 +81,24 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         let (children, late) = builder.children_of_two::<Windowed<K>, Change<A>, Missed<K>, V>()?;
         let children = Rc::new(children);
         let store = builder.store::<TypedStore<L, A>>(&seed.store)?;
-        store.set_listener(Rc::new(listener(Rc::clone(&children))), seed.flags.sends_old());
         let clocks = Rc::new(seed.clocks.open(builder.context(), closing));
+        let mut is_deferring = false;
+        if clocks.emits_on_close() {
+            // No flush forwards anything, so the cache changes no result in any order.
+            cache_values(&store);
+        } else {
+            store.set_listener(Rc::new(listener(Rc::clone(&children))), seed.flags.sends_old());
+            is_deferring = suppress_link::connect(builder, &store, Some(window_end_ms::<K, L>));
+        }
         let (observed, retention_ms) = (clocks.observed, parts.retention_ms);
         let keep_from = move |cx: &TaskContext| {
             let time_ms = cx.observed(observed);
             (time_ms >= 0).then(|| live_from_ms(closing, span_ms, retention_ms, time_ms))
         };
         store.keep_from(keep_from);
-        let items = parts.distinct.as_ref();
+        let items = parts.items.as_ref();
         let add_item = items
-            .map(|items| items.open(builder, Box::new(keep_from)))
+            .map(|items| items.open(builder, &seed.store, Box::new(keep_from)))
             .transpose()?;
         Ok(WindowNode {
             name: builder.name(),
@@ -78,6 +109,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             clocks,
             parts: Arc::clone(parts),
             add_item,
+            is_deferring,
         })
     }
 
@@ -118,6 +150,30 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             wall.watch(builder, Rc::clone(&node), clocks);
         }
         node::without_overflow(builder, latest_ms, node)
+    }
+
+    /// Drops and counts a record whose key is null, or whose value must not be. Returns whether it did.
+    pub(super) fn drops_null(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> bool {
+        let Parts { key, value, items, .. } = &*self.parts;
+        let is_null_key = key.is_null(record.key);
+        if is_null_key || matches!(items, Some(items) if !items.takes_nulls() && value.is_null(record.value)) {
+            cx.drop_record(DropReason::null(is_null_key));
+            return true;
+        }
+        false
+    }
+
+    /// Stores the record's item, if the operator has items, and returns whether the record counts in `window`.
+    pub(super) fn add_item(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+    ) -> ProcessResult<bool> {
+        match &self.add_item {
+            Some(add_item) => add_item(cx, window, record),
+            None => Ok(true),
+        }
     }
 
     /// Drops a record that is late for `window`: counts it and forwards it to the `late` streams.
@@ -164,7 +220,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F> WindowNode<K, V, A, F, Windo
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F> WindowNode<K, V, A, F, WindowLayout<K>>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
+    F: Adder<K, V, A>,
 {
     /// Adds a record to an open window and forwards the change, unless results are emitted on close.
     pub(super) fn add_to(
@@ -174,31 +230,83 @@ where
         record: Record<'_, K, V>,
         pending: Option<&PendingWindows<WindowLayout<K>, A>>,
     ) -> ProcessResult {
-        if let Some(add_item) = &self.add_item
-            && !add_item(cx, window, record)?
-        {
+        if !self.add_item(cx, window, record)? {
             return Ok(());
         }
-        // The store keeps no timestamp for a deleted row.
-        let mut time = record.timestamp_ms;
-        let update = self.store.update_window(cx, record.key, window, record, |cx, before| {
-            let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
-            time = timestamp_ms;
-            let row = cx.call_user(&self.name, || (self.parts.row)(record.key, record.value, before))?;
-            Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
+        self.update(cx, window, record, pending, |cx, before| {
+            self.next_row(cx, record, before)
+        })
+    }
+
+    /// Adds a record to a row. Returns `None` if that failed and the handler skipped the record.
+    pub(super) fn next_row(
+        &self,
+        cx: &mut TaskContext,
+        record: Record<'_, K, V>,
+        before: Option<ValueAndTimestamp<A>>,
+    ) -> ProcessResult<Option<NewRow<A>>> {
+        let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
+        let value = cx.try_user(&self.name, || self.parts.row.add(record.key, record.value, before))?;
+        Ok(value.map(|value| NewRow { value, timestamp_ms }))
+    }
+
+    /// Like [`next_row`](Self::next_row) for the stored row of a window, which stays as it is.
+    pub(super) fn try_next_row(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+        add: &TryAdd<K, V, A>,
+    ) -> ProcessResult<Option<NewRow<A>>> {
+        let key = Windowed::new(record.key.clone(), window);
+        let mut timestamp_ms = record.timestamp_ms;
+        let result = self.store.read(cx, &key, |row| {
+            let (before, before_ms) = row.unzip();
+            timestamp_ms = timestamp_ms.max(before_ms.unwrap_or(-1));
+            catch_user(|| add(record.key, record.value, before))
         })?;
-        let Update::Changed(change, _) = update else {
-            return Ok(());
-        };
+        let value = cx.try_user(&self.name, || result?)?;
+        Ok(value.map(|value| NewRow { value, timestamp_ms }))
+    }
+
+    /// Replaces a window's row with the result of `next`, and forwards the change unless results are emitted on close.
+    pub(super) fn update(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+        pending: Option<&PendingWindows<WindowLayout<K>, A>>,
+        next: impl FnOnce(&mut TaskContext, Option<ValueAndTimestamp<A>>) -> ProcessResult<Option<NewRow<A>>>,
+    ) -> ProcessResult {
+        let (mut time_ms, mut existed, mut exists) = (record.timestamp_ms, false, false);
+        let update = self.store.update_window(cx, record.key, window, record, |cx, before| {
+            existed = before.is_some();
+            let Some(NewRow { value, timestamp_ms }) = next(cx, before)? else {
+                return Ok(None);
+            };
+            (time_ms, exists) = (timestamp_ms, value.is_some());
+            Ok(Some(value.map(|value| ValueAndTimestamp { value, timestamp_ms })))
+        })?;
         let key = || Windowed::new(record.key.clone(), window);
-        match (self.clocks.emits_on_close(), pending) {
-            (true, Some(pending)) => pending.note(cx, &key(), change.new.is_some()),
-            (true, None) => Ok(()),
-            (false, _) => self
+        match (update, pending) {
+            (Update::Changed(change, _), _) if !self.clocks.emits_on_close() => self
                 .children
-                .forward(cx, record.with_key(&key()).with_value(&change).with_timestamp(time)),
+                .forward(cx, record.with_key(&key()).with_value(&change).with_timestamp(time_ms)),
+            (Update::Changed(..) | Update::Deferred, Some(pending))
+                if self.clocks.emits_on_close() && exists != existed =>
+            {
+                pending.note(cx, &key(), exists)
+            }
+            _ => Ok(()),
         }
     }
+}
+
+/// The result of adding a record to a window.
+pub(super) struct NewRow<A> {
+    /// `None` deletes the row.
+    pub(super) value: Option<A>,
+    pub(super) timestamp_ms: i64,
 }
 
 /// Returns the first window start whose row is still needed: rows are kept within retention, and in any case while their

@@ -64,6 +64,21 @@ pub(super) enum WindowKind<K> {
     Zoned(ZonedWindows, fn(&K) -> &Zone),
 }
 
+impl<K> WindowKind<K> {
+    pub(super) fn grace_ms(self) -> i64 {
+        let (_, _, closing, _) = sizes(self, false, None);
+        closing.lag_ms
+    }
+
+    /// Returns the distance between the times at which windows close, if that is constant.
+    pub(super) fn step_ms(self) -> Option<i64> {
+        match self {
+            WindowKind::Time(windows) if windows.closing().calendar.is_none() => Some(windows.advance_ms()),
+            _ => None,
+        }
+    }
+}
+
 impl<K> Copy for WindowKind<K> {}
 
 impl<K> Clone for WindowKind<K> {

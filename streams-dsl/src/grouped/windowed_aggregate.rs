@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::WindowLayout;
-use streams_core::{Headers, ProcessResult, Record, Windowed};
+use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
 
+use super::adder::{Adder, TryAdd};
 use super::aggregate::AGGREGATE;
-use super::distinct::WindowItems;
-use super::emission::{EmitStrategy, EmitsClosed};
+use super::emission::{EmitStrategy, EmitsClosed, WallClock};
 use super::store::{Names, Seed, some_unless_null};
-use super::window_node::{Parts, WindowNode};
+use super::window_node::{Parts, WindowItems, WindowNode};
 use super::windowed::{TimeWindowedKStream, WindowKind};
 use super::{sliding_aggregate, zoned_aggregate};
 use crate::config::Materialized;
@@ -37,7 +37,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     ) -> KTable<Windowed<K>, A> {
         let materialized = materialized.into();
         let serde = materialized.value.resolve(None);
-        self.aggregate_rows(AGGREGATE, materialized, move |key, value, row| {
+        self.aggregate_rows(AGGREGATE, materialized, move |key: &K, value: &V, row: Option<A>| {
             some_unless_null(&*serde, add(key, value, row.unwrap_or_else(&init)))
         })
     }
@@ -49,20 +49,19 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
         row: F,
     ) -> KTable<Windowed<K>, A>
     where
-        F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+        F: Adder<K, V, A>,
     {
-        self.aggregate_distinct(names, materialized, None, row)
+        self.aggregate_items(names, materialized, None, row)
     }
 
-    /// With `distinct`, adds only the records that are the first with their item in a window.
-    pub(super) fn aggregate_distinct<A: 'static>(
+    /// With `items`, also stores each record's item, and adds only the records that count.
+    pub(super) fn aggregate_items<A: 'static>(
         &self,
         names: Names,
         materialized: Materialized<K, A>,
-        distinct: Option<Arc<dyn WindowItems<K, V>>>,
-        row: impl Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+        items: Option<Arc<dyn WindowItems<K, V>>>,
+        row: impl Adder<K, V, A>,
     ) -> KTable<Windowed<K>, A> {
-        let materialized = self.emit.configure(materialized);
         let serde = materialized.value.resolve(None);
         let (shape, ends, closing) = self.sizes(materialized.retention);
         let key = self.grouped.store_key(&materialized);
@@ -75,13 +74,19 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
             retention_ms: shape.retention_ms(),
             row,
             wall: self.wall,
-            distinct,
+            items,
         };
         let (windows, on_close) = (self.windows, self.emit == EmitStrategy::OnWindowClose);
         let make = |seed: Seed| factory::<K, V, A, _>(windows, seed, parts);
         let added = self
             .grouped
             .add(names, &materialized, Arc::clone(&serde), (shape, on_close), make);
+        self.grouped.stream.builder.with(|graph| {
+            WallClock::declare(self.wall, graph, added.node);
+            if let Some(node) = graph.node_mut(added.node) {
+                node.flags.window_step_ms = windows.step_ms();
+            }
+        });
         self.grouped.windowed_table(added, &materialized, serde, ends, closing)
     }
 }
@@ -93,7 +98,7 @@ pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F>(
     parts: Parts<K, V, F>,
 ) -> Arc<dyn NodeFactory>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+    F: Adder<K, V, A>,
 {
     match windows {
         WindowKind::Time(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
@@ -110,7 +115,7 @@ fn time_factory<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable>(
     parts: Parts<K, V, F>,
 ) -> Arc<dyn NodeFactory>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+    F: Adder<K, V, A>,
 {
     let parts = Arc::new(parts);
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
@@ -160,24 +165,28 @@ struct WindowedAggregate<K: 'static, V, A, F, W> {
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> Downstream<K, V> for WindowedAggregate<K, V, A, F, W>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
+    F: Adder<K, V, A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        if self.node.parts.key.is_null(record.key) {
-            cx.drop_record(DropReason::NullKey);
+        if self.node.drops_null(cx, record) {
             return Ok(());
         }
         // Stream time moves first: a record can close windows that it does not belong to.
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let closing = self.windows.closing();
+        if let Some(add) = self.node.parts.row.borrowing()
+            && self.windows.advance_ms() < self.windows.size_ms()
+        {
+            self.add_to_all_or_none(cx, record, observed, add)?;
+            return self.node.clocks.emit_closed(cx, self, record.headers);
+        }
         let mut has_window = false;
         self.windows.try_each(record.timestamp_ms, |window| {
             has_window = true;
             if closing.is_closed(window.end_ms, observed) {
                 return self.node.miss(cx, window, record);
             }
-            self.first_end_ms
-                .set(self.first_end_ms.get().map(|end_ms| end_ms.min(window.end_ms)));
+            self.note_open(window);
             self.node.add_to(cx, window, record, None)
         })?;
         if !has_window {
@@ -185,6 +194,50 @@ where
             cx.count_loss(DropReason::InvalidTimestamp);
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
+    }
+}
+
+impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerable> WindowedAggregate<K, V, A, F, W> {
+    fn note_open(&self, window: Window) {
+        if self.first_end_ms.get() > Some(window.end_ms) {
+            self.first_end_ms.set(Some(window.end_ms));
+        }
+    }
+
+    /// Adds a record to its overlapping windows, unless `add` fails for one of them.
+    fn add_to_all_or_none(
+        &self,
+        cx: &mut TaskContext,
+        record: Record<'_, K, V>,
+        stream_time_ms: i64,
+        add: &TryAdd<K, V, A>,
+    ) -> ProcessResult {
+        let (mut closed, mut open) = (Vec::new(), Vec::new());
+        self.windows.try_each(record.timestamp_ms, |window| -> ProcessResult {
+            match self.windows.closing().is_closed(window.end_ms, stream_time_ms) {
+                true => closed.push(window),
+                false => open.push(window),
+            }
+            Ok(())
+        })?;
+        if closed.is_empty() && open.is_empty() {
+            cx.count_loss(DropReason::InvalidTimestamp);
+        }
+        let mut rows = Vec::with_capacity(open.len());
+        for window in &open {
+            let Some(row) = self.node.try_next_row(cx, *window, record, add)? else {
+                return Ok(());
+            };
+            rows.push(row);
+        }
+        for window in closed {
+            self.node.miss(cx, window, record)?;
+        }
+        for (window, row) in open.into_iter().zip(rows) {
+            self.note_open(window);
+            self.node.update(cx, window, record, None, |_, _| Ok(Some(row)))?;
+        }
+        Ok(())
     }
 }
 
@@ -232,7 +285,7 @@ impl Shape {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{TimeWindows, Window};
+    use crate::TimeWindows;
 
     #[test]
     fn cutoff_separates_exactly_the_records_that_miss_a_window() {

@@ -4,10 +4,11 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{Downstream, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::{PendingWindows, WindowLayout};
 use streams_core::{Headers, ProcessResult, Record};
 
+use super::adder::Adder;
 use super::emission::EmitsClosed;
 use super::store::Seed;
 use super::window_node::{Parts, WindowNode};
@@ -21,7 +22,7 @@ pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F>(
     parts: Parts<K, V, F>,
 ) -> Arc<dyn NodeFactory>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+    F: Adder<K, V, A>,
 {
     let (parts, span_ms) = (Arc::new(parts), windows.ends().longest_ms());
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
@@ -47,11 +48,10 @@ struct ZonedAggregate<K: 'static, V, A, F> {
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F> Downstream<K, V> for ZonedAggregate<K, V, A, F>
 where
-    F: Fn(&K, &V, Option<A>) -> Option<A>,
+    F: Adder<K, V, A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        if self.node.parts.key.is_null(record.key) {
-            cx.drop_record(DropReason::NullKey);
+        if self.node.drops_null(cx, record) {
             return Ok(());
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);

@@ -1,9 +1,9 @@
-//! `flat_map`.
+//! `flat_map` and `try_flat_map`.
 
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, TaskContext};
-use streams_core::{ProcessResult, Record};
+use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::names::Step;
@@ -33,6 +33,29 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     where
         I: IntoIterator<Item = (K2, V2)> + 'static,
     {
+        self.try_flat_map(move |key, value| Ok(map(key, value)))
+    }
+
+    /// Like [`flat_map`](Self::flat_map), but the closure can fail. An error goes to the processing handler and the
+    /// dead-letter topic, and nothing is forwarded for that record.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     b.stream::<String, String>("in")
+    ///         .try_flat_map(|_order, items| Ok(serde_json::from_str::<Vec<(String, i64)>>(items)?))
+    ///         .to("out")
+    /// })
+    /// .pipe("in", [("o1", r#"[["tea", 2], ["cup", 1]]"#, at(0))])
+    /// .gives("out", [("tea", 2, at(0)), ("cup", 1, at(0))]);
+    /// ```
+    pub fn try_flat_map<K2: 'static, V2: 'static, I>(
+        &self,
+        map: impl Fn(&K, &V) -> Result<I, BoxError> + Send + Sync + 'static,
+    ) -> KStream<K2, V2>
+    where
+        I: IntoIterator<Item = (K2, V2)> + 'static,
+    {
         let map = Arc::new(map);
         let factory = factory::<K, V, K2, V2, _>(move |parts| FlatMap {
             parts,
@@ -47,9 +70,13 @@ struct FlatMap<K2, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, K2, V2, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> I> Downstream<K, V> for FlatMap<K2, V2, F> {
+impl<K, V, K2, V2, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> Result<I, BoxError>> Downstream<K, V>
+    for FlatMap<K2, V2, F>
+{
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let made = cx.call_user(&self.parts.name, || (self.map)(record.key, record.value).into_iter())?;
+        let made = cx.try_user(&self.parts.name, || {
+            (self.map)(record.key, record.value).map(I::into_iter)
+        })?;
         let Some(mut made) = made else { return Ok(()) };
         // The iterator is user code too, so each `next` may panic.
         while let Some(Some((key, value))) = cx.call_user(&self.parts.name, || made.next())? {

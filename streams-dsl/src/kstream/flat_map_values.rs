@@ -1,9 +1,9 @@
-//! `flat_map_values`.
+//! `flat_map_values` and `try_flat_map_values`.
 
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, TaskContext};
-use streams_core::{ProcessResult, Record};
+use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::names::Step;
@@ -28,6 +28,29 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     where
         I: IntoIterator<Item = V2> + 'static,
     {
+        self.try_flat_map_values(move |key, value| Ok(map(key, value)))
+    }
+
+    /// Like [`flat_map_values`](Self::flat_map_values), but the closure can fail. An error goes to the processing handler and the
+    /// dead-letter topic, and nothing is forwarded for that record.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     b.stream::<String, String>("in")
+    ///         .try_flat_map_values(|_sensor, batch| Ok(serde_json::from_str::<Vec<i64>>(batch)?))
+    ///         .to("out")
+    /// })
+    /// .pipe("in", [("s1", "[7, 8]", at(0))])
+    /// .gives("out", [("s1", 7, at(0)), ("s1", 8, at(0))]);
+    /// ```
+    pub fn try_flat_map_values<V2: 'static, I>(
+        &self,
+        map: impl Fn(&K, &V) -> Result<I, BoxError> + Send + Sync + 'static,
+    ) -> KStream<K, V2>
+    where
+        I: IntoIterator<Item = V2> + 'static,
+    {
         let map = Arc::new(map);
         let factory = factory::<K, V, K, V2, _>(move |parts| FlatMapValues {
             parts,
@@ -42,9 +65,13 @@ struct FlatMapValues<K, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> I> Downstream<K, V> for FlatMapValues<K, V2, F> {
+impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>> Downstream<K, V>
+    for FlatMapValues<K, V2, F>
+{
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let made = cx.call_user(&self.parts.name, || (self.map)(record.key, record.value).into_iter())?;
+        let made = cx.try_user(&self.parts.name, || {
+            (self.map)(record.key, record.value).map(I::into_iter)
+        })?;
         let Some(mut made) = made else { return Ok(()) };
         // The iterator is user code too, so each `next` may panic.
         while let Some(Some(value)) = cx.call_user(&self.parts.name, || made.next())? {

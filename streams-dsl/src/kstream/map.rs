@@ -1,9 +1,9 @@
-//! `map`.
+//! `map` and `try_map`.
 
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, TaskContext};
-use streams_core::{ProcessResult, Record};
+use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::names::Step;
@@ -26,6 +26,26 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         &self,
         map: impl Fn(&K, &V) -> (K2, V2) + Send + Sync + 'static,
     ) -> KStream<K2, V2> {
+        self.try_map(move |key, value| Ok(map(key, value)))
+    }
+
+    /// Like [`map`](Self::map), but the closure can fail. An error goes to the processing handler and the
+    /// dead-letter topic, and nothing is forwarded for that record.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     b.stream::<String, String>("in")
+    ///         .try_map(|user, page| Ok((page.parse::<i64>()?, user.clone())))
+    ///         .to("out")
+    /// })
+    /// .pipe("in", [("ann", "3", at(0))])
+    /// .gives("out", [(3, "ann", at(0))]);
+    /// ```
+    pub fn try_map<K2: 'static, V2: 'static>(
+        &self,
+        map: impl Fn(&K, &V) -> Result<(K2, V2), BoxError> + Send + Sync + 'static,
+    ) -> KStream<K2, V2> {
         let map = Arc::new(map);
         let factory = factory::<K, V, K2, V2, _>(move |parts| Map {
             parts,
@@ -40,9 +60,9 @@ struct Map<K2, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, K2, V2, F: Fn(&K, &V) -> (K2, V2)> Downstream<K, V> for Map<K2, V2, F> {
+impl<K, V, K2, V2, F: Fn(&K, &V) -> Result<(K2, V2), BoxError>> Downstream<K, V> for Map<K2, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.map)(record.key, record.value))? {
+        match cx.try_user(&self.parts.name, || (self.map)(record.key, record.value))? {
             Some((key, value)) => self
                 .parts
                 .children

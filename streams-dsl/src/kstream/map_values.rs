@@ -1,9 +1,9 @@
-//! `map_values`.
+//! `map_values` and `try_map_values`.
 
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, TaskContext};
-use streams_core::{ProcessResult, Record};
+use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::names::Step;
@@ -21,6 +21,26 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///
     /// Java counterpart: `KStream.mapValues`.
     pub fn map_values<V2: 'static>(&self, map: impl Fn(&K, &V) -> V2 + Send + Sync + 'static) -> KStream<K, V2> {
+        self.try_map_values(move |key, value| Ok(map(key, value)))
+    }
+
+    /// Like [`map_values`](Self::map_values), but the closure can fail. An error goes to the processing handler and the
+    /// dead-letter topic, and nothing is forwarded for that record.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     b.stream::<String, i64>("in")
+    ///         .try_map_values(|_account, euros| Ok(euros.checked_mul(100).ok_or("overflow")?))
+    ///         .to("out")
+    /// })
+    /// .pipe("in", [("a", 2, at(0))])
+    /// .gives("out", [("a", 200, at(0))]);
+    /// ```
+    pub fn try_map_values<V2: 'static>(
+        &self,
+        map: impl Fn(&K, &V) -> Result<V2, BoxError> + Send + Sync + 'static,
+    ) -> KStream<K, V2> {
         let map = Arc::new(map);
         let factory = factory::<K, V, K, V2, _>(move |parts| MapValues {
             parts,
@@ -35,9 +55,9 @@ struct MapValues<K, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, V2, F: Fn(&K, &V) -> V2> Downstream<K, V> for MapValues<K, V2, F> {
+impl<K, V, V2, F: Fn(&K, &V) -> Result<V2, BoxError>> Downstream<K, V> for MapValues<K, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.map)(record.key, record.value))? {
+        match cx.try_user(&self.parts.name, || (self.map)(record.key, record.value))? {
             Some(value) => self.parts.children.forward(cx, record.with_value(&value)),
             None => Ok(()),
         }

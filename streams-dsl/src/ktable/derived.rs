@@ -78,7 +78,9 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                     Processor::with_store(factory, store.definition(), None)
                 }
             };
-            graph.add(name, &[self.node], kind)
+            let node = graph.add(name, &[self.node], kind);
+            graph.declare_row_function(node);
+            node
         });
         let (is_stored, parent) = (stored.is_some(), Arc::clone(&self.request_old));
         let request_old: RequestOld = Arc::new(move |graph, force| {

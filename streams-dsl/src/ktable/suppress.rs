@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 use std::sync::Arc;
-use streams_core::processor::EventTimer;
 
+use streams_core::__private::{Suppressor, first_suppressed_key};
 use streams_core::metrics::meters::NodeMeter;
+use streams_core::processor::EventTimer;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Released, StoredBytes, SuppressBuffer};
@@ -13,7 +14,8 @@ use streams_core::{Change, ProcessResult, Record};
 use super::view::{TableView, View};
 use super::{KTable, RequestOld};
 use crate::config::{Suppressed, Until, WhenFull};
-use crate::graph::{Graph, Processor};
+use crate::graph::{Graph, Processor, Suppression};
+use crate::grouped::SuppressLink;
 use crate::names::Step;
 use crate::stores::suppress_buffer;
 use crate::windows::{Closing, millis};
@@ -79,6 +81,13 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             let kind = Processor::with_store(factory, definition, [clock]);
             let node = graph.add(name, &[self.node], kind);
             graph.delay(node, delay_ms);
+            if let Some(added) = graph.node_mut(node) {
+                added.flags.suppression = match suppressed.until {
+                    Until::WindowCloses(_) => Some(Suppression::WindowClose),
+                    // With `max_bytes`, the size of each update decides what is emitted early.
+                    Until::TimeLimit(_) => (suppressed.max_bytes == usize::MAX).then_some(Suppression::TimeLimit),
+                };
+            }
             (node, store)
         });
         let request_old: RequestOld = Arc::new(|_, _| true);
@@ -188,8 +197,10 @@ impl<K: 'static> Parts<K> {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
             let loaded = Rc::clone(&buffer);
             builder.on_init(move |cx| loaded.load(cx));
+            let name = builder.name();
             let node = Suppress {
-                name: builder.name(),
+                link: builder.shared(&name),
+                name,
                 meter: builder.meter(),
                 children: builder.children::<K, Change<V>>()?,
                 buffer,
@@ -201,6 +212,7 @@ impl<K: 'static> Parts<K> {
                 full: self.full,
             };
             let node = Rc::new(node);
+            node.link.set_suppressor(&node);
             builder
                 .context()
                 .follow_watermark(&node.name, node.clock, Some(node.clone()));
@@ -211,6 +223,7 @@ impl<K: 'static> Parts<K> {
 
 struct Suppress<K, V> {
     name: Arc<str>,
+    link: Rc<SuppressLink<K>>,
     meter: Rc<NodeMeter>,
     children: Children<K, Change<V>>,
     buffer: Rc<SuppressBuffer<K, V>>,
@@ -228,23 +241,32 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
             cx.drop_record(DropReason::NullKey);
             return Ok(());
         }
-        let observed_ms = cx.observe(self.clock, record.timestamp_ms);
+        // A store that defers its updates calls `observe` and `release` itself, at each update.
+        let is_deferred = self.link.rows().is_some();
+        if !is_deferred {
+            self.observe(cx, record.timestamp_ms);
+        }
         // In log-time order, a time limit counts from when the update was written.
+        let observed_ms = cx.observed(self.clock);
         let since_ms = cx.log_time_ms().map_or(record.timestamp_ms, |_| observed_ms);
         let time = self.hold.time_ms(record.key, since_ms);
         self.buffer.put(cx, time, record)?;
+        match self.hold {
+            _ if !is_deferred => self.release(cx),
+            Hold::Window(..) => self.check_room(cx),
+            Hold::Limit(_) => Ok(()),
+        }
+    }
+}
+
+impl<K: 'static, V: 'static> Suppressor for Suppress<K, V> {
+    fn observe(&self, cx: &mut TaskContext, timestamp_ms: i64) {
+        cx.observe(self.clock, timestamp_ms);
+    }
+
+    fn release(&self, cx: &mut TaskContext) -> ProcessResult {
         self.fire(cx)?;
-        if !self.is_over_full() {
-            return Ok(());
-        }
-        if self.full == WhenFull::ShutDown {
-            let error = format!(
-                "the suppression buffer is full ({} keys, {} bytes); raise its limit, or allow it to emit early",
-                self.buffer.len(),
-                self.buffer.bytes()
-            );
-            return Err(cx.failed_for_good(&self.name, &error));
-        }
+        self.check_room(cx)?;
         while self.is_over_full() {
             self.emit_first(cx)?;
         }
@@ -254,7 +276,12 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
 
 impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
     fn due_ms(&self, _: &mut TaskContext) -> ProcessResult<Option<i64>> {
-        Ok(self.buffer.first_time_ms().map(|time_ms| match self.hold {
+        let deferred_ms = self.link.rows().and_then(|rows| rows.first_end_ms());
+        let first_ms = match (self.buffer.first_time_ms(), deferred_ms) {
+            (Some(one), Some(other)) => Some(one.min(other)),
+            (one, other) => one.or(other),
+        };
+        Ok(first_ms.map(|time_ms| match self.hold {
             Hold::Window(_, closing) => closing.due_ms(time_ms),
             Hold::Limit(limit_ms) => time_ms.saturating_add(limit_ms),
         }))
@@ -268,8 +295,16 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
     fn fire_some(&self, cx: &mut TaskContext) -> ProcessResult<bool> {
         const KEYS_PER_STEP: usize = 16;
         let observed = cx.observed(self.clock);
+        if let Hold::Window(_, closing) = self.hold
+            && let Some(rows) = self.link.rows()
+        {
+            rows.forward_until(cx, closing.last_closed_end_ms(observed))?;
+        }
         let is_due = || (self.buffer.first_time_ms()).is_some_and(|time| self.hold.is_over(time, observed));
-        for _ in (0..KEYS_PER_STEP).take_while(|_| is_due()) {
+        for _ in 0..KEYS_PER_STEP {
+            if !is_due() {
+                return Ok(false);
+            }
             self.emit_first(cx)?;
         }
         Ok(is_due())
@@ -281,7 +316,26 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
         self.buffer.len() > self.max_records || self.buffer.bytes() > self.max_bytes
     }
 
+    /// Fails if the buffer exceeds its limit and must not emit early.
+    fn check_room(&self, cx: &mut TaskContext) -> ProcessResult {
+        if self.full == WhenFull::EmitEarly || !self.is_over_full() {
+            return Ok(());
+        }
+        let error = format!(
+            "the suppression buffer is full ({} keys, {} bytes); raise its limit, or allow it to emit early",
+            self.buffer.len(),
+            self.buffer.bytes()
+        );
+        Err(cx.failed_for_good(&self.name, &error))
+    }
+
     fn emit_first(&self, cx: &mut TaskContext) -> ProcessResult {
+        if matches!(self.hold, Hold::Limit(_))
+            && let Some(rows) = self.link.rows()
+            && let Some(key) = first_suppressed_key(&self.buffer, cx)?
+        {
+            rows.forward_key(cx, &key)?;
+        }
         let Some(Released { key, change, context }) = self.buffer.release_first(cx)? else {
             return Ok(());
         };

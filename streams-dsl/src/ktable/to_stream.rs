@@ -1,4 +1,4 @@
-//! `to_stream`: a table's changes as a stream.
+//! `to_stream` and `values`: a table's changes as a stream.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use streams_core::{Change, ProcessResult, Record};
 
 use super::KTable;
 use crate::graph::{NodeId, Processor};
-use crate::kstream::KStream;
+use crate::kstream::{KStream, Keys};
 use crate::names::Step;
 use crate::node::{Parts, factory};
 
@@ -33,6 +33,25 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         self.updates_at(node)
     }
 
+    /// Returns a stream of the table's new values, without `Option`. The stream inherits the table's serdes.
+    ///
+    /// Deletions are left out, so use [`to_stream`](Self::to_stream) if a reader must learn of them. For example, a session
+    /// that has been emitted is deleted when it grows.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| b.table::<String, i64>("cents").values().map_values(|_account, cents| cents / 100).to("euros"))
+    ///     .pipe("cents", [("a", Some(500), at(0)), ("a", None, at(1))])
+    ///     .gives("euros", [("a", 5, at(0))]);
+    /// ```
+    pub fn values(&self) -> KStream<K, V> {
+        let factory = factory::<K, Option<V>, K, V, _>(Values);
+        let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
+        // The nodes have the names of `to_stream().flat_map_values(…)`, so replacing that renames nothing.
+        self.to_stream()
+            .step(Step::FlatMapValues, factory, Keys::Kept(Some(key)), Some(value))
+    }
+
     /// Returns the stream of `node`, which emits updates of this table.
     pub(crate) fn updates_at(&self, node: NodeId) -> KStream<K, Option<V>> {
         KStream {
@@ -51,5 +70,16 @@ struct ToStream<K, V>(Parts<K, Option<V>>);
 impl<K, V> Downstream<K, Change<V>> for ToStream<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         self.0.children.forward(cx, record.with_value(&record.value.new))
+    }
+}
+
+struct Values<K, V>(Parts<K, V>);
+
+impl<K, V> Downstream<K, Option<V>> for Values<K, V> {
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Option<V>>) -> ProcessResult {
+        match record.value {
+            Some(value) => self.0.children.forward(cx, record.with_value(value)),
+            None => Ok(()),
+        }
     }
 }

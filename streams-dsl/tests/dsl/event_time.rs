@@ -1,7 +1,9 @@
 //! Event-time order, timers, side outputs and implausible timestamps, on the test driver.
 
 mod caches;
+mod generated;
 mod log_time;
+mod own_inputs;
 mod sources;
 
 use streams_dsl::prelude::*;

@@ -20,7 +20,7 @@ use tracing::{Event, Metadata, Subscriber};
 
 /// Keeps every event and span of every level as text.
 #[derive(Clone, Default)]
-struct Log(Arc<Mutex<String>>);
+pub(crate) struct Log(Arc<Mutex<String>>);
 
 impl Log {
     fn write(&self, metadata: &Metadata<'_>, record: impl FnOnce(&mut Line)) {
@@ -29,7 +29,7 @@ impl Log {
         self.0.lock().unwrap().push_str(&(line.0 + "\n"));
     }
 
-    fn lines(&self, with: &str) -> Vec<String> {
+    pub(crate) fn lines(&self, with: &str) -> Vec<String> {
         self.0
             .lock()
             .unwrap()
@@ -69,7 +69,7 @@ impl Subscriber for Log {
     fn exit(&self, _: &Id) {}
 }
 
-fn logged(run: impl FnOnce()) -> Log {
+pub(crate) fn logged(run: impl FnOnce()) -> Log {
     // With only one subscriber, `tracing` asks the current thread's subscriber whether a callsite is enabled and caches
     // the result. A test without a subscriber would then disable callsites for this one.
     static SECOND: std::sync::OnceLock<tracing::Dispatch> = std::sync::OnceLock::new();

@@ -3,19 +3,55 @@
 
 mod aggregations;
 mod changed_bytes;
+mod default_serdes;
+mod fallible;
+mod global_serdes;
 mod queries;
+mod store_methods;
 mod streams;
 mod tables;
+mod unordered_keys;
 
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{Run, at, run, session, window};
 use streams_dsl::{DriverOptions, TestOutput, TopologyTestDriver};
 
-use crate::common::{driver, ms};
+use crate::common::{built, driver, ms};
 
 type Text = Option<String>;
 /// An empty list of records, whose key and value types must be explicit.
 const NOTHING: [(&str, i64, streams_dsl::testing::At); 0] = [];
+
+/// Starts a topology in event-time order, `App`'s default.
+fn in_event_time(build: impl FnOnce(&StreamsBuilder), options: DriverOptions) -> TopologyTestDriver {
+    let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
+    TopologyTestDriver::new(&built(build).with_time_settings(&config), options).unwrap()
+}
+
+type Context<'a> = ProcessorContext<'a, String, String>;
+
+/// A processor that forwards what a function returns for each key.
+struct Calls<K>(fn(&mut Context<'_>, &K) -> Result<String, BoxError>);
+
+impl<K: 'static> Processor<K, String, String, String> for Calls<K> {
+    fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, K, String>) -> Result<(), BoxError> {
+        let result = self.0(cx, record.key)?;
+        Ok(cx.forward(record.with_key(record.value).with_value(&result))?)
+    }
+}
+
+/// Pipes a record, and lets enough time pass for it to cross a repartition topic.
+fn send(driver: &mut TopologyTestDriver, topic: &str, key: &str, value: &str) -> Result<(), String> {
+    let piped = driver.pipe(topic, Some(key.as_bytes()), Some(value.as_bytes()), 1, Headers::empty());
+    let waited = piped.and_then(|()| (0..3).try_for_each(|_| driver.advance_wall_clock_ms(2_000)));
+    waited.map_err(|error| error.to_string())
+}
+
+fn texts(driver: &mut TopologyTestDriver, topic: &str) -> Vec<String> {
+    TestOutput::<String, String>::of(topic)
+        .read_values_to_list(driver)
+        .unwrap()
+}
 
 fn pipe_with(driver: &mut TopologyTestDriver, topic: &str, value: &[u8], time: i64, header: &str) {
     let mut headers = Headers::default();

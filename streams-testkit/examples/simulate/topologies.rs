@@ -16,6 +16,8 @@ mod logged;
 mod metered;
 #[path = "topologies/ordered.rs"]
 mod ordered;
+#[path = "topologies/own_inputs.rs"]
+mod own_inputs;
 #[path = "topologies/plain.rs"]
 mod plain;
 #[path = "topologies/ranked.rs"]

@@ -365,20 +365,28 @@ impl World<'_> {
         let Some(topic_partition) = self.hung_input.take() else {
             return;
         };
-        let mut threads = self
+        let mut reported = Vec::new();
+        for thread in self
             .instances
             .iter()
-            .flat_map(|machine| machine.threads.iter().flatten());
-        let told = threads.any(|thread| {
-            let hanging = thread.core.status().hanging;
-            hanging.iter().any(|found| found.topic_partition == topic_partition)
-        });
-        // Without idleness, the reader may be waiting for another input before it gets to the transaction.
+            .flat_map(|machine| machine.threads.iter().flatten())
+        {
+            reported.extend(
+                thread
+                    .core
+                    .status()
+                    .hanging
+                    .into_iter()
+                    .map(|found| found.topic_partition),
+            );
+        }
+        // Before it gets to the transaction, the reader may wait for another input that hangs too, or that never counts as idle.
         let committed = self.broker.committed(&topic_partition).map_or(0, |(offset, _)| *offset);
         let log = self.broker.log(&topic_partition);
-        let waits_earlier = self.scenario.topology.time.max_input_delay_ms == i64::MAX
-            && log.is_some_and(|log| committed < log.last_stable_offset());
-        if !told && !waits_earlier {
+        let time = self.scenario.topology.time;
+        let may_wait = time.max_input_delay_ms == i64::MAX || (time.order.is_ordered() && !reported.is_empty());
+        let waits_earlier = may_wait && log.is_some_and(|log| committed < log.last_stable_offset());
+        if !reported.contains(&topic_partition) && !waits_earlier {
             let what = format!(
                 "the hanging transaction in {topic_partition} was not reported. {}",
                 self.show()

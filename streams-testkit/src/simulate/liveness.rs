@@ -55,9 +55,14 @@ impl World<'_> {
     /// Describes the earliest record or timer that the inputs allow and that is not committed as processed.
     pub(super) fn allowed_work(&self) -> Option<String> {
         let (mut work, mut allowed_ms, mut highest_ms) = (Vec::new(), i64::MAX, -1);
+        // With `windows.follow.own.inputs`, the partitions that feed the windows commit a progress of their own.
+        let (mut own_inputs, mut own_highest_ms) = (Vec::new(), -1);
         for at in self.source_partitions() {
             let (offset, text) = self.broker.committed(&at).cloned().unwrap_or_default();
             let metadata = CommitMetadata::decode(&text).unwrap_or_default();
+            if metadata.entries.contains_key("@@time") {
+                own_inputs.push(at.clone());
+            }
             let timer_ms = metadata.progress().map(|progress| progress.timer_ms);
             work.extend(timer_ms.map(|due_ms| (due_ms, true, at.clone(), offset)));
             let records = self.broker.log(&at)?.read_committed(offset, usize::MAX).0;
@@ -75,10 +80,20 @@ impl World<'_> {
                 work.push((time_ms, false, at.clone(), record.offset));
             }
             highest_ms = highest_ms.max(time_ms);
+            if own_inputs.contains(&at) {
+                own_highest_ms = own_highest_ms.max(time_ms);
+            }
             allowed_ms = allowed_ms.min(time_ms.max(self.idle_time_ms(&at)));
         }
         // No timer fires beyond the latest input.
-        work.retain(|(time_ms, is_timer, ..)| *time_ms < allowed_ms && (!is_timer || *time_ms <= highest_ms));
+        work.retain(|(time_ms, is_timer, at, _)| {
+            let latest_ms = if own_inputs.contains(at) {
+                own_highest_ms
+            } else {
+                highest_ms
+            };
+            *time_ms < allowed_ms && (!is_timer || *time_ms <= latest_ms)
+        });
         work.into_iter()
             .min()
             .map(|(time_ms, is_timer, at, offset)| match is_timer {

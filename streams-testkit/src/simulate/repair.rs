@@ -80,8 +80,14 @@ impl World<'_> {
         markers
     }
 
-    pub(super) fn note_offsets_read(&mut self) {
-        self.repairs.read_offsets = self.torn_markers().into_iter().find(|marker| marker.at.is_none());
+    pub(super) fn note_offsets_read(&mut self, partitions: &[streams_core::TopicPartition]) {
+        if let Some(marker) = self
+            .torn_markers()
+            .into_iter()
+            .find(|marker| marker.has_offset_of(partitions))
+        {
+            self.repairs.read_offsets = Some(marker);
+        }
     }
 
     /// Stops all instances, and runs `streams txn repair --apply` as its messages advise.

@@ -105,7 +105,7 @@ impl World<'_> {
                 if !partitions.iter().all(|tp| self.broker.is_stable(tp)) && self.requires_stable() {
                     return Served::NotNow;
                 }
-                self.note_offsets_read();
+                self.note_offsets_read(partitions);
                 let committed = partitions
                     .iter()
                     .map(|tp| (tp.clone(), self.broker.committed(tp).cloned()));

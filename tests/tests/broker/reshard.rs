@@ -107,6 +107,9 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         .windowed_by(SessionWindows::of(15 * SECOND))
         .emit_strategy(on_close);
     write_debug("session", &sessions.count("session").to_stream(), events);
+    let list = |_: &_, values: streams_dsl::WindowValues<'_, String>| Vec::from_iter(values);
+    write_debug("lists", &halves().collect(list, "lists"), events);
+    write_debug("visits", &sessions.collect(list, "visits"), events);
     let sliding = grouped.windowed_by(SlidingWindows::of(12 * SECOND).grace(5 * SECOND));
     write_debug(
         "sliding",
@@ -227,7 +230,7 @@ fn reshard_of_every_store_kind_matches_a_fresh_run() {
         .collect();
     assert_eq!(differences, []);
     let operators: BTreeSet<_> = wanted.keys().map(|(key, ..)| key.split(' ').next()).collect();
-    assert_eq!(operators.len(), 11, "{operators:?}");
+    assert_eq!(operators.len(), 13, "{operators:?}");
     let rows = |topic| latest_by_key(&broker().collect(topic).unwrap());
     assert_eq!(rows(&outputs[1]), rows(&expected[1]));
     assert_eq!(rows(&expected[1]).len() as i64, 2 * KEYS);

@@ -4,14 +4,18 @@
 use streams_dsl::{DriverOptions, ProcessingOrder, StreamsConfig, TopologyTestDriver};
 
 /// The benchmark's mode, allocations per record, and instructions per record as a multiple of those of `copy`. Unlike
-/// the count itself, that multiple hardly depends on the compiler or the CPU.
-const COSTS: [(&str, f64, f64); 10] = [
+/// the count itself, that multiple hardly depends on the compiler or the CPU. "Ordered" means `App`'s event-time order.
+const COSTS: [(&str, f64, f64); 14] = [
     ("copy", 10.4, 1.0),
     ("sum", 8.8, 1.0),
     ("rsum", 15.2, 1.89),
     ("window", 11.8, 1.35),
     ("suppress", 16.4, 1.98),
     ("session", 18.1, 2.26),
+    ("ordered window", 0.0, 0.0),
+    ("ordered suppress", 0.0, 0.0),
+    ("ordered final", 0.0, 0.0),
+    ("ordered final-session", 0.0, 0.0),
     ("join", 18.8, 2.15),
     ("inner", 29.5, 2.69),
     ("fk", 19.6, 1.98),
@@ -27,11 +31,12 @@ type Input = Vec<(String, String, i64)>;
 
 /// Returns a driver that has processed one batch, and the next batch.
 fn prepare(mode: &str) -> (TopologyTestDriver, Input) {
-    let topology = benches::peer::topology(mode, "in", "out", "plans").unwrap();
-    let order = match mode {
-        "metering" => ProcessingOrder::EventTime,
-        _ => ProcessingOrder::Arrival,
+    let (mode, order) = match mode.strip_prefix("ordered ") {
+        Some(mode) => (mode, ProcessingOrder::EventTime),
+        None if mode == "metering" => (mode, ProcessingOrder::EventTime),
+        None => (mode, ProcessingOrder::Arrival),
     };
+    let topology = benches::peer::topology(mode, "in", "out", "plans").unwrap();
     let topology = topology.with_time_settings(&StreamsConfig::new("app", "").processing_order(order));
     let mut options = DriverOptions {
         commit_each: false,

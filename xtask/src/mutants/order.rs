@@ -2,7 +2,11 @@
 
 use super::list::Mutant;
 
-pub(super) const ORDER: [Mutant; 30] = [
+pub(super) const ORDER: [Mutant; 32] = [
+Mutant { name: "table-closes-windows", rule: "11", what: "a table's update closes windows that follow their own inputs",
+ file: "streams-core/engine/src/task/order/processing.rs", old: "highest_ms: highest_of(own),", new: "highest_ms: highest_of(if BROKEN { watermarks } else { own })," },
+Mutant { name: "table-overtakes-results", rule: "11", what: "a table is updated before earlier results have looked it up",
+ file: "streams-core/engine/src/task/order/selection.rs", old: "self.max_leads.get(&other) {", new: "self.max_leads.get(&other).filter(|_| !BROKEN) {" },
     Mutant {
         name: "hold-watermark",
         rule: "11",
@@ -40,16 +44,16 @@ pub(super) const ORDER: [Mutant; 30] = [
         rule: "11",
         what: "records are sorted by their timestamp instead of their source time",
         file: "streams-core/engine/src/processor/context/source_time.rs",
-        old: "time_ms: self.source.time_ms,\n            writer",
-        new: "time_ms: if BROKEN { self.current.timestamp_ms } else { self.source.time_ms },\n            writer",
+        old: "time_ms: self.source.time_of(timeline),\n            writer",
+        new: "time_ms: if BROKEN { self.current.timestamp_ms } else { self.source.time_of(timeline) },\n            writer",
     },
     Mutant {
         name: "watermark-too-high",
         rule: "11",
         what: "a task commits the highest time of its inputs as its watermark",
         file: "streams-core/engine/src/task/order/report.rs",
-        old: "watermarks.fold(self.timer_ms, i64::min)",
-        new: "watermarks.fold(self.timer_ms, if BROKEN { i64::max } else { i64::min })",
+        old: "watermarks.fold(state.timer_ms, i64::min)",
+        new: "watermarks.fold(state.timer_ms, if BROKEN { i64::max } else { i64::min })",
     },
     Mutant {
         name: "no-fence",
@@ -144,8 +148,8 @@ pub(super) const ORDER: [Mutant; 30] = [
         rule: "11",
         what: "windows close only when a record arrives",
         file: "streams-core/engine/src/task/order.rs",
-        old: "self.timer_ms = cx.next_timer_ms()?;",
-        new: "self.timer_ms = if BROKEN { i64::MAX } else { cx.next_timer_ms()? };",
+        old: "state.timer_ms = cx.next_timer_ms(state.id)?;",
+        new: "state.timer_ms = if BROKEN { i64::MAX } else { cx.next_timer_ms(state.id)? };",
     },
     Mutant {
         name: "pass-due-timer",
@@ -167,9 +171,9 @@ pub(super) const ORDER: [Mutant; 30] = [
         name: "timers-by-wall-clock",
         rule: "11",
         what: "windows close beyond the latest input while all input is silent",
-        file: "streams-core/engine/src/task/order.rs",
-        old: "watermark_ms.min(polled.highest_ms)",
-        new: "if BROKEN { watermark_ms } else { watermark_ms.min(polled.highest_ms) }",
+        file: "streams-core/engine/src/task/order/selection.rs",
+        old: "has_record || reach",
+        new: "BROKEN || has_record || reach",
     },
     Mutant {
         name: "keep-caches",

@@ -43,6 +43,10 @@ impl Spread {
     }
 }
 
+pub(crate) fn median_cpu_us(entry: &EntryResult) -> f64 {
+    Spread::of(entry.rounds.iter().map(|it| it.cpu_us)).median
+}
+
 fn rate(measurement: &Measurement) -> f64 {
     measurement.records_per_s
 }
@@ -82,7 +86,7 @@ fn table(rows: &[RowResult]) -> Result<String> {
     for row in rows {
         let (first, others) = entries(Some(row))?;
         let thousands = Spread::of(first.rounds.iter().map(|it| rate(it) / 1e3)).cell(0);
-        let cpu = Spread::of(first.rounds.iter().map(|it| it.cpu_us)).median;
+        let cpu = median_cpu_us(first);
         write!(
             table,
             "| {} | {thousands} | {cpu:.1} | {:.0} |",

@@ -7,9 +7,11 @@ use benches::machine::Ticks;
 
 use crate::bench::Bench;
 use crate::digest::{Digest, Output};
-use crate::run::{Entry, Measurement, Run};
+use crate::report::median_cpu_us;
+use crate::run::{Entry, Measurement, Run, Volume};
 
-/// A row of a results table. Its first entry is compared with each of the others.
+/// A row of a results table. Its first entry is compared with each of the others. Entries with one name are
+/// alternatives, and the table shows the one that takes the least CPU time.
 pub(crate) struct Row {
     pub(crate) name: String,
     pub(crate) entries: Vec<Entry>,
@@ -23,6 +25,16 @@ pub(crate) struct Row {
     pub(crate) extra: Option<Extra>,
 }
 
+impl Row {
+    /// Returns the name of an entry, with its mode if it has an alternative.
+    fn name_of(&self, entry: &Entry) -> String {
+        match self.entries.iter().filter(|other| other.name == entry.name).count() {
+            1 => entry.name.to_owned(),
+            _ => format!("{} ({})", entry.name, entry.mode),
+        }
+    }
+}
+
 /// A measurement after the rounds.
 #[derive(Clone, Copy)]
 pub(crate) enum Extra {
@@ -32,6 +44,8 @@ pub(crate) enum Extra {
     Footprint,
     /// The packs left in the changelog of metering's deduplication store.
     Ids,
+    /// The records and bytes written to all changelogs.
+    Changelogs,
 }
 
 pub(crate) struct RowResult {
@@ -64,7 +78,12 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
             let it = run.measure(records)?;
             println!(
                 "{}, {}, round {round}: {:.0} records/s; CPU µs per record: {:.2}, JIT {:.2}, broker {:.2}",
-                row.name, run.entry.name, it.records_per_s, it.cpu_us, it.compiler_us, it.broker_us
+                row.name,
+                row.name_of(run.entry),
+                it.records_per_s,
+                it.cpu_us,
+                it.compiler_us,
+                it.broker_us
             );
             rounds.push(it);
         }
@@ -76,7 +95,7 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
     let (mut entries, mut digests) = (Vec::new(), Vec::<(&Entry, Digest)>::new());
     for (mut run, rounds) in runs {
         let (entry, peak_mib) = (run.entry, run.process()?.peak_mib()?);
-        let label = format!("{}, {}", row.name, entry.name);
+        let label = format!("{}, {}", row.name, row.name_of(entry));
         println!(
             "{label}: {peak_mib:.0} MiB of memory, {} MiB of disk",
             run.disk_bytes() >> 20
@@ -93,7 +112,7 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
         let digest = run.digest(row.output)?;
         ensure!(digest.items > 0, "{} wrote no output", entry.name);
         if let Some((other, expected)) = digests.iter().find(|(other, _)| other.shape.keys == entry.shape.keys) {
-            let names = format!("{} and {}", other.name, entry.name);
+            let names = format!("{} and {}", row.name_of(other), row.name_of(entry));
             ensure!(
                 digest == *expected,
                 "the outputs of {names} differ: {expected:?}, {digest:?}"
@@ -110,8 +129,20 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
     println!("{}: machine {}", row.name, Ticks::now().since(ticks));
     Ok(RowResult {
         name: row.name.clone(),
-        entries,
+        entries: fastest_of_each_name(entries),
     })
+}
+
+fn fastest_of_each_name(entries: Vec<EntryResult>) -> Vec<EntryResult> {
+    let mut fastest = Vec::<EntryResult>::new();
+    for entry in entries {
+        match fastest.iter_mut().find(|other| other.name == entry.name) {
+            Some(other) if median_cpu_us(&entry) < median_cpu_us(other) => *other = entry,
+            Some(_) => {}
+            None => fastest.push(entry),
+        }
+    }
+    fastest
 }
 
 fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String> {
@@ -126,6 +157,10 @@ fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String
             run.start()?.wait_until_running()?;
             let (idle, restart, mib) = (idle * 100.0, started.elapsed(), run.process()?.peak_mib()?);
             format!("{files} open files, {idle:.1} % of a core when idle, {restart:.1?} and {mib:.0} MiB to restart")
+        }
+        Extra::Changelogs => {
+            let Volume { records, bytes } = run.changelog_volume()?;
+            format!("{records} changelog records with {:.1} MB", bytes as f64 / 1e6)
         }
         Extra::Ids => {
             let ids = Digest::read(&format!("{}-metering-ids-changelog", run.id), Output::Table)?;

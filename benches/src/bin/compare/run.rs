@@ -47,6 +47,13 @@ pub(crate) struct Measurement {
     pub(crate) broker_us: f64,
 }
 
+/// A number of records, and the bytes of their keys, values and headers before compression.
+#[derive(Default)]
+pub(crate) struct Volume {
+    pub(crate) records: usize,
+    pub(crate) bytes: usize,
+}
+
 #[derive(Clone, Copy)]
 struct Sample {
     at: Instant,
@@ -305,6 +312,30 @@ impl<'a> Run<'a> {
 
     pub(crate) fn digest(&self, output: Output) -> Result<Digest> {
         Digest::read(&self.output, output).with_context(|| format!("cannot read {}", self.output))
+    }
+
+    /// Returns everything that the application has committed to its changelogs.
+    pub(crate) fn changelog_volume(&self) -> Result<Volume> {
+        let (mut volume, admin) = (Volume::default(), &self.bench.admin);
+        let size = |bytes: Option<&[u8]>| bytes.map_or(0, <[u8]>::len);
+        for (topic, _) in self.bench.topics(&self.id)? {
+            if !topic.ends_with("-changelog") {
+                continue;
+            }
+            let mut log = Input::open_to_the_last(&topic, "volume")?;
+            log.read_to_end(|batch| {
+                for record in batch.iter() {
+                    let headers = record.headers.map(|(name, value)| name.len() + size(value));
+                    volume.records += 1;
+                    volume.bytes += size(record.key) + size(record.value) + headers.sum::<usize>();
+                }
+            })?;
+            let partitions = log.topic_partitions();
+            let starts = admin.list_offsets(&partitions, OffsetSpec::Earliest, Isolation::ReadUncommitted, LIMIT_MS)?;
+            let is_complete = starts.iter().all(|(_, start)| start.offset == 0);
+            ensure!(is_complete, "{topic} was purged; use a smaller --scale");
+        }
+        Ok(volume)
     }
 
     /// Returns the disk space of the state directory in bytes.

@@ -23,13 +23,14 @@ pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
 }
 
 /// Each operator's row name, peer mode, input, output and records per round.
-const OPERATORS: [(&str, &str, Shape, Output, u64); 10] = [
+const OPERATORS: [(&str, &str, Shape, Output, u64); 11] = [
     ("copy", "copy", USAGE, Stream, 1_000_000),
     ("sum", "sum", USAGE, Table, 1_000_000),
     ("sum-1m-keys", "sum", shape(Source::Usage, 1_000_000), Table, 300_000),
     ("repartition-sum", "rsum", USAGE, Table, 500_000),
     ("window", "window", USAGE, Table, 300_000),
     ("suppress", "suppress", USAGE, Stream, 200_000),
+    ("final", "final", USAGE, Stream, 200_000),
     ("session", "session", USAGE, Table, 200_000),
     (
         "stream-table-join",
@@ -193,10 +194,18 @@ pub(crate) fn java(bench: &Bench) -> Vec<Row> {
     };
     let mut rows = operators(bench, &[], |ours| {
         let mut all: Vec<_> = entries(ours.clone().like_a_service());
+        if ours.mode == "final" {
+            // Java has two ways to this output.
+            let suppressed = entries(rust(bench, "suppress", ours.shape)).into_iter();
+            all.extend(suppressed.filter(|entry| matches!(entry.program, Program::Java(_))));
+        }
         all.push(ours.named("arrival order"));
         all
     });
-    rows.iter_mut().for_each(|row| row.needs_closing = true);
+    for row in &mut rows {
+        row.needs_closing = true;
+        row.extra = matches!(row.name.as_str(), "final" | "suppress").then_some(Extra::Changelogs);
+    }
     rows.extend(metering(bench, entries));
     rows
 }

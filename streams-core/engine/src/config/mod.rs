@@ -149,6 +149,8 @@ settings! {
     /// Under `event_time` and `log_time`, whether a Kafka record of a repartition topic holds many records. Default: only in the
     /// topics of `streams-metering`. Not in Java.
     "repartition.packing" repartition_packing: Option<bool> = None, (value: bool) => Some(value);
+    /// Under `event_time`, whether a window is closed only by the inputs whose records flow into it. Default false. Not in Java.
+    "windows.follow.own.inputs" windows_follow_own_inputs: bool = false, (value: bool) => value;
     /// The group protocol that assigns tasks. Default `auto`; Java's is `classic`.
     "group.protocol" group_protocol: GroupProtocol = GroupProtocol::Auto, (value: GroupProtocol) => value;
     /// The longest time between commits, ms. Default 30,000 in arrival order without exactly-once, else 100.

@@ -7,7 +7,7 @@ pub mod deduplication;
 mod filter;
 mod fit;
 pub(crate) mod generation;
-mod redriven;
+pub(crate) mod redriven;
 mod sort;
 
 pub use filter::LetterFilter;

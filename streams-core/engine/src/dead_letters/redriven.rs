@@ -34,6 +34,35 @@ pub struct Redriven {
     runs: BTreeMap<TopicPartition, BTreeMap<i64, i64>>,
 }
 
+/// The value of one [`REDRIVEN_HEADER`].
+#[derive(Debug)]
+pub struct RedrivenRuns {
+    /// The partition. After a move, its topic ends in `@` and the generation.
+    pub place: TopicPartition,
+    /// The offsets of the originals.
+    pub runs: Vec<std::ops::RangeInclusive<i64>>,
+}
+
+impl RedrivenRuns {
+    /// Returns `None` if the value is malformed.
+    #[must_use]
+    pub fn parse(value: &[u8]) -> Option<Self> {
+        let (place, offsets) = str::from_utf8(value).ok()?.rsplit_once('@')?;
+        let (topic, partition) = place.rsplit_once('-')?;
+        let place = TopicPartition::new(topic, partition.parse().ok()?);
+        let mut runs = Vec::new();
+        for run in offsets.split(',') {
+            let (first, last) = run.split_once('-').unwrap_or((run, run));
+            let (first, last): (i64, i64) = (first.parse().ok()?, last.parse().ok()?);
+            if first < 0 || last < first {
+                return None;
+            }
+            runs.push(first..=last);
+        }
+        Some(RedrivenRuns { place, runs })
+    }
+}
+
 impl Redriven {
     /// Adds a record. Returns `false` if it was already present.
     pub fn insert(&mut self, place: &TopicPartition, offset: i64) -> bool {
@@ -88,33 +117,15 @@ impl Redriven {
         let mut is_note = false;
         for header in notes {
             is_note = true;
-            let text = header
-                .value
-                .as_deref()
-                .and_then(|value| std::str::from_utf8(value).ok());
-            if text.and_then(|text| self.parse(text)).is_none() {
+            let Some(note) = header.value.as_deref().and_then(RedrivenRuns::parse) else {
                 tracing::warn!("ignoring a malformed marker of redriven dead letters");
+                continue;
+            };
+            for run in note.runs {
+                self.insert_run(&note.place, *run.start(), *run.end());
             }
         }
         is_note
-    }
-
-    fn parse(&mut self, note: &str) -> Option<()> {
-        let (place, offsets) = note.rsplit_once('@')?;
-        let (topic, partition) = place.rsplit_once('-')?;
-        let place = TopicPartition::new(topic, partition.parse().ok()?);
-        let mut runs = Vec::new();
-        for run in offsets.split(',') {
-            let (first, last) = run.split_once('-').unwrap_or((run, run));
-            let (first, last): (i64, i64) = (first.parse().ok()?, last.parse().ok()?);
-            if first < 0 || last < first {
-                return None;
-            }
-            runs.push((first, last));
-        }
-        runs.into_iter()
-            .for_each(|(first, last)| self.insert_run(&place, first, last));
-        Some(())
     }
 
     /// Adds a run, which may overlap others.

@@ -1,5 +1,6 @@
 //! User processors: typed in and out, with stores, punctuation and forwarding. Java: the Processor API (KIP-478).
 
+mod global;
 mod side_output;
 mod timers;
 
@@ -12,11 +13,9 @@ use std::time::Duration;
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
 use super::{PunctuationType, PunctuatorId, TaskContext};
 use crate::error::{BoxError, Error, ProcessResult};
-use crate::stores::{
-    GlobalStore, KeyValueStore, SessionStore, TaskStores, Timer, TtlStore, VersionedStore, WindowStore,
-};
+use crate::stores::{KeyValueStore, SessionStore, TaskStores, Timer, TtlStore, VersionedStore, WindowStore};
 use crate::topology::TopologyError;
-use crate::{DefaultSerde, Record, TaskId};
+use crate::{Record, TaskId};
 
 pub use side_output::SideOutput;
 pub(super) use timers::NO_TIMER_METHOD;
@@ -231,27 +230,6 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
         self.store(name)
     }
 
-    /// Returns a global store that uses the default serdes of `K` and `V`. It need not be connected to the processor.
-    ///
-    /// # Errors
-    /// Fails if there is no global store with this name.
-    pub fn global_store<K: DefaultSerde, V: DefaultSerde>(
-        &self,
-        name: &str,
-    ) -> Result<GlobalStore<K, V>, TopologyError> {
-        let reader = self
-            .cx
-            .globals()
-            .reader(name)
-            .cloned()
-            .ok_or_else(|| TopologyError::Unknown {
-                node: self.node.name.to_string(),
-                what: "global store",
-                name: name.to_owned(),
-            })?;
-        Ok(GlobalStore::new(name.into(), reader, K::shared(), V::shared()))
-    }
-
     /// Returns a session store.
     ///
     /// # Errors
@@ -262,27 +240,25 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
 
     /// Runs [`Processor::punctuate`] every `interval`. Schedules are not persisted, so create them in `init`.
     pub fn schedule_every(&mut self, interval: Duration, kind: PunctuationType) -> PunctuatorId {
-        let me = self.me.clone();
-        let interval_ms = i64::try_from(interval.as_millis()).unwrap_or(i64::MAX);
-        self.cx
-            .schedule(kind, interval_ms, move |cx, id, timestamp_ms| match me.upgrade() {
-                Some(node) => node.punctuate(cx, id, timestamp_ms),
-                None => Ok(()),
-            })
+        self.add_schedule(None, interval, kind)
     }
 
     /// Like [`schedule_every`](Self::schedule_every), but aligned to `start_ms` (Unix epoch milliseconds on that clock)
     /// plus multiples of `interval`, for example on the hour. Java: `schedule` with a start time (KIP-1146).
     pub fn schedule_from(&mut self, start_ms: i64, interval: Duration, kind: PunctuationType) -> PunctuatorId {
+        self.add_schedule(Some(start_ms), interval, kind)
+    }
+
+    fn add_schedule(&mut self, start_ms: Option<i64>, interval: Duration, kind: PunctuationType) -> PunctuatorId {
         let me = self.me.clone();
         let interval_ms = i64::try_from(interval.as_millis()).unwrap_or(i64::MAX);
+        let callback = move |cx: &mut TaskContext, id, timestamp_ms| match me.upgrade() {
+            Some(node) => node.punctuate(cx, id, timestamp_ms),
+            None => Ok(()),
+        };
+        let timeline = self.cx.source.timeline_of(&self.node.name);
         self.cx
-            .schedule_from(kind, start_ms, interval_ms, move |cx, id, timestamp_ms| {
-                match me.upgrade() {
-                    Some(node) => node.punctuate(cx, id, timestamp_ms),
-                    None => Ok(()),
-                }
-            })
+            .schedule_on(timeline, kind, start_ms, interval_ms, Rc::new(callback))
     }
 
     /// Returns the task id. Java: `taskId`.

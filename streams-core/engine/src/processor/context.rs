@@ -23,6 +23,7 @@ use crate::metrics::meters::TaskMeters;
 use crate::output::{OutboxMark, OutputBuffer};
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
+use crate::topology::Timeline;
 use crate::trace::TaskTraces;
 use crate::{TaskId, TopicPartition};
 
@@ -48,6 +49,8 @@ pub struct TaskContext {
     handlers: Arc<ErrorHandlers>,
     topics: Arc<Topics>,
     globals: Arc<GlobalStores>,
+    /// The repartition topics that a sub-topology with stores reads.
+    pub(crate) stateful_topics: Vec<Arc<str>>,
     clocks: Clocks,
     pub(crate) now_ms: i64,
     pub(crate) stream_time_ms: i64,
@@ -92,6 +95,7 @@ impl TaskContext {
             handlers,
             topics,
             globals,
+            stateful_topics: Vec::new(),
             clocks: Clocks::default(),
             now_ms,
             stream_time_ms: -1,
@@ -212,10 +216,7 @@ impl TaskContext {
         interval_ms: i64,
         callback: impl Fn(&mut TaskContext, PunctuatorId, i64) -> ProcessResult + 'static,
     ) -> PunctuatorId {
-        let callback: Callback = Rc::new(callback);
-        let id = self.punctuations.add(kind, interval_ms, self.now_ms, callback);
-        self.punctuations.skip_past(self.source.time_ms, Some(id));
-        id
+        self.schedule_on(Timeline::Task, kind, None, interval_ms, Rc::new(callback))
     }
 
     /// Like [`schedule`](Self::schedule), but aligned to `start_ms` (on that clock) plus multiples of the interval. A
@@ -227,15 +228,30 @@ impl TaskContext {
         interval_ms: i64,
         callback: impl Fn(&mut TaskContext, PunctuatorId, i64) -> ProcessResult + 'static,
     ) -> PunctuatorId {
-        let callback: Callback = Rc::new(callback);
-        let time_ms = match kind {
-            PunctuationType::StreamTime => self.stream_time_ms,
-            PunctuationType::WallClockTime => self.now_ms,
+        self.schedule_on(Timeline::Task, kind, Some(start_ms), interval_ms, Rc::new(callback))
+    }
+
+    pub(crate) fn schedule_on(
+        &mut self,
+        timeline: Timeline,
+        kind: PunctuationType,
+        start_ms: Option<i64>,
+        interval_ms: i64,
+        callback: Callback,
+    ) -> PunctuatorId {
+        let source_ms = self.source.time_of(timeline);
+        let time_ms = match (kind, timeline) {
+            (PunctuationType::StreamTime, Timeline::Task) => self.stream_time_ms,
+            (PunctuationType::StreamTime, Timeline::Own(_)) => source_ms,
+            (PunctuationType::WallClockTime, _) => self.now_ms,
         };
-        let id = self
-            .punctuations
-            .add_from(kind, (start_ms, interval_ms), time_ms, callback);
-        self.punctuations.skip_past(self.source.time_ms, Some(id));
+        let id = match start_ms {
+            Some(start_ms) => self
+                .punctuations
+                .add_from(kind, (start_ms, interval_ms), time_ms, callback),
+            None => self.punctuations.add(kind, interval_ms, self.now_ms, callback),
+        };
+        self.punctuations.start(id, timeline, source_ms);
         id
     }
 

@@ -115,6 +115,7 @@ struct UnloggedDrops {
     offset: i64,
     /// The committed entries of the reason: its total and the time of its last drop.
     committed: Option<[OperatorTime; 2]>,
+    remedy: Option<&'static str>,
 }
 
 /// The drops that have not been logged yet.
@@ -136,6 +137,7 @@ impl Default for DropLog {
             partition: -1,
             offset: -1,
             committed: None,
+            remedy: None,
         };
         DropLog {
             reasons: std::array::from_fn(|_| none.clone()),
@@ -174,6 +176,7 @@ impl UnloggedDrops {
             topic = &*self.topic,
             partition = self.partition,
             offset = self.offset,
+            remedy = self.remedy,
             "records were dropped; the topic, partition and offset identify the last one"
         );
         (self.records, self.logged_ms) = (0, Some(now_ms));
@@ -218,6 +221,10 @@ impl TaskContext {
         let name = reason.map_or(UNPARTITIONED, DropReason::name);
         let untold = self.drops.of(reason);
         untold.records += 1;
+        if reason == Some(DropReason::Late) && self.source.plan.as_ref().is_some_and(|plan| plan.has_foreign_inputs) {
+            untold.remedy =
+                Some("if a table or another input has closed their windows, set windows.follow.own.inputs=true");
+        }
         if !Arc::ptr_eq(&untold.topic, &self.current.topic) {
             untold.topic = Arc::clone(&self.current.topic);
         }

@@ -232,10 +232,18 @@ impl<K, VOut> FixedKeyContext<'_, K, VOut> {
         self.store(name)
     }
 
-    /// Returns a global store that uses the default serdes of its types. It need not be connected to the processor.
+    /// Returns a global table or store with its own serdes. It need not be connected to the processor.
     ///
     /// # Errors
-    /// Fails if there is no global store with this name.
+    /// As [`ProcessorContext::global_table`].
+    pub fn global_table<KS: 'static, VS: 'static>(&self, name: &str) -> Result<GlobalStore<KS, VS>, TopologyError> {
+        self.0.global_table(name)
+    }
+
+    /// Like [`global_table`](Self::global_table), but a type that differs from the store's is read with its default serde.
+    ///
+    /// # Errors
+    /// As [`ProcessorContext::global_store`].
     pub fn global_store<KS: DefaultSerde, VS: DefaultSerde>(
         &self,
         name: &str,

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::TaskContext;
 use crate::error::ProcessResult;
+use crate::topology::Timeline;
 
 /// The clock that triggers a punctuation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,20 @@ struct Schedule {
     callback: Callback,
     /// It fires only when requested by `wake_by`. Its owner derives that time from a store.
     is_alarm: bool,
+    /// Always the task's for the wall clock.
+    timeline: Timeline,
+}
+
+impl Schedule {
+    /// Moves a stream-time schedule to the first due time after `time_ms`. In event-time order, a task has run the
+    /// earlier ones before it restarted, or had no records then.
+    fn skip_past(&mut self, time_ms: i64) {
+        if self.kind == PunctuationType::StreamTime && !self.is_alarm && time_ms >= self.next_ms.max(0) {
+            let passed = time_ms.saturating_sub(self.next_ms) / self.interval_ms;
+            let skipped_ms = passed.saturating_add(1).saturating_mul(self.interval_ms);
+            self.next_ms = self.next_ms.saturating_add(skipped_ms);
+        }
+    }
 }
 
 /// One call of a punctuator.
@@ -110,6 +125,7 @@ impl PunctuationQueue {
             next_ms,
             callback,
             is_alarm: false,
+            timeline: Timeline::Task,
         });
         id
     }
@@ -150,33 +166,46 @@ impl PunctuationQueue {
             .filter(|next_ms| *next_ms < i64::MAX)
     }
 
-    pub(crate) fn next_stream_time_ms(&self) -> Option<i64> {
+    pub(crate) fn next_stream_time_ms(&self, timeline: Timeline) -> Option<i64> {
         let schedules = self
             .schedules
             .iter()
-            .filter(|schedule| schedule.kind == PunctuationType::StreamTime);
+            .filter(|schedule| schedule.kind == PunctuationType::StreamTime && schedule.timeline == timeline);
         schedules.map(|schedule| schedule.next_ms).min()
     }
 
-    /// Moves one stream-time schedule, or all, to the first due time after `time_ms`. In event-time order, a task has run the
-    /// earlier ones before it restarted, or had no records then.
-    pub(crate) fn skip_past(&mut self, time_ms: i64, only: Option<PunctuatorId>) {
-        for schedule in self.schedules.iter_mut().filter(|schedule| !schedule.is_alarm) {
-            let is_chosen = schedule.kind == PunctuationType::StreamTime && only.is_none_or(|id| id == schedule.id);
-            if is_chosen && time_ms >= schedule.next_ms.max(0) {
-                let passed = time_ms.saturating_sub(schedule.next_ms) / schedule.interval_ms;
-                let skipped_ms = passed.saturating_add(1).saturating_mul(schedule.interval_ms);
-                schedule.next_ms = schedule.next_ms.saturating_add(skipped_ms);
+    /// Starts a new stream-time schedule on a timeline that has reached `time_ms`.
+    pub(crate) fn start(&mut self, id: PunctuatorId, timeline: Timeline, time_ms: i64) {
+        for schedule in &mut self.schedules {
+            if schedule.id == id && schedule.kind == PunctuationType::StreamTime {
+                schedule.timeline = timeline;
+                schedule.skip_past(time_ms);
             }
         }
     }
 
+    /// Moves the schedules of a timeline past its first record.
+    pub(crate) fn skip_past(&mut self, timeline: Timeline, time_ms: i64) {
+        for schedule in self
+            .schedules
+            .iter_mut()
+            .filter(|schedule| schedule.timeline == timeline)
+        {
+            schedule.skip_past(time_ms);
+        }
+    }
+
     /// Returns the earliest schedule that is due at `time_ms` and advances it. Missed intervals are skipped.
-    pub(crate) fn take_due(&mut self, kind: PunctuationType, time_ms: i64) -> Option<(PunctuatorId, Callback)> {
+    pub(crate) fn take_due(
+        &mut self,
+        timeline: Timeline,
+        kind: PunctuationType,
+        time_ms: i64,
+    ) -> Option<(PunctuatorId, Callback)> {
         let due = self
             .schedules
             .iter_mut()
-            .filter(|s| s.kind == kind && s.next_ms <= time_ms.min(i64::MAX - 1));
+            .filter(|s| s.kind == kind && s.timeline == timeline && s.next_ms <= time_ms.min(i64::MAX - 1));
         let schedule = due.min_by_key(|schedule| schedule.next_ms)?;
         let mut next_ms = schedule.next_ms.saturating_add(schedule.interval_ms);
         if next_ms <= time_ms {
@@ -266,8 +295,16 @@ mod tests {
     fn stream_time_fires_with_the_first_record_and_does_not_catch_up() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::StreamTime, 100, 0, callback());
-        assert!(queue.take_due(PunctuationType::StreamTime, 1_000).is_some());
-        assert!(queue.take_due(PunctuationType::StreamTime, 1_000).is_none());
+        assert!(
+            queue
+                .take_due(Timeline::Task, PunctuationType::StreamTime, 1_000)
+                .is_some()
+        );
+        assert!(
+            queue
+                .take_due(Timeline::Task, PunctuationType::StreamTime, 1_000)
+                .is_none()
+        );
         assert_eq!(queue.next_times(), [(0, 1_100)]);
     }
 
@@ -275,8 +312,16 @@ mod tests {
     fn wall_clock_punctuation_first_fires_after_one_interval() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::WallClockTime, 100, 1_000, callback());
-        assert!(queue.take_due(PunctuationType::WallClockTime, 1_099).is_none());
-        assert!(queue.take_due(PunctuationType::WallClockTime, 1_100).is_some());
+        assert!(
+            queue
+                .take_due(Timeline::Task, PunctuationType::WallClockTime, 1_099)
+                .is_none()
+        );
+        assert!(
+            queue
+                .take_due(Timeline::Task, PunctuationType::WallClockTime, 1_100)
+                .is_some()
+        );
         assert_eq!(queue.next_wall_clock_ms(), Some(1_200));
     }
 
@@ -299,24 +344,40 @@ mod tests {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::WallClockTime, 3_600_000, 0, callback());
         let committed = queue.next_times();
-        queue.take_due(PunctuationType::WallClockTime, 3_600_000).unwrap();
+        queue
+            .take_due(Timeline::Task, PunctuationType::WallClockTime, 3_600_000)
+            .unwrap();
         let mut rebuilt = PunctuationQueue::default();
         rebuilt.add(PunctuationType::WallClockTime, 3_600_000, 3_600_001, callback());
         rebuilt.reset_to(&committed);
-        assert!(rebuilt.take_due(PunctuationType::WallClockTime, 3_600_002).is_some());
+        assert!(
+            rebuilt
+                .take_due(Timeline::Task, PunctuationType::WallClockTime, 3_600_002)
+                .is_some()
+        );
     }
 
     #[test]
     fn rule_1_3_abort_does_not_refire_committed_stream_time_punctuation() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::StreamTime, 100, 0, callback());
-        queue.take_due(PunctuationType::StreamTime, 1_000).unwrap();
+        queue
+            .take_due(Timeline::Task, PunctuationType::StreamTime, 1_000)
+            .unwrap();
         let committed = queue.next_times();
         let mut rebuilt = PunctuationQueue::default();
         rebuilt.add(PunctuationType::StreamTime, 100, 0, callback());
         rebuilt.reset_to(&committed);
-        assert!(rebuilt.take_due(PunctuationType::StreamTime, 1_050).is_none());
-        assert!(rebuilt.take_due(PunctuationType::StreamTime, 1_100).is_some());
+        assert!(
+            rebuilt
+                .take_due(Timeline::Task, PunctuationType::StreamTime, 1_050)
+                .is_none()
+        );
+        assert!(
+            rebuilt
+                .take_due(Timeline::Task, PunctuationType::StreamTime, 1_100)
+                .is_some()
+        );
     }
 
     #[test]
@@ -338,7 +399,9 @@ mod tests {
         let run = |node: &str, time_ms, succeeds| {
             let mut queue = PunctuationQueue::default();
             queue.add(PunctuationType::StreamTime, 100, 0, callback());
-            queue.take_due(PunctuationType::StreamTime, time_ms).unwrap();
+            queue
+                .take_due(Timeline::Task, PunctuationType::StreamTime, time_ms)
+                .unwrap();
             queue.runs_in(&node.into());
             if succeeds {
                 queue.all_succeeded();
@@ -357,7 +420,11 @@ mod tests {
     fn a_punctuation_at_the_end_of_time_fires_once() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::StreamTime, 100, 0, callback());
-        let mut fire = || queue.take_due(PunctuationType::StreamTime, i64::MAX).is_some();
+        let mut fire = || {
+            queue
+                .take_due(Timeline::Task, PunctuationType::StreamTime, i64::MAX)
+                .is_some()
+        };
         assert_eq!([fire(), fire()], [true, false]);
     }
 
@@ -367,6 +434,10 @@ mod tests {
         let id = queue.add(PunctuationType::StreamTime, 1, 0, callback());
         queue.cancel(id);
         assert!(queue.is_empty());
-        assert!(queue.take_due(PunctuationType::StreamTime, i64::MAX).is_none());
+        assert!(
+            queue
+                .take_due(Timeline::Task, PunctuationType::StreamTime, i64::MAX)
+                .is_none()
+        );
     }
 }

@@ -14,6 +14,7 @@ use crate::metrics::meters::{Direction, NodeMeter, TopicMeter, header_bytes};
 use crate::murmur2::partition_for_key;
 use crate::output::ANY_PARTITION;
 use crate::serde::{Format, SerdeError, SharedSerde};
+use crate::stores::key_check::{KeyCheck, rewrite_with};
 use crate::topology::{SourceTopic, TopologyError};
 
 /// Which partitions a record goes to. Java: the `Optional<Set<Integer>>` of `StreamPartitioner.partitions`.
@@ -107,6 +108,14 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
             }
         };
         let is_ordered = matches!(&target, Target::Fixed(topic, ..) if builder.context().is_ordered_topic(topic));
+        let timeline = builder.context().source.timeline_of(&name);
+        // The store would reject an unstable key too, but only after it was committed to the wrong partition.
+        let checks_keys = match &target {
+            Target::Fixed(topic, _, Some(2..)) if self.partitioner.is_none() => {
+                builder.context().stateful_topics.contains(topic)
+            }
+            _ => false,
+        };
         let meters = &builder.context().meters;
         let meter = meters.node(&name);
         let written = match &target {
@@ -119,10 +128,12 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
             name,
             is_internal: matches!(&self.target, SinkTarget::Fixed(topic) if topic.internal),
             is_ordered,
+            timeline,
             target,
             key,
             value,
             partitioner,
+            keys: checks_keys.then(KeyCheck::of::<K>),
             buffers: RefCell::default(),
             meter,
             written,
@@ -150,10 +161,13 @@ struct Sink<K, V> {
     is_internal: bool,
     /// Its records carry their source time.
     is_ordered: bool,
+    timeline: crate::topology::Timeline,
     target: Target<K, V>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     partitioner: Option<SinkPartitioner<K, V>>,
+    /// Set if the bytes of a key decide which stores receive its records.
+    keys: Option<KeyCheck>,
     buffers: RefCell<Buffers>,
     meter: Rc<NodeMeter>,
     /// The meter of the fixed topic. The meter of a dynamically chosen topic is looked up.
@@ -207,10 +221,20 @@ impl<K: 'static, V: 'static> Sink<K, V> {
     ) -> ProcessResult {
         buffers.key.clear();
         buffers.value.clear();
-        let key = match guard_serde::<K, _>(|| self.key.serialize(topic, record.key, &mut buffers.key)) {
+        let mut serialize = || guard_serde::<K, _>(|| self.key.serialize(topic, record.key, &mut buffers.key));
+        let serialized = match &self.keys {
+            Some(keys) => keys.observe(serialize),
+            None => serialize(),
+        };
+        let key = match serialized {
             Ok(present) => present.then_some(&*buffers.key),
             Err(error) => return self.unwritable(cx, topic, "key", error),
         };
+        if let (Some(keys), Some(key)) = (&self.keys, key) {
+            // The type is at fault, not the record, so no handler may skip it.
+            keys.verify(self.key.partition_bytes(key), || rewrite_with(&self.key, topic, key))
+                .map_err(|source| self.serialize_error(cx, topic, "key", source))?;
+        }
         let value = match guard_serde::<V, _>(|| match self.is_internal {
             true => self.value.serialize(topic, record.value, &mut buffers.value),
             false => self.value.serialize_output(topic, record.value, &mut buffers.value),
@@ -235,7 +259,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
             }
             _ => Partitions::Default,
         };
-        let source_time = self.is_ordered.then(|| cx.source_time_header());
+        let source_time = self.is_ordered.then(|| cx.source_time_header(self.timeline));
         let headers = || {
             let own = record
                 .headers
@@ -328,17 +352,18 @@ impl<K: 'static, V: 'static> Sink<K, V> {
                 cx.drop_record(DropReason::Unwritable);
                 Ok(())
             }
-            Decision::Fail => {
-                let (node, topic) = (self.name.to_string(), topic.to_owned());
-                Err(Box::new(Error::Serialize {
-                    what,
-                    node,
-                    task: cx.task(),
-                    topic,
-                    place: Some(cx.place()),
-                    source,
-                }))
-            }
+            Decision::Fail => Err(self.serialize_error(cx, topic, what, source)),
         }
+    }
+
+    fn serialize_error(&self, cx: &TaskContext, topic: &str, what: &'static str, source: SerdeError) -> Box<Error> {
+        Box::new(Error::Serialize {
+            what,
+            node: self.name.to_string(),
+            task: cx.task(),
+            topic: topic.to_owned(),
+            place: Some(cx.place()),
+            source,
+        })
     }
 }

@@ -4,7 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::{QueryError, QueryRow};
-use crate::serde::{DefaultSerde, SerdeError, SharedSerde};
+use crate::serde::{DefaultSerde, Format, SerdeError, SharedSerde};
 use crate::stores::{ValueAndTimestamp, VersionedValue, WindowEnds};
 use crate::{Window, Windowed};
 
@@ -19,12 +19,22 @@ pub struct StoreSerdes {
 struct Typed<K, V>(SharedSerde<K>, SharedSerde<V>);
 
 /// Type-erased operations on values.
-trait Erased: Any + Send + Sync {
+trait Erased: Send + Sync {
+    fn serdes(&self) -> [&dyn Any; 2];
+    fn formats(&self) -> [Format; 2];
     fn is_current(&self, value: &[u8]) -> bool;
     fn rewritten(&self, topic: &str, value: &[u8]) -> Result<Option<Vec<u8>>, SerdeError>;
 }
 
 impl<K: 'static, V: 'static> Erased for Typed<K, V> {
+    fn serdes(&self) -> [&dyn Any; 2] {
+        [&self.0, &self.1]
+    }
+
+    fn formats(&self) -> [Format; 2] {
+        [Format::of(&*self.0), Format::of(&*self.1)]
+    }
+
     fn is_current(&self, value: &[u8]) -> bool {
         self.1.is_current(value)
     }
@@ -68,9 +78,24 @@ impl StoreSerdes {
 
     /// Returns the serdes if their types are `K` and `V`.
     pub(crate) fn typed<K: 'static, V: 'static>(&self) -> Option<(SharedSerde<K>, SharedSerde<V>)> {
-        let erased: &dyn Any = &*self.typed;
-        let typed = erased.downcast_ref::<Typed<K, V>>()?;
-        Some((Arc::clone(&typed.0), Arc::clone(&typed.1)))
+        self.key().zip(self.value())
+    }
+
+    /// Returns the key serde if its type is `K`.
+    pub(crate) fn key<K: 'static>(&self) -> Option<SharedSerde<K>> {
+        let [key, _] = self.typed.serdes();
+        key.downcast_ref().cloned()
+    }
+
+    /// Returns the value serde if its type is `V`.
+    pub(crate) fn value<V: 'static>(&self) -> Option<SharedSerde<V>> {
+        let [_, value] = self.typed.serdes();
+        value.downcast_ref().cloned()
+    }
+
+    /// Returns the formats of the keys and the values.
+    pub(crate) fn formats(&self) -> [Format; 2] {
+        self.typed.formats()
     }
 }
 

@@ -27,7 +27,7 @@ use crate::topology::{OrderPlan, Topology, TopologyPlan};
 
 /// The core of one stream thread.
 pub struct StreamThreadCore {
-    pub(super) settings: RuntimeSettings,
+    pub(crate) settings: RuntimeSettings,
     pub(super) topology: Arc<Topology>,
     pub(super) plan: Arc<TopologyPlan>,
     /// `None` in arrival order.

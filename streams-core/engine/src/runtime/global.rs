@@ -11,7 +11,7 @@ use streams_state::{StateReader, TaskState};
 use super::settings::CoreParts;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionId};
-use crate::query::{Position, QueryRegistry, ServedTask};
+use crate::query::{Position, QueryRegistry, ServedTask, StoreSerdes};
 use crate::restore::{CheckTimer, LogCheck, LogStatus, LogsNow};
 use crate::runtime::Assignment;
 use crate::stores::{CacheBudget, GlobalStores};
@@ -26,6 +26,7 @@ const GLOBAL: u32 = TaskId::GLOBAL.subtopology;
 /// The global stores' bytes, opened before anything reads them.
 pub struct GlobalState {
     pub(super) state: TaskState,
+    serdes: BTreeMap<Arc<str>, StoreSerdes>,
 }
 
 impl GlobalState {
@@ -48,7 +49,17 @@ impl GlobalState {
             task: "the global stores".to_owned(),
             source,
         })?;
-        Ok(Some(GlobalState { state }))
+        let mut serdes = BTreeMap::new();
+        for global in &parts.plan.global {
+            if let Some(found) = parts
+                .topology
+                .store(&global.store)
+                .and_then(|store| store.factory.serdes())
+            {
+                serdes.insert(Arc::clone(&global.store), found);
+            }
+        }
+        Ok(Some(GlobalState { state, serdes }))
     }
 
     /// Returns the handles through which stream threads read the global stores.
@@ -60,7 +71,7 @@ impl GlobalState {
             .iter()
             .map(|global| (Arc::clone(&global.store), reader.clone()))
             .collect();
-        GlobalStores::new(readers)
+        GlobalStores::new(readers).with_serdes(self.serdes.clone())
     }
 }
 
@@ -136,6 +147,7 @@ impl GlobalCore {
             ends: false,
         };
         let task = Task::new(TaskSeed {
+            stateful_topics: Vec::new(),
             order: None,
             cutover_ms: None,
             known_restores: &std::collections::BTreeMap::new(),

@@ -7,6 +7,7 @@ use std::hash::BuildHasher;
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
+use super::layout::session_of;
 use super::recent_rows::RecentRows;
 use crate::processor::RecordContext;
 use crate::{Headers, Window};
@@ -38,7 +39,7 @@ pub(crate) struct Slot<V> {
     pub(crate) key: Box<[u8]>,
     pub(crate) held: Held<V>,
     /// The stored bytes before the first update since the last flush, if old values are required.
-    pub(crate) old: Option<Box<[u8]>>,
+    pub(crate) old: Option<Vec<u8>>,
     /// The context of the last update, while the entry is dirty.
     pub(crate) context: Option<RecordContext>,
     /// Whether the row existed before the first update since the last flush: the deletion of a row that never existed
@@ -48,11 +49,46 @@ pub(crate) struct Slot<V> {
     pub(crate) unserialized: bool,
     /// Whether a scan has written the entry to the task's byte store since the last flush.
     pub(crate) written_for_scan: bool,
+    /// What a `suppress` has of the row, in a store that [defers](super::deferred) its updates.
+    pub(super) suppressed: Suppressed,
     /// The number of updates since the last flush.
     updates: u32,
     charged: usize,
     newer: u32,
     older: u32,
+}
+
+#[derive(Clone, Copy, Default)]
+pub(super) struct Suppressed {
+    /// The last update has been forwarded, so a flush only writes it.
+    pub(super) is_forwarded: bool,
+    /// The key waits in the buffer for its time limit.
+    pub(super) is_buffered: bool,
+}
+
+/// What is known about the size of a value, which need not be measured again when it moves to another entry.
+#[derive(Clone, Copy)]
+pub(super) struct Measure {
+    bytes: usize,
+    updates: u32,
+}
+
+impl<V> Slot<V> {
+    /// Returns whether the row has an update that the listener has not received.
+    pub(super) fn awaits_forwarding(&self) -> bool {
+        self.context.is_some() && !self.suppressed.is_forwarded
+    }
+
+    pub(super) fn measure(&self) -> Measure {
+        Measure {
+            bytes: self.charged.saturating_sub(self.fixed_bytes()),
+            updates: if self.context.is_some() { self.updates } else { 0 },
+        }
+    }
+
+    fn fixed_bytes(&self) -> usize {
+        ENTRY_OVERHEAD_BYTES + self.key.len() + size_of::<Self>()
+    }
 }
 
 pub(crate) struct Cache<V> {
@@ -117,6 +153,7 @@ impl<V> Cache<V> {
             existed: false,
             unserialized: false,
             written_for_scan: false,
+            suppressed: Suppressed::default(),
             updates: 0,
             charged: 0,
             newer: NONE,
@@ -169,8 +206,28 @@ impl<V> Cache<V> {
                 self.dirty.push(at);
             }
         }
+        slot.suppressed.is_forwarded = false;
         slot.updates = slot.updates.wrapping_add(1);
         slot.updates
+    }
+
+    /// Charges an updated entry for a value that has moved to it. Returns the number of that value's updates.
+    pub(super) fn adopt(&mut self, at: u32, moved: Measure) -> u32 {
+        let updates = moved.updates.wrapping_add(1);
+        if let Some(slot) = self.slot_mut(at) {
+            slot.updates = updates;
+        }
+        self.recharge(at, moved.bytes);
+        updates
+    }
+
+    /// Removes the session of a deleted row from the index of sessions.
+    pub(super) fn unlist_session(&mut self, at: u32) {
+        if let Some(slot) = self.slots.get(at as usize) {
+            let session = session_of(&slot.key);
+            self.sessions
+                .remove(session.key, &Window::new(session.start_ms, session.end_ms));
+        }
     }
 
     /// Starts a flush of the currently dirty entries, in the order they became dirty. Entries dirtied during the flush
@@ -264,8 +321,7 @@ impl<V> Cache<V> {
 
     fn change_charge(&mut self, at: u32, value_bytes: usize, choose: impl Fn(usize, usize) -> usize) {
         if let Some(slot) = self.slots.get_mut(at as usize) {
-            let fixed = ENTRY_OVERHEAD_BYTES + slot.key.len() + size_of::<Slot<V>>();
-            let charge = choose(slot.charged, fixed + value_bytes);
+            let charge = choose(slot.charged, slot.fixed_bytes() + value_bytes);
             self.charged = self.charged + charge - slot.charged;
             slot.charged = charge;
         }
@@ -312,54 +368,4 @@ impl<V> Cache<V> {
 }
 
 #[cfg(test)]
-mod tests {
-    #![allow(clippy::unwrap_used, clippy::indexing_slicing)]
-    use super::*;
-
-    fn keys_by_age(cache: &mut Cache<i64>) -> Vec<u8> {
-        let mut keys = Vec::new();
-        while let Some(at) = cache.oldest_clean() {
-            keys.push(cache.slot(at).unwrap().key[0]);
-            cache.remove(at);
-        }
-        keys
-    }
-
-    #[test]
-    fn evicts_least_recently_used_first() {
-        let mut cache = Cache::default();
-        for key in b"abc" {
-            cache.insert(&[*key], Held::Value(1, 0), 8);
-        }
-        cache.find(b"a").unwrap();
-        assert_eq!(keys_by_age(&mut cache), b"bca");
-        assert_eq!(cache.charged(), 0);
-    }
-
-    #[test]
-    fn forget_removes_only_clean_entries_and_frees_their_slots() {
-        let mut cache = Cache::default();
-        let slots = [b"a", b"b", b"c"].map(|key| cache.insert(key, Held::Value(1, 0), 8));
-        cache.mark_dirty(slots[0], &RecordContext::of_punctuation(5), 5, Headers::empty());
-        cache.forget(|key| key < b"c".as_slice());
-        cache.forget(|key| key < b"c".as_slice());
-        assert!(cache.find(b"a").is_some() && cache.find(b"b").is_none() && cache.find(b"c").is_some());
-        assert_eq!(cache.insert(b"d", Held::Absent, 0), slots[1]);
-        assert_eq!(cache.insert(b"e", Held::Absent, 0), 3);
-    }
-
-    #[test]
-    fn slots_are_reused_and_dirty_entries_are_not_evicted() {
-        let mut cache = Cache::default();
-        let first = cache.insert(b"a", Held::Value(1, 0), 8);
-        let second = cache.insert(b"b", Held::Value(2, 0), 8);
-        cache.mark_dirty(first, &RecordContext::of_punctuation(5), 5, Headers::empty());
-        assert_eq!(cache.oldest_clean(), Some(second));
-        cache.remove(second);
-        assert_eq!(cache.oldest_clean(), None);
-        assert_eq!(cache.insert(b"c", Held::Absent, 0), second);
-        cache.begin_flush();
-        assert_eq!((cache.next_to_flush(), cache.next_to_flush()), (Some(first), None));
-        assert!(cache.find(b"b").is_none());
-    }
-}
+mod tests;

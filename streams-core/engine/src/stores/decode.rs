@@ -25,6 +25,11 @@ impl<V: 'static> Decoder<V> {
             .map_err(|source| self.unreadable(&source))
     }
 
+    pub(super) fn decode_key<K: 'static>(&self, serde: &SharedSerde<K>, bytes: &[u8]) -> ProcessResult<K> {
+        let key = serde.deserialize_guarded(&self.topic, Some(bytes));
+        key.map_err(|source| self.unreadable(&source))
+    }
+
     pub(super) fn unreadable(&self, source: &SerdeError) -> Box<Error> {
         unreadable(self.task, &self.store, source)
     }

@@ -43,6 +43,9 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             self.flush_entry(cx, at)?;
         }
         cx.current = outer;
+        if let Some(deferral) = self.deferral.get() {
+            deferral.clear();
+        }
         self.cache.borrow_mut().forget_serialized();
         Ok(())
     }
@@ -67,12 +70,14 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 context,
                 slot.existed,
                 written_for_scan,
+                slot.suppressed,
             )
         };
-        let (held, old, context, existed, written_for_scan) = taken;
+        let (held, old, context, existed, written_for_scan, suppressed) = taken;
         cx.current = context;
         let is_written = self.write_entry(cx, &key, &held, (at, existed, written_for_scan))?;
-        let held = match is_written && !self.caches_bytes {
+        let is_news = (is_written || suppressed.is_buffered) && !suppressed.is_forwarded;
+        let held = match is_news && !self.caches_bytes.get() {
             true => self.forward(cx, &key, held, old.as_deref())?,
             false => held,
         };
@@ -119,7 +124,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         }
     }
 
-    fn forward(&self, cx: &mut TaskContext, key: &[u8], held: Held<V>, old: Option<&[u8]>) -> ProcessResult<Held<V>> {
+    pub(super) fn forward(
+        &self,
+        cx: &mut TaskContext,
+        key: &[u8],
+        held: Held<V>,
+        old: Option<&[u8]>,
+    ) -> ProcessResult<Held<V>> {
         let listener = self.listener.borrow().as_ref().map(Rc::clone);
         let Some(listener) = listener else { return Ok(held) };
         let typed_key = self

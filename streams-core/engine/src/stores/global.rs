@@ -2,27 +2,43 @@
 
 use crate::processor::GuardedSerde;
 use std::collections::BTreeMap;
+use std::ops::Bound;
 use std::sync::Arc;
 
-use streams_state::StateReader;
+use streams_state::{Direction, RangeIter, StateError, StateReader, StateSnapshot, StoreId};
 
-use super::ValueAndTimestamp;
+use super::decode::Decoder;
+use super::{Rows, ValueAndTimestamp};
 use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
-use crate::serde::SharedSerde;
+use crate::query::StoreSerdes;
+use crate::serde::{SerdeError, SharedSerde};
 
 /// An application's global stores, readable from any thread. Reads see the last applied update. As in Java, those
 /// updates are not ordered relative to a stream's records.
 #[derive(Clone, Debug, Default)]
 pub struct GlobalStores {
     readers: BTreeMap<Arc<str>, StateReader>,
+    serdes: BTreeMap<Arc<str>, StoreSerdes>,
 }
 
 impl GlobalStores {
     /// Creates the set from each store's name and state reader.
     #[must_use]
     pub fn new(readers: BTreeMap<Arc<str>, StateReader>) -> Self {
-        GlobalStores { readers }
+        GlobalStores {
+            readers,
+            serdes: BTreeMap::new(),
+        }
+    }
+
+    pub(crate) fn with_serdes(self, serdes: BTreeMap<Arc<str>, StoreSerdes>) -> Self {
+        GlobalStores { serdes, ..self }
+    }
+
+    /// Returns the serdes that write a store. A custom store has none.
+    pub(crate) fn serdes(&self, store: &str) -> Option<&StoreSerdes> {
+        self.serdes.get(store)
     }
 
     pub(crate) fn reader(&self, store: &str) -> Option<&StateReader> {
@@ -54,25 +70,9 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
     /// Fails if the row cannot be read.
     pub fn get(&self, cx: &TaskContext, key: &K) -> ProcessResult<Option<ValueAndTimestamp<V>>> {
         let task = cx.task();
-        let corrupted = |error: crate::SerdeError| {
-            if let Some(stop) = Error::if_unavailable(task, cx.place(), &error) {
-                return stop;
-            }
-            let reason = error.to_string();
-            Box::new(Error::TaskCorrupted {
-                task,
-                store: self.name.to_string(),
-                reason,
-            })
-        };
-        let mut bytes = Vec::new();
-        let present = self
-            .key
-            .serialize_guarded(&self.name, key, &mut bytes)
-            .map_err(corrupted)?;
-        if !present {
+        let Some(bytes) = self.encode(cx, key)? else {
             return Ok(None);
-        }
+        };
         let snapshot = self.reader.snapshot().map_err(|source| Error::state(task, source))?;
         let Some(id) = snapshot.store_id(&self.name) else {
             return Ok(None);
@@ -90,6 +90,86 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
         snapshot
             .get(id, &bytes, &mut read)
             .map_err(|source| Error::state(task, source))?;
-        row.transpose().map_err(corrupted)
+        row.transpose().map_err(|error| self.corrupted(cx, &error))
+    }
+
+    /// Returns a snapshot of all rows, ordered by key bytes. Java: `all`.
+    ///
+    /// # Errors
+    /// Fails if rows cannot be read.
+    pub fn all(&self, cx: &TaskContext) -> ProcessResult<Rows<K, V>> {
+        self.range(cx, None, None, Direction::Forward)
+    }
+
+    /// Returns a snapshot of the rows from `from` to `to` (inclusive; `None` is unbounded), ordered by key bytes. Java:
+    /// `range` and `reverseRange`.
+    ///
+    /// # Errors
+    /// Fails if rows cannot be read.
+    pub fn range(
+        &self,
+        cx: &TaskContext,
+        from: Option<&K>,
+        to: Option<&K>,
+        direction: Direction,
+    ) -> ProcessResult<Rows<K, V>> {
+        let from = from.map_or(Ok(None), |key| self.encode(cx, key))?;
+        let to = to.map_or(Ok(None), |key| self.encode(cx, key))?;
+        let lower = from.as_deref().map_or(Bound::Unbounded, Bound::Included);
+        let upper = to.as_deref().map_or(Bound::Unbounded, Bound::Included);
+        self.scan(cx, |snapshot, id| snapshot.range(id, lower, upper, direction))
+    }
+
+    /// Returns a snapshot of the rows whose serialized key starts with `prefix`, ordered by key bytes. Java: `prefixScan`.
+    ///
+    /// # Errors
+    /// Fails if rows cannot be read.
+    pub fn prefix_scan(&self, cx: &TaskContext, prefix: &[u8]) -> ProcessResult<Rows<K, V>> {
+        self.scan(cx, |snapshot, id| snapshot.prefix(id, prefix, Direction::Forward))
+    }
+
+    fn scan(
+        &self,
+        cx: &TaskContext,
+        open: impl FnOnce(&StateSnapshot, StoreId) -> Result<RangeIter, StateError>,
+    ) -> ProcessResult<Rows<K, V>> {
+        let task = cx.task();
+        let snapshot = self.reader.snapshot().map_err(|source| Error::state(task, source))?;
+        let Some(id) = snapshot.store_id(&self.name) else {
+            return Err(Error::bug(format!("the global state has no store {}", self.name)));
+        };
+        Ok(Rows {
+            rows: open(&snapshot, id).map_err(|source| Error::state(task, source))?,
+            _open: None,
+            key: Arc::clone(&self.key),
+            decoder: Decoder {
+                value: Arc::clone(&self.value),
+                topic: Arc::clone(&self.name),
+                store: Arc::clone(&self.name),
+                task,
+                timestamped: true,
+                timestamp_ms: -1,
+            },
+        })
+    }
+
+    /// Serializes a key. Returns `None` for a null key.
+    fn encode(&self, cx: &TaskContext, key: &K) -> ProcessResult<Option<Vec<u8>>> {
+        let mut bytes = Vec::new();
+        match self.key.serialize_guarded(&self.name, key, &mut bytes) {
+            Ok(present) => Ok(present.then_some(bytes)),
+            Err(error) => Err(self.corrupted(cx, &error)),
+        }
+    }
+
+    fn corrupted(&self, cx: &TaskContext, error: &SerdeError) -> Box<Error> {
+        if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), error) {
+            return stop;
+        }
+        Box::new(Error::TaskCorrupted {
+            task: cx.task(),
+            store: self.name.to_string(),
+            reason: error.to_string(),
+        })
     }
 }

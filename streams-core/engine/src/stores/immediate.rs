@@ -13,19 +13,30 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Makes every update return [`Update::Changed`](super::Update::Changed), so that the results do not depend on when
     /// the cache is flushed.
     #[must_use]
-    pub fn forwarding_immediately(mut self) -> Self {
-        self.caches_bytes = self.options.caching;
+    pub fn forwarding_immediately(self) -> Self {
+        self.caches_bytes.set(self.options.caching);
         self
     }
 
-    /// Decodes the current bytes of a row in a store that does not cache values. Also returns its cache slot, if any.
+    /// Decodes the current bytes of a row. Also returns its slot if the store caches bytes.
     pub(super) fn read_bytes<R>(
         &self,
         cx: &TaskContext,
         key: &[u8],
         mut decode: impl FnMut(&Self, &TaskContext, &[u8]) -> ProcessResult<R>,
     ) -> ProcessResult<(Option<R>, Option<u32>)> {
-        if !self.caches_bytes {
+        if self.is_cached() {
+            let mut cache = self.cache.borrow_mut();
+            let slot = cache.find(key).and_then(|at| cache.slot(at));
+            if let Some(slot) = slot.filter(|slot| slot.unserialized) {
+                let mut bytes = self.value_buffer.take();
+                let is_present = self.encode_row(cx, Row::from(&slot.held), &mut bytes)?;
+                let row = is_present.then(|| decode(self, cx, &bytes)).transpose()?;
+                self.value_buffer.replace(bytes);
+                return Ok((row, None));
+            }
+        }
+        if !self.caches_bytes.get() {
             return Ok((self.read_stored(cx, key, decode)?, None));
         }
         let at = self.load(cx, key)?;

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use streams_state::{Direction, StateError, StoreKind, WindowIter};
 
 use super::bytes::ByteRows;
-use super::key_check;
+use super::key_check::{self, KeyCheck};
 use super::layout::first_window_keys;
 use super::managed::{ManagedStore, StoreBuilder};
 use super::own_writes::OwnWrites;
@@ -67,7 +67,7 @@ pub struct JoinWindowStore<K, V> {
     /// The latest time that a row could have when the store was opened. Later rows are numbered without gaps.
     opened_until_ms: Cell<i64>,
     own_writes: OwnWrites,
-    sampler: key_check::Sampler,
+    keys: KeyCheck,
 }
 
 impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
@@ -83,7 +83,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             bucket_ms: Cell::new(1),
             recent: RefCell::default(),
             opened_until_ms: Cell::new(i64::MAX),
-            sampler: key_check::Sampler::default(),
+            keys: KeyCheck::of::<K>(),
         }
     }
 
@@ -121,10 +121,14 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
     /// # Errors
     /// Fails if the record cannot be written.
     pub fn put(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let Some(key) = self.rows.encode(cx, "key", &*self.key, record.key)? else {
+        let Some(key) = self
+            .rows
+            .base
+            .encode_checked_key(cx, &self.keys, &self.key, record.key)?
+        else {
             return Ok(());
         };
-        if self.sampler.is_due() {
+        if self.keys.is_sampled() {
             self.rows.base.check_plain_keys(cx, &self.key, Ok(vec![key.clone()]))?;
         }
         let Some(value) = self.rows.encode(cx, "value", &*self.value, record.value)? else {

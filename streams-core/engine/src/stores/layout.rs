@@ -123,7 +123,7 @@ impl<K: 'static> Layout for KeyValueLayout<K> {
 /// (`WindowKeySchema`).
 pub struct WindowLayout<K> {
     serde: SharedSerde<K>,
-    ends: WindowEnds,
+    pub(super) ends: WindowEnds,
 }
 
 impl<K: 'static> WindowLayout<K> {

@@ -184,7 +184,8 @@ impl StoreBuilder {
         serde: &SharedSerde<K>,
         key: &K,
     ) -> ProcessResult<Option<Vec<u8>>> {
-        let mut bytes = Vec::new();
+        // Most keys then need a single allocation.
+        let mut bytes = Vec::with_capacity(32);
         let present = serde
             .serialize_guarded(&self.topic, key, &mut bytes)
             .map_err(|source| self.unwritable(cx, "key", source))?;

@@ -5,12 +5,13 @@ mod budget;
 mod bytes;
 mod cache;
 mod decode;
+pub(crate) mod deferred;
 mod flush;
 mod global;
 mod immediate;
 mod join_unmatched;
 mod join_window;
-mod key_check;
+pub(crate) mod key_check;
 mod layout;
 mod lru;
 mod managed;
@@ -20,10 +21,11 @@ mod pending;
 mod raw_write_tests;
 mod read;
 mod recent_rows;
-mod session;
+pub(crate) mod session;
 #[cfg(test)]
 mod shortcut_tests;
-mod suppress;
+mod shorthands;
+pub(crate) mod suppress;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -33,7 +35,7 @@ mod typed;
 mod undo;
 mod versioned;
 mod window;
-mod window_rows;
+pub(crate) mod window_rows;
 
 pub use budget::CacheBudget;
 #[doc(hidden)]

@@ -101,7 +101,7 @@ impl<K: 'static, L: InWindows<K>, V: 'static> PendingWindows<L, V>
 where
     L: Layout<Key = Windowed<K>>,
 {
-    /// Creates an empty index for `store`, which must not be cached.
+    /// Creates an empty index for `store`.
     #[must_use]
     pub fn new(store: Rc<TypedStore<L, V>>) -> Self {
         PendingWindows {
@@ -157,9 +157,9 @@ where
     ) -> ProcessResult<Option<(Windowed<K>, ValueAndTimestamp<V>)>> {
         while let Some((end_ms, start_ms, key)) = self.take_entry(last_end_ms) {
             let identity = self.store.layout.identity(&key, Window::new(start_ms, end_ms));
-            let row = self
+            let (row, _) = self
                 .store
-                .read_stored(cx, &identity, |store, cx, bytes| store.decode_value(cx, bytes))?;
+                .read_bytes(cx, &identity, |store, cx, bytes| store.decode_value(cx, bytes))?;
             let Some(row) = row else { continue };
             let key = self.store.layout.decode(&self.store.base.topic, &identity);
             let key = key.map_err(|source| self.store.unreadable(cx, &source))?;

@@ -1,6 +1,5 @@
 //! Reads of a typed store: by key through the cache, and by range from the task's state.
 
-use crate::processor::GuardedSerde;
 use std::ops::Bound;
 
 use streams_state::{Direction, RangeIter};
@@ -36,7 +35,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let Some(key) = self.encode(cx, key)? else {
             return Ok(StoredBytes::Absent);
         };
-        let stored = match self.is_cached() && self.has_dirty_entry(&key) {
+        let stored = match self.forwards_later() && self.has_dirty_entry(&key) {
             true => StoredBytes::Pending,
             false => self
                 .read_bytes(cx, &key, |this, _, bytes| Ok(hash128(this.without_timestamp(bytes))))?
@@ -53,7 +52,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Fails if the key cannot be serialized.
     #[doc(hidden)]
     pub fn is_pending(&self, cx: &TaskContext, key: &L::Key) -> ProcessResult<bool> {
-        if !self.is_cached() {
+        if !self.forwards_later() {
             return Ok(false);
         }
         let Some(key) = self.encode(cx, key)? else {
@@ -151,7 +150,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             true => None,
             false => self.read_stored(cx, key, |this, cx, bytes| {
                 len = bytes.len();
-                if this.caches_bytes {
+                if this.caches_bytes.get() {
                     return Ok(Held::Bytes(bytes.into(), -1));
                 }
                 let row = this.decode_value(cx, bytes)?;
@@ -222,7 +221,7 @@ impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
             .map_err(|source| Error::state(task, source))?;
         meter.done(op, started);
         Ok(Rows {
-            _open: OpenIterator::new(meter),
+            _open: Some(OpenIterator::new(meter)),
             rows,
             decoder: self.decoder(cx),
             key: std::sync::Arc::clone(self.layout.key_serde()),
@@ -245,7 +244,7 @@ impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
             .map_err(|source| Error::state(task, source))?;
         meter.done(StoreOp::PrefixScan, started);
         Ok(Rows {
-            _open: OpenIterator::new(meter),
+            _open: Some(OpenIterator::new(meter)),
             rows,
             decoder: self.decoder(cx),
             key: std::sync::Arc::clone(self.layout.key_serde()),
@@ -264,24 +263,19 @@ impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
 
 /// An iterator over the rows of a key-value store, as of the moment it was created.
 pub struct Rows<K, V> {
-    rows: RangeIter,
-    _open: OpenIterator,
-    decoder: Decoder<V>,
-    key: SharedSerde<K>,
+    pub(super) rows: RangeIter,
+    /// `None` for a global store, whose metrics belong to another thread.
+    pub(super) _open: Option<OpenIterator>,
+    pub(super) decoder: Decoder<V>,
+    pub(super) key: SharedSerde<K>,
 }
 
 impl<K: 'static, V: 'static> Iterator for Rows<K, V> {
     type Item = ProcessResult<(K, ValueAndTimestamp<V>)>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let row = self.rows.next()?;
-        Some(
-            row.map_err(|source| Error::state(self.decoder.task, source))
-                .and_then(|(key, value)| {
-                    let key = self.key.deserialize_guarded(&self.decoder.topic, Some(&key));
-                    let key = key.map_err(|source| self.decoder.unreadable(&source))?;
-                    Ok((key, self.decoder.decode(&value)?))
-                }),
-        )
+        let decoder = &self.decoder;
+        let row = self.rows.next()?.map_err(|source| Error::state(decoder.task, source));
+        Some(row.and_then(|(key, value)| Ok((decoder.decode_key(&self.key, &key)?, decoder.decode(&value)?))))
     }
 }

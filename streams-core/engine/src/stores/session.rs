@@ -1,13 +1,15 @@
 //! Session lookups by key.
 
+use super::cache::Held;
+use super::deferred::Deferral;
 use super::flush::Row;
 use super::layout::{SessionLayout, append_session};
 use super::typed::TypedStore;
-use crate::Window;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
 use crate::processor::GuardedSerde;
 use crate::processor::TaskContext;
+use crate::{Record, Window};
 
 impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
     /// Returns a key's sessions that end at or after `from_end_ms` and start at or before `to_start_ms` (ms since the
@@ -94,4 +96,50 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         }
         Ok(found)
     }
+}
+
+/// Deletes and returns the session that [`find`](TypedStore::find) would return for the record's key, if it is the only one.
+/// This saves a copy of its value, which the caller must write back with its next update.
+///
+/// Returns `None` if `find` must be used: also if the deletion could be emitted, or might have to be undone.
+///
+/// # Errors
+/// Fails if the row cannot be read.
+pub fn take_only_session<K: 'static, V: 'static, VR>(
+    store: &TypedStore<SessionLayout<K>, V>,
+    cx: &mut TaskContext,
+    record: Record<'_, K, VR>,
+    from_end_ms: i64,
+    to_start_ms: i64,
+) -> ProcessResult<Option<(Window, V)>> {
+    let has_time_limit = store.deferral.get().is_some_and(Deferral::has_time_limit);
+    if !store.is_cached() || has_time_limit || cx.may_resume() || !store.own_writes.are_all(cx) {
+        return Ok(None);
+    }
+    let started = store.base.meter.start();
+    let encoded = store.encode_with(cx, |topic, out| {
+        store.layout.key_serde().serialize_guarded(topic, record.key, out)
+    })?;
+    let Some(mut key) = encoded else { return Ok(None) };
+    let window = match store.cache.borrow().sessions.find(&key, from_end_ms, i64::MAX) {
+        Some([only]) if only.start_ms <= to_start_ms => *only,
+        _ => {
+            store.key_buffer.replace(key);
+            return Ok(None);
+        }
+    };
+    append_session(&mut key, window);
+    let at = store.load(cx, &key)?;
+    let measure = match store.cache.borrow().slot(at) {
+        Some(slot) if matches!(slot.held, Held::Value(..)) => slot.measure(),
+        _ => return Ok(None),
+    };
+    store.base.meter.done(StoreOp::Fetch, started);
+    let mut taken = None;
+    store.update_cached(cx, key, record, |_, row| {
+        taken = row;
+        Ok(Some(None))
+    })?;
+    store.moved.set(Some(measure));
+    Ok(taken.map(|row| (window, row.value)))
 }

@@ -3,9 +3,9 @@
 //! The changelog format is that of Java's `InMemoryTimeOrderedKeyValueChangeBuffer`. The rows are stored in the task's
 //! state, so a restart needs no replay. An update that is released before the next flush is neither stored nor logged.
 
+mod flush;
 mod order;
 
-use std::any::Any;
 use std::cell::RefCell;
 use std::hash::BuildHasher;
 use std::ops::Bound;
@@ -16,13 +16,13 @@ use streams_state::Direction;
 
 use self::order::{Earliest, Entry, Key, Listed};
 use super::bytes::ByteRows;
-use super::managed::{ManagedStore, StoreBuilder};
+use super::managed::StoreBuilder;
 use super::own_writes::OwnWrites;
-use crate::codec::{BufferedValue, RecordContext as StoredContext, SUPPRESS_VERSION_HEADER, SUPPRESS_VERSION_VALUE};
+use crate::codec::{BufferedValue, RecordContext as StoredContext};
 use crate::error::ProcessResult;
 use crate::processor::{RecordContext, TaskContext};
 use crate::serde::SharedSerde;
-use crate::{Change, Headers, Record};
+use crate::{Change, Record};
 
 /// The memory cost of an unwritten value in addition to its size as Java counts it.
 const UNWRITTEN_OVERHEAD_BYTES: usize = size_of::<BufferedValue>() + 64;
@@ -215,7 +215,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         self.accept_raw_writes(cx)?;
         let (before, prior, time_ms) = match self.find(cx, &key)? {
             Some((before, Some(value))) => (Some(before), value.prior, before.time_ms),
-            Some((before, None)) => (Some(before), self.take_value(cx, &key, before)?.prior, before.time_ms),
+            Some((before, None)) => (Some(before), self.take_prior(cx, &key, before)?, before.time_ms),
             None => (None, old.clone(), time_ms),
         };
         let from = cx.record_context();
@@ -267,6 +267,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             stored: before.and_then(|before| before.stored),
             // A dirty key without an entry was released, and its tombstone has not been logged yet.
             is_logged: before.map_or(was_dirty, |before| before.is_logged),
+            may_have_prior: value.prior.is_some(),
         };
         index.len += usize::from(before.is_none());
         index.bytes = (index.bytes + entry.size).saturating_sub(before.map_or(0, |before| before.size));
@@ -287,23 +288,12 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         Ok(value)
     }
 
-    /// Moves the unwritten values to the task's state.
-    fn write_values(&self, cx: &mut TaskContext) -> ProcessResult {
-        let mut index = self.index.borrow_mut();
-        let freed = std::mem::take(&mut index.unwritten_bytes);
-        self.rows.base.budget.charge(freed, 0);
-        let mut bytes = Vec::new();
-        for (key, value) in std::mem::take(&mut index.unwritten) {
-            bytes.clear();
-            value.encode(&mut bytes).map_err(|e| self.rows.corrupted(cx, e))?;
-            self.own_writes.run(cx, |cx| self.rows.put(cx, &key, Some(&bytes)))?;
-            index
-                .listed
-                .by_key
-                .entry(key)
-                .and_modify(|entry| entry.stored = Some(hash(&bytes)));
+    /// Returns the last released value of an entry that is being replaced.
+    fn take_prior(&self, cx: &TaskContext, key: &[u8], entry: Entry) -> ProcessResult<Option<Vec<u8>>> {
+        if entry.may_have_prior || !self.own_writes.are_all(cx) || self.index.borrow().unwritten.contains_key(key) {
+            return Ok(self.take_value(cx, key, entry)?.prior);
         }
-        Ok(())
+        Ok(None)
     }
 
     /// Releases the first entry.
@@ -386,6 +376,19 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     }
 }
 
+/// Returns the key that [`release_first`](SuppressBuffer::release_first) would release.
+///
+/// # Errors
+/// Fails if the key cannot be read.
+pub fn first_suppressed_key<K: 'static, V>(
+    buffer: &SuppressBuffer<K, V>,
+    cx: &TaskContext,
+) -> ProcessResult<Option<K>> {
+    let index = buffer.index.borrow();
+    let first = index.listed.first_key();
+    first.map(|key| buffer.rows.decode(cx, &*buffer.key, key)).transpose()
+}
+
 fn hash(row: &[u8]) -> u64 {
     FxBuildHasher.hash_one(row)
 }
@@ -398,50 +401,6 @@ fn size_of_entry(key: &[u8], value: &BufferedValue) -> usize {
     let header = |header: &crate::Header| header.key.chars().count() + header.value.as_deref().map_or(0, <[u8]>::len);
     let headers: usize = value.context.headers.iter().map(header).sum();
     NUMBERS + key.len() + len(&value.prior) + old + len(&value.new) + value.context.topic.chars().count() + headers
-}
-
-impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
-    fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
-        self.evict(cx)?;
-        let mut index = self.index.borrow_mut();
-        let mut dirty = Vec::from_iter(std::mem::take(&mut index.dirty));
-        dirty.sort_unstable();
-        let version: Headers = [(SUPPRESS_VERSION_HEADER, Some(&SUPPRESS_VERSION_VALUE[..]))]
-            .into_iter()
-            .collect();
-        // Java sets no timestamp on these records, so they get the producer's.
-        let now_ms = cx.now_ms();
-        for key in dirty {
-            match self.rows.get(cx, &key)? {
-                Some(row) => self.rows.log(cx, &key, Some(&row), now_ms, &version)?,
-                None => self.rows.log(cx, &key, None, now_ms, Headers::empty())?,
-            }
-            index
-                .listed
-                .by_key
-                .entry(key)
-                .and_modify(|entry| entry.is_logged = true);
-        }
-        index.listed.shrink(self.rows.base.budget.listed_keys.share());
-        Ok(())
-    }
-
-    fn is_dirty(&self) -> bool {
-        !self.index.borrow().dirty.is_empty()
-    }
-
-    fn evict(&self, cx: &mut TaskContext) -> ProcessResult {
-        self.accept_raw_writes(cx)?;
-        self.write_values(cx)
-    }
-
-    fn cached_bytes(&self) -> usize {
-        self.index.borrow().unwritten_bytes
-    }
-
-    fn as_any(self: Rc<Self>) -> Rc<dyn Any> {
-        self
-    }
 }
 
 impl<K, V> Drop for SuppressBuffer<K, V> {

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use streams_state::Direction;
 
 use super::bytes::ByteRows;
+use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder};
 use crate::Headers;
 use crate::error::{BoxError, ProcessResult};
@@ -88,6 +89,7 @@ fn tag(clock: PunctuationType) -> u8 {
 /// The timers of one processor in one task. They are committed with the task's offsets and restored from a changelog.
 pub struct TimerStore<K> {
     key: SharedSerde<K>,
+    keys: KeyCheck,
     rows: ByteRows,
     /// One for each clock, once a processor has attached itself.
     alarms: RefCell<Vec<Alarm>>,
@@ -114,6 +116,7 @@ impl<K: 'static> TimerStore<K> {
     pub fn new(base: StoreBuilder, key: SharedSerde<K>) -> Self {
         TimerStore {
             key,
+            keys: KeyCheck::of::<K>(),
             rows: ByteRows::new(base),
             alarms: RefCell::default(),
             firing: Cell::default(),
@@ -252,6 +255,8 @@ impl<K: 'static> TimerStore<K> {
             let callback =
                 move |cx: &mut TaskContext, _, time_ms: i64| wake(cx, clock, time_ms.saturating_sub(hold_ms));
             let schedule = cx.punctuations.add_alarm(clock, Rc::new(callback));
+            let timeline = cx.source.timeline_of(node);
+            cx.punctuations.start(schedule, timeline, cx.source.time_of(timeline));
             self.alarms.borrow_mut().push(Alarm {
                 clock,
                 schedule,
@@ -338,7 +343,7 @@ impl<K: 'static> TimerStore<K> {
         let key = self
             .rows
             .base
-            .encode_key(cx, &self.key, key)?
+            .encode_checked_key(cx, &self.keys, &self.key, key)?
             .ok_or("a timer's key must not be null")?;
         Ok([&[0][..], &id.to_be_bytes(), &key].concat())
     }

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use streams_state::{Direction, Expiring, ExpiringRows, StateError, StoreView};
 
 use super::decode::{read_stored_value, unreadable};
-use super::key_check;
+use super::key_check::{self, KeyCheck};
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
 use crate::codec::row_pack::{PackedRow, RowPack};
 use crate::error::{Error, ProcessResult};
@@ -40,6 +40,7 @@ pub(crate) fn dies_at(record: &FetchedRecord<'_>) -> Option<i64> {
 /// changelog tombstone. Expiry follows the task's stream time, so nothing expires without new records or timers.
 pub struct TtlStore<K, V> {
     key: SharedSerde<K>,
+    keys: KeyCheck,
     value: SharedSerde<V>,
     base: StoreBuilder,
     ttl_ms: i64,
@@ -64,6 +65,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
     pub fn new(base: StoreBuilder, key: SharedSerde<K>, value: SharedSerde<V>, ttl_ms: i64) -> Self {
         TtlStore {
             key,
+            keys: KeyCheck::of::<K>(),
             value,
             base,
             ttl_ms,
@@ -131,7 +133,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
     ) -> ProcessResult<bool> {
         let meter = &self.base.meter;
         let started = meter.start();
-        let Some(key) = self.base.encode_key(cx, &self.key, key)? else {
+        let Some(key) = self.base.encode_checked_key(cx, &self.keys, &self.key, key)? else {
             return Ok(false);
         };
         let mut row = self.buffer.take();

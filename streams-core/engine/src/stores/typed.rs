@@ -2,15 +2,15 @@
 
 use crate::processor::GuardedSerde;
 use std::any::Any;
-use std::cell::{Cell, RefCell};
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::cache::{Cache, Held};
+use super::cache::{Cache, Measure};
 use super::decode::{Decoder, read_stored_value, unreadable};
+use super::deferred::Deferral;
 use super::flush::Row;
-use super::key_check::{self, Sampler};
+use super::key_check::{self, KeyCheck};
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::own_writes::OwnWrites;
@@ -52,7 +52,10 @@ pub struct TypedStore<L: Layout, V> {
     /// Changelog records carry the headers of the update.
     pub(super) logs_headers: bool,
     /// Whether the cache holds stored bytes instead of values. A flush then forwards nothing.
-    pub(super) caches_bytes: bool,
+    pub(super) caches_bytes: Cell<bool>,
+    pub(super) deferral: OnceCell<Deferral<L>>,
+    /// The size of a session's value that has been taken out of the cache, until the next update puts it back.
+    pub(super) moved: Cell<Option<Measure>>,
     pub(super) cache: RefCell<Cache<V>>,
     pub(super) listener: RefCell<Option<Rc<dyn FlushListener<L::Key, V>>>>,
     pub(super) send_old: Cell<bool>,
@@ -64,7 +67,7 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) own_writes: OwnWrites,
     pub(super) key_buffer: RefCell<Vec<u8>>,
     pub(super) value_buffer: RefCell<Vec<u8>>,
-    sampler: Sampler,
+    pub(super) keys: KeyCheck,
 }
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
@@ -78,7 +81,9 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             base,
             options: StoreOptions { caching, ..options },
             logs_headers: false,
-            caches_bytes: false,
+            caches_bytes: Cell::new(false),
+            deferral: OnceCell::new(),
+            moved: Cell::new(None),
             cache: RefCell::default(),
             listener: RefCell::default(),
             send_old: Cell::new(false),
@@ -87,7 +92,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             cached_after_ms: Cell::new(i64::MAX),
             key_buffer: RefCell::default(),
             value_buffer: RefCell::default(),
-            sampler: Sampler::default(),
+            keys: KeyCheck::of::<L::Key>(),
         }
     }
 
@@ -108,7 +113,12 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     #[must_use]
     #[doc(hidden)]
     pub fn is_cached(&self) -> bool {
-        self.options.caching && !self.caches_bytes
+        self.options.caching && !self.caches_bytes.get()
+    }
+
+    /// Returns whether a listener receives the cached updates later.
+    pub(super) fn forwards_later(&self) -> bool {
+        self.is_cached() && self.listener.borrow().is_some()
     }
 
     /// Sets the listener for flushed changes, and whether it needs old values.
@@ -157,25 +167,14 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
-        if self.sampler.is_due() {
-            let rewrite = |key: &[u8]| self.rewrite_key(key);
-            self.base
-                .check_keys::<L::Key>(cx, || Some(cx.place()), [&key], rewrite)?;
-        }
+        self.check_key(cx, &key)?;
         self.observe_row(cx, &key);
-        let result = match self.is_cached() {
-            true => self.update_cached(cx, &key, record, change),
-            false => self.update_through(cx, &key, record, change),
-        };
+        if self.is_cached() {
+            return self.update_cached(cx, key, record, change);
+        }
+        let result = self.update_through(cx, &key, record, change);
         *self.key_buffer.borrow_mut() = key;
         result
-    }
-
-    fn rewrite_key(&self, key: &[u8]) -> Option<Vec<u8>> {
-        let topic = &self.base.topic;
-        key_check::rewrite(self.layout.decode(topic, key), |key, out| {
-            self.layout.encode(topic, key, out)
-        })
     }
 
     /// Writes a row. `None` deletes it. `record` supplies the event time and headers.
@@ -193,52 +192,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         self.update(cx, key, record, |_, _| {
             Ok(Some(value.map(|value| ValueAndTimestamp { value, timestamp_ms })))
         })
-    }
-
-    fn update_cached<KR: ?Sized, VR: ?Sized>(
-        &self,
-        cx: &mut TaskContext,
-        key: &[u8],
-        record: Record<'_, KR, VR>,
-        change: impl FnOnce(
-            &mut TaskContext,
-            Option<ValueAndTimestamp<V>>,
-        ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
-    ) -> ProcessResult<Update<V>> {
-        let meter = &self.base.meter;
-        let started = meter.start();
-        let at = self.load(cx, key)?;
-        let (held, undo) = self.take_for_update(cx, at)?;
-        meter.done(meter.read_op(), started);
-        let before = match held {
-            Held::Value(value, timestamp_ms) => Some(ValueAndTimestamp { value, timestamp_ms }),
-            Held::Absent | Held::Out | Held::Bytes(..) => None,
-        };
-        let had_row = before.is_some();
-        match catch_unwind(AssertUnwindSafe(|| change(cx, before))) {
-            Ok(Ok(Some(after))) => {
-                let started = meter.start();
-                let timestamp_ms = after.as_ref().map_or(record.timestamp_ms, |after| after.timestamp_ms);
-                let mut cache = self.cache.borrow_mut();
-                if let Some(slot) = cache.slot_mut(at) {
-                    slot.held = after.map_or(Held::Absent, |after| Held::Value(after.value, after.timestamp_ms));
-                }
-                let updates = cache.mark_dirty(at, cx.record_context(), timestamp_ms, record.headers);
-                // The flush measures the value. Until then, a new or growing one must count too.
-                if std::mem::needs_drop::<V>() && (!had_row || (updates >= 16 && updates.is_power_of_two())) {
-                    let bytes = cache.slot(at).map_or(0, |slot| self.heap_bytes(&slot.held, 0));
-                    self.charging(&mut cache, |cache| cache.raise_charge(at, bytes));
-                }
-                meter.done(StoreOp::Put, started);
-                Ok(Update::Deferred)
-            }
-            failed => {
-                // The caller may also swallow an error or a panic.
-                let undone = self.undo(cx, at, undo, had_row);
-                failed.unwrap_or_else(|panic| resume_unwind(panic))?;
-                undone.map(|()| Update::Skipped)
-            }
-        }
     }
 
     fn update_through<KR: ?Sized, VR: ?Sized>(
@@ -294,7 +247,10 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     ) -> ProcessResult<Option<Vec<u8>>> {
         let mut bytes = std::mem::take(&mut *self.key_buffer.borrow_mut());
         bytes.clear();
-        let present = encode(&self.base.topic, &mut bytes).map_err(|source| self.base.unwritable(cx, "key", source))?;
+        let present = self
+            .keys
+            .observe(|| encode(&self.base.topic, &mut bytes))
+            .map_err(|source| self.base.unwritable(cx, "key", source))?;
         if present {
             return Ok(Some(bytes));
         }
@@ -403,7 +359,7 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
     }
 
     fn forwards_at_flush(&self) -> bool {
-        self.is_cached() && self.is_dirty() && self.listener.borrow().is_some()
+        self.forwards_later() && self.is_dirty()
     }
 
     fn show_dirty(&self, cx: &mut TaskContext) -> ProcessResult {

@@ -8,6 +8,7 @@ use std::rc::{Rc, Weak};
 use streams_state::{Direction, Version, VersionPut, VersionRow};
 
 use super::decode::unreadable;
+use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::read::StoredBytes;
 use super::typed::Update;
@@ -41,6 +42,7 @@ pub struct VersionedValue<V> {
 /// A versioned store in one task. Java: `VersionedKeyValueStore`.
 pub struct VersionedStore<K, V> {
     key: SharedSerde<K>,
+    keys: KeyCheck,
     value: SharedSerde<V>,
     base: StoreBuilder,
     send_old: Cell<bool>,
@@ -54,6 +56,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     pub fn new(base: StoreBuilder, key: SharedSerde<K>, value: SharedSerde<V>) -> Self {
         VersionedStore {
             key,
+            keys: KeyCheck::of::<K>(),
             value,
             base,
             send_old: Cell::new(false),
@@ -85,7 +88,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     /// # Errors
     /// Fails if the version cannot be written.
     pub fn put_at(&self, cx: &mut TaskContext, key: &K, value: Option<&V>, from_ms: i64) -> ProcessResult<VersionPut> {
-        match self.base.encode_key(cx, &self.key, key)? {
+        match self.base.encode_checked_key(cx, &self.keys, &self.key, key)? {
             Some(key) => self.put_encoded(cx, &key, value, from_ms),
             None => Ok(VersionPut::Expired),
         }
@@ -104,7 +107,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         record: Record<'_, KR, VR>,
     ) -> ProcessResult<Update<V>> {
         let record = record.with_key(key).with_value(&());
-        let Some(key) = self.base.encode_key(cx, &self.key, key)? else {
+        let Some(key) = self.base.encode_checked_key(cx, &self.keys, &self.key, key)? else {
             return Ok(Update::NullKey);
         };
         let old = match self.send_old.get() {
@@ -130,7 +133,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
         let record = record.with_key(key).with_value(&());
-        let Some(key) = self.base.encode_key(cx, &self.key, key)? else {
+        let Some(key) = self.base.encode_checked_key(cx, &self.keys, &self.key, key)? else {
             return Ok(Update::NullKey);
         };
         let mut old = None;

@@ -68,7 +68,8 @@ impl Task {
             self.cx.without_bad_records(|cx| self.stores.flush(cx))?;
         }
         self.cx.unlogged()?;
-        self.advance_drained_time();
+        self.advance_drained_time()?;
+        self.cx.note_held_times()?;
         if let Some(order) = &mut self.order {
             order.refresh_timer(&mut self.cx)?;
             order.note_positions(&self.queues, self.cx.now_ms);
@@ -132,9 +133,9 @@ impl Task {
             if let Some(marks) = queue.lineage.restore {
                 marks.add_to(metadata);
             }
-            self.progress()
-                .into_iter()
-                .for_each(|progress| metadata.set_progress(progress));
+            if let Some(order) = &self.order {
+                order.add_progress(&self.cx, &self.queues, queue, metadata);
+            }
             if let Some(cutover_ms) = self.cx.source.cutover_ms {
                 metadata.set_cutover_ms(cutover_ms);
             }

@@ -6,6 +6,8 @@ use std::rc::Rc;
 use super::Task;
 use super::queue::PartitionQueue;
 use crate::TopicPartition;
+use crate::error::ProcessResult;
+use crate::processor::context::progress::held::HeldTimes;
 
 /// How often the brokers are polled while a record waits for a table that is loaded first, in milliseconds.
 const HOLDING_POLL_MS: i64 = 50;
@@ -17,6 +19,8 @@ pub(super) const LOAD_FIRST_POLL_MS: i64 = 10_000;
 pub(crate) struct Snapshot {
     /// The wall clock when the poll started; `None` if the poll must not advance time.
     pub(crate) at_ms: Option<i64>,
+    /// What the tasks upstream held back. In a fence's origin, this includes the later polls up to the fence.
+    pub(crate) held: HeldTimes,
     /// The high watermarks.
     pub(crate) ends: Rc<BTreeMap<TopicPartition, i64>>,
 }
@@ -92,14 +96,25 @@ impl Task {
 
     /// Advances the drained time to the newest fence that the task has reached. A record in a cache has not passed the
     /// operators after that cache, so this waits for a flush.
-    pub(super) fn advance_drained_time(&mut self) {
-        if self.progress_interval_ms().is_some() && !self.stores.is_dirty() {
-            let at_ms = self
-                .fences
-                .take_reached(Awaited::Inputs, &self.queues)
-                .and_then(|origin| origin.at_ms);
-            self.cx.progress.drained_at_ms = self.cx.progress.drained_at_ms.max(at_ms);
+    pub(super) fn advance_drained_time(&mut self) -> ProcessResult {
+        if self.progress_interval_ms().is_none() || self.stores.iter().any(|store| store.forwards_at_flush()) {
+            return Ok(());
         }
+        if let Some(origin) = self.fences.take_reached(Awaited::Inputs, &self.queues)
+            && origin.at_ms >= self.cx.progress.drained_at_ms
+        {
+            self.cx.progress.drained_at_ms = origin.at_ms;
+            if let Some(others) = &mut self.cx.progress.holders.others {
+                *others = origin.held;
+            }
+            self.cx.note_held_times()?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether a window of the task waits for records that other tasks hold back.
+    pub(crate) fn awaits_held_records(&self) -> bool {
+        self.cx.progress.holders.others.is_some()
     }
 
     /// Releases the records of the other inputs that are older than what the tables have loaded.

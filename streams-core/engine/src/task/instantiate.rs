@@ -82,6 +82,8 @@ pub(crate) struct TaskSeed<'a> {
     /// `None` unless the order is log time.
     pub(crate) cutover_ms: Option<i64>,
     pub(crate) known_restores: &'a KnownRestores,
+    /// The repartition topics that a sub-topology with stores reads.
+    pub(crate) stateful_topics: Vec<Arc<str>>,
 }
 
 impl Task {
@@ -112,12 +114,14 @@ impl Task {
             order: order_plan,
             cutover_ms,
             known_restores,
+            stateful_topics,
         } = seed;
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
         let mut cx = TaskContext::new(id, handlers, topics, globals, state, now_ms);
         cx.traces.tracing = tracing;
         cx.meters = meters;
+        cx.stateful_topics = stateful_topics;
         cx.source.plan = order_plan.map(|(order, _)| Arc::clone(order));
         cx.source.cutover_ms = cutover_ms;
         cx.source.max_time_ahead_ms = topology.time.max_time_ahead_ms;

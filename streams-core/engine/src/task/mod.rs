@@ -29,6 +29,7 @@ use crate::metrics::meters::{TaskMeters, header_bytes};
 use crate::processor::{PunctuationType, RawRecord, RecordContext, Schedules, SourceNode, TaskContext, TaskCounters};
 use crate::query::ServedTask;
 use crate::stores::{CacheBudget, TaskStores};
+use crate::topology::Timeline;
 
 use choice::{IdleClock, Readiness, Ties, smallest_head};
 use queue::PartitionQueue;
@@ -276,7 +277,7 @@ impl Task {
         if self.cx.punctuations.is_empty() || self.cx.stream_time_ms < 0 {
             return Ok(());
         }
-        self.punctuate(PunctuationType::StreamTime, self.cx.stream_time_ms)
+        self.punctuate(Timeline::Task, PunctuationType::StreamTime, self.cx.stream_time_ms)
             .map(|_| ())
     }
 
@@ -290,8 +291,8 @@ impl Task {
         let span = self.span.clone();
         let _task = span.enter();
         self.cx.input_waits = self.has_waiting_input();
-        self.advance_drained_time();
-        self.punctuate(PunctuationType::WallClockTime, now_ms)
+        self.advance_drained_time()?;
+        self.punctuate(Timeline::Task, PunctuationType::WallClockTime, now_ms)
     }
 
     fn has_waiting_input(&self) -> bool {
@@ -299,9 +300,9 @@ impl Task {
         !self.queues.iter().all(has_nothing)
     }
 
-    fn punctuate(&mut self, kind: PunctuationType, time_ms: i64) -> ProcessResult<usize> {
+    fn punctuate(&mut self, timeline: Timeline, kind: PunctuationType, time_ms: i64) -> ProcessResult<usize> {
         let mut done = 0;
-        while let Some((id, callback)) = self.cx.punctuations.take_due(kind, time_ms) {
+        while let Some((id, callback)) = self.cx.punctuations.take_due(timeline, kind, time_ms) {
             self.cx.current = RecordContext::of_punctuation(time_ms);
             let started = self.cx.meters.recording.now_ns();
             let called = callback(&mut self.cx, id, time_ms).and_then(|()| self.cx.forward_bad_records());

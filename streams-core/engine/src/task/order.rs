@@ -3,24 +3,27 @@
 
 mod processing;
 mod report;
+mod selection;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
+
+use streams_core_record::__private::task_progress;
 
 use super::TaskInput;
 use super::alignment::Alignment;
 use super::queue::PartitionQueue;
-use super::reorder::{Polled, ReorderBuffer, offset_of};
-use crate::codec::{TaskProgress, Written};
+use super::reorder::{Polled, ReorderBuffer};
+use crate::codec::{CommitMetadata, TaskProgress, Written};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::processor::TaskContext;
-use crate::topology::{OrderPlan, Topology, TopologyPlan};
+use crate::topology::{MaxLeads, OrderPlan, Timeline, Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 pub(super) use report::Reported;
 
-/// The result of a progress poll for the tasks of connected sub-topologies.
+/// The result of a progress poll for one timeline in the tasks of connected sub-topologies.
 pub(crate) struct Watermarks {
     pub(crate) ends: Rc<BTreeMap<TopicPartition, i64>>,
     /// The watermark of each task as a writer.
@@ -31,6 +34,10 @@ pub(crate) struct Watermarks {
     pub(crate) delivered_ms: Option<i64>,
     /// The log time up to which timers fire without input.
     pub(crate) elapsed_ms: Option<i64>,
+    /// The highest source time in each group of connected sub-topologies.
+    pub(crate) highest_ms: BTreeMap<u32, i64>,
+    /// See [`OutsideView::may_overtake`](super::reorder::OutsideView::may_overtake).
+    pub(crate) may_overtake: bool,
     /// The input that is furthest behind in each task.
     pub(crate) slowest_inputs: BTreeMap<TaskId, TopicPartition>,
     /// The writer with the lowest watermark for each ordered topic.
@@ -42,8 +49,8 @@ pub(super) struct Order {
     inputs: Vec<Input>,
     /// The rank of the last record's input.
     rank: i64,
-    highest_ms: i64,
-    timer_ms: i64,
+    /// The task's timeline, and then those of its inputs.
+    timelines: Vec<TimelineState>,
     /// [`Watermarks::elapsed_ms`] of the last poll.
     elapsed_ms: Option<i64>,
     committed: Option<Reported>,
@@ -59,7 +66,20 @@ pub(super) struct Order {
     is_ahead: bool,
 }
 
+struct TimelineState {
+    id: Timeline,
+    highest_ms: i64,
+    timer_ms: i64,
+    /// For its timers: the smallest leads of its inputs.
+    max_leads: MaxLeads,
+}
+
 struct Input {
+    timeline: Timeline,
+    max_leads: MaxLeads,
+    /// Timers of its timeline write to it, so its records can be in order although the task has passed their time.
+    has_deferred_results: bool,
+
     /// Decides between equal source times. `None` for a topic on a cycle, whose records are processed on arrival.
     rank: Option<i64>,
     /// For an input topic: the last poll, which holds once the queue's position has reached that poll's high watermark.
@@ -81,38 +101,60 @@ enum Next {
     /// Find the source time of this queue's head.
     ReadHead(usize),
     Record(usize),
-    Timers(i64),
+    Timers(Timeline, i64),
 }
 
 impl Order {
     /// Restores source time from the committed offsets. It runs before the nodes are built, whose schedules start from it.
     pub(super) fn restore(cx: &mut TaskContext, inputs: &[TaskInput]) -> ProcessResult<Option<Self>> {
-        let plan = cx.source.plan.as_ref();
+        let plan = cx.source.plan.clone();
+        let plan = plan.as_deref();
         let is_ordered =
             |input: &TaskInput| plan.is_some_and(|plan| plan.ordered_topics.contains(&input.topic_partition.topic));
         let is_ahead = |input: &TaskInput| input.metadata().is_some_and(|metadata| metadata.is_processed_ahead());
         if let Some(input) = inputs.iter().find(|input| !is_ordered(input) && is_ahead(input)) {
             return Err(not_drained(cx.task(), input));
         }
-        if plan.is_none() {
-            return Ok(None);
-        }
-        let progress = inputs.iter().filter_map(progress_of);
-        let progress = progress.max_by_key(|progress| (progress.time_ms, progress.rank));
+        let Some(plan) = plan else { return Ok(None) };
+        let progress = committed_progress(Timeline::Task, plan, inputs);
         // Other tasks wait for an offset that has no progress, such as one that a tool has set.
         let is_complete = |input: &TaskInput| input.committed.is_none() || progress_of(input).is_some();
         // After a switch from arrival order, the task continues from its stream time.
         cx.source.time_ms = progress.map_or(cx.stream_time_ms, |progress| progress.time_ms);
         cx.stream_time_ms = cx.stream_time_ms.max(cx.log_time_ms().unwrap_or(-1));
+        let mut ids = BTreeSet::from([Timeline::Task]);
+        ids.extend(
+            inputs
+                .iter()
+                .map(|input| plan.timelines.of_topic(&input.topic_partition.topic)),
+        );
+        let (mut timelines, mut committed) = (Vec::new(), Vec::new());
+        for id in ids {
+            let progress = committed_progress(id, plan, inputs);
+            if id != Timeline::Task {
+                // After a reshard or a switch from arrival order, it continues from the times of its partitions.
+                let times_ms = metadata_of(id, plan, inputs).filter_map(|metadata| metadata.partition_time_ms);
+                let highest_ms = times_ms.max().unwrap_or(-1).min(cx.source.time_ms);
+                cx.source
+                    .own_times_ms
+                    .insert(id, progress.map_or(highest_ms, |progress| progress.time_ms));
+            }
+            committed.extend(progress);
+            timelines.push(TimelineState {
+                id,
+                highest_ms: progress.map_or(-1, |progress| progress.highest_ms),
+                timer_ms: i64::MAX,
+                max_leads: MaxLeads::new(),
+            });
+        }
         Ok(Some(Order {
             inputs: Vec::new(),
             rank: progress.map_or(0, |progress| progress.rank),
-            highest_ms: progress.map_or(-1, |progress| progress.highest_ms),
-            timer_ms: i64::MAX,
+            timelines,
             elapsed_ms: None,
             committed: progress
                 .filter(|_| inputs.iter().all(is_complete))
-                .map(|progress| Reported::restore(progress, inputs)),
+                .map(|_| Reported::restore(committed, inputs)),
             has_readers: false,
             is_blocked: false,
             warned_ms: None,
@@ -171,7 +213,18 @@ impl Order {
                 _ => i64::MAX,
             };
             queue.log_time_from_ms = cx.source.cutover_ms.filter(|_| !plan.reads_repartition(topic));
+            let timeline = order.timelines.of_topic(topic);
+            let max_leads = order.timelines.max_leads.get(topic).cloned().unwrap_or_default();
+            for state in self.timelines.iter_mut().filter(|state| state.id.includes(timeline)) {
+                for (other, lead_ms) in &max_leads {
+                    let known_ms = state.max_leads.entry(*other).or_insert(*lead_ms);
+                    *known_ms = (*known_ms).min(*lead_ms);
+                }
+            }
             self.inputs.push(Input {
+                timeline,
+                max_leads,
+                has_deferred_results: order.timelines.result_topics.contains(topic),
                 rank,
                 polled: None,
                 upstream: None,
@@ -206,86 +259,35 @@ impl Order {
         self.inputs.iter().any(|input| input.rejecting_since_ms.is_some())
     }
 
-    /// Returns the watermark that the last poll has given an input, and that poll.
-    fn polled<'a>(&'a self, at: usize, queue: &'a PartitionQueue) -> Option<(i64, &'a Polled)> {
-        if queue.buffered() > 0 {
-            return None;
-        }
-        if let Some(reorder) = &queue.reorder {
-            return reorder.polled();
-        }
-        let polled = self.inputs.get(at)?.polled.as_ref()?;
-        (queue.position() >= *polled.ends.get(at)?).then_some((polled.watermark_ms, polled))
+    /// Returns whether the records of the queue with this index advance a timeline.
+    fn advances(&self, at: usize, timeline: Timeline) -> bool {
+        self.inputs
+            .get(at)
+            .is_some_and(|input| timeline.includes(input.timeline))
     }
 
-    /// Returns the queue with the earliest head, and the head's source time.
-    fn first(&self, queues: &[PartitionQueue]) -> Option<(i64, i64, usize)> {
-        let filled = self.ranked(queues).filter(|(_, _, queue)| queue.buffered() > 0);
-        filled.map(|(at, rank, queue)| (queue.source_time_ms(), rank, at)).min()
+    /// Returns the ordered inputs of a timeline with their indexes.
+    fn inputs_of<'q>(
+        &self,
+        timeline: Timeline,
+        queues: &'q [PartitionQueue],
+    ) -> impl Iterator<Item = (usize, &'q PartitionQueue)> {
+        self.ranked(queues)
+            .filter_map(move |(at, _, queue)| self.advances(at, timeline).then_some((at, queue)))
     }
 
-    /// Returns the index of an input that can still deliver a record before the given head.
-    fn blocker(&self, queues: &[PartitionQueue], (time_ms, rank, first): (i64, i64, usize)) -> Option<usize> {
-        let (batch, index) = queues.get(first).filter(|_| queues.len() > 1)?.head()?;
-        let blocks = |(at, other_rank, queue): &(usize, i64, &PartitionQueue)| {
-            let is_after = |other_ms| (other_ms, *other_rank) >= (time_ms, rank);
-            let is_passed = |(watermark_ms, polled): (i64, &Polled)| {
-                is_after(watermark_ms) && polled.ends.get(first).is_some_and(|end| offset_of(batch, index) < *end)
-            };
-            !is_after(queue.source_time_ms()) && !self.polled(*at, queue).is_some_and(is_passed)
-        };
-        self.ranked(queues).find(blocks).map(|(at, ..)| at)
-    }
-
-    /// Returns the partition whose progress the task's unprocessed records are waiting for.
-    fn awaited(&self, queues: &[PartitionQueue]) -> Option<TopicPartition> {
-        if self.is_ahead && queues.iter().any(|queue| queue.workable() > 0) {
-            return self.peer_input.clone();
-        }
-        let at = match self.first(queues) {
-            Some(first) => self.blocker(queues, first)?,
-            None => queues.iter().position(PartitionQueue::is_reordering)?,
-        };
-        let upstream = self.inputs.get(at)?.upstream.clone();
-        upstream.or_else(|| Some(queues.get(at)?.topic_partition.clone()))
-    }
-
-    fn next(&self, queues: &[PartitionQueue]) -> Option<Next> {
-        let take = |at: usize| {
-            let queue = queues.get(at).filter(|queue| queue.ready() > 0)?;
-            Some(queue.head_source_ms.map_or(Next::ReadHead(at), |_| Next::Record(at)))
-        };
-        let (due_ms, is_all_cyclic) = (self.timer_ms, self.is_all_cyclic());
-        if is_all_cyclic && due_ms < i64::MAX && queues.iter().any(|queue| queue.source_time_ms() >= due_ms) {
-            return Some(Next::Timers(due_ms));
-        }
-        let mut cyclic = self.inputs.iter().enumerate().filter(|(_, input)| input.rank.is_none());
-        if let Some(next) = cyclic.find_map(|(at, _)| take(at)) {
-            return Some(next);
-        }
-        if let Some((time_ms, _, at)) = self
-            .first(queues)
-            .filter(|first| self.blocker(queues, *first).is_none())
-        {
-            return if due_ms <= time_ms {
-                Some(Next::Timers(due_ms))
-            } else {
-                take(at)
-            };
-        }
-        // Without a record, an idle input advances time only as far as some connected input or the log has reached.
-        let has_reached = |(at, _, queue): (usize, i64, &PartitionQueue)| {
-            let polled_ms = self
-                .polled(at, queue)
-                .map(|(watermark_ms, polled)| watermark_ms.min(polled.highest_ms));
-            queue.source_time_ms() >= due_ms || polled_ms >= Some(due_ms)
-        };
-        let is_due = due_ms < i64::MAX && !is_all_cyclic && self.ranked(queues).all(has_reached);
-        is_due.then_some(Next::Timers(due_ms))
+    /// Returns the source time of the earliest timer, or `i64::MAX`.
+    fn timer_ms(&self) -> i64 {
+        self.timelines
+            .iter()
+            .map(|state| state.timer_ms)
+            .fold(i64::MAX, i64::min)
     }
 
     pub(super) fn refresh_timer(&mut self, cx: &mut TaskContext) -> ProcessResult {
-        self.timer_ms = cx.next_timer_ms()?;
+        for state in &mut self.timelines {
+            state.timer_ms = cx.next_timer_ms(state.id)?;
+        }
         Ok(())
     }
 
@@ -302,6 +304,20 @@ impl Order {
 
 fn progress_of(input: &TaskInput) -> Option<TaskProgress> {
     input.metadata()?.progress()
+}
+
+/// Returns the committed metadata of a timeline's inputs.
+fn metadata_of(timeline: Timeline, plan: &OrderPlan, inputs: &[TaskInput]) -> impl Iterator<Item = CommitMetadata> {
+    let is_own = move |input: &&TaskInput| timeline.includes(plan.timelines.of_topic(&input.topic_partition.topic));
+    inputs.iter().filter(is_own).filter_map(TaskInput::metadata)
+}
+
+fn committed_progress(timeline: Timeline, plan: &OrderPlan, inputs: &[TaskInput]) -> Option<TaskProgress> {
+    let progress = metadata_of(timeline, plan, inputs).filter_map(|metadata| match timeline {
+        Timeline::Task => task_progress(&metadata),
+        Timeline::Own(_) => metadata.progress(),
+    });
+    progress.max_by_key(|progress| (progress.time_ms, progress.rank))
 }
 
 fn not_drained(task: TaskId, input: &TaskInput) -> Box<Error> {

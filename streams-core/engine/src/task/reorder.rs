@@ -46,6 +46,18 @@ pub(crate) struct Polled {
     pub(crate) highest_ms: i64,
     /// The high watermark of each of the task's inputs. The poll says nothing about what precedes the records above them.
     pub(crate) ends: Rc<[i64]>,
+    /// Set if the input has a timeline of its own, to which the times above then refer.
+    pub(crate) outside: Option<OutsideView>,
+}
+
+/// A poll's result for an input, as the records and timers outside its timeline see it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct OutsideView {
+    /// The watermark without the results of the timeline's timers.
+    pub(crate) watermark_ms: i64,
+    pub(crate) highest_ms: i64,
+    /// The timeline has processed all its input, and nothing may wait for it to get more.
+    pub(crate) may_overtake: bool,
 }
 
 /// A poll whose watermarks hold once the partition is read up to `end`.

@@ -4,6 +4,7 @@ use super::broker::MemoryBroker;
 use super::driver::TopologyTestDriver;
 use super::log::LogRecord;
 use crate::TopicPartition;
+use crate::config::ProcessingOrder;
 use crate::error::{BoxError, Error, ProcessResult};
 use crate::runtime::TaskPhase;
 
@@ -56,6 +57,13 @@ impl TopologyTestDriver {
                     offset += 1;
                 }
             }
+        }
+        if self.process.topology.windows_follow_own_inputs
+            && self.process.topology.time.order == ProcessingOrder::EventTime
+        {
+            // As in a bounded run, no table update waits for a window that only further input would close.
+            self.process.settings.ends.get_or_insert_default();
+            self.core.settings.ends.get_or_insert_default();
         }
         self.run(Some(backlog))?;
         let is_unread = |(at, _): &(TopicPartition, i64)| self.broker.log(at).is_some_and(|log| log.is_incomplete());

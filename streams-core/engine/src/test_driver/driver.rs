@@ -148,11 +148,11 @@ impl TopologyTestDriver {
         if let Some(state) = &global_state {
             process.globals = Arc::new(state.readers(&plan));
         }
-        let logs = plan
-            .global
-            .iter()
-            .map(|global| (TopicPartition::new(&*global.topic, 0), 0, 0))
-            .collect::<Vec<_>>();
+        let mut logs = Vec::new();
+        for global in &plan.global {
+            let partitions = 0..broker.partitions(&global.topic).unwrap_or(1);
+            logs.extend(partitions.map(|partition| (TopicPartition::new(&*global.topic, partition), 0, 0)));
+        }
         let global = global_state
             .map(|state| GlobalCore::new(&process.parts(), state, &logs, options.now_ms))
             .transpose()?;

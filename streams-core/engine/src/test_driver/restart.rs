@@ -152,6 +152,7 @@ impl TopologyTestDriver {
     #[doc(hidden)]
     pub fn restart_with(&mut self, mut topology: Topology) -> ProcessResult {
         topology.time = self.process.topology.time;
+        topology.windows_follow_own_inputs |= self.process.topology.windows_follow_own_inputs;
         self.process.topology = Arc::new(topology);
         self.restart()
     }

@@ -50,6 +50,7 @@ pub use model::{
 pub use options::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 #[doc(hidden)]
 pub use order::TimeSettings;
+pub(crate) use order::timelines::{MaxLeads, Timeline};
 pub(crate) use order::{OrderPlan, UNBOUNDED};
 pub use pattern::TopicPattern;
 pub use placement::{KeyPart, Placement};

@@ -285,6 +285,8 @@ pub struct Topology {
     /// The nodes that give their records new keys.
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
     pub(crate) packing: super::order::Packing,
+    pub(crate) windows_follow_own_inputs: bool,
+    pub(crate) closes_by_wall_clock: bool,
     pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,

@@ -6,10 +6,12 @@ pub(crate) mod outputs;
 mod stores;
 #[cfg(test)]
 mod tests;
+pub(crate) mod timelines;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use self::timelines::Timelines;
 use super::{
     InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SubtopologyPlan, Topology, TopologyError, TopologyPlan,
 };
@@ -90,6 +92,9 @@ pub(crate) struct OrderPlan {
     /// The windowed stores whose changelogs are purged by their tasks. Brokers would expire them by the wall clock, which on a
     /// backlog deletes the rows of open windows.
     pub(crate) purged_stores: BTreeSet<Arc<str>>,
+    pub(crate) timelines: Timelines,
+    /// Without `windows.follow.own.inputs`: some window is closed by an input whose records do not flow into it.
+    pub(crate) has_foreign_inputs: bool,
 }
 
 /// The sum of the delays upstream of a node.
@@ -178,12 +183,14 @@ impl OrderPlan {
 
 impl Topology {
     /// Returns the topology with the time settings of `config`: `processing.order`, `log.time.cutover`, `max.input.delay.ms`,
-    /// `max.time.ahead.ms` and `repartition.packing`. Use it for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
+    /// `max.time.ahead.ms`, `windows.follow.own.inputs` and `repartition.packing`. Use it for the test driver and the simulator.
+    /// `KafkaStreams` always applies its own configuration.
     #[must_use]
     pub fn with_time_settings(mut self, config: &StreamsConfig) -> Self {
         self.time = TimeSettings::of(config);
         self.history.cutover_ms = config.log_time_cutover_ms();
         self.packing.setting = config.repartition_packing;
+        self.windows_follow_own_inputs = config.windows_follow_own_inputs;
         self
     }
 
@@ -281,6 +288,14 @@ impl Topology {
         order.lookup_stages = self.lookup_stages(plan);
         order.immediate_stores = self.immediate_stores(plan, &order.ordered_topics);
         order.purged_stores = self.purged_stores();
+        if self.time.order == ProcessingOrder::EventTime {
+            let timelines = self.timelines(plan, &order);
+            if self.windows_follow_own_inputs {
+                order.timelines = timelines;
+            } else {
+                order.has_foreign_inputs = !timelines.own().is_empty();
+            }
+        }
         Some(order)
     }
 
@@ -303,7 +318,7 @@ impl Topology {
         let is_omitted = defaults.topic_configs.get(ORDER_MARK.0).is_some_and(String::is_empty);
         let mark = if is_omitted { "" } else { ORDER_MARK.1 };
         for sub in &mut plan.subtopologies {
-            checks::check_metadata_size(sub, self.time.order, !order.packed_topics.is_empty())?;
+            checks::check_metadata_size(sub, self.time.order, &order)?;
             let topics = sub.repartition_sources.iter_mut();
             for topic in topics.filter(|topic| order.ordered_topics.contains(&topic.name)) {
                 topic.configs.insert(ORDER_MARK.0.to_owned(), mark.to_owned());

@@ -31,7 +31,7 @@ pub mod record_size;
 #[doc(hidden)]
 pub mod row_pack;
 pub(crate) mod savepoint;
-mod source_time;
+pub(crate) mod source_time;
 mod value;
 
 pub use buffer::{BufferedValue, RecordContext, SUPPRESS_VERSION_HEADER, SUPPRESS_VERSION_VALUE};

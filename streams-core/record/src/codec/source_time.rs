@@ -277,6 +277,35 @@ impl CommitMetadata {
     }
 }
 
+/// Adds the progress of the whole task, for an input whose [progress](CommitMetadata::progress) is that of its own timeline.
+pub fn set_task_progress(metadata: &mut CommitMetadata, progress: TaskProgress) {
+    let entries = [
+        ("@@time", progress.time_ms),
+        ("@@next", progress.watermark_ms),
+        ("@@due", progress.timer_ms),
+        ("@@top", progress.highest_ms),
+    ];
+    metadata
+        .entries
+        .extend(entries.map(|(name, value)| (name.into(), value)));
+}
+
+/// Returns the progress of the whole task, whether or not the input has a timeline of its own.
+#[must_use]
+pub fn task_progress(metadata: &CommitMetadata) -> Option<TaskProgress> {
+    let own = metadata.progress()?;
+    let Some(time_ms) = metadata.entry("@@time") else {
+        return Some(own);
+    };
+    Some(TaskProgress {
+        time_ms,
+        watermark_ms: metadata.entry("@@next")?,
+        timer_ms: metadata.entry("@@due")?,
+        highest_ms: metadata.entry("@@top")?,
+        ..own
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -318,6 +347,21 @@ mod tests {
         let read = CommitMetadata::decode(&metadata.encode().unwrap()).unwrap();
         assert_eq!((read.progress(), read.cursor(100)), (Some(progress), Some(cursor)));
         assert!(read.is_processed_ahead());
+        assert_eq!(task_progress(&read), Some(progress));
+        let whole = TaskProgress {
+            time_ms: 20,
+            watermark_ms: 21,
+            timer_ms: 22,
+            highest_ms: 23,
+            ..progress
+        };
+        set_task_progress(&mut metadata, whole);
+        let stored = ["@@time", "@@next", "@@due", "@@top"].map(|name| metadata.entry(name));
+        assert_eq!(stored, [20, 21, 22, 23].map(Some));
+        assert_eq!(
+            (metadata.progress(), task_progress(&metadata)),
+            (Some(progress), Some(whole))
+        );
         metadata.set_cursor(cursor, 120);
         assert!(!metadata.is_processed_ahead());
         assert_eq!(metadata.without_order(), CommitMetadata::default());

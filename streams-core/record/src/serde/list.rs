@@ -22,43 +22,63 @@ pub struct List<S>(
     pub S,
 );
 
-impl<S> List<S> {
-    fn encoding<T>(&self) -> ListEncoding
-    where
-        S: Serde<T>,
-    {
-        self.0
-            .list_element_size()
-            .map_or(ListEncoding::Variable, ListEncoding::Fixed)
+/// Appends a list of the elements that `write` serializes. `size` is their [`Serde::list_element_size`].
+pub(super) fn write_list<C: IntoIterator>(
+    elements: C,
+    size: Option<usize>,
+    out: &mut Vec<u8>,
+    write: impl Fn(C::Item, &mut Vec<u8>) -> Result<bool, SerdeError>,
+) -> Result<bool, SerdeError> {
+    let elements = elements.into_iter();
+    // One buffer for all elements; the ranges locate each element and mark the nulls.
+    let mut bytes = Vec::new();
+    let mut ends = Vec::with_capacity(elements.size_hint().0);
+    for element in elements {
+        let present = write(element, &mut bytes)?;
+        ends.push((bytes.len(), present));
     }
+    let mut start = 0;
+    let elements = ends.iter().map(|&(end, present)| {
+        let element = bytes.get(start..end).filter(|_| present);
+        start = end;
+        element
+    });
+    encode_list(encoding(size), elements, out).map_err(convert_error::<C>)?;
+    Ok(true)
+}
+
+/// Reads a list into any collection.
+pub(super) fn read_list<T, C: FromIterator<T>>(
+    serde: &impl Serde<T>,
+    topic: &str,
+    bytes: Option<&[u8]>,
+) -> Result<C, SerdeError> {
+    let bytes = bytes.ok_or_else(null_of::<C>)?;
+    if matches!(bytes, [b'[' | b'{', ..]) {
+        return Err(convert_error::<C>(
+            "expected a binary list; to read JSON, pass the serde `Json`",
+        ));
+    }
+    let elements = decode_list(encoding(serde.list_element_size()), bytes).map_err(convert_error::<C>)?;
+    elements
+        .into_iter()
+        .map(|element| serde.deserialize(topic, element))
+        .collect()
+}
+
+pub(super) fn encoding(element_size: Option<usize>) -> ListEncoding {
+    element_size.map_or(ListEncoding::Variable, ListEncoding::Fixed)
 }
 
 impl<T, S: Serde<T>> Serde<Vec<T>> for List<S> {
     fn serialize(&self, topic: &str, value: &Vec<T>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        // One buffer for all elements; the ranges locate each element and mark the nulls.
-        let mut bytes = Vec::new();
-        let mut ends = Vec::with_capacity(value.len());
-        for element in value {
-            let present = self.0.serialize(topic, element, &mut bytes)?;
-            ends.push((bytes.len(), present));
-        }
-        let mut start = 0;
-        let elements = ends.iter().map(|&(end, present)| {
-            let element = bytes.get(start..end).filter(|_| present);
-            start = end;
-            element
-        });
-        encode_list(self.encoding(), elements, out).map_err(convert_error::<Vec<T>>)?;
-        Ok(true)
+        write_list(value, self.0.list_element_size(), out, |element, out| {
+            self.0.serialize(topic, element, out)
+        })
     }
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Vec<T>, SerdeError> {
-        let elements =
-            decode_list(self.encoding(), bytes.ok_or_else(null_of::<Vec<T>>)?).map_err(convert_error::<Vec<T>>)?;
-        elements
-            .into_iter()
-            .map(|element| self.0.deserialize(topic, element))
-            .collect()
+        read_list(&self.0, topic, bytes)
     }
 
     fn format(&self) -> String {

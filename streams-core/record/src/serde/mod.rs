@@ -1,6 +1,7 @@
 //! Serdes convert keys and values to and from bytes. The format is a public contract, so each type declares its own.
 
 mod change;
+pub(crate) mod defaults;
 mod format;
 mod heap_size;
 mod json;
@@ -161,8 +162,9 @@ pub type SharedSerde<T> = Arc<dyn Serde<T>>;
 #[diagnostic::on_unimplemented(
     message = "`{Self}` has no default serde",
     label = "this type cannot be written to a topic",
-    note = "for your own type, add `impl DefaultSerde for {Self} {{ type Serde = Json<Self>; }}`",
-    note = "for other types, convert to an owned type that has a default serde (`String`, integers, `Vec<u8>`), or pass a serde to a `…_with` method"
+    note = "for your own type, derive `Serialize`, `Deserialize` and `DefaultSerde` (from `streams_app` or `streams_dsl`)",
+    note = "`String`, `bool`, floats, integers except `u8`, `Vec<u8>`, `Uuid` and `serde_json::Value` have a default serde, as do tuples, arrays, `Option`, `Vec`, `VecDeque`, `BTreeSet` and `BTreeMap` of types that have one",
+    note = "decimals need the feature `rust_decimal` or `bigdecimal`; convert any other type, or pass a serde such as `Json::new()` to a `…_with` method"
 )]
 pub trait DefaultSerde: Sized + 'static {
     /// The serde.

@@ -21,7 +21,7 @@ pub(super) fn convert_error<T>(cause: impl ToString) -> SerdeError {
     }
 }
 
-fn fixed<T, const N: usize>(bytes: Option<&[u8]>) -> Result<[u8; N], SerdeError> {
+pub(super) fn fixed<T, const N: usize>(bytes: Option<&[u8]>) -> Result<[u8; N], SerdeError> {
     let bytes = bytes.ok_or_else(null_of::<T>)?;
     bytes.try_into().map_err(|_| SerdeError::Length {
         type_name: type_name::<T>(),
@@ -119,7 +119,7 @@ impl DefaultSerde for bool {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Utf8;
 
-fn utf8<T>(bytes: Option<&[u8]>) -> Result<&str, SerdeError> {
+pub(super) fn utf8<T>(bytes: Option<&[u8]>) -> Result<&str, SerdeError> {
     std::str::from_utf8(bytes.ok_or_else(null_of::<T>)?).map_err(convert_error::<T>)
 }
 

@@ -25,7 +25,7 @@ pub mod __private {
     pub use super::inspect::recovery::examine_recovery;
     pub use super::mirrored::{Mirrored, TOPIC_MARK, copied_offsets, topic_mark_prefix};
     pub use super::newest_savepoint::NewestSavepoint;
-    pub use super::redrive::replay::redriven_in;
+    pub use super::redrive::replay::{redriven_after_reset, redriven_in};
     pub use super::repair::repair_cluster;
     pub use super::transaction_logs::ClusterTransactions;
     pub use super::writer::{NewRecord, WriteError, Writer, Written};

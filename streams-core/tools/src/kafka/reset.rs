@@ -12,6 +12,7 @@ use self::history::Past;
 use super::admin::OffsetSpec;
 use super::at_time::offsets_at;
 use super::group::{BOUNDED_RUN_SUFFIX, EmptyGroupOutcome, delete_group, set_offsets};
+use super::redrive::replay::redriven_after_reset;
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
@@ -204,6 +205,14 @@ impl Reset {
     pub fn apply(&self) -> Result<ResetPlan, ResetError> {
         let clients = Clients::new(&self.config, "reset")?;
         let (plan, past) = self.checked_plan(&clients)?;
+        if !matches!(self.to, ResetTo::Latest)
+            && let Some(records) = redriven_after_reset(&self.config, &plan)
+        {
+            tracing::warn!(
+                records,
+                "these records were redriven, so the replay can process both them and their copies"
+            );
+        }
         let done = self.execute(&clients, &plan, &past);
         done.map_err(|error| ResetError::Unfinished(Box::new(error)))?;
         Ok(plan)

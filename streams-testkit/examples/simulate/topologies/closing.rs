@@ -107,6 +107,20 @@ fn idle_upstream(rng: &mut Seeded) -> Simulation {
         ] {
             let table = windows.aggregate(String::new, add, name);
             send(&table, windows.late(&table), name);
+            if name == "idle" {
+                // The results reach another task, whose windows are idle until then.
+                let results = table
+                    .to_stream()
+                    .map(|key, all| (key.key.clone(), all.clone().unwrap_or_default()));
+                let longer = results
+                    .group_by_key()
+                    .windowed_by(TimeWindows::of(4 * SECOND).grace(10 * MINUTE));
+                let longer = longer
+                    .close_by_wall_clock(SECOND)
+                    .emit_strategy(EmitStrategy::OnWindowClose);
+                let table = longer.aggregate(String::new, add, "chained");
+                send(&table, longer.late(&table), "chained");
+            }
         }
     });
     let count = some(rng);
@@ -114,14 +128,14 @@ fn idle_upstream(rng: &mut Seeded) -> Simulation {
     Simulation::new(topology, vec![inputs])
         .at_once()
         .compare(Compare::ByLaw)
-        .settle_ms(20_000)
+        .settle_ms(30_000)
         .check(|logs| {
-            ["idle", "always"]
-                .iter()
-                .try_for_each(|name| match logs.of_topic(&format!("{name}-late")).len() {
+            ["idle", "always", "chained"].iter().try_for_each(|name| {
+                match logs.of_topic(&format!("{name}-late")).len() {
                     0 => each_counts_once(logs, name),
                     late => Err(format!("{name}: {late} records of the backlog were late")),
-                })
+                }
+            })
         })
 }
 

@@ -10,7 +10,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Logs, START_MS, Simulation
 
 use super::{Entry, built, records, some, windowed};
 
-pub(super) const ALL: [Entry; 9] = [
+pub(super) const ALL: [Entry; 10] = [
     Entry {
         name: "ordered-ahead",
         share: 1,
@@ -45,6 +45,11 @@ pub(super) const ALL: [Entry; 9] = [
         name: "ordered-joins",
         share: 3,
         make: joins,
+    },
+    Entry {
+        name: "ordered-own-inputs",
+        share: 3,
+        make: super::own_inputs::invoices,
     },
     Entry {
         name: "ordered-timers",
@@ -110,14 +115,14 @@ pub(super) fn rekeyed(stream: &KStream<String, String>, stage: u32, partitions: 
 }
 
 /// An input record with its source time.
-struct Read {
-    time_ms: i64,
-    timestamp_ms: i64,
-    value: String,
+pub(super) struct Read {
+    pub(super) time_ms: i64,
+    pub(super) timestamp_ms: i64,
+    pub(super) value: String,
 }
 
 /// Returns the records in the order of a single reader: by source time, then by partition and offset.
-fn single_reader(logs: &Logs, topic: &str) -> Vec<Read> {
+pub(super) fn single_reader(logs: &Logs, topic: &str) -> Vec<Read> {
     let (mut times, mut all) = (BTreeMap::new(), Vec::new());
     for (partition, record) in logs
         .of_topic(topic)

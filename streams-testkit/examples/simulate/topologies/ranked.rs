@@ -53,6 +53,9 @@ fn ranks(rng: &mut Seeded) -> Simulation {
         counts
             .map(|key, count| (format!("{key:?}"), format!("{count:?}")))
             .to("daily");
+        days.collect(|_, values| values.collect::<String>(), "lists")
+            .select_key(|key, _| format!("{key:?}"))
+            .to("lists");
 
         let counts = stream
             .group_by_key()

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::TaskContext;
 use crate::codec::reports::{LATE_BEFORE, is_drop_key, problem_keys};
+use crate::topology::Timeline;
 
 /// A handle to an operator's own stream time within its task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,6 +18,7 @@ struct OperatorClock {
     committed_ms: i64,
     /// How far it stays behind source time, because older results are still buffered upstream, and whether no result is older.
     hold: (i64, bool),
+    timeline: Timeline,
 }
 
 /// The event time before which an operator drops records, as a function of its clock.
@@ -64,6 +66,7 @@ impl TaskContext {
             time_ms,
             committed_ms: time_ms,
             hold: (self.source.plan.as_ref()).map_or((0, false), |plan| plan.clock_hold(key)),
+            timeline: (self.source.plan.as_ref()).map_or(Timeline::Task, |plan| plan.timelines.of_clock(key)),
         });
         OperatorTime(operators.len() - 1)
     }
@@ -96,8 +99,11 @@ impl TaskContext {
     /// order, a clock downstream of an operator that buffers records does not pass the watermark. In log-time order, no clock
     /// does, and that of an operator with a watermark equals it.
     pub fn observe(&mut self, time: OperatorTime, timestamp_ms: i64) -> i64 {
-        let (hold_ms, is_bounded) = self.clocks.operators.get(time.0).map_or((0, false), |clock| clock.hold);
-        let watermark_ms = self.source.time_ms.saturating_sub(hold_ms);
+        let Some(clock) = self.clocks.operators.get(time.0) else {
+            return timestamp_ms;
+        };
+        let (hold_ms, is_bounded) = clock.hold;
+        let watermark_ms = self.source.time_of(clock.timeline).saturating_sub(hold_ms);
         let time_ms = match (self.log_time_ms().is_some(), is_bounded) {
             (true, true) => watermark_ms,
             (true, false) => timestamp_ms.min(watermark_ms),

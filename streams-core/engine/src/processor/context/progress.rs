@@ -1,12 +1,15 @@
 //! How far a task's input is confirmed to be processed, for operators that advance event time by the wall clock.
 
+pub(crate) mod held;
+
 use super::TaskContext;
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Default)]
 pub(crate) struct InputProgress {
     /// How often the brokers are polled, in milliseconds; `None` if no operator of the task needs it.
     pub(crate) poll_interval_ms: Option<i64>,
     pub(crate) drained_at_ms: Option<i64>,
+    pub(crate) holders: held::Holders,
 }
 
 /// Returns how many milliseconds the wall clock is ahead of the brokers' clock. Event time must not follow it that far.

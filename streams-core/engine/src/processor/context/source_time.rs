@@ -1,5 +1,6 @@
 //! The source time of a task that processes in event-time or log-time order, and the clocks and timers that follow it.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -9,7 +10,7 @@ use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionBatch;
 use crate::processor::{Decision, DropReason, HandlerResponse, RecordContext};
-use crate::topology::{OrderPlan, UNBOUNDED};
+use crate::topology::{OrderPlan, Timeline, UNBOUNDED};
 
 /// An operator that emits results when its event time reaches a certain point, such as the end of a window.
 pub trait EventTimer {
@@ -45,6 +46,8 @@ pub(crate) struct SourceClock {
     pub(crate) clock_skew_ms: i64,
     /// The source time of the current record or timer; -1 before the first. It never decreases.
     pub(crate) time_ms: i64,
+    /// The same for each other timeline of which the task has an input.
+    pub(crate) own_times_ms: BTreeMap<Timeline, i64>,
     /// The task's records with a later timestamp do not advance stream time; see `limit_stream_time`.
     pub(crate) latest_ms: i64,
     /// While a row of a scheduled table is processed: the time at which it takes effect, if that is after its timestamp.
@@ -66,6 +69,7 @@ impl Default for SourceClock {
             max_time_ahead_ms: i64::MAX,
             clock_skew_ms: 0,
             time_ms: -1,
+            own_times_ms: BTreeMap::new(),
             latest_ms: i64::MAX,
             effective_ms: None,
             written_bytes: 0,
@@ -77,6 +81,19 @@ impl Default for SourceClock {
 }
 
 impl SourceClock {
+    #[inline]
+    pub(crate) fn time_of(&self, timeline: Timeline) -> i64 {
+        self.own_times_ms.get(&timeline).copied().unwrap_or(self.time_ms)
+    }
+
+    /// Returns the timeline that a node follows in this task.
+    pub(crate) fn timeline_of(&self, node: &str) -> Timeline {
+        let planned = self.plan.as_ref().map(|plan| plan.timelines.of_node(node));
+        planned
+            .filter(|timeline| self.own_times_ms.contains_key(timeline))
+            .unwrap_or_default()
+    }
+
     /// Returns how far an event time can advance a clock while source time is not log time. Records that are loaded first
     /// advance none, and other history stops at the cut-over.
     #[inline]
@@ -91,6 +108,7 @@ impl SourceClock {
 
 /// An operator clock that stays at most `hold_ms` behind source time.
 struct Follower {
+    timeline: Timeline,
     clock: OperatorTime,
     hold_ms: i64,
     timer: Option<Rc<dyn EventTimer>>,
@@ -107,7 +125,7 @@ impl TaskContext {
     pub fn watermark_of(&self, node: &str) -> Option<i64> {
         let time_ms = self
             .source
-            .time_ms
+            .time_of(self.source.timeline_of(node))
             .saturating_sub(self.source.plan.as_ref()?.hold_ms(node));
         (time_ms >= 0).then_some(time_ms)
     }
@@ -134,7 +152,9 @@ impl TaskContext {
     /// Advances `clock` with the watermark of `node`, and runs `timer` when it is due, even
     /// if no record arrives. Does nothing in arrival order, or if the node has no [watermark](Self::watermark_of).
     pub fn follow_watermark(&mut self, node: &str, clock: OperatorTime, timer: Option<Rc<dyn EventTimer>>) {
+        self.progress.add_timer(clock, timer.as_ref());
         let Some(plan) = &self.source.plan else { return };
+        let timeline = self.source.timeline_of(node);
         let (hold_ms, followers) = (plan.hold_ms(node), &mut self.source.followers);
         // The two sides of a join share one clock.
         match followers.iter_mut().find(|follower| follower.clock == clock) {
@@ -142,7 +162,15 @@ impl TaskContext {
                 (shared.hold_ms, shared.timer) = (hold_ms.max(shared.hold_ms), timer.or(shared.timer.take()))
             }
             // Nodes are built from the last to the first, and timers fire from the first to the last.
-            None => followers.insert(0, Follower { clock, hold_ms, timer }),
+            None => followers.insert(
+                0,
+                Follower {
+                    timeline,
+                    clock,
+                    hold_ms,
+                    timer,
+                },
+            ),
         }
     }
 
@@ -186,36 +214,42 @@ impl TaskContext {
     }
 
     /// Returns the value of the source-time header for a record that is written now.
-    pub(crate) fn source_time_header(&self) -> [u8; 17] {
+    pub(crate) fn source_time_header(&self, timeline: Timeline) -> [u8; 17] {
         SourceTime {
-            time_ms: self.source.time_ms,
+            time_ms: self.source.time_of(timeline),
             writer: self.task,
         }
         .encode()
     }
 
-    /// Advances source time and the clocks that follow it.
-    pub(crate) fn advance_source_time(&mut self, time_ms: i64) {
+    /// Advances the source time of the task and of `timeline`, and the clocks that follow them.
+    pub(crate) fn advance_source_time(&mut self, timeline: Timeline, time_ms: i64) {
         if self.source.time_ms < 0 && time_ms >= 0 {
-            self.punctuations.skip_past(time_ms, None);
+            self.punctuations.skip_past(Timeline::Task, time_ms);
         }
-        let time_ms = time_ms.max(self.source.time_ms);
-        self.source.time_ms = time_ms;
+        self.source.time_ms = time_ms.max(self.source.time_ms);
+        if let Some(own_ms) = self.source.own_times_ms.get_mut(&timeline) {
+            if *own_ms < 0 && time_ms >= 0 {
+                self.punctuations.skip_past(timeline, time_ms);
+            }
+            *own_ms = time_ms.max(*own_ms);
+        }
         self.stream_time_ms = self.stream_time_ms.max(self.log_time_ms().unwrap_or(-1));
         for at in 0..self.source.followers.len() {
-            if let Some(&Follower { clock, hold_ms, .. }) = self.source.followers.get(at) {
-                self.observe(clock, time_ms.saturating_sub(hold_ms));
+            if let Some(follower) = self.source.followers.get(at) {
+                let watermark_ms = self.source.time_of(follower.timeline).saturating_sub(follower.hold_ms);
+                self.observe(follower.clock, watermark_ms);
             }
         }
     }
 
-    /// Returns the timer at an index and the source time at which it is due.
-    fn timer(&mut self, at: usize) -> ProcessResult<Option<(i64, Rc<dyn EventTimer>)>> {
+    /// Returns the timer at an index and the source time at which it is due, if it belongs to `timeline`.
+    fn timer(&mut self, timeline: Timeline, at: usize) -> ProcessResult<Option<(i64, Rc<dyn EventTimer>)>> {
         let follower = self
             .source
             .followers
             .get(at)
-            .filter(|follower| follower.hold_ms != UNBOUNDED);
+            .filter(|follower| follower.timeline == timeline && follower.hold_ms != UNBOUNDED);
         let Some((hold_ms, timer)) = follower.and_then(|follower| Some((follower.hold_ms, follower.timer.clone()?)))
         else {
             return Ok(None);
@@ -226,22 +260,25 @@ impl TaskContext {
     }
 
     /// Returns the source time of the next timer or stream-time punctuation, or `i64::MAX`.
-    pub(crate) fn next_timer_ms(&mut self) -> ProcessResult<i64> {
-        if self.source.time_ms < 0 {
+    pub(crate) fn next_timer_ms(&mut self, timeline: Timeline) -> ProcessResult<i64> {
+        let time_ms = self.source.time_of(timeline);
+        if time_ms < 0 {
             return Ok(i64::MAX);
         }
-        let mut next_ms = self.punctuations.next_stream_time_ms().unwrap_or(i64::MAX);
+        let mut next_ms = self.punctuations.next_stream_time_ms(timeline).unwrap_or(i64::MAX);
         for at in 0..self.source.followers.len() {
-            next_ms = self.timer(at)?.map_or(next_ms, |(due_ms, _)| due_ms.min(next_ms));
+            next_ms = self
+                .timer(timeline, at)?
+                .map_or(next_ms, |(due_ms, _)| due_ms.min(next_ms));
         }
-        Ok(next_ms.max(self.source.time_ms))
+        Ok(next_ms.max(time_ms))
     }
 
     /// Fires the operators' timers that are due at the current source time.
-    pub(crate) fn fire_timers(&mut self) -> ProcessResult {
-        let time_ms = self.source.time_ms;
+    pub(crate) fn fire_timers(&mut self, timeline: Timeline) -> ProcessResult {
+        let time_ms = self.source.time_of(timeline);
         for at in 0..self.source.followers.len() {
-            let Some((_, timer)) = self.timer(at)?.filter(|(due_ms, _)| *due_ms <= time_ms) else {
+            let Some((_, timer)) = self.timer(timeline, at)?.filter(|(due_ms, _)| *due_ms <= time_ms) else {
                 continue;
             };
             self.current = RecordContext::of_punctuation(time_ms);
@@ -252,7 +289,7 @@ impl TaskContext {
             };
             let fired = fired.and_then(|has_more| self.forward_bad_records().map(|()| has_more));
             self.unlogged()?;
-            if !fired? && self.timer(at)?.is_some_and(|(due_ms, _)| due_ms <= time_ms) {
+            if !fired? && self.timer(timeline, at)?.is_some_and(|(due_ms, _)| due_ms <= time_ms) {
                 return Err(Error::bug(format!(
                     "a timer of task {} is still due after it fired",
                     self.task

@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use crate::TopicPartition;
+use crate::processor::context::progress::held::HeldTimes;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::slot::Slot;
 use crate::task::{Awaited, Fence, Snapshot, Task};
@@ -100,9 +101,11 @@ impl Upstream {
             let offsets = self.partitions.iter();
             fence.is_reached_by(offsets.map(|at| (at, committed.get(at).copied().unwrap_or(0))))
         };
-        let since = |origin: Snapshot| Fence {
-            origin,
-            ends: Rc::clone(&poll.ends),
+        // The records of the origin can have stopped in an operator's buffer in any round.
+        let since = |mut origin: Snapshot| {
+            origin.held.include(&poll.held);
+            let ends = Rc::clone(&poll.ends);
+            Fence { origin, ends }
         };
         let now = since(poll.clone());
         let (barrier, arrived) = match self.barrier.take() {
@@ -233,6 +236,10 @@ impl StreamThreadCore {
         }
         let mut is_trusted = started_ms >= polls.trusted_from_ms;
         self.update_watermarks(&response, is_trusted.then_some(started_ms), finished_ms)?;
+        let held = match self.running().any(Task::awaits_held_records) {
+            true => HeldTimes::of(response.metadata.values()),
+            false => HeldTimes::default(),
+        };
         let (
             ProgressResponse {
                 committed, mut ends, ..
@@ -247,6 +254,7 @@ impl StreamThreadCore {
         }
         let poll = Snapshot {
             at_ms: is_trusted.then_some(started_ms),
+            held,
             ends: Rc::new(ends),
         };
         for ((subtopology, awaited), upstream) in &mut polls.upstream {
@@ -296,6 +304,7 @@ mod tests {
         let ends = Rc::new(partitions().zip(ends).collect());
         let poll = Snapshot {
             at_ms: Some(at_ms),
+            held: HeldTimes::default(),
             ends,
         };
         upstream

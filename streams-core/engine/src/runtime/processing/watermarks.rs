@@ -17,7 +17,7 @@ use crate::error::ProcessResult;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::slot::Slot;
 use crate::task::Watermarks;
-use crate::topology::{OrderPlan, Topology, TopologyPlan};
+use crate::topology::{OrderPlan, Timeline, Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 /// What earlier polls have established.
@@ -25,7 +25,7 @@ use crate::{TaskId, TopicPartition};
 pub(super) struct PollHistory {
     inputs: BTreeMap<TopicPartition, history::Stillness>,
     /// For ordered topics and, in log time, for input topics.
-    segments: BTreeMap<TopicPartition, history::Segments>,
+    segments: BTreeMap<(Timeline, TopicPartition), history::Segments>,
     metadata: BTreeMap<TopicPartition, DecodedMetadata>,
 }
 
@@ -70,31 +70,44 @@ impl Topology {
         end_ms: Option<i64>,
     ) -> usize {
         let Some(order) = self.order_plan(plan) else { return 0 };
-        let with_group = |(topic, metadata)| {
-            // The timers of a task without ordered input follow its own records.
-            (!order.cyclic_topics.contains(topic)).then_some(())?;
+        let mut highest: BTreeMap<(u32, Timeline), i64> = BTreeMap::new();
+        let mut timers = Vec::new();
+        for (topic, metadata) in committed {
             let reads = |id| {
                 plan.subtopology(id)
-                    .is_some_and(|sub| sub.source_topics.contains_key::<str>(topic))
+                    .is_some_and(|sub| sub.source_topics.contains_key(topic))
             };
-            let (_, group) = order.subtopologies.iter().find(|(id, _)| reads(*id))?;
-            let metadata = CommitMetadata::decode(metadata).ok()?;
-            let mut progress = metadata.progress()?;
+            let reader = order.subtopologies.iter().find(|(id, _)| reads(*id));
+            // The timers of a task without ordered input follow its own records.
+            let reader = reader.filter(|_| !order.cyclic_topics.contains(topic));
+            let (Some((_, group)), Ok(metadata)) = (reader, CommitMetadata::decode(metadata)) else {
+                continue;
+            };
             let elapsed_ms =
                 end_ms.filter(|end_ms| metadata.cutover_ms().is_some_and(|cutover_ms| *end_ms >= cutover_ms));
-            progress.highest_ms = progress.highest_ms.max(elapsed_ms.unwrap_or(-1));
-            Some((*group, progress))
-        };
-        let (tasks, mut highest) = (Vec::from_iter(committed.filter_map(with_group)), BTreeMap::new());
-        for (group, progress) in &tasks {
-            let known = highest.entry(group).or_insert(-1);
-            *known = progress.highest_ms.max(*known);
+            for timeline in BTreeSet::from([Timeline::Task, order.timelines.of_topic(topic)]) {
+                let Some(progress) = order.timelines.polled_progress(timeline, topic, &metadata) else {
+                    continue;
+                };
+                let known_ms = highest.entry((*group, timeline)).or_insert(-1);
+                *known_ms = progress.highest_ms.max(elapsed_ms.unwrap_or(-1)).max(*known_ms);
+                timers.push(((*group, timeline), progress.timer_ms));
+            }
         }
-        tasks
+        timers
             .iter()
-            .filter(|(group, progress)| highest.get(group) >= Some(&progress.timer_ms))
+            .filter(|(key, timer_ms)| highest.get(key) >= Some(timer_ms))
             .count()
     }
+}
+
+/// A progress poll, and the [tasks](StreamThreadCore::connected_tasks) that it covers.
+#[derive(Clone, Copy)]
+struct Poll<'a> {
+    response: &'a ProgressResponse,
+    trusted_ms: Option<i64>,
+    finished_ms: i64,
+    tasks: &'a [(TaskId, u32, Vec<TopicPartition>)],
 }
 
 impl StreamThreadCore {
@@ -137,6 +150,33 @@ impl StreamThreadCore {
         finished_ms: i64,
     ) -> ProcessResult {
         let Some(order) = self.order.clone() else { return Ok(()) };
+        let tasks = self.connected_tasks(&order);
+        let poll = Poll {
+            response,
+            trusted_ms,
+            finished_ms,
+            tasks: &tasks,
+        };
+        let mut timelines = BTreeMap::new();
+        for timeline in order.timelines.own().into_iter().chain([Timeline::Task]) {
+            timelines.insert(timeline, self.watermarks_of(timeline, &order, poll));
+        }
+        for (id, group, _) in &tasks {
+            if let Some(Slot::Running(task)) = self.tasks.get_mut(id) {
+                task.on_watermarks(&timelines, *group)?;
+            }
+        }
+        self.refine_broker_time(finished_ms);
+        Ok(())
+    }
+
+    fn watermarks_of(&mut self, timeline: Timeline, order: &OrderPlan, poll: Poll<'_>) -> Watermarks {
+        let Poll {
+            response,
+            trusted_ms,
+            finished_ms,
+            tasks,
+        } = poll;
         let (mut writers, mut idle, mut ends) = (BTreeMap::<TaskId, i64>::new(), BTreeMap::new(), BTreeMap::new());
         let (mut highest, mut of_topics) = (BTreeMap::<u32, i64>::new(), BTreeMap::new());
         let (mut slowest_inputs, mut with_readers) = (BTreeMap::new(), Vec::new());
@@ -151,15 +191,20 @@ impl StreamThreadCore {
         // A fast wall clock must not promise a time that the log has yet to reach.
         let skew_ms = clock_skew_ms(self).min(0);
         let promised = |time_ms: i64| (time_ms.saturating_add(skew_ms)).min(written_until_ms.unwrap_or(i64::MAX));
-        let tasks = self.connected_tasks(&order);
+
         let has_only_history = self.has_only_history(response);
-        for (task, group, inputs) in &tasks {
+        for (task, group, inputs) in tasks {
             // The task's committed progress, and the lowest watermark of its inputs if it has committed all of them.
             let (mut committed_ms, mut timer_ms, mut inputs_ms) = (i64::MAX, i64::MAX, i64::MAX);
             let mut slowest: Option<(i64, &TopicPartition)> = None;
-            for input in inputs {
+            for input in inputs
+                .iter()
+                .filter(|input| timeline.includes(order.timelines.of_topic(&input.topic)))
+            {
                 let metadata = self.processing.polls.metadata_of(input, response);
-                let progress = metadata.as_deref().and_then(CommitMetadata::progress);
+                let progress = metadata
+                    .as_deref()
+                    .and_then(|metadata| order.timelines.polled_progress(timeline, &input.topic, metadata));
                 committed_ms = committed_ms.min(progress.map_or(i64::MIN, |progress| progress.watermark_ms));
                 timer_ms = timer_ms.min(match (&metadata, progress) {
                     (_, Some(progress)) => progress.timer_ms,
@@ -186,7 +231,12 @@ impl StreamThreadCore {
                         all.min().unwrap_or((i64::MIN, *task))
                     });
                     let (read_to, held_ms) = pending.map_or((offset, i64::MAX), |held| (held.read_to, held.time_ms));
-                    let segments = self.processing.polls.segments.entry(input.clone()).or_default();
+                    let segments = self
+                        .processing
+                        .polls
+                        .segments
+                        .entry((timeline, input.clone()))
+                        .or_default();
                     segments.observe(end, writers_ms, read_to).min(held_ms)
                 } else {
                     let is_committed = offset >= end;
@@ -202,7 +252,12 @@ impl StreamThreadCore {
                     // Source time never decreases within a partition.
                     let mut head_ms = pending.map_or(i64::MIN, |held| held.time_ms);
                     if is_log_time {
-                        let segments = self.processing.polls.segments.entry(input.clone()).or_default();
+                        let segments = self
+                            .processing
+                            .polls
+                            .segments
+                            .entry((timeline, input.clone()))
+                            .or_default();
                         head_ms = head_ms.max(segments.observe(end, idle_ms, offset));
                     }
                     if is_committed { watermark_ms } else { head_ms }
@@ -228,7 +283,11 @@ impl StreamThreadCore {
         if let Some((time_ms, started_ms)) = log_time.filter(|_| is_log_time) {
             self.observe_writers(&with_readers, time_ms, started_ms);
         }
-        let watermarks = Watermarks {
+        // A bounded run gets no more input, and the wall clock closes windows only once no record waits.
+        let cannot_wait = self.settings.ends.is_some() || self.topology.closes_by_wall_clock;
+        Watermarks {
+            may_overtake: cannot_wait && writers.values().min() > highest.values().max(),
+            highest_ms: highest,
             ends: Rc::new(ends),
             writers: Rc::new(writers),
             idle,
@@ -236,14 +295,7 @@ impl StreamThreadCore {
             elapsed_ms: self.elapsed_ms(written_until_ms),
             slowest_inputs,
             slowest_writers: of_topics,
-        };
-        for (id, group, _) in &tasks {
-            if let Some(Slot::Running(task)) = self.tasks.get_mut(id) {
-                task.on_watermarks(&watermarks, highest.get(group).copied().unwrap_or(-1))?;
-            }
         }
-        self.refine_broker_time(finished_ms);
-        Ok(())
     }
 
     /// Returns whether nothing has been written to any input since the application's first start. History is written before

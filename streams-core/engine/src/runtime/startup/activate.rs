@@ -190,7 +190,10 @@ impl StreamThreadCore {
         let is_stored =
             |input: &TaskInput| input.metadata().and_then(|metadata| metadata.cutover_ms()) == self.cutover_ms();
         let commits_at_once = self.needs_broker_time() || !inputs.iter().all(is_stored);
+        let stateful = self.plan.subtopologies.iter().filter(|sub| !sub.stores.is_empty());
+        let stateful_topics = stateful.flat_map(|sub| &sub.repartition_sources);
         let mut task = Task::new(TaskSeed {
+            stateful_topics: stateful_topics.map(|topic| topic.name.clone()).collect(),
             id,
             tracing: self.settings.tracing.clone(),
             topology: &self.topology,

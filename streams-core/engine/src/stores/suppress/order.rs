@@ -25,6 +25,8 @@ pub(super) struct Entry {
     pub(super) stored: Option<u64>,
     /// Whether the changelog has a row for the key.
     pub(super) is_logged: bool,
+    /// Whether the key may have a last released value. If not, an update need not read its row.
+    pub(super) may_have_prior: bool,
 }
 
 #[derive(Default)]
@@ -47,6 +49,10 @@ impl Listed {
 
     pub(super) fn first_time_ms(&self) -> Option<i64> {
         self.by_time.first().map(|(time_ms, _)| *time_ms)
+    }
+
+    pub(super) fn first_key(&self) -> Option<&Key> {
+        self.by_time.first().map(|(_, key)| key)
     }
 
     pub(super) fn take_first(&mut self) -> Option<(Key, Entry)> {
@@ -90,6 +96,7 @@ impl Entry {
             size,
             stored: Some(hash),
             is_logged: true,
+            may_have_prior: true,
         }
     }
 }

@@ -1,22 +1,26 @@
 //! What an ordered task commits for the tasks downstream: its progress, and the state of each input.
 
-use super::Order;
+use streams_core_record::__private::set_task_progress;
+
+use super::{Input, Order, TimelineState};
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, Pending, TaskProgress, Written};
 use crate::processor::TaskContext;
 use crate::task::queue::PartitionQueue;
 use crate::task::{CommittedOffset, TaskInput};
+use crate::topology::Timeline;
 
 /// The parts of a commit that other tasks wait for.
 #[derive(Clone, Debug)]
 pub(in crate::task) struct Reported {
-    progress: TaskProgress,
+    /// One for each timeline.
+    progress: Vec<TaskProgress>,
     /// One for each queue.
     pending: Vec<Option<Pending>>,
 }
 
 impl Reported {
-    pub(super) fn restore(progress: TaskProgress, inputs: &[TaskInput]) -> Self {
+    pub(super) fn restore(progress: Vec<TaskProgress>, inputs: &[TaskInput]) -> Self {
         let pending = |input: &TaskInput| input.metadata()?.pending(input.committed.as_ref()?.0);
         Reported {
             progress,
@@ -26,11 +30,38 @@ impl Reported {
 }
 
 impl Order {
-    pub(super) fn progress(&self, cx: &TaskContext, queues: &[PartitionQueue]) -> TaskProgress {
-        let time_ms = cx.source.time_ms;
-        let next = || self.ranked(queues).map(|(_, _, queue)| queue.source_time_ms());
+    /// Adds the progress of a queue's timeline to the metadata of its offset, and the task's if that is another.
+    pub(in crate::task) fn add_progress(
+        &self,
+        cx: &TaskContext,
+        queues: &[PartitionQueue],
+        queue: &PartitionQueue,
+        metadata: &mut CommitMetadata,
+    ) {
+        let Some(input) = self.input_of(queues, queue) else {
+            return;
+        };
+        for state in &self.timelines {
+            if state.id == input.timeline {
+                metadata.set_progress(self.progress(state, cx, queues));
+            } else if state.id == Timeline::Task {
+                set_task_progress(metadata, self.progress(state, cx, queues));
+            }
+        }
+    }
+
+    fn input_of(&self, queues: &[PartitionQueue], queue: &PartitionQueue) -> Option<&Input> {
+        self.inputs.get(queues.iter().position(|other| other.id == queue.id)?)
+    }
+
+    fn progress(&self, state: &TimelineState, cx: &TaskContext, queues: &[PartitionQueue]) -> TaskProgress {
+        let time_ms = cx.source.time_of(state.id);
+        let next = || {
+            self.inputs_of(state.id, queues)
+                .map(|(_, queue)| queue.source_time_ms())
+        };
         let is_rejecting = self.is_rejecting();
-        let watermarks = self.ranked(queues).map(|(at, _, queue)| {
+        let watermarks = self.inputs_of(state.id, queues).map(|(at, queue)| {
             let polled = self.polled(at, queue).filter(|_| is_rejecting);
             polled
                 .map_or(i64::MIN, |(watermark_ms, _)| watermark_ms)
@@ -39,9 +70,9 @@ impl Order {
         TaskProgress {
             time_ms,
             rank: self.rank,
-            watermark_ms: watermarks.fold(self.timer_ms, i64::min).max(time_ms),
-            timer_ms: self.timer_ms,
-            highest_ms: next().fold(self.highest_ms.max(time_ms), i64::max),
+            watermark_ms: watermarks.fold(state.timer_ms, i64::min).max(time_ms),
+            timer_ms: state.timer_ms,
+            highest_ms: next().fold(state.highest_ms.max(time_ms), i64::max),
             out_of_order: self.out_of_order,
         }
     }
@@ -61,7 +92,11 @@ impl Order {
 
     pub(in crate::task) fn report(&self, cx: &TaskContext, queues: &[PartitionQueue]) -> Reported {
         Reported {
-            progress: self.progress(cx, queues),
+            progress: self
+                .timelines
+                .iter()
+                .map(|state| self.progress(state, cx, queues))
+                .collect(),
             pending: queues.iter().map(|queue| self.pending(queues, queue)).collect(),
         }
     }
@@ -70,7 +105,8 @@ impl Order {
     pub(super) fn is_reported(&self, cx: &TaskContext, queues: &[PartitionQueue]) -> bool {
         self.committed.as_ref().is_some_and(|committed| {
             let pending = queues.iter().map(|queue| self.pending(queues, queue));
-            committed.progress == self.progress(cx, queues) && pending.eq(committed.pending.iter().copied())
+            let progress = self.timelines.iter().map(|state| self.progress(state, cx, queues));
+            progress.eq(committed.progress.iter().copied()) && pending.eq(committed.pending.iter().copied())
         })
     }
 
@@ -95,9 +131,13 @@ impl Order {
                 input.committed = Some((new.offset, new.metadata.clone()));
             }
         }
-        self.highest_ms = report
-            .as_ref()
-            .map_or(self.highest_ms, |report| report.progress.highest_ms);
+        for (state, progress) in self
+            .timelines
+            .iter_mut()
+            .zip(report.iter().flat_map(|report| &report.progress))
+        {
+            state.highest_ms = progress.highest_ms;
+        }
         self.committed = report;
     }
 
@@ -133,8 +173,7 @@ impl Order {
         if let Some(pending) = self.pending(queues, queue) {
             metadata.set_pending(pending, queue.position());
         }
-        let input = self.inputs.iter().zip(queues).find(|(_, other)| other.id == queue.id);
-        if let Some((_, written)) = input.and_then(|(input, _)| input.written) {
+        if let Some((_, written)) = self.input_of(queues, queue).and_then(|input| input.written) {
             metadata.set_written(written);
         }
     }

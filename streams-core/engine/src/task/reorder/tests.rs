@@ -53,6 +53,7 @@ fn fence(end: i64, watermark_ms: i64) -> OrderFence {
         watermark_ms: i64::MIN,
         highest_ms: 0,
         ends: Rc::new([end]),
+        outside: None,
     };
     OrderFence { end, writers, polled }
 }

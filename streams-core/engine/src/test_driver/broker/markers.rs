@@ -26,6 +26,14 @@ pub struct Marker {
     pub(super) offsets: PendingOffsets,
 }
 
+impl Marker {
+    /// Returns whether it decides an offset of one of these partitions.
+    #[must_use]
+    pub fn has_offset_of(&self, partitions: &[TopicPartition]) -> bool {
+        self.at.is_none() && partitions.iter().any(|at| self.offsets.contains_key(at))
+    }
+}
+
 /// The markers that were not written as decided, and the other faults that the checks meet.
 #[derive(Debug, Default)]
 pub(super) struct Faults {

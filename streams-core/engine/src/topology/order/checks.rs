@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use streams_core_record::__private::set_task_progress;
+
 use super::{OrderPlan, read_topics, written_topic};
 use crate::TaskId;
 use crate::codec::pack::Address;
@@ -46,17 +48,22 @@ impl Topology {
 pub(super) fn check_metadata_size(
     sub: &SubtopologyPlan,
     order: ProcessingOrder,
-    packs: bool,
+    plan: &OrderPlan,
 ) -> Result<(), TopologyError> {
     let mut metadata = CommitMetadata::default();
-    metadata.set_progress(TaskProgress {
+    let progress = TaskProgress {
         time_ms: 0,
         rank: 0,
         watermark_ms: 0,
         timer_ms: 0,
         highest_ms: 0,
         out_of_order: 0,
-    });
+    };
+    metadata.set_progress(progress);
+    if !plan.timelines.own().is_empty() {
+        set_task_progress(&mut metadata, progress);
+    }
+    let packs = !plan.packed_topics.is_empty();
     let (time_ms, writer, last) = (0, TaskId::new(0, 0), Address::of(if packs { i64::MAX } else { 0 }));
     let key = (SourceTime { time_ms, writer }, last);
     metadata.set_processed(Processed { last, key }, 0);

@@ -6,6 +6,7 @@
 
 mod hazards;
 mod reader;
+pub(crate) mod trace;
 mod writer;
 
 use ::serde::Serialize;
@@ -54,6 +55,8 @@ pub(super) fn write_observed<T: Serialize>(
     write: impl Fn(&Observed<'_, T>, &mut Vec<u8>) -> Result<(), SerdeError>,
     read: impl FnOnce(&[u8]) -> Result<T, SerdeError>,
 ) -> Result<(), SerdeError> {
+    // Even without collections, the trace must show that the value was observed.
+    trace::note(true);
     let start = out.len();
     let observer = new_observer();
     let encoding = observer.encoding;

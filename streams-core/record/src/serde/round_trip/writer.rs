@@ -11,7 +11,7 @@ use ::serde::ser::{
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::hazards::{Hazard, Observer, Position, Step};
-use super::{Encoding, MAX_WRITE_DEPTH};
+use super::{Encoding, MAX_WRITE_DEPTH, trace};
 use crate::serde::json_value::non_finite_name;
 
 /// From this depth on a value is read back; the JSON parser accepts 127 levels.
@@ -211,6 +211,23 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
         })
     }
 
+    fn collect_seq<I: IntoIterator<Item: Serialize>>(self, elements: I) -> Result<S::Ok, S::Error> {
+        let mut elements = elements.into_iter();
+        let mut sequence = self.serialize_seq(trace::note_collection(&elements))?;
+        elements.try_for_each(|element| SerializeSeq::serialize_element(&mut sequence, &element))?;
+        SerializeSeq::end(sequence)
+    }
+
+    fn collect_map<K: Serialize, V: Serialize, I: IntoIterator<Item = (K, V)>>(
+        self,
+        all: I,
+    ) -> Result<S::Ok, S::Error> {
+        let mut entries = all.into_iter();
+        let mut map = self.serialize_map(trace::note_collection(&entries))?;
+        entries.try_for_each(|(key, value)| map.serialize_entry(&key, &value))?;
+        map.end()
+    }
+
     #[inline]
     fn serialize_char(self, value: char) -> Result<S::Ok, S::Error> {
         self.inner.serialize_char(value)
@@ -358,13 +375,12 @@ impl<M: SerializeMap> SerializeMap for Map<'_, M> {
 
     #[inline]
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), M::Error> {
-        let name = self
-            .field_name
-            .as_mut()
-            .map(RefCell::get_mut)
-            .filter(|name| !name.is_empty());
-        if name.is_some_and(|name| !self.seen.insert(FxBuildHasher.hash_one(name))) {
-            self.at.report(Hazard::DuplicateKey);
+        if let Some(name) = self.field_name.as_mut().map(RefCell::get_mut) {
+            let hash = FxBuildHasher.hash_one(&name);
+            trace::note(hash);
+            if !name.is_empty() && !self.seen.insert(hash) {
+                self.at.report(Hazard::DuplicateKey);
+            }
         }
         let step = self
             .field_name

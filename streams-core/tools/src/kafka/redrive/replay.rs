@@ -2,7 +2,9 @@
 
 use streams_core_record::__private::RestoreMarks;
 
+use crate::TopicPartition;
 use crate::config::StreamsConfig;
+use crate::inspect::ResetPlan;
 use crate::kafka::group::offsets_so_far;
 use crate::kafka::mirrored::metadata_of;
 use crate::kafka::upgrade::{Clients, UpgradeError};
@@ -21,6 +23,16 @@ pub fn redriven_in(config: &StreamsConfig, ranges: &Ranges) -> Option<String> {
             None
         }
     }
+}
+
+/// Like [`redriven_in`], for the input that is processed again after a reset.
+#[must_use]
+pub fn redriven_after_reset(config: &StreamsConfig, plan: &ResetPlan) -> Option<String> {
+    let mut ranges = Ranges::new();
+    for moved in &plan.offsets {
+        ranges.insert(TopicPartition::new(&*moved.topic, moved.partition), moved.to..i64::MAX);
+    }
+    redriven_in(config, &ranges)
 }
 
 fn find(config: &StreamsConfig, topic: &str, ranges: &Ranges) -> Result<Originals, UpgradeError> {

@@ -6,6 +6,8 @@
 
 use std::time::Duration;
 
+use streams_core_record::__private::task_progress;
+
 use super::history::History;
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
@@ -67,7 +69,7 @@ impl<'a> DrainWatch<'a> {
 /// Returns the first source time that no task has committed. If all tasks hold back the records from that time on, their
 /// watermarks release every record that they have written.
 pub(super) fn hold_ms(offsets: &[GroupOffset]) -> i64 {
-    let time_ms = |offset: &GroupOffset| Some(CommitMetadata::decode(&offset.metadata).ok()?.progress()?.time_ms);
+    let time_ms = |offset: &GroupOffset| Some(task_progress(&CommitMetadata::decode(&offset.metadata).ok()?)?.time_ms);
     offsets.iter().filter_map(time_ms).max().unwrap_or(-1).saturating_add(1)
 }
 

@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use streams_core_engine::__private::{Reach, matches_pattern};
 
+use super::write::metadata_of;
 use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::runtime::Ranges;
 use crate::savepoint::anchor::{Digest, Miss, Search, Target};
 use crate::savepoint::cluster::{ClusterTopic, Edge, SaveCluster, list_one, offset_in, partitions_of};
@@ -199,9 +199,7 @@ impl RestorePlan<'_> {
                 is_compacted: saved.is_compacted || found.is_compacted(),
                 has_append_time: saved.has_append_time,
                 saved_ms: self.index.time_ms,
-                partition_time_ms: CommitMetadata::decode(&position.metadata)
-                    .unwrap_or_default()
-                    .partition_time_ms,
+                partition_time_ms: metadata_of(&position.metadata).partition_time_ms,
                 expired_ms: retention_ms.map_or(i64::MIN, |retention_ms| cluster.now_ms() - retention_ms),
             };
             for anchor in position.anchor.iter().chain(&position.end) {

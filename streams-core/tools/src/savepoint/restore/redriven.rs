@@ -6,9 +6,9 @@ use std::ops::Range;
 use streams_core_engine::__private::Reach;
 use streams_core_record::__private::RestoreMarks;
 
+use super::write::metadata_of;
 use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::redrive_notes::{ALL_OFFSETS, Note, Originals};
 use crate::runtime::Ranges;
 use crate::savepoint::Result;
@@ -78,7 +78,7 @@ impl RestorePlan<'_> {
         let Some(position) = topic.position(note.at.partition) else {
             return Some(0);
         };
-        let marks = RestoreMarks::of(&CommitMetadata::decode(&position.metadata).unwrap_or_default());
+        let marks = RestoreMarks::of(&metadata_of(&position.metadata));
         match note.generation.cmp(&marks.map_or(0, |marks| marks.generation)) {
             Ordering::Less => None,
             Ordering::Equal if self.options.inputs.get(&topic.name) == Some(&InputStart::Beginning) => None,

@@ -65,7 +65,7 @@ pub(super) struct Written {
     ends: Offsets,
 }
 
-fn metadata_of(text: &str) -> CommitMetadata {
+pub(super) fn metadata_of(text: &str) -> CommitMetadata {
     CommitMetadata::decode(text).unwrap_or_default()
 }
 

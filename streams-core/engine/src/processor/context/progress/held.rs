@@ -1,0 +1,193 @@
+//! The earliest event time that an operator still holds back. The wall clock must not close a window downstream past it.
+//!
+//! The time is committed with the offsets, in the entry `held<clock key>`, where other tasks' progress polls read it. The value is
+//! `i64::MAX` minus the time, because entries are merged by their maximum. So 0 means that nothing is held.
+
+use std::collections::BTreeMap;
+use std::ops::Bound;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_state::Direction;
+
+use crate::codec::CommitMetadata;
+use crate::error::{Error, ProcessResult};
+use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
+
+const PREFIX: &str = "held";
+/// A task commits its entries this long after its start, even without input. They may be missing, or stem from another task.
+const FIRST_REPORT_MS: i64 = 100;
+
+/// An operator that buffers records.
+#[derive(Clone, Debug)]
+pub struct Holder {
+    /// The key of its clock, which is `~` and the name of its store.
+    pub clock: Arc<str>,
+    /// How far a result can be behind the time at which it is due.
+    pub delay_ms: i64,
+    /// The distance between the times at which results can be due.
+    pub step_ms: i64,
+    /// Where it keeps the records.
+    pub buffer: Buffer,
+}
+
+/// The kind of a [`Holder`]'s store. The timers of joins know only a lower bound for their records.
+#[derive(Clone, Copy, Debug)]
+pub enum Buffer {
+    /// Windows or suppressed updates.
+    Rows,
+    /// The records in the grace period of a table join.
+    JoinGrace,
+    /// The unmatched records of a stream join.
+    Unmatched,
+}
+
+/// The held times of other tasks, by clock key.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct HeldTimes(BTreeMap<String, i64>);
+
+impl HeldTimes {
+    /// Reads the earliest times from the metadata of committed offsets.
+    pub(crate) fn of<'m>(metadata: impl Iterator<Item = &'m String>) -> Self {
+        let mut times = HeldTimes::default();
+        for text in metadata {
+            for (key, value) in CommitMetadata::decode(text).unwrap_or_default().entries {
+                if let Some(clock) = key.strip_prefix(PREFIX) {
+                    times.lower(clock, mirrored(value));
+                }
+            }
+        }
+        times
+    }
+
+    /// Keeps the earlier time of each operator.
+    pub(crate) fn include(&mut self, other: &HeldTimes) {
+        for (clock, time_ms) in &other.0 {
+            self.lower(clock, *time_ms);
+        }
+    }
+
+    fn lower(&mut self, clock: &str, time_ms: i64) {
+        let known = self.0.entry(clock.to_owned()).or_insert(time_ms);
+        *known = time_ms.min(*known);
+    }
+}
+
+/// Converts a time to the value of its entry, or back.
+fn mirrored(number: i64) -> i64 {
+    i64::MAX - number.max(0)
+}
+
+/// What a task knows about its own and other tasks' holders.
+#[derive(Default)]
+pub(crate) struct Holders {
+    timers: Vec<(OperatorTime, Rc<dyn EventTimer>)>,
+    own: Vec<Rc<OwnHolder>>,
+    /// As of the drained time. `None` if no operator waits for other tasks.
+    pub(crate) others: Option<HeldTimes>,
+}
+
+impl super::InputProgress {
+    pub(crate) fn add_timer(&mut self, clock: OperatorTime, timer: Option<&Rc<dyn EventTimer>>) {
+        self.holders.timers.extend(timer.map(|timer| (clock, Rc::clone(timer))));
+    }
+}
+
+struct OwnHolder {
+    holder: Holder,
+    clock: OperatorTime,
+    entry: OperatorTime,
+    timer: Rc<dyn EventTimer>,
+}
+
+impl OwnHolder {
+    /// Returns the earliest timestamp that the operator can emit, or `i64::MAX` if it is empty.
+    fn held_from_ms(&self, cx: &mut TaskContext) -> ProcessResult<i64> {
+        let Holder { delay_ms, step_ms, .. } = self.holder;
+        let Some(due_ms) = self.timer.due_ms(cx)?.filter(|due_ms| *due_ms < i64::MAX) else {
+            return Ok(i64::MAX);
+        };
+        let from_ms = due_ms.saturating_sub(delay_ms);
+        let first_ms = match self.holder.buffer {
+            Buffer::Rows => Some(from_ms),
+            Buffer::JoinGrace => self.first_stored_ms(cx, &[0], from_ms)?,
+            Buffer::Unmatched => self.first_stored_ms(cx, &[], from_ms)?,
+        };
+        let Some(first_ms) = first_ms else { return Ok(i64::MAX) };
+        // Earlier windows that are empty but open can still receive records.
+        let open_ms = cx.observed(self.clock).saturating_sub(delay_ms).saturating_add(1);
+        let steps = first_ms.saturating_sub(open_ms).max(0) / step_ms.max(1);
+        Ok(first_ms - steps * step_ms.max(1))
+    }
+
+    /// Returns the first time from `from_ms` on in a store whose keys start with `prefix` and a time.
+    fn first_stored_ms(&self, cx: &mut TaskContext, prefix: &[u8], from_ms: i64) -> ProcessResult<Option<i64>> {
+        let (task, store) = (cx.task(), self.holder.clock.trim_start_matches('~'));
+        let Some(id) = cx.state.store_id(store) else {
+            return Err(Error::bug(format!("store {store} is not in the task's state")));
+        };
+        let from = [prefix, &from_ms.max(0).to_be_bytes()].concat();
+        let rows = cx
+            .state
+            .range(id, Bound::Included(&from), Bound::Unbounded, Direction::Forward);
+        let mut rows = rows.map_err(|source| Error::state(task, source))?;
+        let first = rows.next_row().map_err(|source| Error::state(task, source))?;
+        let time = first.and_then(|(key, _)| key.strip_prefix(prefix)?.first_chunk().copied());
+        Ok(time.map(i64::from_be_bytes))
+    }
+}
+
+/// Makes the task track and commit what an operator holds. Call it after the operator's node has been built.
+pub fn report_held(builder: &mut NodeBuilder<'_>, holder: Holder) {
+    let cx = builder.context();
+    let clock = cx.operator_time(&holder.clock);
+    let entry = cx.operator_time(&format!("{PREFIX}{}", holder.clock));
+    let Holders { timers, own, .. } = &mut cx.progress.holders;
+    // The two sides of a join share one clock.
+    if own.iter().any(|known| known.clock == clock) {
+        return;
+    }
+    let Some((_, timer)) = timers.iter().find(|(of, _)| *of == clock) else {
+        return;
+    };
+    let timer = Rc::clone(timer);
+    own.push(Rc::new(OwnHolder {
+        holder,
+        clock,
+        entry,
+        timer,
+    }));
+    builder.on_init(|cx| {
+        cx.schedule(PunctuationType::WallClockTime, FIRST_REPORT_MS, |cx, id, _| {
+            cx.cancel(id);
+            Ok(())
+        });
+        Ok(())
+    });
+}
+
+/// Makes progress polls read what the tasks upstream hold.
+pub fn await_other_tasks(cx: &mut TaskContext) {
+    cx.progress.holders.others.get_or_insert_default();
+}
+
+/// Returns the earliest timestamp that the operator with this clock key held back, in this task or upstream, when the input was
+/// [drained](TaskContext::input_drained_at_ms). Returns `i64::MAX` if it was empty.
+pub fn held_from_ms(cx: &TaskContext, clock: &str) -> i64 {
+    let Holders { own, others, .. } = &cx.progress.holders;
+    let own = own.iter().find(|own| *own.holder.clock == *clock);
+    let own_ms = own.map_or(i64::MAX, |own| mirrored(cx.observed(own.entry)));
+    let others_ms = others.as_ref().and_then(|others| others.0.get(clock));
+    others_ms.map_or(own_ms, |others_ms| own_ms.min(*others_ms))
+}
+
+impl TaskContext {
+    /// Updates the entries of the task's holders. No cache may have updates to forward.
+    pub(crate) fn note_held_times(&mut self) -> ProcessResult {
+        for own in self.progress.holders.own.clone() {
+            let time_ms = own.held_from_ms(self)?;
+            self.set_clock(own.entry, mirrored(time_ms));
+        }
+        Ok(())
+    }
+}

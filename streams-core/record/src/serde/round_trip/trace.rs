@@ -1,0 +1,36 @@
+//! Records which collections a value had when it was serialized, for the check of keys. The record is kept per thread, so
+//! that it passes through serdes that wrap other serdes.
+
+use std::cell::Cell;
+use std::hash::{BuildHasher, Hash};
+
+use rustc_hash::FxBuildHasher;
+
+thread_local! {
+    static TRACE: Cell<u64> = const { Cell::new(0) };
+}
+
+/// Calls `serialize`, and returns its result with a hash of the types of the collections that had several elements, and of
+/// the names of flattened fields. The hash is 0 unless the serde is one of this workspace and built on the `serde` crate.
+#[inline]
+pub fn trace_collections<R>(serialize: impl FnOnce() -> R) -> (R, u64) {
+    TRACE.set(0);
+    (serialize(), TRACE.get())
+}
+
+/// Adds to the hash, which does not depend on the order of the calls.
+#[inline]
+pub(super) fn note(part: impl Hash) {
+    TRACE.set(TRACE.get().wrapping_add(FxBuildHasher.hash_one(part)));
+}
+
+/// Notes a collection unless it has only one possible order. Returns its length, if that is known.
+#[inline]
+pub(super) fn note_collection<I: Iterator>(elements: &I) -> Option<usize> {
+    let (least, most) = elements.size_hint();
+    if most.is_none_or(|most| most > 1) {
+        // Hashing the address is cheaper than hashing the name.
+        note(std::ptr::from_ref(std::any::type_name::<I>()));
+    }
+    most.filter(|most| *most == least)
+}

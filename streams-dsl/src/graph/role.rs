@@ -1,0 +1,159 @@
+//! What a node must know about other nodes. Only the finished graph has that knowledge, so it is passed to the node's factory
+//! when a task is built.
+
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use streams_core::__private::{Holder, report_held};
+use streams_core::processor::{AnyNode, NodeBuilder, NodeFactory};
+use streams_core::topology::TopologyError;
+
+use super::{Graph, GraphNode, Kind, NodeId, Processor, Upstream};
+
+/// What a `suppress` waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Suppression {
+    WindowClose,
+    TimeLimit,
+}
+
+/// A node's relations to other nodes.
+#[derive(Clone, Default)]
+pub(crate) struct Role {
+    /// Set for windows that close by the wall clock.
+    pub(crate) upstream: Upstream,
+    /// Set if such windows wait for this node.
+    holder: Option<Holder>,
+    /// Set if the node's store is read only by a `suppress`.
+    pub(crate) suppressed_by: Option<SuppressedBy>,
+}
+
+#[derive(Clone)]
+pub(crate) struct SuppressedBy {
+    pub(crate) node: Arc<str>,
+    pub(crate) suppression: Suppression,
+    /// Whether no `filter` or `map_values` is in between.
+    pub(crate) is_direct: bool,
+}
+
+impl Role {
+    /// Returns the role of the node that is being built.
+    pub(crate) fn of(builder: &mut NodeBuilder<'_>) -> Role {
+        let name = builder.name();
+        builder
+            .shared::<OnceCell<Role>>(&name)
+            .get()
+            .cloned()
+            .unwrap_or_default()
+    }
+}
+
+struct WithRole {
+    role: Role,
+    factory: Arc<dyn NodeFactory>,
+}
+
+impl NodeFactory for WithRole {
+    fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
+        let name = builder.name();
+        builder
+            .shared::<OnceCell<Role>>(&name)
+            .get_or_init(|| self.role.clone());
+        let node = self.factory.build(builder)?;
+        if let Some(holder) = &self.role.holder {
+            report_held(builder, holder.clone());
+        }
+        Ok(node)
+    }
+
+    fn makes_table(&self) -> bool {
+        self.factory.makes_table()
+    }
+}
+
+impl GraphNode {
+    pub(super) fn processor(&self) -> Option<&Processor> {
+        match &self.kind {
+            Kind::Processor(processor) => Some(processor),
+            _ => None,
+        }
+    }
+
+    /// Returns whether it receives the late or bad records of its parent, and not the results.
+    pub(super) fn takes_dropped_records(&self) -> bool {
+        self.flags.delay_ms == Some(i64::MAX)
+            && !self.flags.is_processor
+            && self.processor().is_some_and(|processor| processor.clocks.is_empty())
+    }
+}
+
+impl Graph {
+    /// Declares that a node computes each row of a table from the same row of its parent, and nothing else.
+    pub(crate) fn declare_row_function(&mut self, id: NodeId) {
+        if let Some(node) = self.node_mut(id) {
+            node.flags.is_row_function = true;
+        }
+    }
+
+    pub(super) fn assign_roles(&mut self) {
+        let mut roles: BTreeMap<NodeId, Role> = BTreeMap::new();
+        for (at, node) in self.nodes.iter().enumerate() {
+            let id = NodeId(at);
+            if node.flags.wall_lag_ms.is_some() {
+                let upstream = self.upstream_of(id);
+                for (holding, holder) in &upstream.holders {
+                    roles.entry(*holding).or_default().holder = Some(holder.clone());
+                }
+                roles.entry(id).or_default().upstream = upstream;
+            }
+            if let Some(suppressed_by) = self.suppressed_by(id) {
+                roles.entry(id).or_default().suppressed_by = Some(suppressed_by);
+            }
+        }
+        for (id, role) in roles {
+            if let Some(Kind::Processor(processor)) = self.node_mut(id).map(|node| &mut node.kind) {
+                let factory = Arc::clone(&processor.factory);
+                processor.factory = Arc::new(WithRole { role, factory });
+            }
+        }
+    }
+
+    /// Returns the `suppress` that is the only one to see the updates and the rows of a node's store.
+    fn suppressed_by(&self, id: NodeId) -> Option<SuppressedBy> {
+        let store = &self.node(id)?.processor()?.store.as_ref()?.spec.name;
+        let mut uses = self
+            .nodes
+            .iter()
+            .filter_map(GraphNode::processor)
+            .flat_map(|other| &other.uses);
+        if uses.any(|used| **used == **store) {
+            return None;
+        }
+        let mut parent = id;
+        loop {
+            let child = self.only_reader(parent)?;
+            let node = self.node(child)?;
+            if let Some(suppression) = node.flags.suppression {
+                // A filter decides which update starts a time limit.
+                let is_direct = parent == id;
+                return (is_direct || suppression == Suppression::WindowClose).then(|| SuppressedBy {
+                    node: Arc::clone(&node.name),
+                    suppression,
+                    is_direct,
+                });
+            }
+            if !node.flags.is_row_function || self.is_materialized(child) {
+                return None;
+            }
+            parent = child;
+        }
+    }
+
+    /// Returns the child that receives a node's results, if there is exactly one.
+    fn only_reader(&self, id: NodeId) -> Option<NodeId> {
+        let is_reader = |child: &NodeId| !self.node(*child).is_some_and(GraphNode::takes_dropped_records);
+        let mut readers = self.children(id).filter(is_reader);
+        readers.next().filter(|_| readers.next().is_none())
+    }
+}

@@ -1,0 +1,239 @@
+//! `collect`: passes all values of a closed window to a closure. It is a count that emits on close, a second store with one row
+//! per value, and a node that reads those rows for each final count.
+
+mod rows;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, catch_user};
+use streams_core::serde::{DefaultSerde, SharedSerde};
+use streams_core::topology::StoreDefinition;
+use streams_core::{Change, ProcessResult, Record, Windowed};
+
+use self::rows::{Arrangement, RowKey, ValueRows, ValueStore, Values};
+use super::count::{COUNT, one_more};
+use super::pair::PairSerde;
+use super::window_node::missed_windows;
+use super::{EmitStrategy, KGroupedStream, SessionWindowedKStream, TimeWindowedKStream};
+use crate::config::Materialized;
+use crate::graph::{Kind, LateOutlet, Processor};
+use crate::kstream::KStream;
+use crate::ktable::KTable;
+use crate::names::Step;
+use crate::serdes::Chosen;
+
+/// The values of a closed window, ordered by event time and then by arrival. They are read from the store one by one.
+///
+/// If a value cannot be read, the iteration ends, the closure's result is discarded and the stream thread fails.
+pub struct WindowValues<'a, V> {
+    rows: Values<V>,
+    outcome: &'a mut ProcessResult,
+}
+
+impl<V> Iterator for WindowValues<'_, V> {
+    type Item = V;
+
+    fn next(&mut self) -> Option<V> {
+        if self.outcome.is_ok() {
+            match self.rows.next()? {
+                Ok(value) => return Some(value),
+                Err(error) => *self.outcome = Err(error),
+            }
+        }
+        None
+    }
+}
+
+impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
+    /// Keeps the values of each key and window, and passes them to `finish` when the window closes. Returns a stream with one
+    /// result per window, which has the highest event time of its values. The emit strategy does not apply.
+    ///
+    /// Each value is one row in the store `<name>-values`, so a record costs the same however many values its window has. The
+    /// store `<name>` has their number. Late records, and those with a null key or value, are dropped and counted.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let hours = b.stream::<String, i64>("latencies").group_by_key().windowed_by(TimeWindows::of(HOUR));
+    ///     let medians = hours.collect(
+    ///         |_hour, values| {
+    ///             let mut sorted: Vec<i64> = values.collect();
+    ///             sorted.sort_unstable();
+    ///             sorted[sorted.len() / 2]
+    ///         },
+    ///         "latencies-by-hour",
+    ///     );
+    ///     medians.to("medians")
+    /// })
+    /// .pipe("latencies", [("a", 90, at(0)), ("a", 10, at(1)), ("a", 20, at(1)), ("a", 5, at(3_600_000))])
+    /// .gives("medians", [(window("a", 0), 20, at(1))]);
+    /// ```
+    ///
+    /// Not in Java.
+    pub fn collect<R: 'static>(
+        &self,
+        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, V>>,
+    ) -> KStream<Windowed<K>, R> {
+        let (values, counts) = Collection::new(&self.grouped, materialized.into(), Arrangement::of(self.windows));
+        let finals = self.clone().emit_strategy(EmitStrategy::OnWindowClose);
+        let counts = finals.aggregate_items(COUNT, counts, Some(Arc::new(values.store.clone())), one_more::<K, V>);
+        values.read_after(&self.grouped, &counts, finish)
+    }
+
+    /// Returns the records that [`collect`](Self::collect) drops as late, like [`late`](Self::late). `collected` must be its
+    /// direct result.
+    #[must_use]
+    pub fn late_of<R>(&self, collected: &KStream<Windowed<K>, R>) -> KStream<Windowed<K>, V> {
+        late_of(&self.grouped, collected)
+    }
+}
+
+impl<K: Clone + 'static, V: Clone + 'static> SessionWindowedKStream<K, V> {
+    /// Passes the values of each session to `finish` when it closes; see [`TimeWindowedKStream::collect`].
+    ///
+    /// Merging sessions moves no value. The commit that closes a session deletes its values, with one tombstone each.
+    pub fn collect<R: 'static>(
+        &self,
+        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, V>>,
+    ) -> KStream<Windowed<K>, R> {
+        let (values, counts) = Collection::new(&self.grouped, materialized.into(), Arrangement::Sessions);
+        let finals = self.clone().emit_strategy(EmitStrategy::OnWindowClose);
+        let counts = finals.count_items(counts, Some(Arc::new(values.store.clone())));
+        values.read_after(&self.grouped, &counts, finish)
+    }
+
+    /// Returns the records that [`collect`](Self::collect) drops as late, like [`late`](Self::late). `collected` must be its
+    /// direct result.
+    #[must_use]
+    pub fn late_of<R>(&self, collected: &KStream<Windowed<K>, R>) -> KStream<Windowed<K>, V> {
+        late_of(&self.grouped, collected)
+    }
+}
+
+fn late_of<K: 'static, V: 'static, R>(
+    grouped: &KGroupedStream<K, V>,
+    collected: &KStream<Windowed<K>, R>,
+) -> KStream<Windowed<K>, V> {
+    let serdes = (collected.key.clone(), Some(Arc::clone(&grouped.value)));
+    let problem =
+        "`late_of` requires the direct result of `collect` on this windowed stream, not a stream derived from it";
+    grouped
+        .stream
+        .late_for((&collected.builder, collected.node), serdes, problem)
+}
+
+/// The store of the values, before it is added to the graph.
+struct Collection {
+    store: ValueStore,
+    definition: StoreDefinition,
+}
+
+impl Collection {
+    /// Also returns the settings for the store of the counts.
+    fn new<K: 'static, V: 'static>(
+        grouped: &KGroupedStream<K, V>,
+        materialized: Materialized<K, V>,
+        arrangement: Arrangement,
+    ) -> (Self, Materialized<K, i64>) {
+        let name = materialized.name.as_ref().map(|name| format!("{name}-values"));
+        let builder = &grouped.stream.builder;
+        let name = builder.with(|graph| graph.names.store(Step::Aggregate.prefix(), name.as_deref()));
+        let position: SharedSerde<(i64, i64)> = Arc::new(PairSerde(i64::shared(), i64::shared()));
+        let pair = PairSerde(grouped.store_key(&materialized), position);
+        let placement = pair.placement();
+        let key: SharedSerde<RowKey<K>> = Arc::new(pair);
+        let value = materialized.value.resolve(Some(&grouped.value));
+        let rows = materialized.companion(&name, key, value, arrangement.shape());
+        let collection = Collection {
+            store: ValueStore {
+                name: name.into(),
+                arrangement,
+            },
+            definition: rows.placed(placement).definition(),
+        };
+        let counts = Materialized {
+            name: materialized.name,
+            key: materialized.key,
+            value: Chosen::Given(i64::shared()),
+            explicit: materialized.explicit,
+            store: materialized.store,
+            retention: materialized.retention,
+            history: materialized.history,
+        };
+        (collection, counts)
+    }
+
+    /// Adds the store, and the node that calls `finish` for each final count.
+    fn read_after<K: Clone + 'static, V: 'static, R: 'static>(
+        self,
+        grouped: &KGroupedStream<K, V>,
+        counts: &KTable<Windowed<K>, i64>,
+        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
+    ) -> KStream<Windowed<K>, R> {
+        let Collection { store, definition } = self;
+        let (store_name, finish) = (Arc::clone(&store.name), Arc::new(finish));
+        let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
+            let node = Collect {
+                name: builder.name(),
+                children: builder.children::<Windowed<K>, R>()?,
+                rows: store.rows::<K, V>(builder)?,
+                finish: Arc::clone(&finish),
+            };
+            Ok(AnyNode::new::<Windowed<K>, Change<i64>>(Rc::new(node)))
+        });
+        let node = counts.builder.with(|graph| {
+            graph.stores.push(definition);
+            if let Some(Kind::Processor(count)) = graph.node_mut(counts.node).map(|node| &mut node.kind) {
+                count.uses.push(Arc::clone(&store_name));
+            }
+            let name = graph.names.node(Step::ToStream, None);
+            let node = graph.add(name, &[counts.node], Processor::using(factory, vec![store_name]));
+            graph.late_outlets.push(LateOutlet {
+                result: node,
+                input: grouped.stream.node,
+                parent: counts.node,
+                sources: counts.sources.clone(),
+                kind: missed_windows::<K, V>(),
+            });
+            node
+        });
+        KStream {
+            builder: counts.builder.clone(),
+            node,
+            key: Some(Arc::clone(&counts.key)),
+            value: None,
+            sources: counts.sources.clone(),
+            key_changed: false,
+        }
+    }
+}
+
+struct Collect<K: 'static, V, R, F> {
+    name: Arc<str>,
+    children: Children<Windowed<K>, R>,
+    rows: ValueRows<K, V>,
+    finish: Arc<F>,
+}
+
+impl<K: Clone + 'static, V: 'static, R, F> Downstream<Windowed<K>, Change<i64>> for Collect<K, V, R, F>
+where
+    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> R,
+{
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
+        let mut outcome = Ok(());
+        let values = WindowValues {
+            rows: self.rows.read(cx, &record.key.key, record.key.window)?,
+            outcome: &mut outcome,
+        };
+        let result = catch_user(|| (self.finish)(record.key, values));
+        outcome?;
+        self.rows.discard(cx, record.key)?;
+        match cx.try_user(&self.name, || result)? {
+            Some(result) => self.children.forward(cx, record.with_value(&result)),
+            None => Ok(()),
+        }
+    }
+}

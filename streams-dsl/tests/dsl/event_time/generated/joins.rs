@@ -1,0 +1,150 @@
+//! The results that a join owes for its input.
+
+use super::case::{Order, Unit};
+use super::clock::Clock;
+use super::operator::{Join, JoinKind, Lookup, TICK_MS, Wall};
+use super::trace::{Entry, Role};
+use super::{Item, Verdict, between, items, sides, without};
+
+pub(super) fn check_join(clock: &Clock<'_>, join: Join) -> Verdict {
+    for report in clock.entries(Role::Late) {
+        clock.check_late(report, join.close_ms(report.time_ms))?;
+    }
+    let results = items(clock.entries(Role::Result));
+    let is_on_time = |input: &Entry| clock.reports_of(input).is_empty();
+    let (mut required, mut allowed) = (Vec::new(), Vec::new());
+    // The records that have a match, and those whose match has certainly arrived before their window closed.
+    let (mut matched, mut matched_in_time) = (Vec::new(), Vec::new());
+    for left in clock.entries(Role::Input) {
+        for right in clock.entries(Role::Right) {
+            if left.key != right.key || (left.time_ms - right.time_ms).abs() > join.size * TICK_MS {
+                continue;
+            }
+            let pair = Item {
+                key: left.key,
+                value: format!("{}|{}", left.value, right.value),
+                time_ms: left.time_ms.max(right.time_ms),
+            };
+            if results.contains(&pair) {
+                matched.extend([left.index, right.index]);
+            }
+            if is_on_time(left) && is_on_time(right) {
+                required.push(pair.clone());
+                let (first, second) = if left.index < right.index {
+                    (left, right)
+                } else {
+                    (right, left)
+                };
+                matched_in_time.push(second.index);
+                if clock.most_at(second) < join.close_ms(first.time_ms) {
+                    matched_in_time.push(first.index);
+                }
+            }
+            allowed.push(pair);
+        }
+    }
+    let mut last_steps = Vec::new();
+    for input in clock.entries(Role::Input).chain(clock.entries(Role::Right)) {
+        let value = match (input.role, join.kind) {
+            (Role::Input, JoinKind::Left | JoinKind::Outer) => format!("{}|", input.value),
+            (Role::Right, JoinKind::Outer) => format!("|{}", input.value),
+            _ => continue,
+        };
+        let unmatched = Item { value, ..input.item() };
+        if !matched.contains(&input.index) && clock.is_owed(input.key, join.close_ms(input.time_ms)) {
+            required.push(unmatched.clone());
+        }
+        if !matched_in_time.contains(&input.index) {
+            allowed.push(unmatched.clone());
+        }
+        last_steps.push((unmatched, input.step));
+    }
+    for result in clock.entries(Role::Result) {
+        if let Some((_, step)) = last_steps.iter().rfind(|(unmatched, _)| *unmatched == result.item()) {
+            clock.check_emission(result, *step, join.close_ms(result.time_ms))?;
+        }
+    }
+    between("the results", &required, &allowed, &results)
+}
+
+pub(super) fn check_lookup(clock: &Clock<'_>, lookup: Lookup) -> Verdict {
+    let mut waiting = Vec::from_iter(clock.entries(Role::Input));
+    let (reports, mut misses) = (items(clock.entries(Role::Late)), Vec::new());
+    for result in clock.entries(Role::Result) {
+        let (value, row) = sides(&result.value);
+        let item = Item {
+            value: value.to_owned(),
+            ..result.item()
+        };
+        let Some(at) = waiting.iter().position(|input| input.item() == item) else {
+            return Err(format!("{result} has no input"));
+        };
+        let input = waiting.remove(at);
+        if let Some(grace) = lookup.grace {
+            clock.check_emission(result, input.step, input.time_ms + grace * TICK_MS)?;
+        }
+        let tables = possible_tables(clock, lookup, input, result.step);
+        let is_too_old = |table: &Vec<&Unit>| {
+            lookup
+                .history
+                .is_some_and(|history| table.iter().any(|row| input.time_ms < row.event_ms - history * TICK_MS))
+        };
+        if row.is_empty() && reports.contains(&item) && tables.iter().any(is_too_old) {
+            misses.push(item);
+        } else if !tables
+            .iter()
+            .any(|table| row_of(table, lookup, input) == row.chars().next())
+        {
+            return Err(format!("{result} has the wrong row"));
+        }
+    }
+    if let Some(report) = without(&reports, &misses).first() {
+        return Err(format!("{report:?} was reported although it is within the history"));
+    }
+    for input in waiting {
+        if lookup
+            .grace
+            .is_none_or(|grace| clock.is_owed(input.key, input.time_ms + grace * TICK_MS))
+        {
+            return Err(format!("{input} has no result"));
+        }
+    }
+    Ok(())
+}
+
+/// Returns each prefix of the table's partition that a record can have seen when it was joined in `step`.
+fn possible_tables<'c>(clock: &Clock<'c>, lookup: Lookup, input: &Entry, step: usize) -> Vec<Vec<&'c Unit>> {
+    let case = clock.case;
+    let in_partition = |unit: &&Unit| unit.input == clock.at + 1 && case.share_partition(unit.key, input.key);
+    let updates = Vec::from_iter(case.units.iter().filter(in_partition).filter(|unit| unit.step <= step));
+    // The bounds of the source time at which the record was joined.
+    let hold_ms = clock.longest_hold_ms + lookup.grace.unwrap_or(0) * TICK_MS;
+    let least_ms = case.units_in(&input.value).map(|unit| unit.source_ms).max().unwrap();
+    let mut most_ms = input.time_ms + hold_ms;
+    for unit in clock.causes_of(input) {
+        // In log-time order, the time limit of `suppress` counts from the write.
+        let wait_ms = if case.order == Order::LogTime { hold_ms } else { 0 };
+        most_ms = most_ms.max(clock.passed_ms(unit, |_| true) + wait_ms);
+    }
+    let (mut least, mut most) = (0, 0);
+    // With `windows.follow.own.inputs`, an update waits for earlier results, unless the wall clock closes a window.
+    let may_wait = case.order == Order::OwnInputs && case.operators.iter().any(|it| it.delay_ms() > 0);
+    let may_overtake = may_wait && case.operators.iter().any(|it| it.wall() != Wall::Never);
+    let is_ordered = case.order != Order::Arrival;
+    for update in &updates {
+        least += usize::from((update.step < step && !may_wait) || (is_ordered && update.source_ms <= least_ms));
+        most += usize::from(!is_ordered || may_overtake || update.source_ms <= most_ms);
+    }
+    (least..=most).map(|count| updates[..count].to_vec()).collect()
+}
+
+fn row_of(table: &[&Unit], lookup: Lookup, input: &Entry) -> Option<char> {
+    let mut rows = table.iter().filter(|row| row.key == input.key);
+    let row = match lookup.history {
+        None => rows.next_back(),
+        Some(_) => rows
+            .filter(|row| row.event_ms <= input.time_ms)
+            .max_by_key(|row| row.event_ms),
+    };
+    row.map(|row| row.letter)
+}

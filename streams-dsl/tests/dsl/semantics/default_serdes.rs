@@ -1,0 +1,165 @@
+//! The default serdes that Java lacks. Their bytes and format names are stored, and must never change.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fmt::Debug;
+
+use serde_json::{Value, json};
+use streams_core::__private::JsonForm;
+use streams_dsl::prelude::*;
+use streams_dsl::testing::{at, run};
+
+fn bytes<T: DefaultSerde>(value: &T) -> Vec<u8> {
+    let mut out = b"before".to_vec();
+    assert!(T::shared().serialize("t", value, &mut out).unwrap());
+    out.strip_prefix(b"before").unwrap().to_vec()
+}
+
+fn error<T: DefaultSerde + Debug>(bytes: &[u8]) -> String {
+    T::shared().deserialize("t", Some(bytes)).unwrap_err().to_string()
+}
+
+/// Checks a value's format name, its bytes in hex, and the JSON that tools show and accept.
+#[track_caller]
+fn pin<T: DefaultSerde + Debug + PartialEq>(value: T, format: &str, hex: &str, json: &str) {
+    let (serde, written) = (T::shared(), bytes(&value));
+    assert_eq!(
+        String::from_iter(written.iter().map(|byte| format!("{byte:02x}"))),
+        hex.replace(' ', "")
+    );
+    assert_eq!(serde.format(), format);
+    assert_eq!(serde.deserialize("t", Some(&written)).unwrap(), value);
+    assert!(serde.deserialize("t", None).is_err());
+    assert!(serde.deserialize("t", Some(&[&written[..], &[0]].concat())).is_err());
+    let form = JsonForm::of(format).unwrap();
+    assert_eq!(form.to_json(&written).unwrap(), json);
+    assert_eq!(form.to_bytes(json).unwrap(), written);
+}
+
+#[test]
+fn integers() {
+    pin(-2_i8, "int8", "fe", "-2");
+    pin(258_u16, "uint16", "0102", "258");
+    pin(258_u32, "uint32", "00000102", "258");
+    pin(u64::MAX - 1, "uint64", "fffffffffffffffe", "18446744073709551614");
+    pin(258_usize, "uint64", "0000000000000102", "258");
+    pin(
+        1_u128 << 64,
+        "uint128",
+        "0000000000000001 0000000000000000",
+        "18446744073709551616",
+    );
+    pin(-2_i128, "int128", "ffffffffffffffff fffffffffffffffe", "-2");
+    assert_eq!(bytes(&-2_isize), bytes(&-2_i64));
+}
+
+#[test]
+fn tuples() {
+    pin(
+        ("a".to_owned(), 7_i16),
+        "tuple(string+short)",
+        "00000001 61 00000002 0007",
+        r#"["a",7]"#,
+    );
+    pin(
+        (None::<String>, Some(String::new())),
+        "tuple(string+string)",
+        "ffffffff 00000000",
+        r#"[null,""]"#,
+    );
+    pin(
+        ((true,), 0.5_f32),
+        "tuple(tuple(boolean)+float)",
+        "00000005 00000001 01 00000004 3f000000",
+        "[[true],0.5]",
+    );
+    assert!(error::<(String, i64)>(br#"["a",7]"#).contains("`Json`"));
+}
+
+#[test]
+fn collections() {
+    let list = "00 00000000 00000002 0001 0002";
+    pin(vec![1_i16, 2], "sequence(short)", list, "[1,2]");
+    pin([1_i16, 2], "sequence(short)", list, "[1,2]");
+    pin(VecDeque::from([1_u16, 2]), "sequence(uint16)", list, "[1,2]");
+    pin(BTreeSet::from([2_i16, 1]), "set(short)", list, "[1,2]");
+    pin(
+        vec![Some("a".to_owned()), None],
+        "sequence(string)",
+        "01 00000002 00000001 61 ffffffff",
+        r#"["a",null]"#,
+    );
+    let map = "01 00000001 0000000a 00000001 61 00000001 07";
+    pin(
+        BTreeMap::from([("a".to_owned(), 7_i8)]),
+        "map(string+int8)",
+        map,
+        r#"{"a":7}"#,
+    );
+    pin(BTreeMap::from([(97_i8, 7_i8)]), "map(int8+int8)", map, "[[97,7]]");
+    assert!(error::<[i16; 3]>(&bytes(&[1_i16, 2])).contains("2 elements"));
+    assert!(error::<Vec<i64>>(b"[1,2]").contains("`Json`"));
+}
+
+#[test]
+fn a_vec_of_bytes_is_not_a_list() {
+    assert_eq!(bytes(&vec![1_u8, 2]), [1, 2]);
+    assert_eq!(Vec::<u8>::shared().format(), "bytes");
+}
+
+#[test]
+fn equal_json_values_have_equal_bytes() {
+    let value = json!({"b": [{"d": -0.0, "c": null}], "a": 0});
+    assert_eq!(bytes(&value), br#"{"a":0,"b":[{"c":null,"d":0.0}]}"#);
+    pin((json!(-0.0),), "tuple(json)", "00000003 302e30", "[0.0]");
+    let deep = (0..130).fold(Value::Null, |inner, _| Value::Array(vec![inner]));
+    assert!(Value::shared().serialize("t", &deep, &mut Vec::new()).is_err());
+}
+
+#[test]
+#[cfg(all(feature = "rust_decimal", feature = "bigdecimal"))]
+fn equal_decimals_have_equal_bytes() {
+    use bigdecimal::BigDecimal;
+    use rust_decimal::Decimal;
+    fn check<T: DefaultSerde + Debug + PartialEq + std::str::FromStr<Err: Debug>>() {
+        let number = |text: &str| text.parse::<T>().unwrap();
+        for (given, written) in [
+            ("1.0", "1"),
+            ("1.00", "1"),
+            ("-0.0", "0"),
+            ("100", "100"),
+            ("0.000000010", "0.00000001"),
+        ] {
+            assert_eq!(bytes(&number(given)), written.as_bytes());
+            assert_eq!(bytes(&vec![(number(given),)]), bytes(&vec![(number(written),)]));
+        }
+        pin(number("-1.50"), "decimal", "2d312e35", "\"-1.5\"");
+        assert!(!error::<T>(b"secret").contains("secret"));
+    }
+    check::<Decimal>();
+    check::<BigDecimal>();
+    assert!(error::<Decimal>(b"0.12345678901234567890123456789012").contains("too many digits"));
+    let huge: BigDecimal = "1e999999999".parse().unwrap();
+    assert!(BigDecimal::shared().serialize("t", &huge, &mut Vec::new()).is_err());
+}
+
+#[test]
+fn tuple_keys_and_list_aggregates_need_no_annotations() {
+    run(|b| {
+        let grouped = b
+            .stream::<String, i64>("in")
+            .group_by(|user, units| (user.clone(), units % 2));
+        let lists = grouped.aggregate(
+            Vec::new,
+            |_, units, mut list| {
+                list.push(*units);
+                list
+            },
+            "lists",
+        );
+        lists.values().to("out")
+    })
+    .pipe("in", [("ann", 3, at(0))])
+    .restart()
+    .pipe("in", [("ann", 5, at(1))])
+    .gives("out", [(("ann", 1), vec![3], at(0)), (("ann", 1), vec![3, 5], at(1))]);
+}
