@@ -43,7 +43,7 @@ use streams_testkit::{Kafka, KafkaOptions};
 pub fn broker() -> &'static Kafka {
     static BROKER: OnceLock<Result<Kafka, String>> = OnceLock::new();
     // No test kills this broker, so its controller need not fence it when a busy host stalls it.
-    let options = || KafkaOptions::default().setting("broker.session.timeout.ms", "120000");
+    let options = || KafkaOptions::default().for_busy_host();
     let started = BROKER.get_or_init(|| Kafka::start(options()).map_err(|error| error.to_string()));
     match started {
         Ok(kafka) => kafka,

@@ -28,8 +28,7 @@ fn config(kafka: &Kafka, disk: &Path) -> StreamsConfig {
 /// Fails if a broker, the mirror or the application fails.
 pub fn run() -> Result<i64> {
     println!("starting two Kafka brokers, and MirrorMaker 2 between them");
-    // A broker must not count as dead just because this host is busy.
-    let options = || KafkaOptions::own_broker().setting("broker.session.timeout.ms", "120000");
+    let options = || KafkaOptions::own_broker().for_busy_host();
     let (old, new) = (Kafka::start(options())?, Kafka::start(options())?);
     old.create_topic("orders", 2, &[])?;
     let mut mirror = Mirror::start(&old, &new, &["orders"])?;

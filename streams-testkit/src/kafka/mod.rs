@@ -76,6 +76,13 @@ impl KafkaOptions {
         }
     }
 
+    /// Lets a broker stall for two minutes before it counts as dead, instead of three seconds. Kafka 4.4.0 can lose a
+    /// transaction's marker when that happens (KAFKA-20734). A killed broker then cannot rejoin for two minutes.
+    #[must_use]
+    pub fn for_busy_host(self) -> Self {
+        self.setting("broker.session.timeout.ms", "120000")
+    }
+
     /// Keeps the broker's files in `folder`, which is created if missing and never deleted, so topics persist across
     /// runs.
     ///

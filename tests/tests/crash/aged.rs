@@ -138,7 +138,7 @@ fn aged_billing_is_saved_and_restored() {
 }
 
 fn start_broker() -> Kafka {
-    Kafka::start(Aging::broker().setting("broker.session.timeout.ms", "120000")).unwrap()
+    Kafka::start(Aging::broker().for_busy_host()).unwrap()
 }
 
 /// Returns all compacted topics except Kafka's own.

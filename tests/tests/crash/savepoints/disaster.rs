@@ -80,8 +80,7 @@ fn save_under_load(site: &Site<'_>, rng: &mut Seeded) -> Vec<String> {
 #[ignore = "run by cargo xtask nightly slow"]
 fn totals_are_exact_after_the_loss_of_the_cluster() {
     let mut rng = Seeded::from_env().unwrap();
-    // A busy host must not get a broker fenced, because Kafka 4.4.0 then loses markers (KAFKA-20734).
-    let options = || KafkaOptions::own_broker().setting("broker.session.timeout.ms", "120000");
+    let options = || KafkaOptions::own_broker().for_busy_host();
     let old_cluster = Kafka::start(options().setting("log.cleaner.backoff.ms", "3000")).unwrap();
     let new_cluster = Kafka::start(options()).unwrap();
     let old = Site::new(&old_cluster, Version::Good);

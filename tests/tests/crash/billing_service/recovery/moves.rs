@@ -11,7 +11,7 @@ use super::*;
 const ALL: [&str; 3] = ["accounts", "statements", "usage"];
 
 fn other_cluster() -> Kafka {
-    Kafka::start(KafkaOptions::own_broker().setting("broker.session.timeout.ms", "120000")).unwrap()
+    Kafka::start(KafkaOptions::own_broker().for_busy_host()).unwrap()
 }
 
 /// Copies topics with their timestamps, as a mirror does.

@@ -16,7 +16,7 @@ fn broker_with_acls() -> Kafka {
             "authorizer.class.name",
             "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         )
-        .setting("broker.session.timeout.ms", "120000")
+        .for_busy_host()
         .setting("allow.everyone.if.no.acl.found", "true");
     Kafka::start(options).unwrap()
 }
