@@ -62,6 +62,8 @@ mod operations;
 mod other_brokers;
 #[path = "broker/outages.rs"]
 mod outages;
+#[path = "broker/own_inputs.rs"]
+mod own_inputs;
 #[path = "broker/packing.rs"]
 mod packing;
 #[path = "broker/page.rs"]
