@@ -8,4 +8,4 @@ pub use crate::codec::manifest::{CommitMarks, InputRange, Manifest, OutputRange}
 pub use crate::codec::savepoint::{ChunkDecoder, ChunkEncoder, SavedRecord};
 pub use crate::codec::source_time::{set_task_progress, task_progress};
 pub use crate::serde::defaults::as_json::JsonForm;
-pub use crate::serde::round_trip::trace::trace_collections;
+pub use crate::serde::round_trip::trace::{reorder_hash_maps, trace_collections};

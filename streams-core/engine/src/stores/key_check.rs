@@ -6,7 +6,7 @@ mod shapes;
 use std::any::type_name;
 use std::cell::{Cell, RefCell};
 
-use streams_core_record::__private::trace_collections;
+use streams_core_record::__private::{reorder_hash_maps, trace_collections};
 use streams_state::StateError;
 
 use super::layout::Layout;
@@ -35,16 +35,18 @@ pub(crate) struct KeyCheck {
     /// The trace of the key that was serialized last.
     collections: Cell<u64>,
     /// `None` if the key's type cannot contain a hash map.
-    shapes: Option<RefCell<Shapes>>,
+    shapes: Option<Box<RefCell<Shapes>>>,
 }
 
 impl KeyCheck {
     pub(crate) fn of<K>() -> Self {
+        // A hash map owns memory, so a struct of numbers has none.
+        let is_checked = std::mem::needs_drop::<K>() && may_have_hash_map(type_name::<K>());
         KeyCheck {
             type_name: type_name::<K>(),
             writes: Cell::new(0),
             collections: Cell::new(0),
-            shapes: may_have_hash_map(type_name::<K>()).then(RefCell::default),
+            shapes: is_checked.then(Box::default),
         }
     }
 
@@ -86,7 +88,8 @@ impl KeyCheck {
 #[cold]
 fn varies(rewrite: &dyn Fn() -> Option<Vec<u8>>) -> bool {
     let Some(first) = rewrite() else { return false };
-    (0..TRIES).map_while(|_| rewrite()).any(|other| other != first)
+    reorder_hash_maps(rewrite).is_some_and(|other| other != first)
+        || (0..TRIES).map_while(|_| rewrite()).any(|other| other != first)
 }
 
 /// Reads a key and serializes it again; `None` if the serde fails, which is reported where the key is needed.

@@ -1,6 +1,7 @@
 //! A key whose bytes vary stops the application at its first record, however many good keys came before it.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::hash::{BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -173,6 +174,30 @@ fn nested_and_flattened_collections_stop() {
     assert_stops("[[1,2],[[3]]]", "[[1],[[2,3]]]", count_by(Json::<Nested>::new()));
     assert_stops("[[1,2],[[3]]]", "[[1],[[2,3]]]", count_by::<Nested>(Custom::default()));
     assert_stops(ONE_LABEL, TWO_LABELS, count_by::<Key>(Custom::default()));
+}
+
+type Fixed = BuildHasherDefault<DefaultHasher>;
+
+#[test]
+fn a_fixed_hasher_stops() {
+    assert_stops("[1]", "[1,2]", count_by(Json::<HashSet<u8, Fixed>>::new()));
+    let maps = Json::<Vec<HashMap<String, u8, Fixed>>>::new();
+    assert_stops(r#"[{"a":1},{"b":2}]"#, r#"[{"a":1,"b":2},{}]"#, count_by(maps));
+}
+
+#[test]
+fn a_hash_map_that_is_written_sorted_has_one_row() {
+    #[derive(Clone, Serialize, Deserialize)]
+    struct Labels(#[serde(serialize_with = "sorted")] HashMap<String, u8, Fixed>);
+    fn sorted<S: serde::Serializer>(map: &HashMap<String, u8, Fixed>, out: S) -> Result<S::Ok, S::Error> {
+        out.collect_map(BTreeMap::from_iter(map))
+    }
+    let mut driver = in_event_time(count_by(Json::<Labels>::new()), DriverOptions::default());
+    for key in [r#"{"a":1,"b":2}"#, r#"{"b":2,"a":1}"#] {
+        send(&mut driver, "in", key, "event").unwrap();
+    }
+    let last = driver.read_all("app-counts-changelog").pop().unwrap();
+    assert_eq!(last.value.unwrap(), 2_i64.to_be_bytes());
 }
 
 #[test]

@@ -33,6 +33,8 @@ pub(super) fn may_have_hash_map(type_name: &str) -> bool {
 /// The shapes of the keys that have been checked.
 #[derive(Default)]
 pub(super) struct Shapes {
+    /// The last shape of each length, modulo the array's size. Most keys need only this comparison.
+    recent: [Shape; 32],
     collections: FxHashSet<u64>,
     outlines: FxHashSet<u64>,
     counts: FxHashSet<Counts>,
@@ -40,8 +42,19 @@ pub(super) struct Shapes {
 
 impl Shapes {
     /// Remembers the shape of a key, and returns whether it is new. `collections` is the trace of its serialization.
+    #[inline]
     pub(super) fn insert(&mut self, key: &[u8], collections: u64) -> bool {
-        let has_new_counts = self.counts.len() < KEPT_KEY_SHAPES && self.counts.insert(Counts::of(key));
+        let shape = Shape {
+            collections,
+            counts: Counts::of(key),
+        };
+        let index = key.len() % self.recent.len();
+        let last = self.recent.get_mut(index).map(|last| std::mem::replace(last, shape));
+        (collections == 0 || last != Some(shape)) && self.remember(key, shape)
+    }
+
+    fn remember(&mut self, key: &[u8], Shape { collections, counts }: Shape) -> bool {
+        let has_new_counts = self.counts.len() < KEPT_KEY_SHAPES && self.counts.insert(counts);
         if collections == 0 {
             let has_new_outline = self.outlines.len() < KEPT_KEY_OUTLINES && self.outlines.insert(outline(key));
             return has_new_outline || has_new_counts;
@@ -54,7 +67,13 @@ impl Shapes {
     }
 }
 
-#[derive(PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Shape {
+    collections: u64,
+    counts: Counts,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 struct Counts {
     bytes: usize,
     /// The bytes that are neither letters nor digits, such as separators, tags and lengths; modulo 256.
@@ -63,10 +82,17 @@ struct Counts {
 
 impl Counts {
     fn of(key: &[u8]) -> Self {
-        let mut marks = 0_u8;
-        for byte in key {
-            marks = marks.wrapping_add(u8::from(!byte.is_ascii_alphanumeric()));
+        // Whole chunks compile to vector instructions, so the rest is padded with letters.
+        let (chunks, rest) = key.as_chunks::<16>();
+        let mut last = [b'a'; 16];
+        last.split_at_mut(rest.len()).0.copy_from_slice(rest);
+        let mut lanes = last.map(|byte| u8::from(!byte.is_ascii_alphanumeric()));
+        for chunk in chunks {
+            for (lane, byte) in lanes.iter_mut().zip(chunk) {
+                *lane = lane.wrapping_add(u8::from(!byte.is_ascii_alphanumeric()));
+            }
         }
+        let marks = lanes.into_iter().fold(0, u8::wrapping_add);
         Counts {
             bytes: key.len(),
             marks,

@@ -212,9 +212,10 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
     }
 
     fn collect_seq<I: IntoIterator<Item: Serialize>>(self, elements: I) -> Result<S::Ok, S::Error> {
-        let mut elements = elements.into_iter();
+        let elements = elements.into_iter();
         let mut sequence = self.serialize_seq(trace::note_collection(&elements))?;
-        elements.try_for_each(|element| SerializeSeq::serialize_element(&mut sequence, &element))?;
+        trace::in_write_order(elements)
+            .try_for_each(|element| SerializeSeq::serialize_element(&mut sequence, &element))?;
         SerializeSeq::end(sequence)
     }
 
@@ -222,9 +223,9 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
         self,
         all: I,
     ) -> Result<S::Ok, S::Error> {
-        let mut entries = all.into_iter();
+        let entries = all.into_iter();
         let mut map = self.serialize_map(trace::note_collection(&entries))?;
-        entries.try_for_each(|(key, value)| map.serialize_entry(&key, &value))?;
+        trace::in_write_order(entries).try_for_each(|(key, value)| map.serialize_entry(&key, &value))?;
         map.end()
     }
 
