@@ -9,7 +9,7 @@ use crate::{AccountAction, AccountCommand, Decimal};
 
 pub(super) type Content = [u8; 8];
 
-/// The id of a command that is not for a grant.
+/// The id of a command that is not for a grant. One that replaces or withdraws without an id is known by its content.
 pub(super) struct CommandId {
     id: [u8; 12],
     pub(super) content: Content,
@@ -43,14 +43,18 @@ fn canonical(value: &mut Value) {
 
 impl CommandId {
     pub(super) fn of(command: &AccountCommand) -> Fallible<Option<Self>> {
-        let Some(id) = command.id.as_deref().filter(|_| !command.action.is_of_grant()) else {
+        if command.action.is_of_grant() || (command.id.is_none() && !command.action.replaces_scheduled()) {
             return Ok(None);
-        };
+        }
         let mut json = serde_json::to_value(command)?;
         canonical(&mut json);
+        let json = json.to_string();
         Ok(Some(CommandId {
-            id: digest([id]),
-            content: digest([&*json.to_string()]),
+            id: match command.id.as_deref() {
+                Some(id) => digest([id]),
+                None => digest(["", json.as_str()]),
+            },
+            content: digest([json.as_str()]),
             is_preview: matches!(command.action, AccountAction::Rerate { apply: false, .. }),
         }))
     }

@@ -97,6 +97,7 @@ impl Book<'_> {
         let content = id.as_ref().map(|id| id.content).unwrap_or_default();
         let decision = match id.as_ref().map_or(Ok(Use::First), |id| id.look_up(&mut self.tables))? {
             Use::First => self.decide(command, written, earliest)?,
+            Use::Retry if command.id.is_none() => self.decide_repetition(command, written)?,
             Use::Retry => return self.report_retry(&command.id.unwrap_or_default(), content),
             Use::Conflict => Err(Error(format!(
                 "another command has the id {:?}; send this one with a new id",
@@ -165,6 +166,18 @@ impl Book<'_> {
             earliest,
         };
         Ok(decide(command, situation))
+    }
+
+    /// Without an id, a retry cannot be told from a new wish. It never takes effect, and is reported if it would.
+    fn decide_repetition(&mut self, command: AccountCommand, written: Time) -> Fallible<Result<Decision, Error>> {
+        let stored = self.contract()?;
+        Ok(match self.decide(command, written, None)? {
+            Ok(Decision::Change { contract, .. }) if contract != *stored => Err(Error(
+                "the command repeats an earlier one, and would undo those sent since; if it is not a retry, send it with an `id`".to_owned(),
+            )),
+            Ok(_) => Ok(Decision::NoEffect { notice: None }),
+            Err(error) => Err(error),
+        })
     }
 
     /// Returns the terms of the grant that a command names, if that is spent or has expired.

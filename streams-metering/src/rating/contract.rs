@@ -53,7 +53,7 @@ pub(crate) struct Contract {
 }
 
 impl Cycle {
-    fn period_of(&self, time: Time) -> Range<Time> {
+    pub(super) fn period_of(&self, time: Time) -> Range<Time> {
         match self {
             Cycle::Schedule(schedule) => schedule.period_of(time),
             Cycle::Once(period, _) => period.clone(),
@@ -179,7 +179,7 @@ impl Timeline {
             };
             let whole = terms.cycle.period_of(start.max(from.min(end_of(at).plus(-1))));
             start = start.max(whole.start);
-            let (first, mut span) = (start, Span::new(subscription, whole.clone(), start, &terms.plan));
+            let (first, mut span) = (start, Span::new(subscription, whole.clone(), start, terms));
             loop {
                 let end = whole.end.min(end_of(at));
                 span.extend(end, terms);
@@ -199,6 +199,7 @@ impl Timeline {
                 if let Some((_, (until, plan))) = self.rerated.range(span.range.clone()).next() {
                     span.rerate(*until, plan);
                 }
+                span.next = self.at(span.range.end);
                 spans.push(span);
             }
         }

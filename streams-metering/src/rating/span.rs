@@ -15,7 +15,10 @@ pub(crate) struct Span<'c> {
     /// The period as its first schedule has it.
     pub(crate) whole: Range<Time>,
     pub(crate) parts: Vec<Part<'c>>,
+    /// The terms of the billing period that follows without a pause.
+    pub(super) next: Option<&'c Terms>,
     first_plan: &'c PricePlan,
+    first_cycle: &'c Cycle,
     /// The parts whose own schedule has other periods.
     schedules: Vec<(Range<Time>, &'c Schedule)>,
 }
@@ -31,13 +34,15 @@ pub(super) struct OwnPeriod {
 
 impl<'c> Span<'c> {
     /// Creates a period that is still empty.
-    pub(super) fn new(subscription: &'c str, whole: Range<Time>, start: Time, first_plan: &'c PricePlan) -> Self {
+    pub(super) fn new(subscription: &'c str, whole: Range<Time>, start: Time, first: &'c Terms) -> Self {
         Span {
             subscription,
             range: start..start,
             whole,
             parts: Vec::new(),
-            first_plan,
+            next: None,
+            first_plan: &first.plan,
+            first_cycle: &first.cycle,
             schedules: Vec::new(),
         }
     }
@@ -85,6 +90,22 @@ impl<'c> Span<'c> {
     /// Returns the period around `time` that [`schedule_at`](Self::schedule_at) has.
     pub(super) fn own_period_at(&self, time: Time) -> Option<Range<Time>> {
         Some(self.schedule_at(time)?.period_of(time))
+    }
+
+    /// Returns the mean length of a period of the plan at `time`.
+    pub(super) fn typical_ms_at(&self, time: Time) -> i64 {
+        match (self.schedule_at(time), self.first_cycle) {
+            (Some(schedule), _) | (None, Cycle::Schedule(schedule)) => schedule.typical_ms(),
+            (None, Cycle::Once(..)) => self.whole.end.0 - self.whole.start.0,
+        }
+    }
+
+    /// Returns whether an own period outlasts it, and the next billing period is the rest of that.
+    pub(super) fn is_continued(&self, own: &OwnPeriod) -> bool {
+        own.whole.end > self.whole.end
+            && self
+                .next
+                .is_some_and(|next| next.cycle.period_of(self.range.end) == own.whole)
     }
 
     /// Divides it by the periods of its plans' schedules. Returns nothing if they all agree with the first one.

@@ -107,6 +107,26 @@ fn a_retry_withdraws_nothing_new() {
 }
 
 #[test]
+fn a_retry_without_an_id_undoes_no_cancellation() {
+    for undo in [
+        command("withdraw", json!({"at": time("05-01")})),
+        replacing(fee("04-16", 30)),
+        replacing(cancel("08-01")),
+    ] {
+        let mut steps = cancelled(&[("04-16", undo.clone()), ("04-16", undo.clone())]);
+        check(sum(), &steps, "08-02", "120");
+        steps.extend([("04-17", cancel("06-01")), ("04-18", undo.clone())]);
+        let mut service = live(&steps, "08-02");
+        assert_eq!(
+            (service.rejects(), service.due()),
+            (vec![RejectReason::Refused], number("60"))
+        );
+        steps.push(("04-19", with(undo, json!({"id": "again"}))));
+        assert_eq!(live(&steps, "08-02").due(), number("120"));
+    }
+}
+
+#[test]
 fn only_the_named_subscription_is_withdrawn() {
     let add_on = |command| with(command, json!({"subscription": "support"}));
     let steps = cancelled(&[("04-06", add_on(fee("06-01", 10))), ("04-07", add_on(withdraw(None)))]);
@@ -137,7 +157,7 @@ fn an_impossible_withdrawal_is_rejected() {
         (vec![late.clone()], "0"),
         (changed("05-01"), "30"),
         (changed("07-01"), "90"),
-        (cancelled(&[late]), "30"),
+        (cancelled(std::slice::from_ref(&late)), "30"),
     ] {
         let mut service = live(&steps, "10-02");
         assert_eq!(

@@ -12,6 +12,10 @@ fn peak() -> Meter {
     Meter::max("units", "units").group_by(["model"])
 }
 
+fn seats() -> Meter {
+    Meter::level("units", "units").group_by(["model"])
+}
+
 fn users() -> Meter {
     Meter::distinct("units", "units")
 }
@@ -62,6 +66,10 @@ fn halves(old: Value, before: i64, new: Value, after: i64) -> [Step<'static>; 4]
     ]
 }
 
+fn adjust(step: &mut Step<'_>, adjustments: Value) {
+    step.1["plan"]["charges"][0]["adjust"] = adjustments;
+}
+
 fn quantities(service: &Service) -> Vec<String> {
     Vec::from_iter(
         service.statements()[0]
@@ -107,11 +115,62 @@ fn a_charged_peak_continues_after_other_changes() {
 fn only_a_real_change_ends_a_price() {
     let far_tier = json!({"graduated": [{"up_to": 100, "unit": 1}, {"unit": 2}]});
     check(peak(), &halves(unit(1), 2, far_tier, 8), "05-02", "8");
-    for (adjust, due) in [(json!({"cap": 90}), "8"), (json!({"discount_percent": 100}), "1")] {
+    for (adjustments, due) in [(json!({"cap": 90}), "8"), (json!({"discount_percent": 100}), "1")] {
         let mut steps = halves(unit(1), 2, unit(1), 8);
-        steps[2].1["plan"]["charges"][0]["adjust"] = adjust;
+        adjust(&mut steps[2], adjustments);
         check(peak(), &steps, "05-02", due);
     }
+}
+
+#[test]
+fn a_cap_that_is_reached_ends_a_price() {
+    for (old, before, new, after, due) in [
+        (None, 10, Some(100), 1_000, "100"),
+        (None, 10, Some(0), 1_000, "0"),
+        (Some(3_000), 10, Some(100), 1_000, "100"),
+        (Some(100), 10, None, 1_000, "2475"),
+        (Some(100), 1_000, None, 10, "100"),
+        (Some(0), 1_000, Some(3_000), 10, "0"),
+    ] {
+        let mut steps = halves(included(10, 5), before, included(10, 5), after);
+        adjust(&mut steps[0], json!({"cap": old}));
+        adjust(&mut steps[2], json!({"cap": new}));
+        check(peak(), &steps, "05-02", due);
+    }
+}
+
+#[test]
+fn a_later_level_raises_no_ended_price() {
+    let step = |up_to: i64| json!({"graduated": [{"up_to": up_to, "unit": 0}, {"unit": 0, "flat": 100}]});
+    check(seats(), &halves(step(10), 5, step(20), 1_000), "05-02", "50");
+    for adjustments in [json!({"cap": 0}), json!({"discount_percent": 100})] {
+        let mut steps = halves(step(10), 5, step(10), 1_000);
+        adjust(&mut steps[2], adjustments);
+        check(seats(), &steps, "05-02", "0");
+    }
+    // Only the third plan's seats reach the tier in which the first two differ.
+    let far_tier = json!({"graduated": [{"up_to": 5, "unit": 0}, {"up_to": 100, "unit": 10}, {"unit": 8}]});
+    let steps = [
+        monthly("04-01", included(5, 10)),
+        used("04-01", 10),
+        monthly("04-11", far_tier),
+        used("04-11", -10),
+        monthly("04-21", unit(0)),
+        used("04-21", 1_000),
+    ];
+    check(seats(), &steps, "05-02", "0");
+}
+
+#[test]
+fn a_later_line_gets_the_discount_on_its_flat_fee() {
+    let mut steps = [
+        monthly("04-01", entry(20)),
+        by_model("04-05", "b", 1),
+        monthly("04-16", entry(20)),
+        by_model("04-20", "a", 1),
+    ];
+    adjust(&mut steps[2], json!({"discount_percent": 50}));
+    check(sum(), &steps, "05-02", "30");
 }
 
 #[test]
@@ -122,7 +181,7 @@ fn a_right_bill_keeps_its_released_quantities() {
 
 #[test]
 fn a_later_line_pays_no_ended_flat_fee() {
-    for meter in [peak(), Meter::level("units", "units").group_by(["model"])] {
+    for meter in [peak(), seats()] {
         for first_use in ["04-05", "04-19"] {
             let mut steps = [
                 monthly("04-01", entry(30)),
@@ -178,6 +237,50 @@ fn a_monthly_peak_is_priced_for_each_month() {
 }
 
 #[test]
+fn a_cancellation_changes_no_own_periods_price() {
+    for end in ["02-15", "03-01", NEXT_YEAR] {
+        let steps = [
+            yearly("01-01", unit(365)),
+            used("01-05", 10),
+            monthly("02-01", unit(40)),
+            used("02-05", 10),
+            ("02-10", cancel(end)),
+        ];
+        check(peak(), &steps, NEXT_YEAR, "710");
+    }
+    let mut steps = halves(unit(10), 10, json!(null), 10).to_vec();
+    steps[2] = yearly("04-16", unit(120));
+    steps.push(("04-21", cancel("04-21")));
+    check(peak(), &steps, "05-02", "99.32");
+}
+
+#[test]
+fn twelve_months_for_a_year_are_no_downgrade() {
+    let steps = [
+        monthly("05-01", included(2, 10)),
+        used("05-05", 12),
+        yearly("05-16", included(2, 120)),
+    ];
+    // 100 for 15 of 31 days, and 1,200 for 16 of 365.
+    check(peak(), &steps, "06-02", "100.99");
+}
+
+#[test]
+fn a_flat_fee_is_due_if_no_statement_follows() {
+    for (written, end) in [
+        ("04-21", "04-25"),
+        ("04-21", "05-01"),
+        ("04-21", "05-10"),
+        ("05-03", "05-01"),
+    ] {
+        let mut steps = halves(entry(20), 100, entry(30), 100).to_vec();
+        steps[2].1["schedule"]["anchor"] = "2026-01-16".into();
+        steps.push((written, cancel(end)));
+        check(sum(), &steps, "05-17", "50");
+    }
+}
+
+#[test]
 fn included_units_count_per_own_period() {
     let days = Vec::from_iter((1..=12).map(|month| format!("{month:02}-05")));
     // The last change is backdated.
@@ -226,6 +329,33 @@ fn only_a_charged_package_is_paid() {
         (included(200, 1), 150, package(100, 10), 20, "10"),
     ] {
         check(sum(), &halves(old, before, new, after), "05-02", due);
+    }
+}
+
+#[test]
+fn a_trial_pays_for_no_package() {
+    for adjustments in [json!({"cap": 0}), json!({"discount_percent": 100})] {
+        let mut steps = halves(package(10_000, 500), 100, package(10_000, 500), 9_900);
+        adjust(&mut steps[0], adjustments);
+        check(sum(), &steps, "05-02", "500");
+    }
+}
+
+#[test]
+fn a_pool_gets_only_the_units_left_in_paid_packages() {
+    let own = json!({"meter": "units", "when": {"model": "a"}, "price": package(100, 10)});
+    for (after, due) in [(10, "30"), (11, "40")] {
+        let steps = [
+            april(json!({"charges": [own, {"meter": "units", "price": unit(1)}]})),
+            by_model("04-05", "a", 90),
+            by_model("04-05", "b", 20),
+            (
+                "04-16",
+                change("04-16", priced(package(100, 10), json!({"pooled": true}))),
+            ),
+            by_model("04-20", "b", after),
+        ];
+        check(sum(), &steps, "05-02", due);
     }
 }
 

@@ -8,11 +8,13 @@ use serde_json::{Value, json};
 use streams_dsl::prelude::*;
 use streams_metering::*;
 
+use crate::cases::cancel;
 use crate::harness::*;
 
 const DAY_MS: i64 = 86_400_000;
 const METERS: [&str; 8] = ["count", "sum", "min", "max", "mean", "latest", "distinct", "level"];
 
+#[derive(Debug)]
 struct Used {
     day: i64,
     model: u8,
@@ -20,14 +22,17 @@ struct Used {
 }
 
 /// A plan's days of April, from 0, and the length of its schedule's periods.
+#[derive(Debug)]
 struct Stay {
     days: Range<i64>,
     period_days: i64,
 }
 
+#[derive(Debug)]
 struct April {
     stays: Vec<Stay>,
     events: Vec<Used>,
+    cancelled_day: Option<i64>,
 }
 
 fn day(day: i64) -> Time {
@@ -59,10 +64,14 @@ impl April {
             start = end;
         }
         events.sort_by_key(|event| event.day);
-        April { stays, events }
+        April {
+            stays,
+            events,
+            cancelled_day: None,
+        }
     }
 
-    /// Returns the lines of April, with the usage before the day `until`. A plan's version is its position.
+    /// Returns the lines of April, with the usage before the day `until`. A plan's version is its position, and a null is no charge.
     fn bill(&self, charges: &[Vec<Value>], until: i64) -> Vec<Line> {
         let kinds = [
             Meter::sum,
@@ -83,10 +92,14 @@ impl April {
             1,
         );
         for (version, (stay, charges)) in self.stays.iter().zip(charges).enumerate() {
+            let charges = Vec::from_iter(charges.iter().filter(|charge| !charge.is_null()));
             let plan = plan(json!(null), json!({"version": version, "charges": charges}));
             let schedule = json!({"anchor": "2026-04-01", "zone": "UTC", "unit": "day", "every": stay.period_days});
             let terms = json!({"at": day(stay.days.start), "schedule": schedule, "keep_period": true});
             service.command("03-31", &with(subscribe("04-01", plan), terms));
+        }
+        if let Some(end) = self.cancelled_day {
+            service.command("03-31", &cancel(&day(end).to_string()));
         }
         for (id, used) in self.events.iter().enumerate().filter(|(_, used)| used.day < until) {
             let data = json!({"model": used.model, "value": used.value});
@@ -95,6 +108,17 @@ impl April {
         service.pass("05-01T02:00");
         assert_eq!(service.rejects(), []);
         service.statements().remove(0).lines
+    }
+
+    /// Returns the amounts of the plans up to `last`, by meter and plan.
+    fn amounts(&self, charges: &[Vec<Value>], until: i64, last: usize) -> BTreeMap<(String, u32), Decimal> {
+        let mut amounts = BTreeMap::<_, Decimal>::new();
+        for line in self.bill(charges, until) {
+            if line.plan_version as usize <= last {
+                *amounts.entry((line.meter, line.plan_version)).or_default() += &line.amount;
+            }
+        }
+        amounts
     }
 
     /// Returns what a model needs of a plan: the peak of the plan's own time, or the running total in a period of its schedule.
@@ -135,57 +159,146 @@ fn stepped(kind: u8, limit: i64, low: i64, high: i64, flat: i64) -> Value {
     }
 }
 
-/// Returns a kind of price. Consecutive volume prices of a sum share their total, so a sum has one only in every other plan.
-fn kind(random: &mut Rng, meter: &str, version: i64) -> u8 {
-    let may_follow_volume = ["count", "sum"].contains(&meter) && version % 2 == 1;
-    random.u8(..if may_follow_volume { 3 } else { 5 })
+fn is_sum(meter: &str) -> bool {
+    ["count", "sum"].contains(&meter)
+}
+
+/// Returns whether two consecutive charges share one total, as the volume prices of a sum do.
+fn share_total(meter: &str, old: &Value, new: &Value) -> bool {
+    let both_are = |kind: &str| old["price"].get(kind).is_some() && new["price"].get(kind).is_some();
+    is_sum(meter) && (both_are("volume") || both_are("volume_blocks"))
+}
+
+/// Returns a charge that includes any usage, in one of the ways that leave its `price` alone.
+fn unlimited(random: &mut Rng, charge: &Value) -> Value {
+    match random.u8(..3) {
+        0 => with(charge.clone(), json!({"adjust": {"cap": 0}})),
+        1 => with(charge.clone(), json!({"adjust": {"discount_percent": 100}})),
+        _ => Value::Null,
+    }
+}
+
+/// Returns a charge whose amounts in every tier differ from those of other versions.
+fn new_charge(random: &mut Rng, meter: &str, version: usize) -> Value {
+    let [low, high, flat] = [(); 3].map(|()| 4 * random.i64(1..200) + version as i64);
+    let price = match random.u8(..6) {
+        5 => json!({"per_unit": low}),
+        kind => stepped(kind, random.i64(1..40), low, high, flat),
+    };
+    json!({"meter": meter, "price": price, "pooled": random.bool()})
+}
+
+/// Returns a charge with at most a small difference, which the usage may or may not reach.
+fn similar(random: &mut Rng, charge: &Value) -> Value {
+    let mut charge = charge.clone();
+    match random.u8(..5) {
+        0 => charge["adjust"]["cap"] = random.i64(2_000..50_000).into(),
+        1 => charge["adjust"]["discount_percent"] = random.i64(1..50).into(),
+        2 => charge["pooled"] = random.bool().into(),
+        _ => {
+            for path in ["graduated/1/unit", "volume/1/unit", "graduated_blocks/1/price"] {
+                if let Some(amount) = charge["price"].pointer_mut(&format!("/{path}")) {
+                    *amount = random.i64(1..800).into();
+                }
+            }
+        }
+    }
+    charge
+}
+
+/// Returns the charges of each plan. Many resemble their predecessors, but those of the plan `last` really end.
+fn ending_charges(random: &mut Rng, plans: usize, last: usize) -> Vec<Vec<Value>> {
+    let mut charges = vec![Vec::new(); plans];
+    for meter in METERS {
+        let mut previous = new_charge(random, meter, 0);
+        for (version, own) in charges.iter_mut().enumerate() {
+            let mut charge = if random.u8(..3) == 0 {
+                new_charge(random, meter, version)
+            } else if version == last + 1 {
+                unlimited(random, &previous)
+            } else {
+                similar(random, &previous)
+            };
+            while version == last + 1 && share_total(meter, &previous, &charge) {
+                charge = new_charge(random, meter, version);
+            }
+            if !charge.is_null() {
+                previous = charge.clone();
+            }
+            own.push(charge);
+        }
+    }
+    charges
+}
+
+fn describe(april: &April, charges: &[Vec<Value>], meter: &str) -> String {
+    let index = METERS.iter().position(|it| *it == meter).unwrap();
+    format!(
+        "{april:?}\n{}",
+        Value::from_iter(charges.iter().map(|own| own[index].clone()))
+    )
 }
 
 fn check_included_usage(seed: u64) {
     let random = &mut Rng::with_seed(seed);
-    let (april, mut charges) = (April::random(random), Vec::new());
-    for (version, stay) in (0..).zip(&april.stays) {
-        let is_pooled = random.bool();
-        charges.push(Vec::from(METERS.map(|meter| {
-            let [a, b] = [0, 1].map(|model| april.needed(meter, stay, model));
+    let april = April::random(random);
+    let mut charges = vec![Vec::new(); april.stays.len()];
+    for meter in METERS {
+        let mut own = Vec::new();
+        for (version, stay) in (0..).zip(&april.stays) {
+            let ([a, b], is_pooled) = ([0, 1].map(|model| april.needed(meter, stay, model)), random.bool());
             let limit = if is_pooled { a + b } else { a.max(b) };
-            let price = stepped(kind(random, meter, version), limit, 0, 101 + version, 0);
-            json!({"meter": meter, "price": price, "pooled": is_pooled})
-        })));
+            let price = stepped(random.u8(..5), limit, 0, 101 + version, 0);
+            own.push(json!({"meter": meter, "price": price, "pooled": is_pooled}));
+        }
+        if random.bool() {
+            let later = random.usize(1..own.len());
+            let (from, to) = if random.bool() {
+                (later - 1, later)
+            } else {
+                (later, later - 1)
+            };
+            own[to] = unlimited(random, &own[from]);
+        }
+        for (version, plan) in charges.iter_mut().enumerate() {
+            let is_exempt = version > 0 && share_total(meter, &own[version - 1], &own[version]);
+            plan.push(if is_exempt { Value::Null } else { own[version].clone() });
+        }
     }
     for line in april.bill(&charges, 30) {
-        assert!(line.amount.is_zero(), "seed {seed}: {line:?}");
+        assert!(
+            line.amount.is_zero(),
+            "seed {seed}: {line:?}\n{}",
+            describe(&april, &charges, &line.meter)
+        );
     }
 }
 
 fn check_ended_prices(seed: u64) {
     let random = &mut Rng::with_seed(seed);
-    let (april, mut charges) = (April::random(random), Vec::new());
-    // Each plan has other amounts in every tier, so that each price ends with its plan.
-    for version in 0..april.stays.len() as i64 {
-        let is_pooled = random.bool();
-        charges.push(Vec::from(METERS.map(|meter| {
-            let [low, high, flat] = [(); 3].map(|()| 4 * random.i64(1..200) + version);
-            let price = match random.u8(..5) {
-                0 => json!({"per_unit": low}),
-                _ => stepped(kind(random, meter, version), random.i64(1..40), low, high, flat),
-            };
-            json!({"meter": meter, "price": price, "pooled": is_pooled})
-        })));
-    }
+    let mut april = April::random(random);
     let last = random.usize(..april.stays.len() - 1);
-    let [without, with] = [april.stays[last].days.end, 30].map(|until| {
-        let mut amounts = BTreeMap::<_, Decimal>::new();
-        for line in april.bill(&charges, until) {
-            if line.plan_version as usize <= last {
-                *amounts.entry((line.meter, line.plan_version)).or_default() += &line.amount;
-            }
-        }
-        amounts
-    });
-    for (key, amount) in with {
-        let before = without.get(&key).cloned().unwrap_or_default();
-        assert!(amount <= before, "seed {seed}: {key:?} rises from {before} to {amount}");
+    let (charges, next) = (
+        ending_charges(random, april.stays.len(), last),
+        april.stays[last + 1].days.clone(),
+    );
+    let before = april.amounts(&charges, next.start, last);
+    let mut later = Vec::from_iter(april.amounts(&charges, 30, last));
+    // Under one schedule, the plans of a shortened period share the price of a whole one.
+    if april.stays[..=last + 1].iter().any(|stay| stay.period_days != 30) {
+        april.cancelled_day = Some(random.i64(next.clone()) + 1);
+        let mut cancelled = april.amounts(&charges, next.start, last);
+        // The last week pays the flat fee that the next statement would have charged.
+        cancelled.retain(|(meter, version), _| !is_sum(meter) || april.stays[*version as usize].days.end <= 28);
+        later.extend(cancelled);
+    }
+    for (key, amount) in later {
+        let before = before.get(&key).cloned().unwrap_or_default();
+        assert!(
+            amount <= before,
+            "seed {seed}: {key:?} rises from {before} to {amount} after plan {last}\n{}",
+            describe(&april, &charges, &key.0)
+        );
     }
 }
 
@@ -195,12 +308,21 @@ pub(crate) fn check(seed: u64) {
     check_ended_prices(seed);
 }
 
-#[test]
-fn included_usage_is_free() {
-    (10..30).for_each(check_included_usage);
+/// Checks a property for each seed. `METERING_APRILS=FROM..TO` chooses others.
+fn check_seeds(property: fn(u64)) {
+    let range = std::env::var("METERING_APRILS").unwrap_or("10..40".into());
+    let (from, to) = range.split_once("..").unwrap();
+    let seeds = from.parse::<u64>().unwrap()..to.parse().unwrap();
+    let failed = seeds.filter(|seed| std::panic::catch_unwind(|| property(*seed)).is_err());
+    assert_eq!(Vec::from_iter(failed.take(10)), [0; 0], "these seeds have failed");
 }
 
 #[test]
-fn later_usage_raises_no_ended_price() {
-    (10..30).for_each(check_ended_prices);
+fn included_usage_is_free() {
+    check_seeds(check_included_usage);
+}
+
+#[test]
+fn nothing_later_raises_an_ended_price() {
+    check_seeds(check_ended_prices);
 }

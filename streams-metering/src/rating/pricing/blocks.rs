@@ -7,14 +7,29 @@ use crate::{Decimal, Price};
 #[derive(Clone)]
 pub(super) struct Paid {
     size: Decimal,
-    /// Its unused units, or `None` if several lines have brought their blocks into a pool.
-    pub(super) left: Option<Decimal>,
+    /// Its unused units.
+    left: Decimal,
+    /// The units are those that several lines have brought into a pool. They only fill up the pool's own last block.
+    is_pooled: bool,
+}
+
+impl Paid {
+    /// Adds up the blocks that lines bring into a pool, if they have the size of the first.
+    pub(super) fn pooled(mut blocks: impl Iterator<Item = Paid>) -> Option<Paid> {
+        let mut sum = blocks.next()?;
+        for block in blocks {
+            if block.size == sum.size {
+                sum.left += &block.left;
+            }
+        }
+        Some(Paid { is_pooled: true, ..sum })
+    }
 }
 
 #[derive(Default)]
 pub(super) struct OpenBlock<'a> {
     pub(super) paid: Option<Paid>,
-    /// The last run's price, and whether its discount made it free.
+    /// The last run's price, and whether its discount or cap made it free.
     terms: Option<(&'a Price, bool)>,
     skipped: Decimal,
 }
@@ -26,7 +41,7 @@ impl<'a> OpenBlock<'a> {
         let terms = run
             .price()
             .filter(|price| price.has_blocks())
-            .map(|price| (price, run.rate().is_zero()));
+            .map(|price| (price, run.is_free()));
         if self.terms != terms {
             self.terms = terms;
             self.skipped = self
@@ -42,11 +57,10 @@ impl<'a> OpenBlock<'a> {
         let block = self.terms?.0.charged_block(used, total)?;
         if let Some(paid) = &self.paid
             && paid.size == &block.end - &block.start
+            && paid.left.is_positive()
         {
-            let left = paid.left.as_ref()?;
-            if left.is_positive() {
-                return Some(&block.end - left);
-            }
+            let position = &block.end - &paid.left;
+            return (!paid.is_pooled || position > *used).then_some(position);
         }
         (*used < block.end).then_some(block.start)
     }
@@ -59,7 +73,8 @@ impl<'a> OpenBlock<'a> {
         };
         self.paid = block.map(|block| Paid {
             size: &block.end - &block.start,
-            left: Some(&block.end - position),
+            left: &block.end - position,
+            is_pooled: false,
         });
     }
 }

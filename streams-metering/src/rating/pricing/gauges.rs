@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::runs::{Run, Seen};
 use super::tracks::Track;
-use super::{Pass, length_ms};
+use super::{Pass, changes};
 use crate::rating::tally::LineKey;
 use crate::{Decimal, Quantity, Time};
 
@@ -70,11 +70,9 @@ pub(super) fn prefer_whole_period(pass: Pass<'_>, run: &mut Run<'_>) {
     }
 }
 
-/// Returns whether one run follows another, and counts the same thing.
+/// Returns whether one run follows another in the same count.
 fn is_same_count(old: &Run<'_>, new: &Run<'_>) -> bool {
-    let both = |has: fn(&Run<'_>) -> bool| has(old) && has(new);
-    let is_pooled_alike = old.pool() == new.pool() || both(|run| run.lines.len() == 1) || both(|run| run.is_linear());
-    is_pooled_alike && old.range.end == new.range.start && old.counts_from == new.counts_from
+    old.range.end == new.range.start && old.counts_from == new.counts_from
 }
 
 fn range_of(entries: &[Entry<'_, '_>]) -> Range<Time> {
@@ -86,18 +84,12 @@ fn range_of(entries: &[Entry<'_, '_>]) -> Range<Time> {
 impl Gauge<'_> {
     /// Returns the times that each of a line's consecutive runs sees.
     fn ranges(&mut self, entries: &[Entry<'_, '_>]) -> Vec<Range<Time>> {
-        let (mut ranges, mut previous, mut stack) = (Vec::<Range<Time>>::new(), None, vec![entries]);
-        while let Some(entries) = stack.pop() {
+        let (mut ranges, mut previous) = (Vec::<Range<Time>>::new(), None);
+        for stretch in changes::stretches(entries, |old, new, all| self.is_same_price(*old, *new, &range_of(all))) {
+            let entries = entries.get(stretch).unwrap_or_default();
             let mut range = range_of(entries);
-            // The last change goes first, so that the usage after it has no effect on the earlier ones.
-            let mut pairs = entries.iter().zip(entries.iter().skip(1));
-            if let Some(last) = pairs.rposition(|(old, new)| !self.is_same_price(*old, *new, &range)) {
-                let (earlier, later) = entries.split_at(last + 1);
-                stack.extend([later, earlier]);
-                continue;
-            }
             if let (Some(old), Some(new), Some(earlier)) = (previous, entries.first(), ranges.last())
-                && self.takes_over(old, new.run, earlier)
+                && self.takes_over(old, *new, earlier)
             {
                 range.start = earlier.start;
             }
@@ -115,6 +107,12 @@ impl Gauge<'_> {
         if old.run.period != new.run.period || old.run.discount() != new.run.discount() {
             return false;
         }
+        if !self.is_pooled_alike(old, new, range) {
+            return false;
+        }
+        if old.run.cap() != new.run.cap() && (self.is_capped(old, range) || self.is_capped(new, range)) {
+            return false;
+        }
         let change = new.run.range.start;
         let measures = [
             (old, range.start..change),
@@ -129,21 +127,52 @@ impl Gauge<'_> {
     }
 
     /// Returns whether a new price also counts the `earlier` usage that the old one has seen.
-    fn takes_over(&mut self, old: Entry<'_, '_>, new: &Run<'_>, earlier: &Range<Time>) -> bool {
-        let (Some(first), Some(second)) = (old.run.price(), new.price()) else {
+    fn takes_over(&mut self, old: Entry<'_, '_>, new: Entry<'_, '_>, earlier: &Range<Time>) -> bool {
+        let (Some(first), Some(second)) = (old.run.price(), new.run.price()) else {
             return false;
         };
-        let used = self.quantity(old, earlier);
-        let [old_base, new_base] = [first, second].map(|price| price.unchecked_amount(&Quantity::default()));
-        if old.run.rate().is_zero() || first.unchecked_amount(&used) <= old_base {
+        let lifts_cap = new.run.cap().is_none() || new.run.cap() > old.run.cap();
+        if !self.is_pooled_alike(old, new, earlier) || (lifts_cap && self.is_capped(old, earlier)) {
             return false;
         }
-        // Each price is for a period of its own schedule.
-        let old_weight = &old.run.rate() * &length_ms(&new.period).into();
-        let new_weight = &new.rate() * &length_ms(&old.run.period).into();
+        let used = self.quantity(old, earlier);
+        let [old_base, new_base] = [first, second].map(|price| price.unchecked_amount(&Quantity::default()));
+        if old.run.is_free() || first.unchecked_amount(&used) <= old_base {
+            return false;
+        }
+        // Each price is for a period of its own schedule. 120 a year equals 10 a month, however long this month is.
+        let [old_ms, new_ms] = [old.run.range.start, new.run.range.start].map(|at| self.pass.span.typical_ms_at(at));
+        let old_weight = &old.run.rate() * &new_ms.into();
+        let new_weight = &new.run.rate() * &old_ms.into();
         let costs_no_more =
             |old: &Decimal, new: &Decimal| &(new - &new_base) * &new_weight <= &(old - &old_base) * &old_weight;
         (first.is_linear() && second.is_linear()) || first.compares_up_to(second, &used.units, costs_no_more)
+    }
+
+    /// Returns whether joining or leaving a pool makes no difference to the usage in `range`.
+    fn is_pooled_alike(&mut self, old: Entry<'_, '_>, new: Entry<'_, '_>, range: &Range<Time>) -> bool {
+        if old.run.pool() == new.run.pool() || (!self.is_shared(old, range) && !self.is_shared(new, range)) {
+            return true;
+        }
+        old.run.is_linear() && new.run.is_linear() && !self.is_capped(old, range) && !self.is_capped(new, range)
+    }
+
+    /// Returns whether several of a run's lines are used in `range`.
+    fn is_shared(&self, entry: Entry<'_, '_>, range: &Range<Time>) -> bool {
+        let mut used = entry
+            .run
+            .lines
+            .iter()
+            .filter(|line| line.within(range, self.pass.at.until).events != 0);
+        used.nth(1).is_some()
+    }
+
+    /// Returns whether a run's price for the usage in `range` is above its cap.
+    fn is_capped(&mut self, entry: Entry<'_, '_>, range: &Range<Time>) -> bool {
+        let Some(price) = entry.run.price() else { return false };
+        entry
+            .run
+            .exceeds_cap(&price.unchecked_amount(&self.quantity(entry, range)).into())
     }
 
     fn quantity(&mut self, entry: Entry<'_, '_>, range: &Range<Time>) -> Quantity {

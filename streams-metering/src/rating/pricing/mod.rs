@@ -5,8 +5,10 @@
 
 mod blocks;
 mod bounds;
+mod changes;
 mod flat_fees;
 mod gauges;
+mod levels;
 mod own_periods;
 mod refunds;
 mod runs;

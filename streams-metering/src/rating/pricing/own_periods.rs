@@ -49,8 +49,9 @@ fn pieces<'a>(pass: Pass<'_>, run: &Run<'a>) -> Vec<Run<'a>> {
         let mut piece = run.clone();
         (piece.range, piece.period, piece.counts_from) = (range, own.whole.clone(), own.counts_from);
         if own.counts_from > pass.span.range.start {
-            // The shortened billing period that follows charges this own period's first tier.
-            let is_charged_later = own.whole.end > pass.span.whole.end;
+            // The shortened billing period that follows charges this count's first tier.
+            let first = pass.own_periods.partition_point(|it| it.counts_from < own.counts_from);
+            let is_charged_later = pass.own_periods.get(first).is_some_and(|it| pass.span.is_continued(it));
             piece.is_first_tier_paid =
                 is_charged_later || (run.is_first_tier_paid && own.counts_from < run.range.start);
         }

@@ -70,6 +70,12 @@ impl<'a> Run<'a> {
         self.charge.map(|(_, charge)| &charge.price)
     }
 
+    /// Returns the flat fee of its first tier, after its discount and within its cap.
+    fn first_fee(&self) -> Option<Decimal> {
+        let fee = &self.price()?.unchecked_amount(&Quantity::default()) * &self.rate();
+        Some(self.cap().map_or(&fee, |cap| cap.min(&fee)).clone())
+    }
+
     pub(super) fn has_tiers(&self) -> bool {
         self.price().and_then(Price::tiers).is_some()
     }
@@ -176,12 +182,12 @@ fn first_lines<'a>(
     pass: Pass<'_>,
     lines: &[(&'a MeasuredLine<'a>, Vec<Run<'a>>)],
 ) -> BTreeMap<Option<&'a Group>, &'a LineKey> {
-    let (mut firsts, fee) = (BTreeMap::new(), |run: &Run<'_>| {
-        run.price().map(|it| it.unchecked_amount(&Quantity::default()))
-    });
+    let mut firsts = BTreeMap::new();
     for (line, runs) in lines.iter().filter(|_| pass.span.parts.len() > 1) {
         for own in runs.chunk_by(|a, b| a.when() == b.when()) {
-            let fees = own.chunk_by(|a, b| fee(a) == fee(b)).filter_map(<[_]>::last);
+            let fees = own
+                .chunk_by(|a, b| a.first_fee() == b.first_fee())
+                .filter_map(<[_]>::last);
             let unused = fees.take_while(|run| !is_present(pass, line, run.range.end)).count();
             if let Some(run) = own.first() {
                 let rank = (run.range.start, unused, line.key);

@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::runs::{Run, is_present};
+use super::runs::Run;
 use super::tracks::Track;
-use super::{Pass, gauges, length_ms, own_periods, sums};
+use super::{Pass, gauges, length_ms, levels, own_periods, sums};
 use crate::meter::Aggregation;
 use crate::price::Position;
-use crate::rating::LevelTiers;
 use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
 use crate::{Decimal, Item, Price, Quantity, Time};
@@ -22,7 +21,9 @@ pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
         match tracks.first().and_then(kind) {
             Some(Aggregation::Count | Aggregation::Sum) => sums::charge(pass, tracks),
             Some(Aggregation::Level) => {
-                tracks.iter_mut().for_each(|track| by_level(pass, &mut track.runs));
+                tracks
+                    .iter_mut()
+                    .for_each(|track| levels::charge(pass, &mut track.runs));
                 waive_unused(pass, tracks);
             }
             _ => {
@@ -50,10 +51,10 @@ fn waive_unused(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
         for (part, _) in &pass.span.parts {
             let shared = part.start.max(run.range.start)..part.end.min(run.range.end);
             if !shared.is_empty() && !paid.insert((run.when(), shared.start)) && run.is_unused {
-                run.waived_ms += length_ms(&shared);
+                run.waived_ms += charged_ms(pass, &shared);
             }
         }
-        if run.waived_ms == length_ms(&run.range) {
+        if run.waived_ms == charged_ms(pass, &run.range) {
             (run.amount, run.items) = (Decimal::default().round(run.plan.plan.rounding), Vec::new());
         }
     }
@@ -117,7 +118,7 @@ impl Run<'_> {
 }
 
 /// Charges runs their parts of one price, which is rounded once unless the discount or the rounding changes.
-fn charge_parts<'r, 'a: 'r>(parts: impl Iterator<Item = (&'r mut Run<'a>, Ratio)>) {
+pub(super) fn charge_parts<'r, 'a: 'r>(parts: impl Iterator<Item = (&'r mut Run<'a>, Ratio)>) {
     let (mut terms, mut start) = (None, Ratio::default());
     for (run, part) in parts {
         let own = Some((run.discount().cloned(), run.plan.plan.rounding));
@@ -141,13 +142,7 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
     let mut priced = Vec::from_iter(runs.iter_mut().filter_map(|run| {
         gauges::prefer_whole_period(pass, run);
         let (price, quantity) = (run.price()?, run.gauge(pass));
-        // A billing period that is cut short does not lower the price.
-        let period = if run.period == pass.span.whole {
-            &pass.span.range
-        } else {
-            &run.period
-        };
-        let share = Ratio::new(length_ms(&run.range) - run.waived_ms, length_ms(period));
+        let share = Ratio::new(charged_ms(pass, &run.range) - run.waived_ms, priced_ms(pass, run));
         if pass.is_detailed && share.is_positive() {
             run.set_items(price.items(None, Position::end(&quantity)), &share);
         }
@@ -161,116 +156,22 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
     }
 }
 
-/// A level over some time.
-#[derive(Default)]
-struct Holding {
-    /// Its integral.
-    area: Decimal,
-    length_ms: i64,
-    events: i64,
-    /// That time, in periods of the plan's schedule.
-    share: Ratio,
-}
-
-impl Holding {
-    fn of(pass: Pass<'_>, run: &Run<'_>) -> Self {
-        let range = pass.at.elapsed(&run.range);
-        // Another subscription can take a line for part of the time.
-        let owned = run.lines.iter().map(|line| Vec::from_iter(line.owned_within(&range)));
-        let total_ms = |ranges: &Vec<Range<Time>>| ranges.iter().map(length_ms).sum::<i64>();
-        let owned = owned.max_by_key(total_ms).unwrap_or_default();
-        let (length_ms, share) = match pass.level_tiers {
-            LevelTiers::Mean => (total_ms(&owned), owned.iter().map(|range| pass.span.share(range)).sum()),
-            LevelTiers::ProratedMean => (length_ms(&pass.span.whole), Ratio::new(1, 1)),
-        };
-        Holding {
-            area: Vec::from_iter(run.lines.iter().map(|line| line.area(&range)))
-                .iter()
-                .sum(),
-            length_ms,
-            events: run.within(pass.at.until).events,
-            share,
-        }
-    }
-
-    fn sum<'h>(holdings: impl Iterator<Item = &'h Holding>) -> Self {
-        holdings.fold(Holding::default(), |sum, it| Holding {
-            area: &sum.area + &it.area,
-            length_ms: sum.length_ms + it.length_ms,
-            events: sum.events + it.events,
-            share: &sum.share + &it.share,
-        })
-    }
-
-    fn mean(&self) -> Quantity {
-        Quantity {
-            events: self.events,
-            ..Quantity::of(Ratio::new(1, self.length_ms).times(&self.area).round(MEAN))
-        }
-    }
-
-    /// Returns the prorated price of the mean.
-    fn cost(&self, price: &Price) -> Ratio {
-        self.share.times(&price.unchecked_amount(&self.mean()))
-    }
-
-    /// Like [`cost`](Self::cost), without the flat fees.
-    fn cost_of_units(&self, price: &Price) -> Ratio {
-        let quantity = &self.mean();
-        self.share.times(&price.amount_at(Position {
-            flat_fees: Some(&[]),
-            ..Position::end(quantity)
-        }))
+/// Returns the time that a gauge's whole price is for. A billing period that is cut short does not lower the price.
+fn priced_ms(pass: Pass<'_>, run: &Run<'_>) -> i64 {
+    if pass.own_periods.is_empty() {
+        length_ms(&pass.span.range)
+    } else if run.period == pass.span.whole {
+        length_ms(&(pass.span.range.start..run.period.end))
+    } else {
+        length_ms(&run.period)
     }
 }
 
-/// A level is priced by its mean, which starts again only where the price of the period's levels changes.
-fn by_level(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
-    runs.retain(|run| pass.at.has_reached(run.range.start));
-    let held = runs
-        .iter_mut()
-        .filter_map(|run| Some((run.price()?, Holding::of(pass, run), run)));
-    let mut held = Vec::from_iter(held);
-    let whole = Holding::sum(held.iter().map(|(_, holding, _)| holding));
-    let means = Vec::from_iter(held.iter().map(|(_, holding, _)| holding.mean()).chain([whole.mean()]));
-    let agree =
-        |a: &Price, b: &Price| a == b || means.iter().all(|it| a.unchecked_amount(it) == b.unchecked_amount(it));
-    let schedule = |run: &Run<'_>| pass.span.schedule_at(run.range.start);
-    for same in held.chunk_by_mut(|(a, _, first), (b, _, second)| {
-        pass.level_tiers == LevelTiers::Mean && schedule(first) == schedule(second) && agree(a, b)
-    }) {
-        share_level(pass, same);
-        let end = same.last().map_or(pass.span.range.end, |(.., run)| run.range.end);
-        for (.., run) in same {
-            run.is_unused = end < pass.span.range.end && !run.lines.iter().any(|line| is_present(pass, line, end));
-        }
+/// Returns the time that a gauge pays for in `range`. After a change of schedule, the last price pays as if the billing period
+/// had not been cut short within its own period.
+fn charged_ms(pass: Pass<'_>, range: &Range<Time>) -> i64 {
+    match pass.own_periods.last() {
+        Some(last) if last.range.end == range.end => length_ms(&(range.start..last.whole.end.min(pass.span.whole.end))),
+        _ => length_ms(range),
     }
-}
-
-/// Shares the price of one mean among its runs: the flat fees by time, and the rest by what each run would cost alone.
-fn share_level(pass: Pass<'_>, held: &mut [(&Price, Holding, &mut Run<'_>)]) {
-    let Some(price) = held.first().map(|(price, ..)| *price) else {
-        return;
-    };
-    let whole = Holding::sum(held.iter().map(|(_, holding, _)| holding));
-    let alone = Vec::from_iter(held.iter().map(|(_, holding, _)| holding.cost_of_units(price)));
-    let (sum, cost): (Ratio, _) = (alone.iter().cloned().sum(), whole.cost(price));
-    let factor = match sum.is_positive() && !alone.iter().any(Ratio::is_negative) {
-        true => whole.cost_of_units(price).over(&sum),
-        false => Ratio::new(1, 1),
-    };
-    let rest = &cost - &(&sum * &factor);
-    charge_parts(held.iter_mut().zip(alone).map(|((price, holding, run), alone)| {
-        let part = &(&alone * &factor) + &(&rest * &holding.share.over(&whole.share));
-        if pass.is_detailed {
-            let rounding = run.plan.plan.rounding;
-            let (mean, share) = match part.round(rounding) == holding.cost(price).round(rounding) {
-                true => (holding.mean(), holding.share.clone()),
-                false if cost.is_positive() => (whole.mean(), &part.over(&cost) * &whole.share),
-                false => (whole.mean(), holding.share.clone()),
-            };
-            run.set_items(price.items(None, Position::end(&mean)), &share);
-        }
-        (&mut **run, part)
-    }));
 }

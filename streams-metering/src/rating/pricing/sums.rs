@@ -29,10 +29,16 @@ pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
     for Track { runs, .. } in tracks {
         runs.retain(|run| pass.at.has_reached(run.range.start));
         let Some(first) = runs.first() else { continue };
-        let mut paid: Option<Paid> = first.keys().find_map(|line| blocks.remove(&(first.range.start, line)));
-        if let Some(paid) = paid.as_mut().filter(|_| first.lines.len() > 1) {
-            paid.left = None;
-        }
+        let mut paid = {
+            let mut brought = first
+                .keys()
+                .filter_map(|line| blocks.remove(&(first.range.start, line)));
+            if first.lines.len() > 1 {
+                Paid::pooled(brought)
+            } else {
+                brought.next()
+            }
+        };
         let mut units = first.before(first.range.start).units;
         for runs in runs.chunk_by_mut(|a, b| a.counts_from == b.counts_from) {
             let mut count = Count::default();

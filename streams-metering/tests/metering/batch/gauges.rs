@@ -7,7 +7,7 @@ use super::metered::{Metered, charged_ms};
 use super::prices::{Model, Price, Run, Share};
 
 /// Returns whether `holds` for the amounts of two prices at every quantity up to `most`.
-fn always(old: Price, new: Price, most: f64, holds: impl Fn(f64, f64) -> bool) -> bool {
+pub(super) fn always(old: Price, new: Price, most: f64, holds: impl Fn(f64, f64) -> bool) -> bool {
     let has_same_first_tier = old.model == new.model && old.model != Model::Package && old.units[0] == new.units[0];
     let has_same_blocks = old == new || (has_same_first_tier && most <= 2.0 * old.limit.min(new.limit) as f64);
     let quantities = (0..most.ceil() as i32).map(f64::from).flat_map(|it| [it, it + 1e-6]);
@@ -28,7 +28,12 @@ impl Metered<'_> {
         });
         let terms = |run: &Run| (run.charge.price, run.charge.discount_percent, run.own_period);
         let prices = tracks[track].chunk_by(|a, b| a.end == b.start && terms(a) == terms(b));
-        let mut shares = Vec::new();
+        let (mut shares, mut uncut) = (Vec::new(), tracks.clone());
+        for run in uncut.iter_mut().flatten() {
+            if run.end == self.period.end && self.period.mixes_schedules() {
+                run.end = run.own_period.1.min(self.period.whole().1);
+            }
+        }
         for (index, run) in prices.filter(|runs| runs[0].start < self.until).flatten().enumerate() {
             let (mut quantity, mut events) = (0.0, 0);
             for group in &run.groups {
@@ -36,13 +41,14 @@ impl Metered<'_> {
                 quantity += self.gauge(*group, &seen);
                 events += self.events(&[*group], seen.start, seen.end).len();
             }
-            let is_first_schedule = run.own_period == self.period.whole();
-            let (start, end) = if is_first_schedule {
+            let (start, end) = if !self.period.mixes_schedules() {
                 (self.period.start, self.period.end)
+            } else if run.own_period == self.period.whole() {
+                (self.period.start, run.own_period.1)
             } else {
                 run.own_period
             };
-            let share = charged_ms(tracks, &unused, track, index) as f64 / (end - start) as f64;
+            let share = charged_ms(&uncut, &unused, track, index) as f64 / (end - start) as f64;
             shares.push((run.charge.rate() * run.charge.price.of(quantity, events) * share, true));
         }
         shares
@@ -53,18 +59,9 @@ impl Metered<'_> {
         let mut runs = tracks.concat();
         runs.retain(|it| it.groups.contains(&group) && it.counts_from == run.counts_from);
         runs.sort_by_key(|it| it.start);
-        let is_pool = |it: &Run| self.is_pooled() && !it.is_special;
-        let counts_alike = |a: &Run, b: &Run| {
-            let is_linear = a.charge.price.is_linear() && b.charge.price.is_linear();
-            is_pool(a) == is_pool(b) || is_linear || !self.has_usage(1, self.period.end)
-        };
-        let count = runs
-            .chunk_by(counts_alike)
-            .find(|runs| runs[runs.len() - 1].end > run.start)
-            .unwrap();
         let (mut seen, mut previous) = (0..0, None);
         for same in self
-            .prices(count)
+            .prices(&runs)
             .into_iter()
             .take_while(|same| same[0].start <= run.start)
         {
@@ -92,7 +89,10 @@ impl Metered<'_> {
                     (a - b).abs() < 1e-11
                 })
             });
+            let times = start..end;
             if !is_same
+                || !self.counts_alike(old, new, &times)
+                || (old.charge.cap != new.charge.cap && (self.is_capped(old, &times) || self.is_capped(new, &times)))
                 || (old.own_period, old.charge.discount_percent) != (new.own_period, new.charge.discount_percent)
             {
                 return [self.prices(&runs[..at]), self.prices(&runs[at..])].concat();
@@ -103,14 +103,31 @@ impl Metered<'_> {
 
     /// Returns whether the earlier usage was charged, and the change is no downgrade.
     fn continues(&self, old: &Run, new: &Run, earlier: &Range<i64>) -> bool {
+        let [old_cap, new_cap] = [old, new].map(|run| run.charge.cap.unwrap_or(i64::MAX));
+        if !self.counts_alike(old, new, earlier) || (new_cap > old_cap && self.is_capped(old, earlier)) {
+            return false;
+        }
         let daily = |run: &Run, amount: f64| {
-            let days = (run.own_period.1 - run.own_period.0) as f64 / 864e5;
+            let days = self.period.typical_days(run.start);
             run.charge.rate() * (amount - run.charge.price.of(0.0, 0)) / days
         };
         let (first, second, used) = (old.charge.price, new.charge.price, self.quantity(old, earlier));
         let events = self.events(&old.groups, earlier.start, earlier.end).len();
         let is_no_dearer = always(first, second, used, |a, b| daily(new, b) <= daily(old, a) + 1e-12);
         daily(old, first.of(used, events)) > 1e-12 && (is_no_dearer || (first.is_linear() && second.is_linear()))
+    }
+
+    /// Returns whether it makes no difference that only one of two runs is a pool.
+    fn counts_alike(&self, old: &Run, new: &Run, times: &Range<i64>) -> bool {
+        let is_plain = |run: &Run| run.charge.price.is_linear() && !self.is_capped(run, times);
+        let has_one_line = (0..2).any(|group| self.events(&[group], times.start, times.end).is_empty());
+        !self.is_pooled() || old.is_special == new.is_special || has_one_line || (is_plain(old) && is_plain(new))
+    }
+
+    fn is_capped(&self, run: &Run, times: &Range<i64>) -> bool {
+        let events = self.events(&run.groups, times.start, times.end).len();
+        run.charge
+            .exceeds_cap(run.charge.price.of(self.quantity(run, times), events))
     }
 
     fn quantity(&self, run: &Run, times: &Range<i64>) -> f64 {

@@ -72,7 +72,8 @@ impl Metered<'_> {
         // A charge's first line reaches its first tier at once, and the other one when it is used.
         let rank = |group, runs: &[&Run]| {
             let own = runs.chunk_by(|a, b| a.end == b.start).next()?;
-            let fees = own.chunk_by(|a, b| a.charge.price.of(0.0, 0) == b.charge.price.of(0.0, 0));
+            let fee = |run: &Run| run.charge.rate() * run.charge.price.of(0.0, 0);
+            let fees = own.chunk_by(|a, b| fee(a) == fee(b));
             let unused = fees.take_while(|runs| !self.has_usage(group, runs[runs.len() - 1].end));
             Some((own[0].start, unused.count(), group))
         };
@@ -141,7 +142,7 @@ impl Metered<'_> {
                 };
                 if piece.counts_from > self.period.start {
                     piece.is_first_tier_paid &= piece.counts_from < run.start;
-                    piece.is_first_tier_paid |= piece.own_period.1 > self.period.whole().1;
+                    piece.is_first_tier_paid |= self.period.is_continued(self.customer, piece.counts_from);
                 }
                 all.push(piece);
             }

@@ -118,6 +118,33 @@ impl Period<'_> {
         self.parts[0].schedule.period_of(self.start)
     }
 
+    pub(super) fn mixes_schedules(&self) -> bool {
+        self.parts
+            .iter()
+            .any(|part| part.schedule.period_of(part.start) != self.whole())
+    }
+
+    fn schedule_at(&self, time: i64) -> &Terms {
+        self.parts.iter().find(|part| time < part.end).unwrap().schedule
+    }
+
+    pub(super) fn typical_days(&self, time: i64) -> f64 {
+        match self.schedule_at(time).days {
+            0 => 365.2425 / 12.0,
+            days => days as f64,
+        }
+    }
+
+    /// Returns whether the own period around `time` outlasts this one, and its rest is billed next.
+    pub(super) fn is_continued(&self, customer: &Customer, time: i64) -> bool {
+        let own = self.schedule_at(time).period_of(time);
+        let (_, next) = customer.subscriptions[self.subscription]
+            .range(..=self.end)
+            .next_back()
+            .unwrap();
+        own.1 > self.whole().1 && next.as_ref().is_some_and(|next| next.period_of(self.end) == own)
+    }
+
     /// Divides a run where the period of its plan's own schedule changes.
     pub(super) fn by_own_period(&self, run: &Run) -> Vec<Run> {
         let (mut pieces, mut time, mut counts_from) = (Vec::<Run>::new(), self.start, self.start);

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::gauges::always;
+
 /// A charge. Amounts are in thousandths of the currency.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub(super) struct Charge {
@@ -135,6 +137,10 @@ impl Run {
 }
 
 impl Charge {
+    pub(super) fn exceeds_cap(&self, amount: f64) -> bool {
+        self.cap.is_some_and(|cap| self.rate() * amount > money(cap) + 1e-9)
+    }
+
     pub(super) fn rate(&self) -> f64 {
         1.0 - self.discount_percent as f64 / 100.0
     }
@@ -267,14 +273,25 @@ impl Held {
 
 /// Returns the runs that share one mean.
 pub(super) fn level_stretches<'r>(runs: &'r [Run], held: &[Held]) -> Vec<&'r [Run]> {
-    let all = [held, &[Held::total(held)]].concat();
-    let agree = |a: &Run, b: &Run| {
-        let is_equal = |it: &Held| {
-            (a.charge.price.of(it.mean(), it.events) - b.charge.price.of(it.mean(), it.events)).abs() < 1e-13
-        };
-        a.schedule == b.schedule && all.iter().all(is_equal)
-    };
-    runs.chunk_by(agree).collect()
+    let whole = Held::total(held);
+    for at in (1..runs.len()).rev() {
+        let (before, after) = (&runs[at - 1], &runs[at]);
+        let (old, new) = (before.charge, after.charge);
+        let cost = old.price.of(whole.mean(), whole.events) * whole.periods;
+        let is_same = (before.end, old.discount_percent) == (after.start, new.discount_percent)
+            && (old.cap == new.cap || !(old.exceeds_cap(cost) || new.exceeds_cap(cost)))
+            && held
+                .iter()
+                .all(|it| always(old.price, new.price, it.mean(), |a, b| (a - b).abs() < 1e-11));
+        if before.schedule != after.schedule || !(is_same || (old.price == new.price && old.price.is_linear())) {
+            return [
+                level_stretches(&runs[..at], &held[..at]),
+                level_stretches(&runs[at..], &held[at..]),
+            ]
+            .concat();
+        }
+    }
+    Vec::from_iter((!runs.is_empty()).then_some(runs))
 }
 
 pub(super) fn level_shares(runs: &[Run], held: &[Held]) -> Vec<Share> {
