@@ -9,6 +9,7 @@ use crate::inspect::doctor::InputNeeds;
 use crate::kafka::admin::TopicSpec;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::cluster_metadata;
+use crate::kafka::upgrade::Topics as _;
 use crate::topology::{InternalTopicDefaults, Topology};
 
 /// The choices for topics that are missing.
@@ -21,7 +22,7 @@ pub struct NewTopics {
     pub applies: bool,
 }
 
-/// Returns the topics that are missing, and creates them if `wanted` says so.
+/// Returns the topics that are missing, and creates them if `wanted` says so. It then waits until every broker has them.
 ///
 /// # Errors
 /// Fails if the topology is invalid, or the brokers reject a topic. Others may have been created.
@@ -77,11 +78,13 @@ pub fn create_topics(
             name,
         }
     }));
-    let results = match wanted.applies {
-        _ if specs.is_empty() => Vec::new(),
-        true => clients.admin.create_topics(&specs, clients.timeout_ms)?,
-        false => clients.admin.validate_topics(&specs, clients.timeout_ms)?,
-    };
+    if wanted.applies {
+        for spec in &specs {
+            clients.create_everywhere(spec)?;
+        }
+        return Ok(specs);
+    }
+    let results = clients.admin.validate_topics(&specs, clients.timeout_ms)?;
     let mut errors = results.into_iter().filter_map(|(_, result)| result.err());
     match errors.find(|error| error.kind != ClientErrorKind::TopicExists) {
         Some(error) => Err(error.into()),
