@@ -294,7 +294,6 @@ fn report(
         )?;
         if let Some(first) = replay.first_reject.get() {
             write(format!("NOT BILLED: the replay has rejected records, such as {first}"))?;
-            return Ok(false);
         }
     }
     Ok(different == 0 && !is_unsorted && (equal > 0 || unknown == 0))

@@ -4,8 +4,8 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use streams_app::{AppError, Exit};
 use streams_dsl::inspect::{InspectError, Inspector, ReadFrom, ReadPart, ReadRecord};
-use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig};
-use streams_metering::__private::ImportMarker;
+use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig};
+use streams_metering::__private::{CommandOrder, FileRecord, ImportMarker, UsageOrder};
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
@@ -19,9 +19,10 @@ fn is_imported(record: &ReadRecord) -> bool {
 /// Returns how far the last import has come, or `None` if the inputs have none.
 pub(super) fn last_import(inspector: &Inspector, pipeline: &Pipeline) -> Result<Option<ImportMarker>, BoxError> {
     let [usage, accounts] = pipeline.topics();
-    let (mut last, mut latest) = (None, None);
+    let (mut last, mut latest, mut has_headers) = (None, None, false);
     scan_records(inspector, accounts, |record| {
         let (value, mut is_history) = (record.value.as_deref().unwrap_or_default(), is_imported(&record));
+        has_headers |= is_history;
         if ImportMarker::is_marker(value) {
             let unknown = || format!("{accounts} has an import in an unknown format; run the release that wrote it");
             last = Some(ImportMarker::parse(value).ok_or_else(unknown)?);
@@ -41,11 +42,40 @@ pub(super) fn last_import(inspector: &Inspector, pipeline: &Pipeline) -> Result<
     }
     scan_records(inspector, usage, |record| {
         if is_imported(&record) {
+            has_headers = true;
             latest = latest.max(Some(Time(record.timestamp_ms)));
         }
         Ok(())
     })?;
+    if !has_headers && let Some(ImportMarker::Finished { last_written, .. }) = last {
+        latest = latest.max(last_copied(inspector, pipeline, last_written)?);
+    }
     Ok(latest.map(ImportMarker::finished))
+}
+
+/// Returns the last timestamp of the records whose values state a time up to `end`. A copy with new timestamps and without
+/// headers has no other sign of history.
+fn last_copied(inspector: &Inspector, pipeline: &Pipeline, end: Time) -> Result<Option<Time>, BoxError> {
+    let ([usage, accounts], mut latest) = (pipeline.topics(), None);
+    let mut note = |record: &ReadRecord, stated: Option<Time>| {
+        if stated.is_some_and(|time| time <= end) {
+            latest = latest.max(Some(Time(record.timestamp_ms)));
+        }
+    };
+    scan_records(inspector, accounts, |record| {
+        note(&record, record.value.as_deref().and_then(CommandOrder::stated_time));
+        Ok(())
+    })?;
+    scan_records(inspector, usage, |record| {
+        let place = UsageOrder::new(pipeline, end).place(FileRecord {
+            value: record.value.as_deref(),
+            headers: &Headers::default(),
+            timestamp: None,
+        });
+        note(&record, place.ok().and_then(|place| place.time));
+        Ok(())
+    })?;
+    Ok(latest)
 }
 
 fn starts_with_import(inspector: &Inspector, topic: &str) -> Result<bool, BoxError> {

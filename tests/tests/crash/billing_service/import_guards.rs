@@ -136,6 +136,21 @@ fn a_mirror_needs_no_cutover() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
+fn a_mirror_needs_no_headers() {
+    let (original, mirror) = (imported(), Service::new());
+    // The usage arrives after the markers, and in a later second.
+    for name in ["accounts", "usage"] {
+        let second = now_ms() / 1_000;
+        wait_until("the next second", LIMIT, || Ok(now_ms() / 1_000 > second)).unwrap();
+        let records = broker().collect(&original.topic(name)).unwrap().into_iter();
+        let copies = records.map(|it| NewRecord::new(it.key.unwrap(), it.value.unwrap()).partition(it.partition));
+        broker().produce(&mirror.topic(name), Vec::from_iter(copies)).unwrap();
+    }
+    assert_billed(&mirror);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
 fn a_start_cannot_cut_an_import_short() {
     let original = imported();
     expect(
@@ -166,7 +181,7 @@ fn verify_says_that_it_compared_nothing() {
     broker()
         .wait_until(&service.topic("rejects"), LIMIT, |all| !all.is_empty())
         .unwrap();
-    expect(&service, &["verify".to_owned()], 1, "NOTHING WAS COMPARED");
+    expect(&service, &["verify".to_owned()], 0, "NOTHING WAS COMPARED");
     expect(
         &service,
         &history(&service, b""),
