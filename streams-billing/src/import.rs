@@ -79,16 +79,19 @@ impl Args {
         if history.topics.is_empty() {
             return Err("no line is valid, so nothing was written; correct the files".into());
         }
-        for message in &history.withdrawals {
+        for message in &history.warnings.withdrawn {
             writeln!(out, "withdrawn: {message}")?;
+        }
+        for message in &history.warnings.ambiguous {
+            writeln!(out, "ambiguous: {message}")?;
         }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
         let mut appender = Appender::new(&Clients::new(config, "import")?, "import")?;
         let end = import
             .write_all(&files, &history.topics, &mut appender, out)
             .inspect_err(|_| appender.abort())?;
-        if skipped > 0 || !history.withdrawals.is_empty() {
-            let withdrawn = history.withdrawals.len();
+        if skipped > 0 || !history.warnings.withdrawn.is_empty() {
+            let withdrawn = history.warnings.withdrawn.len();
             writeln!(
                 out,
                 "invalid lines skipped: {skipped}; subscriptions withdrawn: {withdrawn}"

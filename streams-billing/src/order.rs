@@ -32,16 +32,26 @@ fn sort_commands(files: &mut Files, topic: &str, placements: Vec<Placement>) -> 
     })
 }
 
-/// Returns a message with a file and a line for each subscription that a cancellation withdraws implicitly. The commands must
-/// still be in the order of their files.
-pub(crate) fn withdrawals(files: &Files, topic: &str, sorted: &SortedCommands) -> Result<Vec<String>, BoxError> {
-    let (mut messages, mut position) = (Vec::new(), 0);
+/// Messages about commands, each with its file and line.
+#[derive(Default)]
+pub(crate) struct Warnings {
+    /// One for each subscription that a cancellation withdraws implicitly.
+    pub(crate) withdrawn: Vec<String>,
+    /// One for each effect of an order that may not be the intended one.
+    pub(crate) ambiguous: Vec<String>,
+}
+
+/// Locates the warnings. The commands must still be in the order of their files.
+pub(crate) fn warnings(files: &Files, topic: &str, sorted: &SortedCommands) -> Result<Warnings, BoxError> {
+    let (mut messages, mut position) = (Warnings::default(), 0);
     files.visit(topic, |_, event| {
-        for start in sorted.withdrawals.get(&position).into_iter().flatten() {
-            messages.push(format!(
-                "{}: the cancellation also withdraws the subscription from {start}; if that is meant, set `replace_scheduled`",
-                event.origin.as_deref().unwrap_or(topic)
-            ));
+        for warning in sorted.warnings.get(&position).into_iter().flatten() {
+            let message = format!("{}: {warning}", event.origin.as_deref().unwrap_or(topic));
+            if warning.is_withdrawal() {
+                messages.withdrawn.push(message);
+            } else {
+                messages.ambiguous.push(message);
+            }
         }
         position += 1;
         Ok(())
@@ -50,23 +60,22 @@ pub(crate) fn withdrawals(files: &Files, topic: &str, sorted: &SortedCommands) -
 }
 
 /// Sorts each topic whose order would change a bill. Any other order stays, because it decides which statements are corrections.
-/// Returns the [`withdrawals`].
-pub(crate) fn repair(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<Vec<String>, BoxError> {
+pub(crate) fn repair(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<Warnings, BoxError> {
     let [_, accounts] = pipeline.topics();
     let mut commands = CommandOrder::new(pipeline, Some(Time(files.now_ms)));
     // The pipeline reports the records that cannot be read.
     files.visit(accounts, |_, event| commands.note(record(&event)).or(Ok(())))?;
     let sorted = commands.sort();
-    let withdrawn = withdrawals(files, accounts, &sorted)?;
+    let warnings = warnings(files, accounts, &sorted)?;
     if files.is_log_time {
-        return Ok(withdrawn);
+        return Ok(warnings);
     }
     // In log-time order, history's commands precede all usage, so none is late.
     if sorted.is_needed || (sorted.has_late_command && config.processing_order == ProcessingOrder::EventTime) {
         sort_commands(files, accounts, sorted.placements)?;
     }
     repair_usage(files, pipeline, config)?;
-    Ok(withdrawn)
+    Ok(warnings)
 }
 
 fn repair_usage(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<(), BoxError> {

@@ -12,6 +12,8 @@ use streams_metering::__private::{CORRECTION_DELAY_MS, end_input, last_time, max
 use streams_metering::inspect::{AccountReader, Outcomes, Pipeline, UNPRICED};
 use streams_metering::{ACCOUNTS_STORE, Origin, Time};
 
+use crate::order::{Warnings, repair};
+
 /// The most records of each kind that are named.
 const MAX_NAMED: usize = 20;
 
@@ -31,8 +33,8 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
     let (observed, observer) = (Arc::clone(&rejects), pipeline.clone());
     let is_log_time = Rc::new(Cell::new(false));
     let is_dump = Rc::clone(&is_log_time);
-    let withdrawals = Rc::new(Cell::new(Vec::new()));
-    let found = Rc::clone(&withdrawals);
+    let warnings = Rc::new(Cell::new(Warnings::default()));
+    let found = Rc::clone(&warnings);
     let app = arrange_events(app, move |files, config| {
         is_dump.set(files.is_log_time);
         read_files(&observer);
@@ -44,7 +46,7 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 rejects.first.pop_last();
             }
         }));
-        found.set(crate::order::repair(files, &observer, config)?);
+        found.set(repair(files, &observer, config)?);
         Ok(())
     });
     app.after_events(move |run| {
@@ -100,7 +102,10 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 unpriced.count
             ));
         }
-        let withdrawn = name_withdrawals(run, &withdrawals.take());
+        let warnings = warnings.take();
+        note_first(run, "withdrawn", &warnings.withdrawn);
+        note_first(run, "ambiguous", &warnings.ambiguous);
+        let withdrawn = warnings.withdrawn.len();
         let also = match withdrawn {
             0 => String::new(),
             _ => format!("; subscriptions withdrawn: {withdrawn}"),
@@ -123,15 +128,14 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
     })
 }
 
-/// Notes the first messages, and returns how many there are.
-fn name_withdrawals(run: &mut EventsRun, messages: &[String]) -> usize {
+/// Notes the first messages, and the number of the others.
+fn note_first(run: &mut EventsRun, label: &str, messages: &[String]) {
     for message in messages.iter().take(MAX_NAMED) {
-        run.note(format!("withdrawn: {message}"));
+        run.note(format!("{label}: {message}"));
     }
     if messages.len() > MAX_NAMED {
-        run.note(format!("withdrawn: {} more", messages.len() - MAX_NAMED));
+        run.note(format!("{label}: {} more", messages.len() - MAX_NAMED));
     }
-    messages.len()
 }
 
 /// Notes the file and line of some of `total` records.

@@ -5,6 +5,7 @@ mod commands;
 mod marker;
 mod sequence;
 mod usage;
+mod warnings;
 
 use streams_dsl::Headers;
 

@@ -9,7 +9,7 @@ use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
 use super::invalid::InvalidLines;
-use crate::order::{record, usage_key, withdrawals};
+use crate::order::{Warnings, record, usage_key, warnings};
 
 /// The sorted records of one topic.
 pub(super) struct Prepared<'a> {
@@ -25,8 +25,7 @@ pub(super) struct Prepared<'a> {
 pub(super) struct History<'a> {
     /// The topics that have records, in the order in which to write them.
     pub(super) topics: Vec<Prepared<'a>>,
-    /// A message for each subscription that is withdrawn implicitly.
-    pub(super) withdrawals: Vec<String>,
+    pub(super) warnings: Warnings,
 }
 
 fn origin(event: &Event) -> &str {
@@ -47,8 +46,7 @@ fn count(files: &Files, topic: &str) -> u64 {
     own.map(|(_, records)| records.unsigned_abs()).sum()
 }
 
-/// Returns the [`withdrawals`].
-fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines) -> Result<Vec<String>, BoxError> {
+fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines) -> Result<Warnings, BoxError> {
     let ([_, topic], mut order) = (pipeline.topics(), CommandOrder::new(pipeline, None));
     files.visit(topic, |_, event| {
         if let Err(error) = order.note(record(&event)) {
@@ -57,7 +55,7 @@ fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines)
         Ok(())
     })?;
     let sorted = order.sort();
-    let withdrawn = withdrawals(files, topic, &sorted)?;
+    let warnings = warnings(files, topic, &sorted)?;
     let mut placements = sorted.placements.into_iter();
     files.filter_and_sort(topic, |event| {
         let Some(placement) = placements.next().filter(|placement| placement.rank > 0) else {
@@ -67,7 +65,7 @@ fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines)
         address(event, customer, placement.timestamp.or(event.timestamp_ms.map(Time)));
         Ok(Some(i64::try_from(placement.rank)?))
     })?;
-    Ok(withdrawn)
+    Ok(warnings)
 }
 
 /// Returns the place of a record of usage, unless it cannot be billed.
@@ -144,7 +142,7 @@ pub(super) fn sort<'p>(
         )
         .into());
     }
-    let withdrawals = sort_commands(files, pipeline, invalid)?;
+    let warnings = sort_commands(files, pipeline, invalid)?;
     let latest = Time(files.now_ms.saturating_add(config.effective_max_time_ahead_ms()));
     let first_time = sort_usage(files, pipeline, latest, invalid)?;
     let mut topics = Vec::new();
@@ -159,5 +157,5 @@ pub(super) fn sort<'p>(
             });
         }
     }
-    Ok(History { topics, withdrawals })
+    Ok(History { topics, warnings })
 }

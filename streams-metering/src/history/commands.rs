@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use streams_dsl::BoxError;
 
+use super::warnings::{self, OrderWarning};
 use super::{FileRecord, ImportMarker, sequence, written};
 use crate::digest::digest;
 use crate::inspect::Pipeline;
@@ -12,8 +13,7 @@ use crate::{AccountAction, AccountCommand, Time};
 /// The digest of a name.
 type Name = [u8; 12];
 
-/// The actions, in their usual order at one instant.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Withdraw,
     Cancel,
@@ -34,17 +34,33 @@ pub(super) struct Entry {
     pub(super) kind: Kind,
     /// It says that it replaces or withdraws what is scheduled.
     pub(super) replaces: bool,
-    /// Only timestamps can move another command of its target across it.
+    /// It is meant to replace earlier lines, so effective times do not move those across it.
     pub(super) is_barrier: bool,
+    /// It is listed before the first `subscribe`, where it would be rejected.
+    pub(super) is_orphan: bool,
     /// When it takes effect.
     pub(super) time: Time,
     pub(super) timestamp: Option<Time>,
-    /// Its key for sorting.
-    pub(super) order: (Time, Time),
+    /// Its key among its target's commands, where timestamps do not decide.
+    pub(super) sort_time: Time,
+    /// Its key among its customer's commands.
+    order: (Time, Time),
     /// It can be given an earlier timestamp.
     pub(super) is_movable: bool,
     /// Its place in event-time order.
     pub(super) due: Time,
+}
+
+impl Entry {
+    /// Returns whether both have timestamps, and this one's is later.
+    pub(super) fn is_written_after(&self, other: &Entry) -> bool {
+        other.timestamp.is_some() && self.timestamp > other.timestamp
+    }
+
+    /// Returns whether this cancels and `next` subscribes at one instant, which is another way to replace what is scheduled.
+    pub(super) fn switches_to(&self, next: Option<&Entry>) -> bool {
+        self.kind == Kind::Cancel && next.is_some_and(|next| next.kind == Kind::Subscribe && next.time == self.time)
+    }
 }
 
 /// The place of a command in the sorted input.
@@ -66,8 +82,8 @@ pub struct SortedCommands {
     pub is_needed: bool,
     /// Whether the file's order would lose something in event-time order.
     pub has_late_command: bool,
-    /// The starts of the subscriptions that cancellations withdraw implicitly, by the positions of those in the file.
-    pub withdrawals: BTreeMap<usize, Vec<Time>>,
+    /// The warnings, by the positions of their commands in the file.
+    pub warnings: BTreeMap<usize, Vec<OrderWarning>>,
 }
 
 /// Examines the records of the accounts topic. It keeps about 200 bytes for each.
@@ -94,6 +110,12 @@ impl<'a> CommandOrder<'a> {
     /// Returns the customer of a command.
     pub fn customer(record: FileRecord<'_>) -> Result<String, BoxError> {
         Ok(AccountCommand::parse(record.value.unwrap_or_default())?.customer)
+    }
+
+    /// Returns the time that a command states.
+    #[must_use]
+    pub fn stated_time(json: &[u8]) -> Option<Time> {
+        AccountCommand::parse(json).ok()?.action.time()
     }
 
     /// Notes the next record. One that fails goes first.
@@ -132,9 +154,11 @@ impl<'a> CommandOrder<'a> {
             kind,
             replaces,
             is_barrier: replaces,
+            is_orphan: false,
             time,
             timestamp,
-            order: (timestamp.unwrap_or(time), time),
+            sort_time: time,
+            order: Default::default(),
             is_movable: action.time().is_some() && !needs_timestamp,
             due: command.processing_time(written),
         });
@@ -160,7 +184,7 @@ impl<'a> CommandOrder<'a> {
             placements: vec![Placement::default(); self.records],
             is_needed: false,
             has_late_command: self.has_late_command(),
-            withdrawals: BTreeMap::new(),
+            warnings: BTreeMap::new(),
         };
         self.entries.sort_by_key(|entry| entry.customer);
         let mut places = Vec::with_capacity(self.entries.len());
@@ -186,11 +210,11 @@ fn sort_customer(entries: &mut [Entry], sorted: &mut SortedCommands) {
         sequence::sort(target);
         is_in_order &= target.is_sorted_by_key(|entry| entry.position);
         sorted.is_needed |= sequence::date_postponements(target);
-        sorted.withdrawals.extend(sequence::implicit_withdrawals(target));
+        sorted.warnings.extend(warnings::find(target));
         // With ascending keys, the targets can be merged without changing the order of any.
         let mut next = (Time::MAX, Time::MAX);
         for entry in target.iter_mut().rev() {
-            next = next.min(entry.order);
+            next = next.min((entry.timestamp.unwrap_or(entry.sort_time), entry.sort_time));
             entry.order = next;
         }
     }

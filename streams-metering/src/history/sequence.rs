@@ -1,74 +1,145 @@
 //! The order of the commands for one subscription or one grant.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::commands::{Entry, Kind};
 use crate::Time;
 
 /// Sorts the commands of one target, which are in the order of their file.
 pub(super) fn sort(entries: &mut [Entry]) {
-    if entries.iter().all(|entry| entry.timestamp.is_some()) {
-        entries.sort_by_key(|entry| entry.timestamp);
-    }
+    sort_dated(entries);
     if let Some(index) = entries.iter().position(|entry| entry.kind == Kind::Grant) {
         // A grant can be revoked before its start.
         entries.swap(0, index);
         return;
     }
+    let listed = Vec::from_iter(entries.iter().map(|entry| entry.position));
     constrain(entries);
-    let is_same_run = |a: &Entry, b: &Entry| !a.is_barrier && !b.is_barrier;
-    let looks_reversed = looks_reversed(entries);
-    for run in entries.chunk_by_mut(is_same_run) {
-        run.sort_by_key(|entry| entry.order);
-    }
-    if looks_reversed || !entries.is_sorted_by_key(|entry| entry.position) {
-        let mut is_subscribed = false;
-        for tied in entries.chunk_by_mut(|a, b| is_same_run(a, b) && a.order == b.order) {
-            is_subscribed = break_tie(tied, is_subscribed);
-        }
+    sort_by_time(entries);
+    restore_timestamp_order(entries);
+    let has_moved = entries.iter().map(|entry| entry.position).ne(listed);
+    break_ties(entries, has_moved);
+}
+
+/// Sorts the commands that have timestamps. The others keep their places.
+fn sort_dated(entries: &mut [Entry]) {
+    let mut dated = Vec::from_iter(entries.iter().copied().filter(|entry| entry.timestamp.is_some()));
+    dated.sort_by_key(|entry| entry.timestamp);
+    for (place, entry) in entries.iter_mut().filter(|entry| entry.timestamp.is_some()).zip(dated) {
+        *place = entry;
     }
 }
 
-/// Keeps those commands behind earlier lines that make sense only there.
+/// Marks the commands that make sense only after the earlier lines, and those that make no sense where they are.
 fn constrain(entries: &mut [Entry]) {
     let starts = entries.iter().filter(|entry| entry.kind == Kind::Subscribe);
     let first_start = starts.map(|entry| entry.time).min();
-    let (mut listed_start, mut highest) = (None::<Time>, (Time(0), Time(0)));
-    for entry in entries {
-        match (entry.kind, listed_start) {
-            (Kind::Subscribe, _) => listed_start = Some(entry.time.min(listed_start.unwrap_or(Time::MAX))),
-            // Nothing runs at its time, so it can only be meant to withdraw.
-            (Kind::Cancel, Some(start)) if entry.time < start && Some(entry.time) <= first_start => {
-                entry.is_barrier = true;
+    let (mut lowest_start, mut highest_start) = (Time::MAX, Time(0));
+    let (mut previous, mut highest, mut is_in_order) = (Time(0), Time(0), true);
+    let mut rest = entries;
+    while let Some((entry, later)) = rest.split_first_mut() {
+        entry.is_orphan = entry.kind != Kind::Subscribe && lowest_start == Time::MAX;
+        match entry.kind {
+            Kind::Subscribe => {
+                lowest_start = lowest_start.min(entry.time);
+                highest_start = highest_start.max(entry.time);
+            }
+            Kind::Cancel if !entry.is_orphan => {
+                let precedes_all = entry.time < lowest_start && Some(entry.time) <= first_start;
+                let is_between = lowest_start <= entry.time && entry.time < highest_start;
+                entry.is_barrier |= precedes_all || (is_in_order && is_between && entry.switches_to(later.first()));
             }
             // It applies to a whole period, including the changes after the time that it names.
-            (Kind::Rerate, Some(start)) if start <= entry.time => entry.order = entry.order.max(highest),
+            Kind::Rerate if lowest_start <= entry.time => entry.sort_time = entry.time.max(highest),
+            Kind::Rerate => entry.sort_time = entry.time.max(entry.timestamp.unwrap_or_default()).plus(1),
             _ => {}
         }
-        highest = highest.max(entry.order);
+        is_in_order &= !entry.is_orphan && (entry.is_barrier || previous <= entry.sort_time);
+        previous = entry.sort_time;
+        highest = highest.max(previous);
+        rest = later;
     }
 }
 
-/// Returns whether the file's order leaves a command without a subscription.
-fn looks_reversed(entries: &[Entry]) -> bool {
-    let ends_twice = |three: &[Entry]| {
-        matches!(three, [start, end, next]
-            if [start.kind, end.kind, next.kind] == [Kind::Subscribe, Kind::Cancel, Kind::Cancel]
-                && start.time == end.time && end.time < next.time && !next.is_barrier)
-    };
-    entries.first().is_some_and(|first| first.kind != Kind::Subscribe) || entries.windows(3).any(ends_twice)
+/// Sorts by effective times. Only orphans cross a barrier.
+fn sort_by_time(entries: &mut [Entry]) {
+    for run in entries.chunk_by_mut(|a, b| !a.is_barrier && !b.is_barrier && a.is_orphan == b.is_orphan) {
+        run.sort_by_key(|entry| entry.sort_time);
+    }
+    // With ascending keys, the orphans and the others are merged without changing the order of either.
+    let (mut highest, mut lowest) = (Time(0), Time::MAX);
+    for orphan in entries.iter_mut().filter(|entry| entry.is_orphan) {
+        highest = highest.max(orphan.sort_time);
+        orphan.sort_time = highest;
+    }
+    for entry in entries.iter_mut().rev().filter(|entry| !entry.is_orphan) {
+        lowest = lowest.min(entry.sort_time);
+        entry.sort_time = lowest;
+    }
+    entries.sort_by_key(|entry| entry.sort_time);
 }
 
-/// Orders the commands of one instant: a subscription can start, end, start again and be re-rated. Returns whether one is in
-/// force afterwards.
-fn break_tie(tied: &mut [Entry], was_subscribed: bool) -> bool {
-    let first = tied
-        .iter()
-        .find(|entry| entry.kind == Kind::Subscribe && !was_subscribed);
-    let first = first.map(|entry| entry.position);
-    tied.sort_by_key(|entry| (Some(entry.position) != first, entry.kind));
-    let last = tied.iter().rfind(|entry| entry.kind != Kind::Rerate);
-    last.map_or(was_subscribed, |entry| entry.kind != Kind::Cancel)
+/// Lets timestamps overrule effective times. If that leaves a command without one several possible places, its line decides.
+fn restore_timestamp_order(entries: &mut [Entry]) {
+    let ranked = entries.iter().copied().enumerate();
+    let (mut dated, mut undated): (Vec<_>, Vec<_>) = ranked.partition(|(_, entry)| entry.timestamp.is_some());
+    dated.sort_by_key(|(_, entry)| entry.timestamp);
+    let (mut highest_ranks, mut highest) = (Vec::new(), 0);
+    for (rank, _) in &dated {
+        highest = highest.max(*rank);
+        highest_ranks.push(highest);
+    }
+    let mut last_first = Vec::with_capacity(entries.len());
+    for ((rank, entry), highest) in dated.into_iter().zip(highest_ranks).rev() {
+        while let Some(&(other_rank, other)) = undated.last()
+            && (other_rank > highest || (other_rank > rank && other.position > entry.position))
+        {
+            last_first.push(other);
+            undated.pop();
+        }
+        last_first.push(entry);
+    }
+    let first = undated.into_iter().map(|(_, entry)| entry);
+    for (place, entry) in entries.iter_mut().zip(first.chain(last_first.into_iter().rev())) {
+        *place = entry;
+    }
+}
+
+/// Orders the commands of each instant. A running subscription ends before the next one starts. If none runs and the lines
+/// are out of order, the cancellation belongs to the subscription that starts then.
+fn break_ties(entries: &mut [Entry], has_moved: bool) {
+    let mut running = Time::MAX..Time::MAX;
+    for tied in entries.chunk_by_mut(|a, b| a.time == b.time) {
+        if tied.iter().any(|entry| running.contains(&entry.time)) {
+            move_to_front(tied, Kind::Cancel);
+        } else if has_moved || tied.iter().any(|entry| entry.is_orphan) {
+            move_to_front(tied, Kind::Subscribe);
+        }
+        for entry in tied {
+            match entry.kind {
+                Kind::Subscribe => running = running.start.min(entry.time)..Time::MAX,
+                Kind::Cancel => running.end = entry.time,
+                Kind::Withdraw if entry.time <= running.end => running.end = Time::MAX,
+                _ => {}
+            }
+        }
+    }
+}
+
+/// Moves the first command of a kind to the front, unless a timestamp or a barrier prevents it.
+fn move_to_front(tied: &mut [Entry], kind: Kind) {
+    let index = tied.iter().position(|entry| entry.kind == kind);
+    let Some(part) = index.and_then(|index| tied.get_mut(..=index)) else {
+        return;
+    };
+    let Some((moved, others)) = part.split_last() else {
+        return;
+    };
+    let can_cross = |other: &Entry| {
+        !moved.is_written_after(other)
+            && (other.is_orphan != moved.is_orphan || !(other.is_barrier || moved.is_barrier))
+    };
+    if others.iter().all(can_cross) {
+        part.rotate_right(1);
+    }
 }
 
 /// Dates each cancellation that replaces others, and has no timestamp, before the last change. It then postpones an earlier one.
@@ -82,33 +153,4 @@ pub(super) fn date_postponements(entries: &mut [Entry]) -> bool {
         previous = entry.due;
     }
     has_any
-}
-
-/// Returns the starts of the subscriptions that cancellations withdraw without saying so, by the positions of those cancellations.
-pub(super) fn implicit_withdrawals(sorted: &[Entry]) -> BTreeMap<usize, Vec<Time>> {
-    let (mut timeline, mut ids, mut found) = (BTreeMap::new(), BTreeSet::new(), BTreeMap::new());
-    for (index, entry) in sorted.iter().enumerate() {
-        let is_change = matches!(entry.kind, Kind::Subscribe | Kind::Cancel | Kind::Withdraw);
-        if !is_change || entry.id.is_some_and(|id| !ids.insert(id)) {
-            continue;
-        }
-        if entry.replaces {
-            timeline.split_off(&entry.time);
-        } else if entry.kind == Kind::Cancel {
-            let mut removed = timeline.split_off(&entry.time);
-            let was_subscribed = timeline.values().next_back() == Some(&Kind::Subscribe);
-            removed.retain(|start, kind| *kind == Kind::Subscribe && (was_subscribed || *start > entry.time));
-            // It is ordinary to withdraw a change that has not taken effect yet.
-            removed.retain(|start, _| entry.timestamp.is_none_or(|written| *start < written));
-            // To cancel and subscribe at one instant is another way to replace what is scheduled.
-            let next = sorted.get(index + 1).map(|next| (next.kind, next.time));
-            if !removed.is_empty() && next != Some((Kind::Subscribe, entry.time)) {
-                found.insert(entry.position, removed.into_keys().collect());
-            }
-        }
-        if entry.kind != Kind::Withdraw {
-            timeline.insert(entry.time, entry.kind);
-        }
-    }
-    found
 }

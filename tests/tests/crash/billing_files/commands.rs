@@ -71,10 +71,120 @@ fn a_returning_customer_is_billed_in_any_order() {
         permutations(&undated(&[start("02-01"), start("07-01"), end("03-01"), end("10-01")])),
         // One row of a table ends when the next one starts.
         permutations(&undated(&[start("02-01"), start("04-01"), end("04-01"), end("06-01")])),
-        // The second subscription was cancelled at its start.
-        permutations(&undated(&[start("02-01"), start("10-01"), end("06-01"), end("10-01")])),
     ];
     assert_each_owes(&histories.concat(), "120.00");
+}
+
+#[test]
+fn a_subscription_can_end_at_its_start() {
+    let returning = undated(&[start("02-01"), end("06-01"), end("10-01"), start("10-01")]);
+    let mut others = permutations(&returning);
+    others.retain(|history| *history != returning);
+    assert_each_owes(&others, "120.00");
+    // These lines are in order, so the last one holds.
+    assert_each_owes(&[returning], "180.00");
+}
+
+#[test]
+fn a_plan_switch_is_billed_in_any_order() {
+    let switch = [
+        start("08-01"),
+        end("10-01"),
+        subscribe("acme", "10-01", json!({"fee": 90})),
+    ];
+    let exported = |day| Vec::from_iter(switch.iter().map(|command| written(&(day, command.clone()))));
+    let histories = [undated(&switch), exported("07-01"), exported("11-01")];
+    assert_each_owes(&histories.map(|history| permutations(&history)).concat(), "240.00");
+}
+
+#[test]
+fn a_plan_switch_replaces_what_is_scheduled() {
+    let dear = subscribe("acme", "10-01", json!({"fee": 900}));
+    let histories = [
+        undated(&[start("08-01"), dear.clone(), end("09-01"), start("09-01")]),
+        undated(&[start("02-01"), end("03-01"), dear, end("09-01"), start("09-01")]),
+    ];
+    assert_each_owes(&histories, "120.00");
+}
+
+#[test]
+fn a_cancellation_can_take_back_a_switch() {
+    let dated = [
+        ("02-01", start("02-01")),
+        ("05-01", start("06-01")),
+        ("05-02", end("06-01")),
+    ];
+    let mut histories = permutations(&dated.each_ref().map(written));
+    histories.push(undated(&[start("02-01"), start("06-01"), replacing(end("06-01"))]));
+    assert_each_owes(&histories, "120.00");
+}
+
+#[test]
+fn only_some_records_need_timestamps() {
+    let commands = [start("06-01"), end("08-01"), start("10-01")];
+    let mut histories = Vec::new();
+    for days in [["05-01", "05-02", "05-03"], ["11-01", "11-02", "11-03"], ["11-01"; 3]] {
+        for subset in 1..7 {
+            let mut records = undated(&commands);
+            for index in (0..3).filter(|index| subset & (1 << index) != 0) {
+                records[index]["timestamp"] = time(days[index]).into();
+            }
+            histories.extend(permutations(&records));
+        }
+    }
+    // The timestamps contradict the effective times.
+    let first = record(&start("06-01"));
+    let [scheduled, cancelled] = [("06-10", start("11-01")), ("07-01", end("10-01"))]
+        .each_ref()
+        .map(written);
+    histories.extend(permutations(&[first.clone(), scheduled, cancelled]));
+    histories.push(vec![
+        first,
+        written(&("06-10", end("09-01"))),
+        written(&("06-11", start("05-01"))),
+    ]);
+    assert_each_owes(&histories, "120.00");
+}
+
+#[test]
+fn cancellations_can_precede_replacing_subscriptions() {
+    let start = |day| replacing(start(day));
+    let histories = [
+        undated(&[end("06-01"), start("02-01")]),
+        undated(&[replacing(end("06-01")), start("02-01")]),
+        undated(&[end("10-01"), end("03-01"), start("02-01"), start("07-01")]),
+        undated(&[end("04-01"), end("06-01"), start("02-01"), start("04-01")]),
+        undated(&[end("06-01"), end("10-01"), start("02-01"), start("10-01")]),
+        undated(&[end("03-01"), replacing(end("06-01")), start("02-01")]),
+        undated(&[end("06-01"), start("08-01"), start("02-01")]),
+    ];
+    assert_each_owes(&histories, "120.00");
+}
+
+#[test]
+fn an_ambiguous_order_is_named() {
+    let histories = [
+        undated(&[start("02-01"), end("06-01"), replacing(start("04-01"))]),
+        undated(&[start("06-01"), replacing(start("04-01"))]),
+        undated(&[start("02-01"), start("04-01"), end("04-01")]),
+        undated(&[end("04-01"), start("04-01")]),
+        vec![written(&("01-01", end("06-01"))), written(&("01-02", start("02-01")))],
+        // Timestamps leave no doubt.
+        vec![
+            written(&("01-01", start("06-01"))),
+            written(&("01-02", replacing(start("04-01")))),
+        ],
+    ];
+    let summary = String::from_utf8(run_each(&histories, "log_time").1.stderr).unwrap();
+    let expected = [
+        "line 5: the command replaces the cancellation for 2025-06-01",
+        "line 7: the command replaces the subscription from 2025-06-01",
+        "line 10: the cancellation ends only the old plan",
+        "line 11: the cancellation ends the subscription that starts",
+        "line 13: the cancellation precedes every subscription",
+    ];
+    assert!(expected.iter().all(|text| summary.contains(text)), "{summary}");
+    assert_eq!(summary.matches("ambiguous: ").count(), expected.len(), "{summary}");
 }
 
 #[test]
