@@ -130,6 +130,8 @@ impl Graph {
         if uses.any(|used| **used == **store) {
             return None;
         }
+        // A failure in between must be reported with its own record.
+        let has_bad_records = self.nodes.iter().any(|node| node.flags.takes_bad_records);
         let mut parent = id;
         loop {
             let child = self.only_reader(parent)?;
@@ -143,7 +145,7 @@ impl Graph {
                     is_direct,
                 });
             }
-            if !node.flags.is_row_function || self.is_materialized(child) {
+            if !node.flags.is_row_function || self.is_materialized(child) || has_bad_records {
                 return None;
             }
             parent = child;

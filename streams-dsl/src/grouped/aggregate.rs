@@ -3,13 +3,17 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use super::bridge::without_backup;
+
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
+};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{TableStore, Update, ValueAndTimestamp};
+use streams_core::stores::{KeyValueStore, TableStore, Update, ValueAndTimestamp};
 use streams_core::{Change, ProcessResult, Record};
 
 use super::KGroupedStream;
-use super::adder::Adder;
+use super::adder::{Adder, TryAdd};
 use super::store::{Names, Seed, some_unless_null};
 use crate::config::Materialized;
 use crate::ktable::KTable;
@@ -134,6 +138,13 @@ where
             cx.drop_record(DropReason::NullValue);
             return Ok(());
         }
+        if let Some(add) = self.row.borrowing()
+            && let TableStore::Plain(store) = &self.store
+            && store.is_cached()
+            && self.try_add_to_row(cx, store, record, add)?
+        {
+            return Ok(());
+        }
         // Tracked separately, because the store keeps no timestamp for a deleted row.
         let mut time = record.timestamp_ms;
         let expired = cx.counters.dropped_for(DropReason::Expired);
@@ -154,6 +165,31 @@ where
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
         }
+    }
+}
+
+impl<K: 'static, V, A: 'static, F> Aggregate<K, V, A, F> {
+    /// Adds a record to a row that stays in the cache until `add` has succeeded. Returns `false` if the key has no row.
+    fn try_add_to_row(
+        &self,
+        cx: &mut TaskContext,
+        store: &KeyValueStore<K, A>,
+        record: Record<'_, K, V>,
+        add: &TryAdd<K, V, A>,
+    ) -> ProcessResult<bool> {
+        let found = store.read(cx, record.key, |row| {
+            let (before, before_ms) = row?;
+            Some((catch_user(|| add(record.key, record.value, Some(before))), before_ms))
+        })?;
+        let Some((result, before_ms)) = found else {
+            return Ok(false);
+        };
+        if let Some(next) = cx.try_user(&self.name, || result?)? {
+            let timestamp_ms = before_ms.max(record.timestamp_ms);
+            let row = next.map(|value| ValueAndTimestamp { value, timestamp_ms });
+            without_backup(store, || store.update(cx, record.key, record, |_, _| Ok(Some(row))))?;
+        }
+        Ok(true)
     }
 }
 

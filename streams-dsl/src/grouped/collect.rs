@@ -2,6 +2,7 @@
 //! per value, and a node that reads those rows for each final count.
 
 mod rows;
+mod sessions;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -11,7 +12,7 @@ use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
 use streams_core::{Change, ProcessResult, Record, Windowed};
 
-use self::rows::{Arrangement, RowKey, ValueRows, ValueStore, Values};
+use self::rows::{Arrangement, ReadValues, RowKey, ValueStore, Values};
 use super::count::{COUNT, one_more};
 use super::pair::PairSerde;
 use super::window_node::missed_windows;
@@ -93,7 +94,8 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
 impl<K: Clone + 'static, V: Clone + 'static> SessionWindowedKStream<K, V> {
     /// Passes the values of each session to `finish` when it closes; see [`TimeWindowedKStream::collect`].
     ///
-    /// Merging sessions moves no value. The commit that closes a session deletes its values, with one tombstone each.
+    /// Merging sessions moves no value. Once its result is committed, a session's values are deleted when the next session
+    /// closes, with one tombstone each.
     pub fn collect<R: 'static>(
         &self,
         finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
@@ -175,11 +177,12 @@ impl Collection {
     ) -> KStream<Windowed<K>, R> {
         let Collection { store, definition } = self;
         let (store_name, finish) = (Arc::clone(&store.name), Arc::new(finish));
+        let counts_store = counts.view.stores.first().cloned().unwrap_or_default();
         let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let node = Collect {
                 name: builder.name(),
                 children: builder.children::<Windowed<K>, R>()?,
-                rows: store.rows::<K, V>(builder)?,
+                read: store.reader::<K, V>(builder, &counts_store)?,
                 finish: Arc::clone(&finish),
             };
             Ok(AnyNode::new::<Windowed<K>, Change<i64>>(Rc::new(node)))
@@ -190,7 +193,9 @@ impl Collection {
                 count.uses.push(Arc::clone(&store_name));
             }
             let name = graph.names.node(Step::ToStream, None);
-            let node = graph.add(name, &[counts.node], Processor::using(factory, vec![store_name]));
+            let mut uses = counts.view.stores.clone();
+            uses.push(store_name);
+            let node = graph.add(name, &[counts.node], Processor::using(factory, uses));
             graph.late_outlets.push(LateOutlet {
                 result: node,
                 input: grouped.stream.node,
@@ -214,7 +219,7 @@ impl Collection {
 struct Collect<K: 'static, V, R, F> {
     name: Arc<str>,
     children: Children<Windowed<K>, R>,
-    rows: ValueRows<K, V>,
+    read: ReadValues<K, V>,
     finish: Arc<F>,
 }
 
@@ -225,12 +230,11 @@ where
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
         let mut outcome = Ok(());
         let values = WindowValues {
-            rows: self.rows.read(cx, &record.key.key, record.key.window)?,
+            rows: (self.read)(cx, record.key)?,
             outcome: &mut outcome,
         };
         let result = catch_user(|| (self.finish)(record.key, values));
         outcome?;
-        self.rows.discard(cx, record.key)?;
         match cx.try_user(&self.name, || result)? {
             Some(result) => self.children.forward(cx, record.with_value(&result)),
             None => Ok(()),

@@ -152,6 +152,10 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
 }
 
 impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, V, I> {
+    fn drops_repeats(&self) -> bool {
+        true
+    }
+
     fn takes_nulls(&self) -> bool {
         true
     }

@@ -74,6 +74,9 @@ pub(super) trait EmitsClosed {
 
     /// Returns the earliest end of a window that has not been emitted, or a lower bound for it.
     fn first_end_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>>;
+
+    /// Returns the event time before which all windows of a record are closed at this stream time.
+    fn late_before_ms(&self, stream_time_ms: i64) -> i64;
 }
 
 /// Emits the windows of `node` when the watermark closes them.
@@ -210,7 +213,8 @@ impl WallClock {
         // Before the first record there is nothing to close, and no time to be late for.
         let observed = cx.observed(clocks.observed);
         let is_busy = self.when_idle && drained_ms.saturating_sub(self.lag_ms) < clocks.last_record_ms.get();
-        let time_ms = self.stream_time_ms(cx, drained_ms.saturating_sub(clock_lead_ms(cx)), upstream);
+        let wall_ms = drained_ms.saturating_sub(clock_lead_ms(cx));
+        let time_ms = self.stream_time_ms(cx, wall_ms, upstream, node.late_before_ms(observed));
         if observed < 0 || time_ms <= observed || is_busy {
             return Ok(());
         }
@@ -219,11 +223,11 @@ impl WallClock {
     }
 
     /// Returns the stream time for a wall-clock time. It makes no record late that the operators upstream hold, or still accept.
-    fn stream_time_ms(self, cx: &TaskContext, wall_ms: i64, upstream: &Upstream) -> i64 {
+    fn stream_time_ms(self, cx: &TaskContext, wall_ms: i64, upstream: &Upstream, late_before_ms: i64) -> i64 {
         let behind_ms = self.lag_ms.max(upstream.wall_lag_ms).saturating_add(upstream.delay_ms);
         let mut complete_ms = wall_ms.saturating_sub(behind_ms);
         for holder in upstream.holders.values() {
-            complete_ms = complete_ms.min(held_from_ms(cx, &holder.clock));
+            complete_ms = complete_ms.min(held_from_ms(cx, &holder.clock, late_before_ms));
         }
         wall_ms
             .saturating_sub(self.lag_ms)

@@ -3,6 +3,7 @@
 mod adder;
 mod aggregate;
 mod aggregate_opt;
+mod bridge;
 mod cogroup;
 mod collect;
 mod count;

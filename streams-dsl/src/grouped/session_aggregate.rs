@@ -3,6 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::bridge::without_backup;
+
 use streams_core::__private::take_only_session;
 use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update};
@@ -155,7 +157,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
     ) -> ProcessResult {
         let key = Windowed::new(record.key.clone(), window);
         let exists = aggregate.is_some();
-        let update = self.node.store.put(cx, &key, aggregate, record)?;
+        let update = without_backup(&self.node.store, || self.node.store.put(cx, &key, aggregate, record))?;
         if self.node.clocks.emits_on_close() {
             return self.pending.note(cx, &key, exists);
         }
@@ -170,6 +172,11 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
 impl<K: Clone + 'static, V: 'static, A: 'static, F, M> EmitsClosed for SessionAggregate<K, V, A, F, M> {
     fn first_end_ms(&self, _: &mut TaskContext) -> ProcessResult<Option<i64>> {
         Ok(self.pending.first_end_ms())
+    }
+
+    fn late_before_ms(&self, stream_time_ms: i64) -> i64 {
+        let closed_ms = self.windows.closing().last_closed_end_ms(stream_time_ms);
+        closed_ms.saturating_sub(self.windows.gap_ms())
     }
 
     fn emit(&self, cx: &mut TaskContext, _: i64, last_end_ms: i64, headers: &Headers) -> ProcessResult {

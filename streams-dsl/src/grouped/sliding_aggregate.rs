@@ -130,8 +130,7 @@ where
             self.node.miss(cx, window, record)?;
         }
         for (window, row) in rows {
-            self.node
-                .update(cx, window, record, Some(&self.pending), |_, _| Ok(Some(row)))?;
+            self.node.replace(cx, window, record, Some(&self.pending), row)?;
         }
         Ok(())
     }
@@ -162,6 +161,11 @@ where
 impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for SlidingAggregate<K, V, A, F> {
     fn first_end_ms(&self, _: &mut TaskContext) -> ProcessResult<Option<i64>> {
         Ok(self.pending.first_end_ms())
+    }
+
+    fn late_before_ms(&self, stream_time_ms: i64) -> i64 {
+        let closed_ms = self.windows.closing().last_closed_end_ms(stream_time_ms);
+        closed_ms.saturating_sub(self.windows.difference_ms())
     }
 
     fn emit(&self, cx: &mut TaskContext, _: i64, last_end_ms: i64, headers: &Headers) -> ProcessResult {

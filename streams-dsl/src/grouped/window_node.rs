@@ -3,6 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::bridge::{may_repeat, without_backup};
+
 use streams_core::__private::{cache_values, window_end_ms};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
@@ -10,7 +12,7 @@ use streams_core::processor::{
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
-    FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
+    FlushListener, InWindows, ManagedStore, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
 };
 use streams_core::topology::TopologyError;
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
@@ -51,6 +53,9 @@ pub(super) trait WindowItems<K, V>: Send + Sync {
 
     /// Returns whether a record with a null value has an item.
     fn takes_nulls(&self) -> bool;
+
+    /// Returns whether a record counts only if its item is not yet stored.
+    fn drops_repeats(&self) -> bool;
 }
 
 /// A windowed aggregation in one task, without the logic of its window type. `L` is the layout of its store.
@@ -233,8 +238,39 @@ where
         if !self.add_item(cx, window, record)? {
             return Ok(());
         }
+        if let Some(add) = self.parts.row.borrowing()
+            && self.store.is_cached()
+        {
+            return match self.try_next_row(cx, window, record, add)? {
+                Some(row) => self.replace(cx, window, record, pending, row),
+                None => Ok(()),
+            };
+        }
         self.update(cx, window, record, pending, |cx, before| {
             self.next_row(cx, record, before)
+        })?;
+        // The item is logged, so a replay would not restore a count that a crash loses from the cache.
+        if let Some(items) = &self.parts.items
+            && items.drops_repeats()
+            && self.clocks.emits_on_close()
+            && may_repeat(cx)
+        {
+            self.store.flush(cx)?;
+        }
+        Ok(())
+    }
+
+    /// Like [`update`](Self::update), for a row that is already computed.
+    pub(super) fn replace(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+        pending: Option<&PendingWindows<WindowLayout<K>, A>>,
+        row: NewRow<A>,
+    ) -> ProcessResult {
+        without_backup(&self.store, || {
+            self.update(cx, window, record, pending, |_, _| Ok(Some(row)))
         })
     }
 

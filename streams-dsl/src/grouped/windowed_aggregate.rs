@@ -235,7 +235,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerabl
         }
         for (window, row) in open.into_iter().zip(rows) {
             self.note_open(window);
-            self.node.update(cx, window, record, None, |_, _| Ok(Some(row)))?;
+            self.node.replace(cx, window, record, None, row)?;
         }
         Ok(())
     }
@@ -257,6 +257,15 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
         }
         self.first_end_ms.set(Some(end_ms));
         Ok(Some(end_ms))
+    }
+
+    fn late_before_ms(&self, stream_time_ms: i64) -> i64 {
+        // The first window that contains the close time is the earliest open one.
+        let close_ms = self.windows.closing().close_time_ms(stream_time_ms).max(0);
+        self.windows
+            .try_each(close_ms, Err)
+            .err()
+            .map_or(0, |first| first.start_ms)
     }
 
     fn emit(&self, cx: &mut TaskContext, first_end_ms: i64, last_end_ms: i64, headers: &Headers) -> ProcessResult {

@@ -70,6 +70,11 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for ZonedAggrega
         Ok(self.pending.first_end_ms())
     }
 
+    fn late_before_ms(&self, stream_time_ms: i64) -> i64 {
+        let closed_ms = self.windows.closing().last_closed_end_ms(stream_time_ms);
+        closed_ms.saturating_sub(self.windows.ends().longest_ms())
+    }
+
     fn emit(&self, cx: &mut TaskContext, _: i64, last_end_ms: i64, headers: &Headers) -> ProcessResult {
         self.node.emit_pending(cx, &self.pending, last_end_ms, headers)
     }

@@ -1,6 +1,7 @@
 //! Tests the operators that Java lacks on the test driver, each with a process kill partway through.
 
 mod as_of;
+mod at_least_once;
 mod bad_records;
 mod calendar;
 mod calls;

@@ -2,6 +2,7 @@
 //!
 //! As in Java, a row is identified by its serialized key, never by the typed key's `Eq`.
 
+use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use hashbrown::HashTable;
@@ -91,6 +92,12 @@ impl<V> Slot<V> {
     }
 }
 
+/// A deletion that has not been logged.
+pub(super) struct Tombstone {
+    pub(super) timestamp_ms: i64,
+    pub(super) headers: Headers,
+}
+
 pub(crate) struct Cache<V> {
     index: HashTable<u32>,
     slots: Vec<Slot<V>>,
@@ -107,6 +114,11 @@ pub(crate) struct Cache<V> {
     pub(super) lookups: usize,
     /// Empty except in session stores.
     pub(super) sessions: RecentRows<Window>,
+    /// Deleted sessions by changelog key. Under at-least-once, they are logged after the sessions that replace them. A crash in
+    /// between would otherwise lose their committed records.
+    pub(super) tombstones: BTreeMap<Vec<u8>, Tombstone>,
+    /// Set if the next update cannot fail; see [`without_backup`](super::undo::without_backup).
+    pub(super) skips_backup: bool,
 }
 
 impl<V> Default for Cache<V> {
@@ -121,6 +133,8 @@ impl<V> Default for Cache<V> {
             flushing: Vec::new(),
             to_serialize: Vec::new(),
             sessions: RecentRows::default(),
+            tombstones: BTreeMap::new(),
+            skips_backup: false,
             lookups: 0,
             charged: 0,
         }
@@ -258,7 +272,7 @@ impl<V> Cache<V> {
     }
 
     pub(crate) fn is_dirty(&self) -> bool {
-        !(self.dirty.is_empty() && self.flushing.is_empty())
+        !(self.dirty.is_empty() && self.flushing.is_empty() && self.tombstones.is_empty())
     }
 
     /// Evicts an entry; the task's byte store is authoritative.

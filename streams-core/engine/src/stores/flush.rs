@@ -2,10 +2,11 @@
 
 use std::rc::Rc;
 
-use super::cache::{Cache, Held};
+use super::cache::{Cache, Held, Tombstone};
 use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
+use crate::processor::context::progress::held::may_repeat;
 use crate::processor::{RecordContext, TaskContext, catch_user};
 use crate::{Change, Headers, Record};
 
@@ -42,6 +43,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             let Some(at) = next else { break };
             self.flush_entry(cx, at)?;
         }
+        self.log_tombstones(cx)?;
         cx.current = outer;
         if let Some(deferral) = self.deferral.get() {
             deferral.clear();
@@ -227,9 +229,30 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             true => headers,
             false => Headers::empty(),
         };
-        let result = changelog.log(cx, key, present.then_some(value), timestamp_ms, headers);
+        if !(self.layout.has_sessions() && may_repeat(cx)) {
+            changelog.log(cx, key, present.then_some(value), timestamp_ms, headers)?;
+        } else if present {
+            changelog.log(cx, key, Some(value), timestamp_ms, headers)?;
+            self.cache.borrow_mut().tombstones.remove(key);
+            // In a flush, the rows that replace other sessions may still follow.
+            if !self.options.caching {
+                self.log_tombstones(cx)?;
+            }
+        } else {
+            let headers = headers.clone();
+            let tombstone = Tombstone { timestamp_ms, headers };
+            self.cache.borrow_mut().tombstones.insert(key.to_vec(), tombstone);
+        }
         *self.value_buffer.borrow_mut() = buffer;
-        result.map(|()| len)
+        Ok(len)
+    }
+
+    fn log_tombstones(&self, cx: &mut TaskContext) -> ProcessResult {
+        let tombstones = std::mem::take(&mut self.cache.borrow_mut().tombstones);
+        for (key, Tombstone { timestamp_ms, headers }) in tombstones {
+            self.base.log(cx, &key, None, timestamp_ms, &headers)?;
+        }
+        Ok(())
     }
 
     /// Evicts the entries that `next` returns until the thread's caches fit their budget.

@@ -11,6 +11,15 @@ use crate::metrics::meters::StoreOp;
 use crate::processor::TaskContext;
 use crate::{Headers, Record};
 
+/// Runs one update of `store` that cannot fail, because its new row is already computed. The old row is then not serialized,
+/// even if a handler may skip failures.
+pub(crate) fn without_backup<L: Layout, V, R>(store: &TypedStore<L, V>, update: impl FnOnce() -> R) -> R {
+    store.cache.borrow_mut().skips_backup = true;
+    let result = update();
+    store.cache.borrow_mut().skips_backup = false;
+    result
+}
+
 impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Updates a row in the cache, and returns the key buffer to the store.
     pub(super) fn update_cached<KR: ?Sized, VR: ?Sized>(
@@ -97,6 +106,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// and the dirty value's bytes if a handler could resume and the update might have to be undone.
     fn take_for_update(&self, cx: &TaskContext, at: u32) -> ProcessResult<(Held<V>, Option<Vec<u8>>)> {
         let mut cache = self.cache.borrow_mut();
+        let can_fail = !std::mem::take(&mut cache.skips_backup);
         let Some(slot) = cache.slot_mut(at) else {
             return Err(Error::bug("a cache slot is missing"));
         };
@@ -106,6 +116,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         }
         let keep_old = self.send_old.get() && !slot.awaits_forwarding();
         let keep_undo = dirty && cx.may_resume();
+        let keep_undo = keep_undo && can_fail;
         let mut bytes = None;
         if let (Held::Value(value, timestamp_ms), true) = (&slot.held, keep_old || keep_undo) {
             let mut out = Vec::with_capacity(32);
@@ -134,5 +145,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             None => self.uncache(&mut cache, at),
         }
         Ok(())
+    }
+}
+
+// A bridge until `__private` exports these functions.
+impl crate::__private::Holder {
+    /// Runs one update that cannot fail.
+    pub fn without_backup<L: Layout, V, R>(store: &TypedStore<L, V>, update: impl FnOnce() -> R) -> R {
+        without_backup(store, update)
     }
 }

@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use streams_core::__private::values_between;
 use streams_core::processor::{NodeBuilder, TaskContext};
-use streams_core::stores::{Direction, KeyValueStore, Layout, SessionStore, TypedStore, WindowEnds, WindowStore};
+use streams_core::stores::{Layout, TypedStore, WindowEnds, WindowStore};
 use streams_core::topology::TopologyError;
 use streams_core::{ProcessResult, Record, Window, Windowed};
 
+use super::sessions::{ClosedSessions, SessionRows};
 use crate::grouped::window_node::{AddItem, KeepFrom, WindowItems};
 use crate::grouped::windowed::{WindowKind, sizes};
 use crate::stores::Shape;
@@ -18,6 +19,9 @@ use crate::windows::Enumerable;
 pub(super) type RowKey<K> = (K, (i64, i64));
 
 pub(super) type Values<V> = Box<dyn Iterator<Item = ProcessResult<V>>>;
+
+/// Returns the values of a window that has just closed.
+pub(super) type ReadValues<K, V> = Box<dyn Fn(&mut TaskContext, &Windowed<K>) -> ProcessResult<Values<V>>>;
 
 /// How the rows are stored.
 #[derive(Clone, Copy)]
@@ -85,18 +89,23 @@ pub(super) struct ValueStore {
 }
 
 impl ValueStore {
-    pub(super) fn rows<K: 'static, V: 'static>(
+    /// Opens the store for reading. `counts` is the name of the aggregation's own store.
+    pub(super) fn reader<K: Clone + 'static, V: 'static>(
         &self,
-        builder: &NodeBuilder<'_>,
-    ) -> Result<ValueRows<K, V>, TopologyError> {
-        Ok(match self.arrangement {
-            Arrangement::Panes(panes) => ValueRows::Panes(builder.store(&self.name)?, panes),
-            Arrangement::Sessions => ValueRows::Sessions(builder.store(&self.name)?),
-        })
+        builder: &mut NodeBuilder<'_>,
+        counts: &str,
+    ) -> Result<ReadValues<K, V>, TopologyError> {
+        let Arrangement::Panes(panes) = self.arrangement else {
+            let sessions = ClosedSessions::<K, V>::open(builder, &self.name, counts)?;
+            return Ok(Box::new(move |cx, closed| sessions.read(cx, closed)));
+        };
+        let store = builder.store(&self.name)?;
+        let rows = PaneRows::<K, V> { store, panes };
+        Ok(Box::new(move |cx, closed| rows.read(cx, &closed.key, closed.window)))
     }
 }
 
-/// A row's number is the count of its session, or of its last window. That closes last, so it counts all records of the time.
+/// In a pane, a row's number is the count of its last window. That closes last, so it counts all records of the time.
 impl<K: Clone + 'static, V: Clone + 'static> WindowItems<K, V> for ValueStore {
     fn open(
         &self,
@@ -104,15 +113,16 @@ impl<K: Clone + 'static, V: Clone + 'static> WindowItems<K, V> for ValueStore {
         counts: &str,
         keep_from: KeepFrom,
     ) -> Result<AddItem<K, V>, TopologyError> {
-        let rows = self.rows::<K, V>(builder)?;
-        let ValueRows::Panes(ref store, panes) = rows else {
-            let counts = builder.store::<SessionStore<K, i64>>(counts)?;
+        let Arrangement::Panes(panes) = self.arrangement else {
+            let rows = SessionRows::<K, V>::open(builder, &self.name, counts)?;
             return Ok(Box::new(move |cx, session, record| {
-                let number = count_of(&counts, cx, record.key, session)?;
-                rows.put(cx, number, record).map(|()| true)
+                rows.put(cx, session, record).map(|()| true)
             }));
         };
-        store.keep_from(move |cx| keep_from(cx).map(|time_ms| panes.start_ms(time_ms)));
+        let store = builder.store(&self.name)?;
+        let rows = PaneRows::<K, V> { store, panes };
+        rows.store
+            .keep_from(move |cx| keep_from(cx).map(|time_ms| panes.start_ms(time_ms)));
         let counts = builder.store::<WindowStore<K, i64>>(counts)?;
         Ok(Box::new(move |cx, window, record| {
             let time_ms = record.timestamp_ms;
@@ -126,12 +136,16 @@ impl<K: Clone + 'static, V: Clone + 'static> WindowItems<K, V> for ValueStore {
         }))
     }
 
+    fn drops_repeats(&self) -> bool {
+        false
+    }
+
     fn takes_nulls(&self) -> bool {
         false
     }
 }
 
-fn count_of<K: Clone, L: Layout<Key = Windowed<K>>>(
+pub(super) fn count_of<K: Clone, L: Layout<Key = Windowed<K>>>(
     counts: &TypedStore<L, i64>,
     cx: &mut TaskContext,
     key: &K,
@@ -141,23 +155,20 @@ fn count_of<K: Clone, L: Layout<Key = Windowed<K>>>(
     Ok(count.map_or(0, |count| count.value))
 }
 
-/// The store in one task.
-pub(super) enum ValueRows<K: 'static, V> {
-    Panes(Rc<WindowStore<RowKey<K>, V>>, Panes),
-    Sessions(Rc<KeyValueStore<RowKey<K>, V>>),
+/// The store of panes in one task.
+struct PaneRows<K: 'static, V> {
+    store: Rc<WindowStore<RowKey<K>, V>>,
+    panes: Panes,
 }
 
-impl<K: Clone + 'static, V: 'static> ValueRows<K, V> {
+impl<K: Clone + 'static, V: 'static> PaneRows<K, V> {
     fn put(&self, cx: &mut TaskContext, number: i64, record: Record<'_, K, V>) -> ProcessResult
     where
         V: Clone,
     {
         let key = (record.key.clone(), (record.timestamp_ms, number));
         let value = Some(record.value.clone());
-        match self {
-            ValueRows::Panes(store, panes) => store.put(cx, &in_pane(key, *panes), value, record).map(drop),
-            ValueRows::Sessions(store) => store.put(cx, &key, value, record).map(drop),
-        }
+        self.store.put(cx, &in_pane(key, self.panes), value, record).map(drop)
     }
 
     /// Returns the next number for the record's time, if its rows are numbered from 1 without gaps.
@@ -167,11 +178,7 @@ impl<K: Clone + 'static, V: 'static> ValueRows<K, V> {
         while free - taken > 1 {
             let number = taken + taken.clamp(1, (free - taken) / 2);
             let key = (record.key.clone(), (record.timestamp_ms, number));
-            let is_taken = match self {
-                ValueRows::Panes(store, panes) => store.read(cx, &in_pane(key, *panes), |row| row.is_some())?,
-                ValueRows::Sessions(store) => store.read(cx, &key, |row| row.is_some())?,
-            };
-            if is_taken {
+            if self.store.read(cx, &in_pane(key, self.panes), |row| row.is_some())? {
                 taken = number;
             } else {
                 free = number;
@@ -180,42 +187,20 @@ impl<K: Clone + 'static, V: 'static> ValueRows<K, V> {
         Ok(free)
     }
 
-    pub(super) fn read(&self, cx: &mut TaskContext, key: &K, window: Window) -> ProcessResult<Values<V>> {
-        match self {
-            ValueRows::Panes(store, panes) => {
-                let last_ms = match panes.overlap {
-                    Overlap::Advance(_) => window.end_ms - 1,
-                    Overlap::Sliding => window.end_ms,
-                };
-                let [from, to] = bounds(key, window.start_ms, last_ms);
-                let (first_pane, last_pane) = (panes.start_ms(window.start_ms), panes.start_ms(last_ms));
-                let first = values_between(store, cx, &from, &to, first_pane)?;
-                if first_pane == last_pane {
-                    return Ok(Box::new(first.fuse()));
-                }
-                Ok(Box::new(
-                    first.chain(values_between(store, cx, &from, &to, last_pane)?).fuse(),
-                ))
-            }
-            ValueRows::Sessions(store) => {
-                let [from, to] = bounds(key, window.start_ms, window.end_ms);
-                let rows = store.range(cx, Some(&from), Some(&to), Direction::Forward)?;
-                Ok(Box::new(rows.map(|row| row.map(|(_, row)| row.value))))
-            }
-        }
-    }
-
-    /// Deletes the rows of a closed session. A later session can reach back into its time.
-    pub(super) fn discard(&self, cx: &mut TaskContext, closed: &Windowed<K>) -> ProcessResult {
-        let ValueRows::Sessions(store) = self else {
-            return Ok(());
+    fn read(&self, cx: &mut TaskContext, key: &K, window: Window) -> ProcessResult<Values<V>> {
+        let PaneRows { store, panes } = self;
+        let last_ms = match panes.overlap {
+            Overlap::Advance(_) => window.end_ms - 1,
+            Overlap::Sliding => window.end_ms,
         };
-        let [from, to] = bounds(&closed.key, closed.window.start_ms, closed.window.end_ms);
-        for row in store.range(cx, Some(&from), Some(&to), Direction::Forward)? {
-            let (key, _) = row?;
-            store.put(cx, &key, None, Record::new(&(), &(), closed.window.end_ms))?;
+        let [from, to] = bounds(key, window.start_ms, last_ms);
+        let (first_pane, last_pane) = (panes.start_ms(window.start_ms), panes.start_ms(last_ms));
+        let first = values_between(store, cx, &from, &to, first_pane)?;
+        if first_pane == last_pane {
+            return Ok(Box::new(first.fuse()));
         }
-        Ok(())
+        let last = values_between(store, cx, &from, &to, last_pane)?;
+        Ok(Box::new(first.chain(last).fuse()))
     }
 }
 
@@ -224,6 +209,6 @@ fn in_pane<K>(key: RowKey<K>, panes: Panes) -> Windowed<RowKey<K>> {
     Windowed::new(key, Window::of_size(panes.start_ms(time_ms), panes.size_ms))
 }
 
-fn bounds<K: Clone>(key: &K, first_ms: i64, last_ms: i64) -> [RowKey<K>; 2] {
+pub(super) fn bounds<K: Clone>(key: &K, first_ms: i64, last_ms: i64) -> [RowKey<K>; 2] {
     [(key.clone(), (first_ms, 0)), (key.clone(), (last_ms, i64::MAX))]
 }

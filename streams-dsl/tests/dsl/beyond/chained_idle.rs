@@ -193,6 +193,17 @@ fn records_held_upstream_keep_their_window_open() {
 }
 
 #[test]
+fn a_quiet_partition_keeps_no_later_window_open() {
+    let first: Stage = |_, stream| finals(seconds(stream), "first").select_key(|_, _| "all".to_owned());
+    let mut driver = chain(ProcessingOrder::Arrival, 3, &[first, roll_up]);
+    // Only the partition of "ann" continues. The others hold their first window indefinitely.
+    send(&mut driver, &["ann", "bob", "cy", "di"].map(|key| (key, 0, 0)));
+    send(&mut driver, &[("ann", 5, 60_000), ("ann", 0, 90_000)]);
+    wait(&mut driver, 8);
+    assert_eq!(total(&driver), 5);
+}
+
+#[test]
 fn an_empty_buffer_keeps_no_window_open() {
     for order in ORDERS {
         let mut driver = chain(order, 1, &[left_join, roll_up]);

@@ -1,5 +1,8 @@
 //! `collect` passes each closed window exactly its values.
 
+use std::collections::BTreeSet;
+use std::ops::Range;
+
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run, session, window};
 use streams_dsl::{WindowValues, Zoned, ZonedWindows};
@@ -13,6 +16,16 @@ fn list<K>(_: &Windowed<K>, values: WindowValues<'_, i64>) -> String {
 
 /// Checks the lists against the input, whose times are multiplied by `scale`. `end_ms` is 1 if a window includes its end.
 fn check(scale: i64, end_ms: i64, build: impl Fn(&KStream<String, i64>) -> KStream<Windowed<String>, String>) {
+    check_overlapping(scale, end_ms, |_| Vec::new(), build);
+}
+
+/// Like [`check`], and requires a result for each window that `windows_of` returns for a record's time.
+fn check_overlapping(
+    scale: i64,
+    end_ms: i64,
+    windows_of: impl Fn(i64) -> Vec<Range<i64>>,
+    build: impl Fn(&KStream<String, i64>) -> KStream<Windowed<String>, String>,
+) {
     let records = Vec::from_iter(
         scattered(90)
             .into_iter()
@@ -31,11 +44,12 @@ fn check(scale: i64, end_ms: i64, build: impl Fn(&KStream<String, i64>) -> KStre
             driver.restart().unwrap();
         }
         send(&mut driver, &[("end", 0, 10_000 * scale)]);
-        let mut missing = records.clone();
+        let (mut missing, mut emitted) = (records.clone(), BTreeSet::new());
         for (window, values) in TestOutput::<String, String>::of("out")
             .read_key_values_to_list(&mut driver)
             .unwrap()
         {
+            assert!(emitted.insert(window.clone()), "{order:?}: {window} was emitted twice");
             let parts = Vec::from_iter(window.split(' '));
             let times = parts[1].parse::<i64>().unwrap() - T..parts[2].parse::<i64>().unwrap() - T + end_ms;
             let inside = sorted
@@ -46,19 +60,32 @@ fn check(scale: i64, end_ms: i64, build: impl Fn(&KStream<String, i64>) -> KStre
             missing.retain(|(_, value, _)| !expected.contains(value));
         }
         assert_eq!(missing, [], "{order:?}");
+        for (key, _, time_ms) in &records {
+            for window in windows_of(T + time_ms) {
+                let window = format!("{key} {} {}", window.start, window.end);
+                assert!(emitted.contains(&window), "{order:?}: {window} is missing");
+            }
+        }
     }
 }
 
 #[test]
 fn every_kind_of_window_gets_its_values() {
-    let tumbling = TimeWindows::of(ms(50)).grace(ms(40));
-    for windows in [tumbling, tumbling.advance_by(ms(20))] {
-        check(1, 0, |stream| {
+    for advance_ms in [50_i64, 20] {
+        let windows = TimeWindows::of(ms(50))
+            .grace(ms(40))
+            .advance_by(ms(advance_ms.unsigned_abs()));
+        let windows_of = |time_ms: i64| {
+            let starts = (time_ms - 49..=time_ms).filter(|start_ms| start_ms % advance_ms == 0);
+            Vec::from_iter(starts.map(|start_ms| start_ms..start_ms + 50))
+        };
+        check_overlapping(1, 0, windows_of, |stream| {
             stream.group_by_key().windowed_by(windows).collect(list, "lists")
         });
     }
     let sliding = SlidingWindows::of(ms(20)).grace(ms(40));
-    check(1, 1, |stream| {
+    let ending_at = |time_ms: i64| Vec::from_iter(Some(time_ms - 20..time_ms));
+    check_overlapping(1, 1, ending_at, |stream| {
         stream.group_by_key().windowed_by(sliding).collect(list, "lists")
     });
     let sessions = SessionWindows::of(ms(10)).grace(ms(40));
@@ -94,6 +121,7 @@ fn overlapping_sessions_share_no_value() {
             ("a", 2, at(21)),
             ("a", 3, at(12)),
             ("a", 4, at(9)),
+            ("a", 5, at(10)),
             ("b", 0, at(99)),
         ],
     )
@@ -101,9 +129,34 @@ fn overlapping_sessions_share_no_value() {
         "out",
         [
             (session("a", 10, 10), "[1]", at(10)),
-            (session("a", 9, 21), "[4, 3, 2]", at(21)),
+            (session("a", 9, 21), "[4, 5, 3, 2]", at(21)),
         ],
     );
+}
+
+#[test]
+fn the_values_of_closed_sessions_are_deleted() {
+    for order in ORDERS {
+        let mut driver = start(order, options(), |b| {
+            let grouped = b.stream::<String, i64>("in").group_by_key();
+            grouped
+                .windowed_by(SessionWindows::of(ms(10)))
+                .collect(list, "lists")
+                .to("out");
+        });
+        for hour in 0..8 {
+            send(
+                &mut driver,
+                &[("a", 1, hour * 3_600_000), ("a", 2, hour * 3_600_000 + 5)],
+            );
+            if hour % 3 == 0 {
+                driver.restart().unwrap();
+            }
+        }
+        // The last closed session and the open one remain.
+        let logged = driver.read_all("app-lists-values-changelog");
+        assert_eq!(logged.iter().filter(|row| row.value.is_none()).count(), 12, "{order:?}");
+    }
 }
 
 #[test]

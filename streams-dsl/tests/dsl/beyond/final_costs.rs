@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use streams_dsl::prelude::*;
 use streams_dsl::{Zoned, ZonedWindows};
 
-use super::orders::{ORDERS, numbers, options, send, start};
+use super::orders::{ORDERS, numbers, options, send, skipping, start};
 
 const EVENTS: i64 = 300;
 
@@ -56,10 +56,19 @@ fn run<K: 'static>(
     step_ms: i64,
     build: impl Fn(&KStream<String, i64>, &Counting) -> KTable<K, String>,
 ) -> usize {
+    run_with(&options(), rows, step_ms, build)
+}
+
+fn run_with<K: 'static>(
+    options: &DriverOptions,
+    rows: usize,
+    step_ms: i64,
+    build: impl Fn(&KStream<String, i64>, &Counting) -> KTable<K, String>,
+) -> usize {
     let mut most = 0;
     for order in ORDERS {
         let serde = Counting::default();
-        let mut driver = start(order, options(), |b| {
+        let mut driver = start(order, options.clone(), |b| {
             let lists = build(&b.stream("in"), &serde).to_stream();
             let lengths = lists.map(|_, list| (String::new(), i64::try_from(list.as_ref().unwrap().len()).unwrap()));
             // A repartition topic must receive its records in an order that does not depend on caches.
@@ -137,6 +146,26 @@ fn suppress_serializes_a_row_per_commit() {
             let lists = stream
                 .group_by_key()
                 .aggregate(String::new, |_, _, list| list + "x", lists.store());
+            lists.suppress(Suppressed::until_time_limit(HOUR))
+        }),
+    ];
+    assert!(calls.iter().all(|calls| *calls <= 6), "{calls:?}");
+}
+
+#[test]
+fn try_aggregate_needs_no_backup_to_skip_a_record() {
+    let options = skipping(1 << 20);
+    let add = |_: &String, _: &i64, list: &String| Ok::<_, BoxError>(format!("{list}x"));
+    let hopping = TimeWindows::of(HOUR).advance_by(30 * MINUTE);
+    let calls = [
+        run_with(&options, 1, 1, |stream, lists| {
+            on_close(hours(stream)).try_aggregate(String::new, add, lists.store())
+        }),
+        run_with(&options, 2, 1, |stream, lists| {
+            on_close(stream.group_by_key().windowed_by(hopping)).try_aggregate(String::new, add, lists.store())
+        }),
+        run_with(&options, 1, 1, |stream, lists| {
+            let lists = stream.group_by_key().try_aggregate(String::new, add, lists.store());
             lists.suppress(Suppressed::until_time_limit(HOUR))
         }),
     ];

@@ -1,6 +1,9 @@
 //! Runs a topology in each processing order, with a record cache as on a broker.
 
+use std::sync::Arc;
+
 use streams_dsl::prelude::*;
+use streams_dsl::{ErrorHandlers, LogAndContinue};
 
 pub(super) const ORDERS: [ProcessingOrder; 3] = [
     ProcessingOrder::EventTime,
@@ -15,6 +18,18 @@ pub(super) fn options() -> DriverOptions {
         now_ms: T,
         ..crate::common::cached()
     }
+}
+
+/// Returns options with a handler that sends failed records to "dead".
+pub(super) fn skipping(cache_bytes: usize) -> DriverOptions {
+    let mut options = options();
+    options.settings.cache_bytes = cache_bytes;
+    options.handlers = Arc::new(ErrorHandlers {
+        processing: Arc::new(LogAndContinue),
+        dead_letter_topic: Some("dead".into()),
+        ..ErrorHandlers::default()
+    });
+    options
 }
 
 pub(super) fn start(

@@ -2,7 +2,7 @@
 
 use streams_dsl::prelude::*;
 
-use super::orders::{T, options, scattered, start};
+use super::orders::{T, numbers, options, scattered, send, start};
 use crate::common::ms;
 
 type Grouped = KGroupedStream<String, i64>;
@@ -98,4 +98,57 @@ fn until_time_limit() {
     check(|grouped| totals(grouped).suppress(Suppressed::until_time_limit(ms(25)).max_records(2)));
     check(|grouped| lists(&hopping(grouped)).suppress(Suppressed::until_time_limit(ms(25))));
     check(|grouped| sessions(grouped, EmitStrategy::OnWindowUpdate).suppress(Suppressed::until_time_limit(ms(25))));
+}
+
+#[test]
+fn a_failure_before_suppress_is_a_bad_record() {
+    for cache_bytes in [0, 1 << 20] {
+        let mut options = options();
+        options.settings.cache_bytes = cache_bytes;
+        let mut driver = start(ProcessingOrder::EventTime, options, |b| {
+            let stream = b.stream::<String, i64>("in");
+            stream.bad_records().to("bad");
+            let seconds = stream.group_by_key().windowed_by(TimeWindows::of(SECOND));
+            let shares = seconds
+                .reduce(|_, units, sum| sum + units, "sums")
+                .map_values(|_, sum| 100 / sum);
+            shares.suppress(Suppressed::until_window_closes()).to_stream().to("out");
+        });
+        send(&mut driver, &[("ann", 5, 0), ("ann", -5, 1), ("bob", 1, 5_000)]);
+        assert_eq!(numbers(&driver, "out"), [20], "{cache_bytes}");
+        assert_eq!(numbers(&driver, "bad"), [-5], "{cache_bytes}");
+    }
+}
+
+/// A serde that cannot write the number 2.
+struct NoTwo;
+
+impl Serde<i64> for NoTwo {
+    fn serialize(&self, topic: &str, value: &i64, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        assert!(*value != 2, "cannot write 2");
+        i64::shared().serialize(topic, value, out)
+    }
+
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<i64, SerdeError> {
+        i64::shared().deserialize(topic, bytes)
+    }
+}
+
+#[test]
+fn an_unwritable_row_stops_before_the_commit() {
+    for cache_bytes in [0, 1 << 20] {
+        let mut options = options();
+        options.settings.cache_bytes = cache_bytes;
+        let mut driver = start(ProcessingOrder::EventTime, options, |b| {
+            let stream = b.stream::<String, i64>("in");
+            stream.bad_records().to("bad");
+            let counts = hopping(&stream.group_by_key()).count(Materialized::with(String::shared(), NoTwo));
+            counts.suppress(Suppressed::until_window_closes()).to_stream().to("out");
+        });
+        let records = [("ann", 1, T), ("ann", 1, T), ("bob", 1, T + 1_000)];
+        let piped = driver.with_backlog(|driver| TestInput::<String, i64>::of("in").pipe_all(driver, records));
+        let error = piped.unwrap_err();
+        assert!(format!("{error:?}").contains("cannot write 2"), "{error}");
+        assert!(driver.read_all("out").is_empty() && driver.read_all("bad").is_empty());
+    }
 }

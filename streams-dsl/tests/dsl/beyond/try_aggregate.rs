@@ -1,12 +1,10 @@
 //! A record that fails in `try_aggregate` is dead-lettered once and changes nothing.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use streams_dsl::prelude::*;
-use streams_dsl::{ErrorHandlers, LogAndContinue};
 
-use super::orders::{ORDERS, T, numbers, options, send, start};
+use super::orders::{ORDERS, T, numbers, options, send, skipping, start};
 use crate::common::ms;
 
 type Grouped = KGroupedStream<String, i64>;
@@ -18,17 +16,6 @@ type Grouped = KGroupedStream<String, i64>;
 )]
 fn add(_: &String, units: &i64, sum: &i64) -> Result<i64, BoxError> {
     Ok(Some(sum + units).filter(|sum| *sum <= 100).ok_or("more than 100")?)
-}
-
-fn skipping(cache_bytes: usize) -> DriverOptions {
-    let mut options = options();
-    options.settings.cache_bytes = cache_bytes;
-    options.handlers = Arc::new(ErrorHandlers {
-        processing: Arc::new(LogAndContinue),
-        dead_letter_topic: Some("dead".into()),
-        ..ErrorHandlers::default()
-    });
-    options
 }
 
 /// Checks that the record with 50 units fails, and that the results are those of `aggregate` without it.

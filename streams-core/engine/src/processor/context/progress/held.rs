@@ -3,7 +3,7 @@
 //! The time is committed with the offsets, in the entry `held<clock key>`, where other tasks' progress polls read it. The value is
 //! `i64::MAX` minus the time, because entries are merged by their maximum. So 0 means that nothing is held.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -42,34 +42,47 @@ pub enum Buffer {
     Unmatched,
 }
 
+/// The event times of the records that an operator holds in one task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct HeldSpan {
+    from_ms: i64,
+    until_ms: i64,
+}
+
+impl HeldSpan {
+    fn new(entry: i64, stream_time_ms: i64) -> Self {
+        let from_ms = mirrored(entry);
+        HeldSpan {
+            from_ms,
+            until_ms: stream_time_ms.max(from_ms),
+        }
+    }
+}
+
 /// The held times of other tasks, by clock key.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct HeldTimes(BTreeMap<String, i64>);
+pub(crate) struct HeldTimes(BTreeMap<String, BTreeSet<HeldSpan>>);
 
 impl HeldTimes {
-    /// Reads the earliest times from the metadata of committed offsets.
+    /// Reads the times from the metadata of committed offsets.
     pub(crate) fn of<'m>(metadata: impl Iterator<Item = &'m String>) -> Self {
         let mut times = HeldTimes::default();
         for text in metadata {
-            for (key, value) in CommitMetadata::decode(text).unwrap_or_default().entries {
+            let entries = CommitMetadata::decode(text).unwrap_or_default().entries;
+            for (key, value) in &entries {
                 if let Some(clock) = key.strip_prefix(PREFIX) {
-                    times.lower(clock, mirrored(value));
+                    let span = HeldSpan::new(*value, entries.get(clock).copied().unwrap_or(i64::MAX));
+                    times.0.entry(clock.to_owned()).or_default().insert(span);
                 }
             }
         }
         times
     }
 
-    /// Keeps the earlier time of each operator.
     pub(crate) fn include(&mut self, other: &HeldTimes) {
-        for (clock, time_ms) in &other.0 {
-            self.lower(clock, *time_ms);
+        for (clock, spans) in &other.0 {
+            self.0.entry(clock.clone()).or_default().extend(spans);
         }
-    }
-
-    fn lower(&mut self, clock: &str, time_ms: i64) {
-        let known = self.0.entry(clock.to_owned()).or_insert(time_ms);
-        *known = time_ms.min(*known);
     }
 }
 
@@ -173,12 +186,21 @@ pub fn await_other_tasks(cx: &mut TaskContext) {
 
 /// Returns the earliest timestamp that the operator with this clock key held back, in this task or upstream, when the input was
 /// [drained](TaskContext::input_drained_at_ms). Returns `i64::MAX` if it was empty.
-pub fn held_from_ms(cx: &TaskContext, clock: &str) -> i64 {
+///
+/// A task that holds only records before `late_before_ms` does not count. In arrival order, a quiet partition can hold such records
+/// indefinitely, and waiting would not save them.
+pub fn held_from_ms(cx: &TaskContext, clock: &str, late_before_ms: i64) -> i64 {
     let Holders { own, others, .. } = &cx.progress.holders;
     let own = own.iter().find(|own| *own.holder.clock == *clock);
-    let own_ms = own.map_or(i64::MAX, |own| mirrored(cx.observed(own.entry)));
-    let others_ms = others.as_ref().and_then(|others| others.0.get(clock));
-    others_ms.map_or(own_ms, |others_ms| own_ms.min(*others_ms))
+    let own = own.map(|own| HeldSpan::new(cx.observed(own.entry), cx.observed(own.clock)));
+    let others = others.as_ref().and_then(|others| others.0.get(clock));
+    let mut from_ms = i64::MAX;
+    for span in others.into_iter().flatten().chain(&own) {
+        if span.until_ms >= late_before_ms {
+            from_ms = from_ms.min(span.from_ms);
+        }
+    }
+    from_ms
 }
 
 impl TaskContext {
@@ -189,5 +211,25 @@ impl TaskContext {
             self.set_clock(own.entry, mirrored(time_ms));
         }
         Ok(())
+    }
+}
+
+// A bridge until `__private` exports these functions.
+pub(crate) fn may_repeat(cx: &mut TaskContext) -> bool {
+    let time_ms = std::mem::replace(&mut cx.stream_time_ms, i64::MIN);
+    let repeats = cx.outlived(TaskContext::stream_time_ms) != i64::MIN;
+    cx.stream_time_ms = time_ms;
+    repeats
+}
+
+impl Holder {
+    /// Returns whether the guarantee is at-least-once.
+    pub fn may_repeat(cx: &mut TaskContext) -> bool {
+        may_repeat(cx)
+    }
+
+    /// Returns the value of a clock by which rows may be deleted.
+    pub fn expiry_time_ms(cx: &mut TaskContext, time: OperatorTime) -> i64 {
+        cx.outlived(|cx| cx.observed(time))
     }
 }
