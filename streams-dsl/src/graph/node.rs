@@ -84,8 +84,6 @@ pub(crate) struct NodeFlags {
     pub(crate) suppression: Option<super::Suppression>,
     /// It is a table's `filter` or `map_values`.
     pub(crate) is_row_function: bool,
-    /// It is a `bad_records`, so failures are skipped whatever the handler.
-    pub(crate) takes_bad_records: bool,
     /// The node may change values, so a downstream repartition cannot move above it.
     pub(crate) value_changing: bool,
     /// It runs a user's processor, which can have side outputs.

@@ -130,8 +130,9 @@ impl Graph {
         if uses.any(|used| **used == **store) {
             return None;
         }
-        // A failure in between must be reported with its own record.
-        let has_bad_records = self.nodes.iter().any(|node| node.flags.takes_bad_records);
+        // `bad_records` must get a failure in between with its own record. The aggregation's own outlet is for late records.
+        let is_other_outlet = |node: &GraphNode| node.takes_dropped_records() && !node.parents.contains(&id);
+        let may_skip = self.nodes.iter().any(is_other_outlet);
         let mut parent = id;
         loop {
             let child = self.only_reader(parent)?;
@@ -145,7 +146,7 @@ impl Graph {
                     is_direct,
                 });
             }
-            if !node.flags.is_row_function || self.is_materialized(child) || has_bad_records {
+            if !node.flags.is_row_function || self.is_materialized(child) || may_skip {
                 return None;
             }
             parent = child;

@@ -92,7 +92,7 @@ fn updated_thrice(builder: &StreamsBuilder) -> TopologyTestDriver {
 }
 
 #[test]
-fn rule_3_10_versioned_and_emit_on_close_stores_are_uncached() {
+fn rule_3_10_only_versioned_aggregates_are_uncached() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     let store = |name: &str| Materialized::named(name).caching(true);
@@ -119,9 +119,10 @@ fn rule_3_10_versioned_and_emit_on_close_stores_are_uncached() {
     for store in ["rows", "updated-windows", "updated-sliding", "updated-sessions"] {
         assert_eq!(logged(store), [3], "{store}");
     }
-    for store in ["versions", "closed-windows", "closed-sliding", "closed-sessions"] {
-        assert_eq!(logged(store), [1, 2, 3], "{store}");
+    for store in ["closed-windows", "closed-sliding", "closed-sessions"] {
+        assert_eq!(logged(store), [3], "{store}");
     }
+    assert_eq!(logged("versions"), [1, 2, 3]);
 }
 
 #[test]

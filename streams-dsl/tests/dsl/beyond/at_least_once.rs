@@ -26,7 +26,7 @@ fn a_session_that_closes_again_has_its_values() {
         let mut driver = start(order, at_least_once(1 << 20), |b| {
             sessions(b).collect(|_, values| values.sum::<i64>(), "lists").to("out");
         });
-        send(&mut driver, &[("ann", 1, 0), ("ann", 2, 5), ("bob", 4, 6)]);
+        send(&mut driver, &[("ann", 1, 0), ("ann", 2, 5), ("bob", 4, 5)]);
         driver.crash_after(1);
         send(&mut driver, &[("cy", 0, 60_000)]);
         assert_eq!(driver.crashes(), 1);
