@@ -1,6 +1,7 @@
 //! Stream-stream joins: inner, left and outer.
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use streams_core::codec::JoinSide;
@@ -275,6 +276,16 @@ impl JoinNames {
     }
 }
 
+/// Returns whether a node or its ancestors buffer records, and all of them for a known time.
+fn has_bounded_delay(graph: &Graph, id: NodeId) -> bool {
+    let (mut seen, mut pending, mut longest_ms) = (BTreeSet::new(), vec![id], 0);
+    while let Some(node) = pending.pop().and_then(|id| graph.node(id)) {
+        longest_ms = node.flags.delay_ms.unwrap_or(0).max(longest_ms);
+        pending.extend(node.parents.iter().filter(|parent| seen.insert(**parent)));
+    }
+    (1..i64::MAX).contains(&longest_ms)
+}
+
 /// The parameters of the join's nodes.
 struct Parts<K, V, VO, V2> {
     join_type: JoinType,
@@ -329,6 +340,16 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
                 emit: self.emitter(&shared),
             }
         });
+        // A clock stays behind the delays upstream of each node that declares it. So a store keeps its rows for the results
+        // that are still buffered on the other side.
+        let clocks_of = |input: NodeId, searched_clock: &Arc<str>| {
+            let mut clocks = Vec::from_iter(waiting.iter().map(|waiting| Arc::clone(&waiting.clock)));
+            if has_bounded_delay(graph, input) {
+                clocks.push(Arc::clone(searched_clock));
+            }
+            clocks
+        };
+        let (left_clocks, right_clocks) = (clocks_of(left, &other_clock), clocks_of(right, &this_clock));
         let this_side = Side {
             side: JoinSide::Left,
             windows: self.windows,
@@ -352,16 +373,15 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             keeps: self.join_type.keeps_right(),
             waiting: waiting.clone(),
         };
-        let shared_clock = waiting.is_some().then_some(shared_clock);
         let this = graph.add(
             names.this,
             &[this_windowed],
-            Processor::timed(this_side.factory(), uses.0, shared_clock.clone()),
+            Processor::timed(this_side.factory(), uses.0, left_clocks),
         );
         let other = graph.add(
             names.other,
             &[other_windowed],
-            Processor::timed(other_side.factory(), uses.1, shared_clock),
+            Processor::timed(other_side.factory(), uses.1, right_clocks),
         );
         if waiting.is_some() {
             let delay_ms = self

@@ -2,7 +2,7 @@
 
 use super::Verdict;
 use super::case::{Case, LONG_PAUSE_MS, Order, Unit};
-use super::operator::{DAY, Operator, Shape, TICK_MS, Wall, Windows};
+use super::operator::{DAY, Emit, Operator, Shape, TICK_MS, Wall, Windows};
 use super::trace::{Entry, Role, Trace, ticks};
 
 pub(super) struct Clock<'c> {
@@ -115,10 +115,18 @@ impl<'c> Clock<'c> {
     /// Returns the highest. Only the delay of a sender counts against a record, and not its wait in an operator upstream.
     pub(super) fn most_at(&self, record: &Entry) -> i64 {
         let mut time_ms = self.least_at(record).max(record.time_ms);
+        let mut hold_ms = self.hold_ms;
+        for operator in &self.case.operators[..self.at] {
+            // In log-time order, a time limit counts from the write. It therefore leaves a delayed sender no extra time.
+            if self.case.order == Order::LogTime && matches!(operator, Operator::Window(it) if it.emit == Emit::Limited)
+            {
+                hold_ms -= operator.delay_ms();
+            }
+        }
         for unit in self.causes_of(record) {
             time_ms = time_ms.max(self.wall_ms(record.key, unit.step));
             if self.case.order != Order::Arrival {
-                time_ms = time_ms.max(self.passed_ms(unit, |input| self.may_follow(input)) - self.hold_ms);
+                time_ms = time_ms.max(self.passed_ms(unit, |input| self.may_follow(input)) - hold_ms);
             }
         }
         time_ms
