@@ -24,6 +24,8 @@ type Verdict = Result<(), String>;
 
 /// This many seeds cover every operator and situation.
 const SAMPLE: u64 = 300;
+/// The sample also has these seeds, whose situations are rare.
+const RARE: [u64; 7] = [329, 721, 1_855, 2_725, 4_227, 5_685, 5_692];
 
 #[test]
 fn every_unit_is_in_a_result_or_rightly_late() {
@@ -31,12 +33,13 @@ fn every_unit_is_in_a_result_or_rightly_late() {
     let (from, to) = range.split_once("..").unwrap();
     let (from, to): (u64, u64) = (from.parse().unwrap(), to.parse().unwrap());
     let (mut coverage, mut failures) = (Coverage::default(), 0);
-    for seed in from..to {
+    let rare = RARE.into_iter().filter(|_| (from, to) == (0, SAMPLE));
+    for seed in (from..to).chain(rare) {
         let case = Case::generate(seed);
         let mut trace = Trace::default();
         let ran = trace.record(&case).map_err(|error| error.to_string());
         match ran.and_then(|()| check(&case, &trace)) {
-            Ok(()) => coverage.add(&case, &trace),
+            Ok(()) => coverage.add(seed, &case, &trace),
             Err(fault) => {
                 println!("seed {seed}, {:?}: {fault}", case.order);
                 if failures == 0 {
@@ -46,10 +49,10 @@ fn every_unit_is_in_a_result_or_rightly_late() {
             }
         }
     }
-    assert_eq!(failures, 0, "failed cases");
     if to - from >= SAMPLE {
         coverage.assert_complete();
     }
+    assert_eq!(failures, 0, "failed cases");
 }
 
 fn check(case: &Case, trace: &Trace) -> Verdict {

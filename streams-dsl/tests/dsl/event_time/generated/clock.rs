@@ -134,11 +134,14 @@ impl<'c> Clock<'c> {
 
     /// Returns the units that can have triggered a record. A unit also creates the sliding window that starts just after it.
     pub(super) fn causes_of(&self, record: &Entry) -> Vec<&'c Unit> {
-        let slides = |it: &Operator| matches!(it, Operator::Window(it) if it.shape == Shape::Sliding && !it.is_final());
-        let is_any = self.case.operators[..self.at].iter().any(slides);
         let is_cause = |unit: &&Unit| {
+            let creates_window = |operator: &Operator| match operator {
+                Operator::Window(it) if it.shape == Shape::Sliding => !it.is_final() || unit.event_ms < record.time_ms,
+                _ => false,
+            };
+            let has_entered = unit.step <= record.step && self.case.is_in_chain(unit.input);
             record.value.contains(unit.letter)
-                || (is_any && unit.step <= record.step && self.case.is_in_chain(unit.input))
+                || (has_entered && self.case.operators[..self.at].iter().any(creates_window))
         };
         self.case.units.iter().filter(is_cause).collect()
     }

@@ -1,4 +1,4 @@
-//! Counts the cases in which each operator and situation has had an effect.
+//! Finds a case in which each operator and situation has had an effect.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,11 +45,11 @@ const OVERTAKEN: &str = "overtaken by another input";
 
 #[derive(Default)]
 pub(super) struct Coverage {
-    cases: BTreeMap<String, usize>,
+    first_seeds: BTreeMap<String, u64>,
 }
 
 impl Coverage {
-    pub(super) fn add(&mut self, case: &Case, trace: &Trace) {
+    pub(super) fn add(&mut self, seed: u64, case: &Case, trace: &Trace) {
         let mut seen = Seen::default();
         seen.note("crash", trace.dropped.is_none());
         seen.note("five operators", trace.of(5, Role::Input).count() > 0);
@@ -57,17 +57,17 @@ impl Coverage {
             seen.note_operator(&Clock::new(case, trace, at));
         }
         for name in seen.0 {
-            *self.cases.entry(label(case.order, &name)).or_default() += 1;
+            self.first_seeds.entry(label(case.order, &name)).or_insert(seed);
         }
     }
 
     pub(super) fn assert_complete(&self) {
-        println!("{:#?}", self.cases);
+        println!("first seeds: {:#?}", self.first_seeds);
         let mut missing = vec![label(Order::OwnInputs, OVERTAKEN)];
         for order in ORDERS {
             missing.extend(IN_EACH_ORDER.map(|name| label(order, name)));
         }
-        missing.retain(|label| !self.cases.contains_key(label));
+        missing.retain(|label| !self.first_seeds.contains_key(label));
         assert!(missing.is_empty(), "no case covers {missing:?}");
     }
 }
