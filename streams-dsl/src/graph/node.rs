@@ -75,7 +75,7 @@ pub(crate) struct NodeFlags {
     /// How far the timestamps that it forwards can be behind its event time; see `Topology::declare_delay`.
     pub(crate) delay_ms: Option<i64>,
     /// For a windowed aggregation: how far the timestamp of a result can be before the end of its window.
-    pub(crate) window_span_ms: i64,
+    pub(crate) window_span_ms: Option<i64>,
     /// For a windowed aggregation: the distance between the times at which its windows close, if that is constant.
     pub(crate) window_step_ms: Option<i64>,
     /// For windows that close by the wall clock: how far they stay behind it.

@@ -154,11 +154,14 @@ impl Graph {
         }
     }
 
-    /// Returns the longest span of the windows that are aggregated in a node or upstream of it.
+    /// Returns the longest span of the windows in a node's keys: those of the nearest aggregation on each path to it.
     pub(crate) fn window_span_ms(&self, id: NodeId) -> i64 {
         let (mut seen, mut pending, mut span_ms) = (vec![id], vec![id], 0);
         while let Some(node) = pending.pop().and_then(|id| self.node(id)) {
-            span_ms = span_ms.max(node.flags.window_span_ms);
+            if let Some(own_ms) = node.flags.window_span_ms {
+                span_ms = own_ms.max(span_ms);
+                continue;
+            }
             pending.extend(node.parents.iter().filter(|parent| !seen.contains(parent)));
             seen.extend(&node.parents);
         }

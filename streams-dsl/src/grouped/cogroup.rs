@@ -196,8 +196,10 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                 if let Kind::Windows(windows, _) = how.kind
                     && let Shape::Window { ends, .. } = shape
                 {
-                    added.flags.window_span_ms = ends.longest_ms();
+                    added.flags.window_span_ms = Some(ends.longest_ms());
                     added.flags.window_step_ms = windows.step_ms();
+                } else if matches!(shape, Shape::Session { .. }) {
+                    added.flags.window_span_ms = Some(0);
                 }
                 added.own_suffix = "-cogroup-merge";
                 let named = nodes.iter().enumerate();

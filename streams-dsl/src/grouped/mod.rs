@@ -3,7 +3,6 @@
 mod adder;
 mod aggregate;
 mod aggregate_opt;
-mod bridge;
 mod cogroup;
 mod collect;
 mod count;

@@ -3,9 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::bridge::without_backup;
-
-use streams_core::__private::take_only_session;
+use streams_core::__private::{take_only_session, without_backup};
 use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update};
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};

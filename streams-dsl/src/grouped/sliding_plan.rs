@@ -69,7 +69,9 @@ impl<'w> Plan<'w> {
             }
         }
         let left_ms = time - difference;
-        self.right_of_previous(previous_ms.filter(|previous| previous.saturating_add(1) >= left_ms));
+        // A record that was late for its own window is only in later ones.
+        let latest_ms = previous_ms.max(after.map(|row| row.timestamp_ms).filter(|latest| *latest < time));
+        self.right_of_previous(latest_ms.filter(|previous| previous.saturating_add(1) >= left_ms));
         if !has_own_left {
             self.push(left_ms, Base::New(before.filter(|_| previous_ms >= Some(left_ms))));
         }

@@ -165,7 +165,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     fn declare_windows(&self, node: NodeId, closing: Closing, span_ms: i64) {
         self.stream.builder.with(|graph| {
             if let Some(flags) = graph.node_mut(node).map(|node| &mut node.flags) {
-                flags.window_span_ms = span_ms;
+                flags.window_span_ms = Some(span_ms);
                 flags.delay_ms = flags.delay_ms.map(|_| closing.delay_ms(span_ms));
             }
         });

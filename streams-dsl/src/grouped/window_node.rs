@@ -3,9 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::bridge::{may_repeat, without_backup};
-
-use streams_core::__private::{cache_values, window_end_ms};
+use streams_core::__private::{cache_values, may_repeat, window_end_ms, without_backup};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext, catch_user,

@@ -1,6 +1,6 @@
 //! The per-task, single-threaded context of nodes: state, output buffer, clocks and the current record's origin.
 
-mod clocks;
+pub(crate) mod clocks;
 mod output;
 mod problems;
 pub(crate) mod progress;

@@ -6,7 +6,7 @@ use super::cache::{Cache, Held, Tombstone};
 use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
-use crate::processor::context::progress::held::may_repeat;
+use crate::processor::context::clocks::may_repeat;
 use crate::processor::{RecordContext, TaskContext, catch_user};
 use crate::{Change, Headers, Record};
 

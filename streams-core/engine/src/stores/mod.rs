@@ -32,7 +32,7 @@ mod tests;
 mod timers;
 mod ttl;
 mod typed;
-mod undo;
+pub(crate) mod undo;
 mod versioned;
 mod window;
 pub(crate) mod window_rows;

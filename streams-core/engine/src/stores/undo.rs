@@ -13,7 +13,7 @@ use crate::{Headers, Record};
 
 /// Runs one update of `store` that cannot fail, because its new row is already computed. The old row is then not serialized,
 /// even if a handler may skip failures.
-pub(crate) fn without_backup<L: Layout, V, R>(store: &TypedStore<L, V>, update: impl FnOnce() -> R) -> R {
+pub fn without_backup<L: Layout, V, R>(store: &TypedStore<L, V>, update: impl FnOnce() -> R) -> R {
     store.cache.borrow_mut().skips_backup = true;
     let result = update();
     store.cache.borrow_mut().skips_backup = false;
@@ -145,13 +145,5 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             None => self.uncache(&mut cache, at),
         }
         Ok(())
-    }
-}
-
-// A bridge until `__private` exports these functions.
-impl crate::__private::Holder {
-    /// Runs one update that cannot fail.
-    pub fn without_backup<L: Layout, V, R>(store: &TypedStore<L, V>, update: impl FnOnce() -> R) -> R {
-        without_backup(store, update)
     }
 }

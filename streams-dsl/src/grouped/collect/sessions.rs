@@ -6,8 +6,7 @@
 
 use std::rc::Rc;
 
-use crate::grouped::bridge::expiry_time_ms;
-
+use streams_core::__private::expiry_time_ms;
 use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
 use streams_core::stores::{Direction, KeyValueStore, PendingWindows, Rows, SessionLayout, SessionStore};
 use streams_core::topology::TopologyError;

@@ -52,6 +52,16 @@ impl Clocks {
     }
 }
 
+/// Returns the value of a clock by which rows may be deleted. Under at-least-once, that is the committed one.
+pub fn expiry_time_ms(cx: &mut TaskContext, time: OperatorTime) -> i64 {
+    cx.outlived(|cx| cx.observed(time))
+}
+
+/// Returns whether a crash can keep some of the writes since the last commit, and repeat their input (at-least-once).
+pub fn may_repeat(cx: &TaskContext) -> bool {
+    cx.clocks.repeats
+}
+
 impl TaskContext {
     /// Returns an operator's clock: the highest event time it has seen. It starts at the value committed under `key`,
     /// so it migrates with the task and rolls back on abort. Keep `key` short: it is stored in the commit metadata.

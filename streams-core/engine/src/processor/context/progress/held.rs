@@ -187,7 +187,7 @@ pub fn await_other_tasks(cx: &mut TaskContext) {
 /// Returns the earliest timestamp that the operator with this clock key held back, in this task or upstream, when the input was
 /// [drained](TaskContext::input_drained_at_ms). Returns `i64::MAX` if it was empty.
 ///
-/// A task that holds only records before `late_before_ms` does not count. In arrival order, a quiet partition can hold such records
+/// In arrival order, a task that holds only records before `late_before_ms` does not count. A quiet partition can hold such records
 /// indefinitely, and waiting would not save them.
 pub fn held_from_ms(cx: &TaskContext, clock: &str, late_before_ms: i64) -> i64 {
     let Holders { own, others, .. } = &cx.progress.holders;
@@ -196,7 +196,8 @@ pub fn held_from_ms(cx: &TaskContext, clock: &str, late_before_ms: i64) -> i64 {
     let others = others.as_ref().and_then(|others| others.0.get(clock));
     let mut from_ms = i64::MAX;
     for span in others.into_iter().flatten().chain(&own) {
-        if span.until_ms >= late_before_ms {
+        // In the other orders, a clock follows the watermark, and so can be behind the records that its operator holds.
+        if cx.source.plan.is_some() || span.until_ms >= late_before_ms {
             from_ms = from_ms.min(span.from_ms);
         }
     }
@@ -211,25 +212,5 @@ impl TaskContext {
             self.set_clock(own.entry, mirrored(time_ms));
         }
         Ok(())
-    }
-}
-
-// A bridge until `__private` exports these functions.
-pub(crate) fn may_repeat(cx: &mut TaskContext) -> bool {
-    let time_ms = std::mem::replace(&mut cx.stream_time_ms, i64::MIN);
-    let repeats = cx.outlived(TaskContext::stream_time_ms) != i64::MIN;
-    cx.stream_time_ms = time_ms;
-    repeats
-}
-
-impl Holder {
-    /// Returns whether the guarantee is at-least-once.
-    pub fn may_repeat(cx: &mut TaskContext) -> bool {
-        may_repeat(cx)
-    }
-
-    /// Returns the value of a clock by which rows may be deleted.
-    pub fn expiry_time_ms(cx: &mut TaskContext, time: OperatorTime) -> i64 {
-        cx.outlived(|cx| cx.observed(time))
     }
 }
