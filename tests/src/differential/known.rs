@@ -336,6 +336,25 @@ pub(crate) const KNOWN: &[Known] = &[
         },
     },
     Known {
+        id: "sliding-window-after-late-record",
+        reason: "If a record's own sliding window is closed, Java never creates the window that starts just after it. A later \
+                 window can then count the record although it is outside.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| any_call(case, |call| window_kind(call) == Some("sliding")),
+        remove: |case| {
+            each_call(case, |call| {
+                if window_kind(call) == Some("sliding") {
+                    call["window"]["grace_ms"] = json!(1_000_000);
+                }
+                if is_windowed_aggregate(call) {
+                    call["retention_ms"] = json!(1_000_000_000);
+                }
+            });
+        },
+    },
+    Known {
         id: "in-memory-session-order",
         reason: "Java's in-memory store emits final sessions with the same end by key, and its RocksDB store in another \
                  order. Here both stores use the second.",
