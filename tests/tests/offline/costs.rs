@@ -11,16 +11,16 @@ const COSTS: [(&str, f64, f64); 14] = [
     ("rsum", 15.2, 1.89),
     ("window", 11.8, 1.35),
     ("suppress", 16.4, 1.98),
-    ("session", 18.1, 2.26),
-    ("ordered window", 0.0, 0.0),
-    ("ordered suppress", 0.0, 0.0),
-    ("ordered final", 0.0, 0.0),
-    ("ordered final-session", 0.0, 0.0),
+    ("session", 15.7, 2.12),
+    ("ordered window", 12.0, 1.6),
+    ("ordered suppress", 17.3, 2.45),
+    ("ordered final", 13.6, 1.93),
+    ("ordered final-session", 18.6, 2.78),
     ("join", 18.8, 2.15),
     ("inner", 29.5, 2.69),
     ("fk", 19.6, 1.98),
     // Its plan has no charges, so two of the allocations report unpriced usage.
-    ("metering", 50.7, 11.34),
+    ("metering", 49.0, 11.16),
 ];
 /// Less than one more allocation per record.
 const ALLOCATION_MARGIN: f64 = 0.5;
