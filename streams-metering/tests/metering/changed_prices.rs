@@ -196,6 +196,36 @@ fn a_later_line_pays_no_ended_flat_fee() {
 }
 
 #[test]
+fn a_later_line_raises_no_ended_pool() {
+    let pooled = |at, price| (at, change(at, priced(price, json!({"pooled": true}))));
+    for model in ["a", "b", "c"] {
+        let steps = [
+            monthly("04-01", unit(1)),
+            by_model("04-05", "b", 10),
+            pooled("04-11", entry(20)),
+            by_model("04-15", "b", 5),
+            pooled("04-21", unit(2)),
+            by_model("04-25", model, 3),
+        ];
+        // 10 + 0 + 6: the first ten units have reached the tier before it had a fee.
+        check(sum(), &steps, "05-02", "16");
+    }
+}
+
+#[test]
+fn a_discount_ends_the_mean_of_a_level() {
+    let mut steps = [
+        monthly("04-01", included(5, 10)),
+        used("04-01", 10),
+        monthly("04-16", included(5, 10)),
+        used("04-16", -10),
+    ];
+    check(seats(), &steps, "05-02", "0");
+    adjust(&mut steps[2], json!({"discount_percent": 10}));
+    check(seats(), &steps, "05-02", "25");
+}
+
+#[test]
 fn a_pool_sees_no_peak_of_a_line_that_has_left() {
     let pool = json!({"meter": "units", "price": included(10, 5), "pooled": true});
     let own = json!({"meter": "units", "when": {"model": "a"}, "price": included(1_000, 5)});

@@ -326,3 +326,11 @@ fn included_usage_is_free() {
 fn nothing_later_raises_an_ended_price() {
     check_seeds(check_ended_prices);
 }
+
+/// These seeds switch `pooled` before a second line's first use.
+#[test]
+fn an_unused_line_raises_no_ended_price() {
+    for seed in [150, 364, 782] {
+        check_ended_prices(seed);
+    }
+}

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Pass;
 use super::runs::Run;
 use super::tracks::Track;
+use crate::Decimal;
 use crate::rating::ratio::Ratio;
 use crate::rating::tally::LineKey;
-use crate::{Decimal, Time};
 
 /// What the runs so far have made of a line or a pool.
 #[derive(Default)]
@@ -41,37 +41,57 @@ impl Charged {
     }
 }
 
-/// A track starts with what its lines have been charged until then.
-pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
-    let mut history = BTreeMap::<&LineKey, Vec<(Time, Charged)>>::new();
-    let last_start = tracks
-        .iter()
-        .filter_map(|track| Some(track.runs.first()?.range.start))
-        .max();
-    for Track { runs, .. } in tracks {
-        let (Some(first), mut charged) = (runs.first(), Charged::default()) else {
-            continue;
-        };
-        for line in &first.lines {
-            let earlier = history.get(line.key).into_iter().flatten();
-            for (_, earlier) in earlier.filter(|(end, _)| *end <= first.range.start) {
-                charged.amount += &earlier.amount;
-                charged.above_cap += &earlier.above_cap;
-            }
-        }
+/// A run with its place in a track.
+struct Step<'r, 'a> {
+    track: usize,
+    run: &'r mut Run<'a>,
+    /// The lines that bring their earlier charges into the track.
+    brought: Vec<&'a LineKey>,
+}
+
+/// Returns the runs of all tracks by their starts.
+fn steps<'r, 'a>(tracks: &'r mut [Track<'a>]) -> Vec<Step<'r, 'a>> {
+    let mut steps = Vec::<Step<'r, 'a>>::new();
+    for (track, Track { runs, .. }) in tracks.iter_mut().enumerate() {
         for run in runs {
-            let before = charged.above_cap.clone();
-            charged.limit(run);
-            if Some(run.range.end) > last_start {
-                continue;
-            }
-            let [amounts, above_cap] = [&run.amount, &(&charged.above_cap - &before)].map(|it| pass.allocate(it, run));
-            for (line, (amount, above_cap)) in run.lines.iter().zip(amounts.into_iter().zip(above_cap)) {
-                history
-                    .entry(line.key)
-                    .or_default()
-                    .push((run.range.end, Charged { amount, above_cap }));
-            }
+            let brought = match steps.last().filter(|last| last.track == track) {
+                None => run.keys().collect(),
+                Some(last) if last.run.pool() == run.pool() => Vec::new(),
+                Some(last) => {
+                    let known = BTreeSet::from_iter(last.run.keys());
+                    run.keys().filter(|line| !known.contains(line)).collect()
+                }
+            };
+            steps.push(Step { track, run, brought });
+        }
+    }
+    steps.sort_by_key(|step| step.run.range.start);
+    steps
+}
+
+/// A new track or pool starts with what its lines have been charged until then.
+pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
+    let mut history = BTreeMap::<&LineKey, Charged>::new();
+    let mut totals = Vec::from_iter(tracks.iter().map(|_| Charged::default()));
+    let steps = steps(tracks);
+    let last = steps.iter().rfind(|step| !step.brought.is_empty());
+    let last_start = last.map(|step| step.run.range.start);
+    for Step { track, run, brought } in steps {
+        let Some(charged) = totals.get_mut(track) else { continue };
+        for earlier in brought.into_iter().filter_map(|line| history.get(line)) {
+            charged.amount += &earlier.amount;
+            charged.above_cap += &earlier.above_cap;
+        }
+        let before = charged.above_cap.clone();
+        charged.limit(run);
+        if Some(run.range.end) > last_start {
+            continue;
+        }
+        let [amounts, above_cap] = [&run.amount, &(&charged.above_cap - &before)].map(|it| pass.allocate(it, run));
+        for (line, (amount, above_cap)) in run.lines.iter().zip(amounts.into_iter().zip(above_cap)) {
+            let own = history.entry(line.key).or_default();
+            own.amount += &amount;
+            own.above_cap += &above_cap;
         }
     }
 }

@@ -93,6 +93,15 @@ impl<'a> Run<'a> {
     pub(super) fn keys(&self) -> impl Iterator<Item = &'a LineKey> {
         self.lines.iter().map(|line| line.key)
     }
+
+    /// Returns the keys of its lines that have usage before `end`.
+    pub(super) fn used_keys(&self, pass: Pass<'_>, end: Time) -> impl Iterator<Item = &'a LineKey> {
+        let used = self.lines.iter().filter(move |line| match line.key.aggregation {
+            Aggregation::Level => is_present(pass, line, end),
+            _ => line.within(&(pass.span.range.start..end), pass.at.until).events != 0,
+        });
+        used.map(|line| line.key)
+    }
 }
 
 /// Returns what decides the price of a line: its charge and, if that is pooled, the conditions that take lines out of its pool.

@@ -53,7 +53,8 @@ pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             (units, paid) = (&count.earlier + &count.used.units, count.block.paid);
         }
         if let Some(last) = runs.last().filter(|last| last.range.end < pass.span.range.end) {
-            blocks.extend(last.keys().next().map(|line| (last.range.end, line)).zip(paid));
+            let heir = last.used_keys(pass, last.range.end).next().or(last.keys().next());
+            blocks.extend(heir.map(|line| (last.range.end, line)).zip(paid));
         }
     }
 }

@@ -29,8 +29,20 @@ pub(super) fn of<'a>(pass: Pass<'a>, lines: &'a [MeasuredLine<'a>], idle: &'a [M
                 None => others.push(run),
             }
         }
+        let mut regrouped = Vec::new();
         for mut run in others {
-            let track = linker.same_lines(&run).unwrap_or_else(|| linker.start(&mut run));
+            if let Some(track) = linker.same_lines(&run) {
+                linker.extend(track, run);
+            } else if let Some(track) = linker.same_used_lines(pass, &run) {
+                regrouped.push((track, run));
+            } else {
+                let track = linker.start(&mut run);
+                linker.extend(track, run);
+            }
+        }
+        // These come last, so that the unused lines of a pool still find its track ended, and join its family.
+        for (track, mut run) in regrouped {
+            linker.take_over(track, &mut run);
             linker.extend(track, run);
         }
     }
@@ -67,12 +79,31 @@ impl<'a> Linker<'a> {
         self.ending(last)?.keys().eq(run.keys()).then_some(last.1)
     }
 
-    /// Starts a track, which takes over from those that have ended with any of its lines.
+    /// Like [`same_lines`](Self::same_lines), but ignores lines that are first used after the run. They must not alter its price.
+    fn same_used_lines(&self, pass: Pass<'_>, run: &Run<'a>) -> Option<usize> {
+        let end = run.range.end;
+        let first_used = run.used_keys(pass, end).next();
+        let line = first_used.or(run.keys().next())?;
+        let last = *self.lines.get(line)?.last()?;
+        let previous = self.ending(last)?;
+        // If no line of a pool is used, only the first one continues its track.
+        let may_continue = first_used.is_some() || previous.keys().next() == Some(line);
+        (may_continue && previous.used_keys(pass, end).eq(run.used_keys(pass, end))).then_some(last.1)
+    }
+
     fn start(&mut self, run: &mut Run<'a>) -> usize {
+        let (track, runs) = (self.tracks.len(), Vec::with_capacity(1));
+        self.tracks.push(Track { runs, family: track });
+        self.take_over(track, run);
+        track
+    }
+
+    /// Lets a track take over from the others that have ended with any of a run's lines.
+    fn take_over(&mut self, track: usize, run: &mut Run<'a>) {
         let earlier = run.keys().filter_map(|line| self.lines.get(line)).flatten();
         let ended = BTreeSet::from_iter(
             earlier
-                .filter(|it| self.ending(**it).is_some())
+                .filter(|it| it.1 != track && self.ending(**it).is_some())
                 .map(|(_, track)| *track),
         );
         let mut runs = ended
@@ -80,10 +111,9 @@ impl<'a> Linker<'a> {
             .filter_map(|track| self.tracks.get(*track))
             .flat_map(|track| &track.runs);
         run.is_first_tier_paid = runs.any(Run::has_tiers);
-        let family = self.unite(ended).unwrap_or(self.tracks.len());
-        let runs = Vec::with_capacity(1);
-        self.tracks.push(Track { runs, family });
-        self.tracks.len() - 1
+        if !ended.is_empty() {
+            self.unite(ended.into_iter().chain([track]));
+        }
     }
 
     /// Makes one family of tracks, and returns it.
