@@ -166,12 +166,20 @@ impl PunctuationQueue {
             .filter(|next_ms| *next_ms < i64::MAX)
     }
 
-    pub(crate) fn next_stream_time_ms(&self, timeline: Timeline) -> Option<i64> {
-        let schedules = self
-            .schedules
+    fn on_stream_time(&self, timeline: Timeline) -> impl Iterator<Item = &Schedule> {
+        self.schedules
             .iter()
-            .filter(|schedule| schedule.kind == PunctuationType::StreamTime && schedule.timeline == timeline);
-        schedules.map(|schedule| schedule.next_ms).min()
+            .filter(move |schedule| schedule.kind == PunctuationType::StreamTime && schedule.timeline == timeline)
+    }
+
+    pub(crate) fn next_stream_time_ms(&self, timeline: Timeline) -> Option<i64> {
+        self.on_stream_time(timeline).map(|schedule| schedule.next_ms).min()
+    }
+
+    /// Returns when the first event-time timer of a timeline is due.
+    pub(crate) fn next_alarm_ms(&self, timeline: Timeline) -> Option<i64> {
+        let alarms = self.on_stream_time(timeline).filter(|schedule| schedule.is_alarm);
+        alarms.map(|schedule| schedule.next_ms).min()
     }
 
     /// Starts a new stream-time schedule on a timeline that has reached `time_ms`.

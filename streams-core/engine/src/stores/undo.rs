@@ -115,8 +115,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             slot.existed = matches!(slot.held, Held::Value(..));
         }
         let keep_old = self.send_old.get() && !slot.awaits_forwarding();
-        let keep_undo = dirty && cx.may_resume();
-        let keep_undo = keep_undo && can_fail;
+        let keep_undo = dirty && can_fail && cx.may_resume();
         let mut bytes = None;
         if let (Held::Value(value, timestamp_ms), true) = (&slot.held, keep_old || keep_undo) {
             let mut out = Vec::with_capacity(32);

@@ -5,7 +5,7 @@ use streams_metering::Decimal;
 use super::*;
 
 /// Writes six months of history, and returns the arguments that import it. `acme` uses 100 in each of five months. `globex`
-/// pays a fee of 30, and pauses for two months.
+/// pays a fee of 30, and pauses for two months. It is alone in its task, which therefore gets no usage.
 fn history(service: &Service<'_>, more_usage: &[u8]) -> [String; 3] {
     let month = |index| MONTHS.boundary(MONTHS.index_of(service.last_month) - 5 + index);
     let plan = |fee: i64| {

@@ -263,7 +263,8 @@ impl TaskContext {
     pub(crate) fn next_timer_ms(&mut self, timeline: Timeline) -> ProcessResult<i64> {
         let time_ms = self.source.time_of(timeline);
         if time_ms < 0 {
-            return Ok(i64::MAX);
+            // Periodic schedules have not started. But history that is loaded first can set timers without advancing time.
+            return Ok(self.punctuations.next_alarm_ms(timeline).unwrap_or(i64::MAX).max(0));
         }
         let mut next_ms = self.punctuations.next_stream_time_ms(timeline).unwrap_or(i64::MAX);
         for at in 0..self.source.followers.len() {
