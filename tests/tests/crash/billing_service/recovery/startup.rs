@@ -82,7 +82,7 @@ fn an_upgrade_with_an_idle_task_is_no_replay() {
         .unwrap();
     serve("", 61, &[20, 20, 20]);
     bill.wait_for_empty_group();
-    bill.expect(&format!("{order} reconcile"), 0, "nothing to issue");
+    bill.expect(&format!("{order} reconcile"), 2, "has caught up with its statements");
 
     deny_reading(&bill);
     bill.send("tokens", [bill.day(91)], 0);

@@ -23,10 +23,13 @@ fn a_longer_horizon_is_no_difference() {
     let longer = "--horizon-hours 1680";
     bill.send("tokens", [bill.day(59)], 2);
     bill.serve("", &[20, 20, 2]);
+    // The replay's difference is a correction, which is compared only once the task's watermark has passed it.
+    bill.send("tokens", [bill.day(58)], 1);
+    bill.serve("", &[20, 20, 2, 1]);
     bill.expect(&format!("{longer} verify"), 1, "1 equal, 1 different");
-    bill.serve(longer, &[20, 20, 2]);
+    bill.serve(longer, &[20, 20, 2, 1]);
     bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
-    verify_the_next_period(&bill, longer, &[20, 20, 2]);
+    verify_the_next_period(&bill, longer, &[20, 20, 2, 1]);
 }
 
 #[test]
