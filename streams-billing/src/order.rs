@@ -43,6 +43,9 @@ pub(crate) struct Warnings {
 
 /// Locates the warnings. The commands must still be in the order of their files.
 pub(crate) fn warnings(files: &Files, topic: &str, sorted: &SortedCommands) -> Result<Warnings, BoxError> {
+    if sorted.warnings.is_empty() {
+        return Ok(Warnings::default());
+    }
     let (mut messages, mut position) = (Warnings::default(), 0);
     files.visit(topic, |_, event| {
         for warning in sorted.warnings.get(&position).into_iter().flatten() {
