@@ -15,21 +15,21 @@ use crate::suites::{USAGE, rust};
 
 const PATIENCE: Duration = Duration::from_secs(1_800);
 
-struct Cost {
+pub(crate) struct Cost {
     seconds: f64,
     peak_mib: f64,
     /// The records and the size.
-    size: String,
+    pub(crate) size: String,
 }
 
 /// A command of the peer that saves or restores an application.
-struct Job {
+pub(crate) struct Job {
     command: Command,
     log: std::path::PathBuf,
 }
 
 impl Job {
-    fn new(run: &Run<'_>, job: &str) -> Result<Self> {
+    pub(crate) fn new(run: &Run<'_>, job: &str) -> Result<Self> {
         let mut command = run.command(&run.state)?;
         command
             .env("SAVEPOINT_JOB", job)
@@ -38,7 +38,7 @@ impl Job {
         Ok(Job { command, log })
     }
 
-    fn run(&mut self) -> Result<Cost> {
+    pub(crate) fn run(&mut self) -> Result<Cost> {
         let (started, mut process) = (Instant::now(), Process::start(&mut self.command, &self.log)?);
         let line = process.wait_for_line(PATIENCE, |line| line.starts_with("DONE "))?;
         Ok(Cost {

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::process::Command;
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
@@ -15,6 +14,7 @@ use crate::input::Source;
 use crate::ledger::{DAY_MS, finals, now_ms, send, subscribe};
 use crate::process::{PATIENCE, Process};
 use crate::run::{Entry, Run};
+use crate::savepoint::Job;
 use crate::suites::{rust, shape};
 
 const PERIOD_MS: i64 = 30 * DAY_MS;
@@ -52,7 +52,7 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
     old.compact(bench)?;
     // A changelog always ends with a part that is not compacted yet.
     old.bill(10..11)?;
-    let size = old.save()?;
+    let size = Job::new(&old.run, "save")?.run()?.size;
     old.bill(11..12)?;
     old.run.stop()?;
     println!(
@@ -130,25 +130,13 @@ impl<'a> Service<'a> {
         Ok(())
     }
 
-    fn command(&self) -> Result<Command> {
-        let mut command = self.run.command(&self.run.state)?;
-        command.env("SAVEPOINT_LOCATION", self.run.state.with_extension("savepoints"));
-        Ok(command)
-    }
-
-    /// Creates a savepoint, and returns its size.
-    fn save(&self) -> Result<String> {
-        let log = self.run.state.with_extension("job");
-        let mut process = Process::start(self.command()?.env("SAVEPOINT_JOB", "save"), &log)?;
-        let line = process.wait_for_line(PATIENCE, |line| line.starts_with("DONE "))?;
-        Ok(line.replace("DONE ", ""))
-    }
-
     /// Fails unless the command replays one period's events, and finds that period equal for every customer.
     fn verify(&self) -> Result<Cost> {
         let (log, started) = (self.run.state.with_extension("verify"), Instant::now());
         let words = format!("verify --since {}", Time(now_ms()));
-        let mut process = Process::start(self.command()?.env("BILLING_COMMAND", words), &log)?;
+        let mut command = self.run.command(&self.run.state)?;
+        command.env("SAVEPOINT_LOCATION", self.run.state.with_extension("savepoints"));
+        let mut process = Process::start(command.env("BILLING_COMMAND", words), &log)?;
         process.wait_for_line(5 * PATIENCE, |line| line == "DONE")?;
         let (seconds, cpu_s) = (started.elapsed().as_secs_f64(), process.usage()?.total_s);
 
