@@ -1,6 +1,8 @@
 //! `verify` after changes that a replay from the first day does not repeat, and its cost after a year.
 
-use super::program::word_after;
+use streams_metering::__private::CORRECTION_DELAY_MS;
+
+use super::program::{plan, word_after};
 use super::*;
 
 /// Bills the third period after a savepoint. `verify` must find it equal, and must notice a release that rejects its event.
@@ -23,13 +25,10 @@ fn a_longer_horizon_is_no_difference() {
     let longer = "--horizon-hours 1680";
     bill.send("tokens", [bill.day(59)], 2);
     bill.serve("", &[20, 20, 2]);
-    // The replay's difference is a correction, which is compared only once the task's watermark has passed it.
-    bill.send("tokens", [bill.day(58)], 1);
-    bill.serve("", &[20, 20, 2, 1]);
     bill.expect(&format!("{longer} verify"), 1, "1 equal, 1 different");
-    bill.serve(longer, &[20, 20, 2, 1]);
+    bill.serve(longer, &[20, 20, 2]);
     bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
-    verify_the_next_period(&bill, longer, &[20, 20, 2, 1]);
+    verify_the_next_period(&bill, longer, &[20, 20, 2]);
 }
 
 #[test]
@@ -102,5 +101,22 @@ fn the_twelfth_period_replays_no_more_than_the_first() {
     bill_periods(11..12);
     let twelfth = measure();
     assert!(twelfth <= first, "{first} offsets, and then {twelfth}");
+    stop(running);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_quiet_task_hides_no_difference() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    bill.cancel(10);
+    let mut running = bill.start("--horizon-hours 35");
+    bill.wait_for_dues(&mut running, &[20]);
+    // This release rejects the event and sets no timer, so its watermark stays before the replay's correction.
+    bill.send("tokens", [bill.day(1)], 9);
+    bill.wait_for_present(&mut running);
+    let due_ms = now_ms() + CORRECTION_DELAY_MS + bill.config().max_input_delay_ms;
+    wait_until("the correction's time", LIMIT, || Ok(now_ms() > due_ms)).unwrap();
+    bill.expect("verify", 1, "correction-1: not issued");
+    bill.expect("--horizon-hours 35 verify", 0, "1 equal, 0 different");
     stop(running);
 }
