@@ -120,3 +120,26 @@ fn a_quiet_task_hides_no_difference() {
     bill.expect("--horizon-hours 35 verify", 0, "1 equal, 0 different");
     stop(running);
 }
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn an_upgrade_excuses_only_periods_with_a_change() {
+    for (day, code, verdict) in [
+        (0, 1, "quantity of tokens: issued 9, recomputed 0"),
+        (5, 0, "1 equal, 0 different"),
+    ] {
+        let (bill, mut free) = (Bill::subscribed(broker(), 10, 60), plan(60));
+        free["charges"][0]["price"]["per_unit"] = 0.into();
+        let schedule = Schedule::new(&bill.start.to_string()[..10], "UTC", 30, Unit::Day).unwrap();
+        bill.command(
+            json!({"action": "subscribe", "at": bill.day(day), "schedule": schedule, "plan": free,
+            "keep_period": true}),
+        );
+        bill.send("tokens", [bill.day(8)], 9);
+        bill.cancel(10);
+        bill.serve("--unguarded", &[20]);
+        bill.serve("", &[20]);
+        // This replay rejects the event, which changes a quantity and no amount.
+        bill.expect("--horizon-hours 35 verify", code, verdict);
+    }
+}
