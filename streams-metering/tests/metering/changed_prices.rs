@@ -213,6 +213,44 @@ fn a_later_line_raises_no_ended_pool() {
 }
 
 #[test]
+fn earlier_usage_waives_a_new_first_fee() {
+    let charge = |price: Value, pooled: bool| json!({"meter": "units", "price": price, "pooled": pooled});
+    let own = json!({"meter": "units", "when": {"model": "a"}, "price": entry(20)});
+    for was_pooled in [false, true] {
+        let old = charge(unit(1), was_pooled);
+        for new in [
+            json!([charge(entry(20), true)]),
+            json!([charge(entry(20), false)]),
+            json!([own, old]),
+        ] {
+            let steps = [
+                april(json!({"charges": [old]})),
+                by_model("04-05", "a", 10),
+                by_model("04-05", "b", 5),
+                ("04-16", change("04-16", json!({"charges": new}))),
+                by_model("04-20", "a", 3),
+            ];
+            check(sum(), &steps, "05-02", "15");
+        }
+    }
+}
+
+#[test]
+fn only_usage_of_its_own_period_waives_a_fee() {
+    for (day, due) in [("01-05", "30"), ("02-05", "10")] {
+        let mut steps = [
+            yearly("01-01", unit(1)),
+            monthly("02-01", unit(1)),
+            used(day, 10),
+            monthly("02-16", entry(20)),
+            ("02-20", cancel("03-01")),
+        ];
+        steps.sort_by_key(|(written, _)| *written);
+        check(sum(), &steps, "03-02", due);
+    }
+}
+
+#[test]
 fn a_discount_ends_the_mean_of_a_level() {
     let mut steps = [
         monthly("04-01", included(5, 10)),

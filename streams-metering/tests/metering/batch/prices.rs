@@ -222,7 +222,8 @@ pub(super) fn sum_shares(runs: &[Run], between: impl Fn(&Run, i64, i64) -> Vec<i
             },
             price.tier(total),
         );
-        if before > zero && run.has_tiers() && previous.is_some_and(|it| !it.has_tiers()) {
+        // A new tier has no fee if the count's earlier usage has reached it.
+        if before > zero && run.has_tiers() && !previous.is_some_and(Run::has_tiers) {
             is_entered[..=price.tier((before - zero) as f64)].fill(true);
         }
         is_entered[0] |= runs[number].is_first_tier_paid;
