@@ -188,6 +188,28 @@ fn an_ambiguous_order_is_named() {
 }
 
 #[test]
+fn a_refused_repetition_is_named() {
+    let first = || replacing(start("02-01"));
+    let withdraw = || json!({"action": "withdraw", "at": time("05-01")});
+    let histories = [
+        undated(&[start("02-01"), end("06-01"), withdraw(), end("06-01"), withdraw()]),
+        undated(&[first(), end("06-01"), first()]),
+        // This repetition would change nothing.
+        undated(&[first(), first(), end("06-01")]),
+    ];
+    let (dues, output) = run_each(&histories, "log_time");
+    let summary = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(dues, ["120.00"; 3]);
+    for line in [7, 10] {
+        assert!(
+            summary.contains(&format!("line {line}: the command is refused")),
+            "{summary}"
+        );
+    }
+    assert_eq!(summary.matches("ambiguous: ").count(), 2, "{summary}");
+}
+
+#[test]
 fn timestamps_decide_the_order() {
     let scheduled = [
         ("06-01", start("06-01")),
