@@ -83,6 +83,14 @@ impl Committed {
         }
     }
 
+    /// Returns a lower bound for the next timer of a ledger task, if the task has committed its progress.
+    pub(crate) fn next_timer(&self, partition: i32) -> Option<Time> {
+        let metadata = self
+            .metadata
+            .get(&TopicPartition::new(&*self.ledger_topic, partition))?;
+        Some(Time(metadata.progress()?.timer_ms))
+    }
+
     /// Returns whether the ledger's state comes from a savepoint, and was not reset since.
     pub(crate) fn is_restored(&self) -> bool {
         self.of(&self.ledger_topic)

@@ -1,6 +1,7 @@
 //! `verify`: recomputes the statements from the input topics, and compares them with those that were issued.
 
 mod compare;
+mod progress;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -15,6 +16,7 @@ use streams_metering::{Statement, Time};
 
 pub(crate) use self::compare::ALL_TIME;
 use self::compare::{Doubts, Verdict, differences};
+use self::progress::Progress;
 use crate::accounts::Accounts;
 use crate::committed::Committed;
 use crate::issued::{approvals, scan_statements};
@@ -74,11 +76,11 @@ fn screen(
     replay: &Replay,
     start: &Watermarks,
     watermarks: &Watermarks,
+    progress: &Progress,
 ) -> Result<Screening, BoxError> {
     let (mut recomputed, mut found) = (BTreeMap::new(), Screening::default());
     scan_statements(service, &replay.topic, |raw| {
-        // The service may have stopped between two statements that are due at its watermark.
-        let is_required = raw.time < watermarks.of(&raw.customer);
+        let is_required = progress.has_passed(&raw.customer, raw.time);
         recomputed.insert(raw.id.clone(), (digest(raw.parse()?), is_required, false));
         Ok(())
     })?;
@@ -176,11 +178,13 @@ fn add_saved(
 /// Returns whether there is no difference.
 pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
     let watermarks = Watermarks::read(service)?;
-    let mut replay = Replay::up_to(service, watermarks.highest())?;
+    let progress = Progress::read(service, watermarks.highest())?;
+    let end = progress.end().max(watermarks.highest());
+    let mut replay = Replay::up_to(service, end)?;
     args.start.choose(service, &mut replay, args.since)?;
     replay.run(|start| {
-        let found = screen(service, &replay, start, &watermarks)?;
-        report(service, &replay, &found, &watermarks, out)
+        let found = screen(service, &replay, start, &watermarks, &progress)?;
+        report(service, &replay, &found, end, out)
     })
 }
 
@@ -188,7 +192,7 @@ fn report(
     service: &Service<'_>,
     replay: &Replay,
     found: &Screening,
-    watermarks: &Watermarks,
+    end: Time,
     out: &mut dyn Write,
 ) -> Result<bool, BoxError> {
     let (committed, cutover) = (Committed::read(service.config)?, replay.cutover);
@@ -283,10 +287,10 @@ fn report(
     }
     // Without log-time order, they can also be from a late sender, whose rejects are ordinary.
     let is_unsorted = too_old.first.is_some() && cutover.is_some();
-    let (periods, watermark) = (found.periods.len(), watermarks.highest());
+    let periods = found.periods.len();
     let equal = periods - found.suspects.len() + by_sum + explained;
     write(format!(
-        "Compared {periods} period(s) up to {watermark}: {equal} equal, {different} different, {unknown} not verified."
+        "Compared {periods} period(s) up to {end}: {equal} equal, {different} different, {unknown} not verified."
     ))?;
     if periods == 0 {
         write(

@@ -1,0 +1,108 @@
+//! Finds the time before which each ledger task has issued all its statements.
+//!
+//! A task's watermark stays at its last record or timer. If no input waits for the task, it is complete until its next timer.
+
+use streams_dsl::inspect::InputWatermark;
+use streams_dsl::{BoxError, partition_for_key};
+use streams_metering::Time;
+use streams_metering::inspect::LEDGER_INPUT;
+
+use crate::committed::Committed;
+use crate::replay::cutover;
+use crate::service::{Service, now};
+
+/// The earliest time of a statement that each task may still issue, by partition.
+pub(super) struct Progress(Vec<Time>);
+
+struct Task {
+    watermark: Time,
+    has_lag: bool,
+    /// `None` if the task has committed no progress.
+    timer: Option<Time>,
+}
+
+impl Task {
+    /// `next_input` is the earliest time of a record that is not in its topic yet.
+    fn next_statement(&self, next_input: Time) -> Time {
+        match self.timer {
+            Some(timer) if !self.has_lag => timer.min(next_input).max(self.watermark),
+            _ => self.watermark,
+        }
+    }
+}
+
+fn watermark_of(input: &InputWatermark) -> Time {
+    Time(input.watermark_ms.unwrap_or(0))
+}
+
+impl Progress {
+    /// `highest` is the highest watermark of the ledger's tasks.
+    pub(super) fn read(service: &Service<'_>, highest: Time) -> Result<Self, BoxError> {
+        let mut next_input = Time(highest.0 + 1);
+        let log_time = Time(now().0.saturating_sub(service.config.max_input_delay_ms));
+        if cutover(service)?.is_some_and(|cutover| cutover <= log_time) {
+            next_input = next_input.max(log_time);
+        }
+        let (topic, mut own) = (service.topic(LEDGER_INPUT), Vec::new());
+        for input in service.inspector.watermarks()? {
+            if input.topic == topic {
+                own.push(input);
+            } else if input.lag > 0 {
+                next_input = next_input.min(watermark_of(&input));
+            }
+        }
+        own.sort_by_key(|input| input.partition);
+        // The timers are read after the lag, so they include those that the processed records have set.
+        let (committed, mut times) = (Committed::read(service.config)?, Vec::new());
+        for input in own {
+            let task = Task {
+                watermark: watermark_of(&input),
+                has_lag: input.lag > 0,
+                timer: committed.next_timer(input.partition),
+            };
+            times.push(task.next_statement(next_input));
+        }
+        Ok(Progress(times))
+    }
+
+    /// Returns whether the service must have issued a customer's statement that is due at `time`.
+    pub(super) fn has_passed(&self, customer: &str, time: Time) -> bool {
+        let partition = partition_for_key(customer.as_bytes(), self.0.len().max(1) as i32);
+        self.0.get(partition as usize).is_some_and(|next| time < *next)
+    }
+
+    /// Returns the last time that any task has passed.
+    pub(super) fn end(&self) -> Time {
+        self.0.iter().max().map_or(Time(0), |next| Time(next.0 - 1))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn has_passed(has_lag: bool, timer: Option<i64>, next_input: i64) -> [bool; 4] {
+        let task = Task {
+            watermark: Time(10),
+            has_lag,
+            timer: timer.map(Time),
+        };
+        let progress = Progress(vec![task.next_statement(Time(next_input))]);
+        [9, 10, 19, 20].map(|time| progress.has_passed("acme", Time(time)))
+    }
+
+    #[test]
+    fn a_quiet_task_is_complete_until_its_next_work() {
+        assert_eq!(has_passed(false, Some(20), 30), [true, true, true, false]);
+        assert_eq!(has_passed(false, Some(30), 20), [true, true, true, false]);
+    }
+
+    #[test]
+    fn a_task_can_stop_within_an_instant() {
+        let only_earlier = [true, false, false, false];
+        assert_eq!(has_passed(false, Some(10), 30), only_earlier);
+        assert_eq!(has_passed(true, Some(30), 30), only_earlier);
+        assert_eq!(has_passed(false, Some(30), 5), only_earlier);
+        assert_eq!(has_passed(false, None, 30), only_earlier);
+    }
+}
