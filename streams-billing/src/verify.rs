@@ -1,5 +1,6 @@
 //! `verify`: recomputes the statements from the input topics, and compares them with those that were issued.
 
+mod changes;
 mod compare;
 mod progress;
 
@@ -207,8 +208,12 @@ fn report(
         horizon_changed: changed(Setting::Horizon),
         grace_changed: changed(Setting::Grace),
         rule_changed: changed(Setting::Rule),
+        plan_changes: BTreeMap::new(),
     };
     if !found.suspects.is_empty() {
+        if doubts.rule_changed.is_some() {
+            doubts.plan_changes = changes::read(service)?;
+        }
         doubts
             .reconciled
             .extend(approvals(&service.inspector, service.pipeline)?.into_keys());

@@ -9,7 +9,7 @@ use streams_dsl::{BoxError, Headers};
 
 pub use crate::history::{
     CommandOrder, FileRecord, ImportMarker, MARKER_KEY, Placement, SortedCommands, UNSORTED, UsageOrder, UsagePlace,
-    WRITTEN_HEADER,
+    WRITTEN_HEADER, written,
 };
 use crate::inspect::{AccountReader, Pipeline};
 pub use crate::issued::{APPROVAL_HEADER, APPROVAL_VERSION, Approval, Issued, Settlement, amounts, number_of, settle};

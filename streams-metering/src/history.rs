@@ -31,7 +31,8 @@ pub struct FileRecord<'a> {
 }
 
 /// Returns when a record was first written, given its Kafka timestamp.
-pub(crate) fn written(headers: &Headers, timestamp: Time) -> Time {
+#[must_use]
+pub fn written(headers: &Headers, timestamp: Time) -> Time {
     let stated = || {
         str::from_utf8(headers.last(WRITTEN_HEADER)?.value.as_deref()?)
             .ok()?

@@ -6,6 +6,7 @@ use streams_metering::__private::{grace_ms, horizon_ms};
 use streams_metering::inspect::{Pipeline, split_id};
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
+use super::changes::{PlanChange, shows_change};
 use crate::service::now;
 
 /// Commands are lost, on which every period can depend.
@@ -28,6 +29,8 @@ pub(super) struct Doubts<'a> {
     pub(super) grace_changed: Option<Time>,
     /// The same for an upgrade that has corrected a pricing rule.
     pub(super) rule_changed: Option<Time>,
+    /// By customer. They are read only after such an upgrade.
+    pub(super) plan_changes: BTreeMap<String, Vec<PlanChange>>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -153,13 +156,23 @@ impl Doubts<'_> {
             );
         }
         let mut lines = differences(issued, recomputed);
-        if self.rule_changed.is_some_and(|changed| *end <= changed) {
+        if self.rule_changed.is_some_and(|changed| *end <= changed) && self.has_plan_change(issued, recomputed) {
             lines.push(
-                "an earlier release has billed it; if its plan changed within the period, see the changelog for the corrected rule"
+                "an earlier release has billed it, and its plan changed within the period; see the changelog for the corrected rule"
                     .to_owned(),
             );
         }
         Verdict::Different(lines)
+    }
+
+    fn has_plan_change(&self, issued: &[Statement], recomputed: &[Statement]) -> bool {
+        for statement in issued.iter().chain(recomputed) {
+            let mut changes = self.plan_changes.get(&statement.customer).into_iter().flatten();
+            if changes.any(|change| change.is_within(statement)) {
+                return true;
+            }
+        }
+        recomputed.first().is_some_and(shows_change)
     }
 
     /// Returns whether the customer has paid what today's rule gives, although an earlier rule has shaped the statements.
@@ -167,11 +180,12 @@ impl Doubts<'_> {
         let (Some(changed), Some(first), Some(_)) = (self.rule_changed, issued.first(), recomputed.first()) else {
             return false;
         };
-        if first.start <= changed {
+        if first.start <= changed && self.has_plan_change(issued, recomputed) {
             return amounts_by_meter(issued) == amounts_by_meter(recomputed);
         }
         // Until such a bill expires, its correction can move the credits of later ones.
-        let moves_credits = issued.iter().any(|it| it.lines.is_empty() && !it.credits.is_zero());
+        let moves_credits =
+            self.plan_changes.contains_key(&first.customer) && issued.iter().skip(1).any(|it| !it.credits.is_zero());
         let is_soon = first.start.0 <= changed.0 + 2 * horizon_ms(self.pipeline);
         moves_credits && is_soon && figures(issued, None) == figures(recomputed, None)
     }
@@ -246,8 +260,12 @@ mod tests {
     #[test]
     fn an_upgrade_excuses_only_right_amounts() {
         let pipeline = &pipeline();
-        let is_equal = |issued: &[Statement]| {
+        let is_equal_after = |customer: &str, at: i64, issued: &[Statement]| {
             [None, Some(Time(99)), Some(Time(300))].map(|rule_changed| {
+                let change = PlanChange {
+                    subscription: None,
+                    at: Time(at),
+                };
                 let doubts = Doubts {
                     pipeline,
                     cutover: Some(Time(0)),
@@ -257,10 +275,12 @@ mod tests {
                     horizon_changed: None,
                     grace_changed: None,
                     rule_changed,
+                    plan_changes: BTreeMap::from([(customer.to_owned(), vec![change])]),
                 };
                 doubts.compare(issued, &[statement("final", 120, 0)]) == Verdict::Equal
             })
         };
+        let is_equal = |issued: &[Statement]| is_equal_after("acme", 150, issued);
         let (wrong, mut other_peak) = (statement("final", 650, 0), statement("final", 120, 0));
         other_peak
             .lines
@@ -268,15 +288,18 @@ mod tests {
             .for_each(|line| line.quantity = 1_000.into());
         let mut credits_back = statement("correction-1", 0, -5);
         credits_back.lines.clear();
-        assert_eq!(is_equal(&[other_peak]), [false, false, true]);
+        let (other_peak, moved_credits) = ([other_peak], [statement("final", 120, 5), credits_back]);
+        assert_eq!(is_equal(&other_peak), [false, false, true]);
+        for (customer, at) in [("acme", 100), ("acme", 200), ("other", 150)] {
+            assert_eq!(is_equal_after(customer, at, &other_peak), [false; 3]);
+        }
+        assert_eq!(is_equal_after("acme", 50, &moved_credits), [false, true, true]);
+        assert_eq!(is_equal_after("other", 50, &moved_credits), [false; 3]);
         assert_eq!(
             is_equal(&[wrong.clone(), statement("correction-1", -530, 0)]),
             [false, false, true]
         );
-        assert_eq!(
-            is_equal(&[statement("final", 120, 5), credits_back]),
-            [false, true, true]
-        );
+        assert_eq!(is_equal(&moved_credits), [false, true, true]);
         assert_eq!(is_equal(&[wrong]), [false; 3]);
     }
 
@@ -292,6 +315,7 @@ mod tests {
                 horizon_changed: None,
                 grace_changed: None,
                 rule_changed: None,
+                plan_changes: BTreeMap::new(),
                 migrations: migrated
                     .map(|until| ("acme".to_owned(), Time(until)))
                     .into_iter()
