@@ -11,6 +11,8 @@ pub(super) struct Reached<'a> {
     pub(super) flags: Vec<bool>,
     /// The price of the last run, if it had one.
     price: Option<&'a Price>,
+    /// The usage before the first run had a price without tiers.
+    pub(super) began_without_tiers: bool,
     /// Another line or pool has paid for the first tier.
     is_first_paid: bool,
     /// A volume price has only one flat fee, even if another plan moves its tiers.
@@ -29,9 +31,8 @@ impl<'a> Reached<'a> {
         let previous = self.price.replace(price);
         self.has_volume_fee &= previous.map(discriminant) == Some(discriminant(price));
         self.is_first_paid |= is_first_paid;
-        let (Some(tiers), lacked_tiers) = (price.tiers(), previous.is_some_and(|it| it.tiers().is_none())) else {
-            return;
-        };
+        let Some(tiers) = price.tiers() else { return };
+        let lacked_tiers = previous.map_or(self.began_without_tiers, |it| it.tiers().is_none());
         let (old, new) = (starts(self.tiers), starts(tiers));
         let is_reached = |(position, start): (usize, &Option<&Decimal>)| {
             let moved = || Some(position).filter(|_| old.get(position).is_some_and(|start| !new.contains(start)));

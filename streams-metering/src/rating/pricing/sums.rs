@@ -45,6 +45,7 @@ pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             if let Some(first) = runs.first().filter(|first| first.counts_from < first.range.start) {
                 count.used = first.during(&(first.counts_from..first.range.start), pass.at.until);
                 count.block.paid = paid;
+                count.reached.began_without_tiers = lacked_tiers(pass, first);
             }
             count.earlier = &units - &count.used.units;
             for runs in runs.chunk_by_mut(|a, b| a.price().map(discriminant) == b.price().map(discriminant)) {
@@ -57,6 +58,21 @@ pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             blocks.extend(heir.map(|line| (last.range.end, line)).zip(paid));
         }
     }
+}
+
+/// Returns whether a line that was used before a run last had a price without tiers.
+fn lacked_tiers(pass: Pass<'_>, run: &Run<'_>) -> bool {
+    let earlier = run.counts_from..run.range.start;
+    for line in run.used_keys(pass, earlier.end) {
+        let parts = pass.span.parts.iter().rev();
+        let last = parts
+            .filter(|(part, _)| part.start < earlier.end && earlier.start < part.end)
+            .find_map(|(_, plan)| plan.plan.charge(&line.meter, &line.group));
+        if last.is_some_and(|(_, charge)| charge.price.tiers().is_none()) {
+            return true;
+        }
+    }
+    false
 }
 
 impl<'a> Count<'a> {
