@@ -8,6 +8,7 @@ use super::warnings::{self, OrderWarning};
 use super::{FileRecord, ImportMarker, sequence, written};
 use crate::digest::digest;
 use crate::inspect::Pipeline;
+use crate::ledger::CommandId;
 use crate::{AccountAction, AccountCommand, Time};
 
 /// The digest of a name.
@@ -30,7 +31,9 @@ pub(super) struct Entry {
     customer: Name,
     /// The customer's subscription or grant.
     target: Name,
-    pub(super) id: Option<Name>,
+    /// The ledger recognizes a retry by this digest of its id or its content.
+    pub(super) retry_key: Option<Name>,
+    pub(super) has_id: bool,
     pub(super) kind: Kind,
     /// It says that it replaces or withdraws what is scheduled.
     pub(super) replaces: bool,
@@ -150,7 +153,8 @@ impl<'a> CommandOrder<'a> {
             position: self.records - 1,
             customer: digest([&*command.customer]),
             target: digest([&*command.customer].into_iter().chain(target)),
-            id: command.id.as_deref().map(|id| digest([id])),
+            retry_key: CommandId::of(&command)?.map(|known| known.id),
+            has_id: command.id.is_some(),
             kind,
             replaces,
             is_barrier: replaces,

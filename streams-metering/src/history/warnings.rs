@@ -22,6 +22,8 @@ pub enum OrderWarning {
     EndsAtStart,
     /// A cancellation precedes all subscriptions.
     EndsNothing,
+    /// It repeats a command that replaces or withdraws, has no id, and would undo the commands in between.
+    Repeats,
 }
 
 impl OrderWarning {
@@ -41,6 +43,11 @@ impl fmt::Display for OrderWarning {
                     "the cancellation also withdraws the subscription from {start}; if that is meant, set `replace_scheduled`"
                 );
             }
+            Self::Repeats => {
+                return f.write_str(
+                    "the command is refused because it repeats an earlier one; unless it is a retry, give it an `id`",
+                );
+            }
             Self::ReplacesSubscription(start) => &format!("the command replaces the subscription from {start}"),
             Self::ReplacesCancellation(end) => &format!("the command replaces the cancellation for {end}"),
             Self::SwitchesPlan => {
@@ -56,13 +63,41 @@ impl fmt::Display for OrderWarning {
     }
 }
 
+/// The commands that change a subscription's timeline, divided as the ledger does.
+#[derive(Default)]
+struct Changes {
+    /// Those that are not retries.
+    new: Vec<Entry>,
+    /// The retries without an id, by the position of the last new command before them.
+    repeated: BTreeMap<usize, Vec<Entry>>,
+}
+
+impl Changes {
+    fn of(sorted: &[Entry]) -> Self {
+        let (mut changes, mut keys, mut has_subscription) = (Changes::default(), BTreeSet::new(), false);
+        for entry in sorted {
+            if !matches!(entry.kind, Kind::Subscribe | Kind::Cancel | Kind::Withdraw) {
+                continue;
+            }
+            has_subscription |= entry.kind == Kind::Subscribe;
+            // A command before the first subscription is rejected, so the ledger does not remember it.
+            if !has_subscription || entry.retry_key.is_none_or(|key| keys.insert(key)) {
+                changes.new.push(*entry);
+            } else if !entry.has_id
+                && let Some(last) = changes.new.last()
+            {
+                changes.repeated.entry(last.position).or_default().push(*entry);
+            }
+        }
+        changes
+    }
+}
+
 /// Returns the warnings for the commands of one target, by their positions in the file.
 pub(super) fn find(sorted: &[Entry]) -> BTreeMap<usize, Vec<OrderWarning>> {
-    let (mut changes, mut ids) = (sorted.to_vec(), BTreeSet::new());
-    changes.retain(|entry| matches!(entry.kind, Kind::Subscribe | Kind::Cancel | Kind::Withdraw));
-    changes.retain(|entry| entry.id.is_none_or(|id| ids.insert(id)));
+    let changes = Changes::of(sorted);
     let (mut timeline, mut found) = (BTreeMap::<Time, Entry>::new(), BTreeMap::new());
-    let mut rest = changes.as_slice();
+    let mut rest = changes.new.as_slice();
     while let Some((entry, later)) = rest.split_first() {
         let mut warnings = Vec::new();
         if entry.kind == Kind::Cancel {
@@ -88,9 +123,25 @@ pub(super) fn find(sorted: &[Entry]) -> BTreeMap<usize, Vec<OrderWarning>> {
         if !warnings.is_empty() {
             found.insert(entry.position, warnings);
         }
+        for repeated in changes.repeated.get(&entry.position).into_iter().flatten() {
+            if would_change(repeated, &timeline) {
+                found.insert(repeated.position, vec![OrderWarning::Repeats]);
+            }
+        }
         rest = later;
     }
     found
+}
+
+/// Returns whether a command that replaces or withdraws would change a timeline.
+fn would_change(entry: &Entry, timeline: &BTreeMap<Time, Entry>) -> bool {
+    let Some((time, last)) = timeline.range(entry.time..).next_back() else {
+        return entry.kind != Kind::Withdraw;
+    };
+    match entry.kind {
+        Kind::Cancel => *time > entry.time || last.kind != Kind::Cancel,
+        _ => last.retry_key != entry.retry_key,
+    }
 }
 
 fn of_cancellation(entry: &Entry, timeline: &BTreeMap<Time, Entry>, later: &[Entry]) -> Option<OrderWarning> {

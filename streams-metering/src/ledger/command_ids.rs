@@ -10,8 +10,8 @@ use crate::{AccountAction, AccountCommand, Decimal};
 pub(super) type Content = [u8; 8];
 
 /// The id of a command that is not for a grant. One that replaces or withdraws without an id is known by its content.
-pub(super) struct CommandId {
-    id: [u8; 12],
+pub(crate) struct CommandId {
+    pub(crate) id: [u8; 12],
     pub(super) content: Content,
     /// A preview leaves its id free for the command that applies it.
     is_preview: bool,
@@ -42,7 +42,7 @@ fn canonical(value: &mut Value) {
 }
 
 impl CommandId {
-    pub(super) fn of(command: &AccountCommand) -> Fallible<Option<Self>> {
+    pub(crate) fn of(command: &AccountCommand) -> Fallible<Option<Self>> {
         if command.action.is_of_grant() || (command.id.is_none() && !command.action.replaces_scheduled()) {
             return Ok(None);
         }

@@ -47,6 +47,7 @@ use streams_dsl::serdes::Utf8;
 pub use self::adoption::Remembered;
 pub use self::allowance::{Allowance, Limit};
 use self::assignment::KnownSelectors;
+pub(crate) use self::command_ids::CommandId;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
 use self::guard::Guard;
 pub use self::guard::{COMPARED, compared_mark};
