@@ -171,7 +171,9 @@ impl<'a> Import<'a> {
             parts.push((topic, self.written_before(topic)?));
         }
         let has_new = parts.iter().any(|(topic, written)| *written < topic.records);
-        let marker = if has_new && self.config.processing_order == ProcessingOrder::LogTime {
+        let marker = if self.config.processing_order != ProcessingOrder::LogTime {
+            None
+        } else if has_new {
             Some(self.mark(ImportMarker::Started, appender)?)
         } else {
             last_import(&self.inspector, self.pipeline)?

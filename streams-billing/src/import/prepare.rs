@@ -70,14 +70,13 @@ fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines)
 
 /// Returns the place of a record of usage, unless it cannot be billed.
 fn checked_place(order: &mut UsageOrder<'_>, event: &Event, latest: Time) -> Result<UsagePlace, BoxError> {
-    let place = order.place(record(event))?;
+    let place = order.place_billable(record(event))?;
     let time = place
         .time
         .ok_or("the event has no time; add one, or give its record a timestamp")?;
     if time > latest {
         return Err(format!("{time} is in the future; correct it").into());
     }
-    order.check(record(event), &place)?;
     Ok(place)
 }
 

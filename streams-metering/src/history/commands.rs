@@ -124,10 +124,11 @@ impl<'a> CommandOrder<'a> {
     /// Notes the next record. One that fails goes first.
     pub fn note(&mut self, record: FileRecord<'_>) -> Result<(), BoxError> {
         self.records += 1;
-        if ImportMarker::is_marker(record.value.unwrap_or_default()) {
-            return Ok(());
-        }
-        let command = AccountCommand::parse(record.value.unwrap_or_default())?;
+        let json = record.value.unwrap_or_default();
+        let command = match AccountCommand::parse(json) {
+            Err(_) if ImportMarker::is_marker(json) => return Ok(()),
+            parsed => parsed?,
+        };
         command.check(&self.pipeline.settings().meters)?;
         let (action, timestamp) = (
             &command.action,

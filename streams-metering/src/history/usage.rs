@@ -100,22 +100,31 @@ impl<'a> UsageOrder<'a> {
             .is_some_and(|first| first < position)
     }
 
-    /// Checks that the meters can read a record that has this place.
-    pub fn check(&self, record: FileRecord<'_>, place: &UsagePlace) -> Result<(), BoxError> {
-        let timestamp = place.timestamp.unwrap_or(UNSTATED);
-        let decoded = self.pipeline.decoded(record.value, record.headers, timestamp)?;
-        self.pipeline.check_billable(&decoded)
+    /// Like [`place`](Self::place), but also checks that the meters can read the record.
+    pub fn place_billable(&mut self, record: FileRecord<'_>) -> Result<UsagePlace, BoxError> {
+        let decoded = self.pipeline.decoded(record.value, record.headers, UNSTATED)?;
+        self.pipeline.check_billable(&decoded)?;
+        let place = self.place_message(record, &decoded.message);
+        if let Some(timestamp) = place.timestamp {
+            // Its times depend on that timestamp, and have not been checked yet.
+            self.decode(record, timestamp)?;
+        }
+        Ok(place)
     }
 
     /// Returns where a record belongs. A correction without a time follows its event, and the corrections before it.
     pub fn place(&mut self, record: FileRecord<'_>) -> Result<UsagePlace, BoxError> {
         let message = self.decode(record, UNSTATED)?;
+        Ok(self.place_message(record, &message))
+    }
+
+    fn place_message(&mut self, record: FileRecord<'_>, message: &Message) -> UsagePlace {
         let needs_timestamp = message.time() == UNSTATED || message.event().time == UNSTATED;
         let stated = record.timestamp.map(|timestamp| written(record.headers, timestamp));
         let mut time = Some(message.time()).filter(|time| *time != UNSTATED).or(stated);
         if let Message::Correction {
             original, replacement, ..
-        } = &message
+        } = message
         {
             let last = self.placed.entry(key_of(original)).or_default();
             let events = [original].into_iter().chain(replacement).map(|event| event.time);
@@ -123,11 +132,11 @@ impl<'a> UsageOrder<'a> {
             time = time.or(event.map(|time| time.max(*last))).max(event);
             *last = time.unwrap_or_default();
         }
-        Ok(UsagePlace {
+        UsagePlace {
             customer: message.event().customer.clone(),
             time,
             is_correction: matches!(message, Message::Correction { .. }),
             timestamp: stated.or(time).filter(|_| needs_timestamp),
-        })
+        }
     }
 }

@@ -77,10 +77,13 @@ pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Met
     let (own, settings) = (settings, Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, Vec<u8>>| {
         // The service reads approvals and markers when it starts. They must not advance event time.
-        if record.headers.last(APPROVAL_HEADER).is_some() || ImportMarker::is_marker(record.value) {
+        if record.headers.last(APPROVAL_HEADER).is_some() {
             return Ok((Time(0), None));
         }
-        let command = AccountCommand::parse(record.value)?;
+        let command = match AccountCommand::parse(record.value) {
+            Err(_) if ImportMarker::is_marker(record.value) => return Ok((Time(0), None)),
+            parsed => parsed?,
+        };
         let written = written(record.headers, Time(record.timestamp_ms));
         command.check(&settings.meters)?;
         Ok((
