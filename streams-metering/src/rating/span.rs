@@ -23,12 +23,12 @@ pub(crate) struct Span<'c> {
     schedules: Vec<(Range<Time>, &'c Schedule)>,
 }
 
-/// The part of a billing period that lies in one period of its plans' own schedule.
+/// The overlap of a billing period with one period of a plan's schedule, such as one month of a kept year.
 pub(super) struct OwnPeriod {
     pub(super) range: Range<Time>,
-    /// The period as that schedule has it.
+    /// The schedule's full period, which can extend beyond `range`.
     pub(super) whole: Range<Time>,
-    /// Since when usage counts. A count continues across a change of schedule if it began within the new schedule's period.
+    /// The start of the running total for tiers. A total continues across a change of schedule if it started within `whole`.
     pub(super) counts_from: Time,
 }
 

@@ -1,4 +1,4 @@
-//! What the sender of a command or an event is told.
+//! The outcomes of commands, and the error messages for invalid events.
 
 use serde_json::{Value, json};
 use streams_dsl::prelude::*;
@@ -15,7 +15,7 @@ fn preview(price: &str) -> Value {
     json!({"customer": "acme", "action": "rerate", "id": "fix", "period": time("01-02"), "plan": per_unit(price)})
 }
 
-/// Returns a service with a subscription, in which all input is history.
+/// Returns a service with one subscription. Its cut-over is in the future, so all input is history.
 fn before_cutover() -> Service {
     let config = StreamsConfig::new("billing", "localhost:9092").processing_order(ProcessingOrder::LogTime);
     let config = config.property("log.time.cutover", "2027-01-01T00:00:00Z").unwrap();
