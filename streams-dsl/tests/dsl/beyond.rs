@@ -20,6 +20,7 @@ mod orders;
 mod page;
 mod released;
 mod retries;
+mod seen_rows;
 mod spread;
 mod suppress_cache;
 mod top;

@@ -333,6 +333,41 @@ fn a_declared_delay_lets_windows_behind_a_processor_close_without_records() {
 }
 
 #[test]
+fn a_final_result_behind_a_processor_is_joined_or_reported() {
+    let connects = [
+        Connect::default(),
+        Connect::default().with_max_delay(std::time::Duration::ZERO),
+    ];
+    let results = connects.map(|connect| {
+        let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
+            let events = b.stream::<String, i64>("in");
+            let minutes = events
+                .filter(|key, _| key == "a")
+                .group_by_key()
+                .windowed_by(TimeWindows::of(MINUTE));
+            let counts = minutes
+                .emit_strategy(EmitStrategy::OnWindowClose)
+                .count("counts")
+                .values();
+            let main = counts
+                .select_key(|key, _| key.key.clone())
+                .process_values_with(|| Aside, connect);
+            main.side_output(&SIDE).to("side");
+            let joined = main.join(&events.repartition(), |_, _, value| *value, JoinWindows::of(SECOND));
+            joined.to("out");
+            main.late(&joined).to("late");
+        });
+        pipe(
+            &mut driver,
+            &[("a", 5, 0), ("b", 0, 30_000), ("b", 0, 60_000), ("b", 0, 200_000)],
+        )
+        .unwrap();
+        (read(&mut driver).len(), driver.read_all("late").len())
+    });
+    assert_eq!(results, [(0, 1), (1, 0)]);
+}
+
+#[test]
 fn event_time_order_rejects_windows_after_foreign_key_joins() {
     let started = BOTH.map(|order| {
         try_driver(order, 1, |b| {

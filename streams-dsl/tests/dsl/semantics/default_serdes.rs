@@ -107,6 +107,14 @@ fn a_vec_of_bytes_is_not_a_list() {
 }
 
 #[test]
+fn a_vec_of_untyped_integers_is_bytes() {
+    assert_eq!(bytes(&vec![1, 2]), [1, 2]);
+    assert_eq!(bytes(&Some(vec![0; 3])), [0, 0, 0]);
+    assert_eq!(bytes(&(1..3).collect::<Vec<_>>()), [1, 2]);
+    assert_eq!(bytes(&vec![1_i32, 2]), bytes(&[1_i32, 2]));
+}
+
+#[test]
 fn equal_json_values_have_equal_bytes() {
     let value = json!({"b": [{"d": -0.0, "c": null}], "a": 0});
     assert_eq!(bytes(&value), br#"{"a":0,"b":[{"c":null,"d":0.0}]}"#);

@@ -201,6 +201,31 @@ fn a_hash_map_that_is_written_sorted_has_one_row() {
 }
 
 #[test]
+fn a_fixed_hasher_can_keep_its_bytes() {
+    type Map = HashMap<String, u8, Fixed>;
+    #[derive(Clone, Serialize, Deserialize)]
+    struct Labels(#[serde(serialize_with = "as_stored")] Map);
+    fn as_stored<S: serde::Serializer>(map: &Map, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(Vec::from_iter(map))
+    }
+    let rewrite = |key: &str| serde_json::to_string(&serde_json::from_str::<Map>(key).unwrap()).unwrap();
+    // Colliding entries can swap places when they are read back, which the round-trip check has always rejected.
+    let keys = ('b'..='z').map(|label| rewrite(&format!(r#"{{"a":1,"{label}":2}}"#)));
+    let keys = Vec::from_iter(keys.filter(|key| rewrite(key) == *key));
+    assert!(!keys.is_empty());
+    let mut driver = in_event_time(count_by(Json::<Labels>::new()), DriverOptions::default());
+    for count in [1_i64, 2] {
+        for key in &keys {
+            send(&mut driver, "in", key, "event").unwrap();
+            let last = driver.read_all("app-counts-changelog").pop().unwrap();
+            assert_eq!(last.key.unwrap(), key.as_bytes());
+            assert_eq!(last.value.unwrap(), count.to_be_bytes());
+        }
+        driver.restart().unwrap();
+    }
+}
+
+#[test]
 fn stateless_programs_keep_working() {
     let build = |b: &StreamsBuilder| drop(b.stream::<Key, String>("in").repartition().to("out"));
     let mut driver = in_event_time(build, options());
