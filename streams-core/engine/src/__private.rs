@@ -3,7 +3,7 @@
 pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use crate::dead_letters::redriven::RedrivenRuns;
 pub use crate::operations::hand_over::hand_over_of;
-pub use crate::processor::context::clocks::{expiry_time_ms, may_repeat};
+pub use crate::processor::context::clocks::expiry_time_ms;
 pub use crate::processor::context::progress::clock_lead_ms;
 pub use crate::processor::context::progress::held::{Buffer, Holder, await_other_tasks, held_from_ms, report_held};
 pub use crate::processor::record_context::stored_topic;
@@ -25,6 +25,7 @@ pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
 pub use crate::runtime::startup::set_known_restores;
 pub use crate::stores::deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
+pub use crate::stores::seen::declare_seen_store;
 pub use crate::stores::session::take_only_session;
 pub use crate::stores::suppress::first_suppressed_key;
 pub use crate::stores::undo::without_backup;

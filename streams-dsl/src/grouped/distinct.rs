@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::declare_seen_store;
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore};
@@ -56,6 +57,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
                 serdes: (Arc::clone(&key), Arc::clone(&value)),
                 item: Arc::clone(&items.item),
             };
+            declare_seen_store(&node.store);
             Ok(AnyNode::new::<K, V>(Rc::new(node)))
         });
         let (node, sources) = self.stream.builder.with(|graph| {
@@ -152,10 +154,6 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
 }
 
 impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, V, I> {
-    fn drops_repeats(&self) -> bool {
-        true
-    }
-
     fn takes_nulls(&self) -> bool {
         true
     }
@@ -167,6 +165,7 @@ impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, 
         keep_from: KeepFrom,
     ) -> Result<AddItem<K, V>, TopologyError> {
         let store = builder.store::<WindowStore<(K, I), bool>>(&self.store)?;
+        declare_seen_store(&store);
         store.keep_from(keep_from);
         let (name, item) = (builder.name(), Arc::clone(&self.item));
         Ok(Box::new(move |cx, window, record| {

@@ -3,14 +3,14 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{cache_values, may_repeat, window_end_ms, without_backup};
+use streams_core::__private::{cache_values, window_end_ms, without_backup};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
-    FlushListener, InWindows, ManagedStore, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
+    FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
 };
 use streams_core::topology::TopologyError;
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
@@ -51,9 +51,6 @@ pub(super) trait WindowItems<K, V>: Send + Sync {
 
     /// Returns whether a record with a null value has an item.
     fn takes_nulls(&self) -> bool;
-
-    /// Returns whether a record counts only if its item is not yet stored.
-    fn drops_repeats(&self) -> bool;
 }
 
 /// A windowed aggregation in one task, without the logic of its window type. `L` is the layout of its store.
@@ -246,16 +243,7 @@ where
         }
         self.update(cx, window, record, pending, |cx, before| {
             self.next_row(cx, record, before)
-        })?;
-        // The item is logged, so a replay would not restore a count that a crash loses from the cache.
-        if let Some(items) = &self.parts.items
-            && items.drops_repeats()
-            && self.clocks.emits_on_close()
-            && may_repeat(cx)
-        {
-            self.store.flush(cx)?;
-        }
-        Ok(())
+        })
     }
 
     /// Like [`update`](Self::update), for a row that is already computed.

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::__private::declare_seen_store;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
 };
@@ -92,8 +93,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// The store is a window store in Java's format. A changelog key is the key's bytes, the event time (8 bytes) and
     /// four zero bytes; the value is the single byte 1. Rows are retained for `within` plus the grace period.
     ///
-    /// Use this with exactly-once processing. Under at-least-once, a crash can leave a record's key in the changelog
-    /// but its output unwritten. The replayed record is then dropped as its own duplicate.
+    /// Use this with exactly-once processing. Under at-least-once, a crash loses no record, but those since the last
+    /// commit can pass again.
     ///
     /// Not in Java (KIP-655 proposes `distinct`).
     pub fn drop_duplicates(
@@ -204,6 +205,7 @@ impl<I: 'static, F> Ids<I, F> {
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let store = builder.store::<WindowStore<I, bool>>(&self.store)?;
+            declare_seen_store(&store);
             let (time, retention_ms) = (builder.context().operator_time(&self.clock), self.within.retention_ms());
             store.keep_from(move |cx| Some(cx.observed(time).saturating_sub(retention_ms).saturating_add(1)));
             builder.context().add_deduplication(time, self.within.grace_ms);

@@ -22,6 +22,7 @@ use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::metrics::meters::TaskMeters;
 use crate::output::{OutboxMark, OutputBuffer};
 use crate::stores::GlobalStores;
+use crate::stores::seen::SeenRow;
 use crate::topics::Topics;
 use crate::topology::Timeline;
 use crate::trace::TaskTraces;
@@ -59,6 +60,7 @@ pub struct TaskContext {
     pub(crate) state: TaskState,
     pub(crate) traces: TaskTraces,
     pub(crate) outbox: OutputBuffer,
+    pub(crate) seen_rows: Vec<SeenRow>,
     pub(crate) punctuations: PunctuationQueue,
     pub(crate) commit_requested: bool,
     pub(crate) input_waits: bool,
@@ -104,6 +106,7 @@ impl TaskContext {
             state,
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),
+            seen_rows: Vec::new(),
             punctuations: PunctuationQueue::default(),
             commit_requested: false,
             input_waits: false,

@@ -43,6 +43,15 @@ struct ClosedEpoch {
     traced: Option<crate::trace::CommitSpan>,
 }
 
+impl ClosedEpoch {
+    fn add_reports(&mut self, mut reports: super::Reports) {
+        self.reports.highest.append(&mut reports.highest);
+        self.reports.acknowledged += reports.acknowledged;
+        self.reports.bytes += reports.bytes;
+        self.reports.partitions += reports.partitions;
+    }
+}
+
 /// The state of the commit protocol.
 #[derive(Default)]
 pub(super) struct CommitState {
@@ -80,6 +89,13 @@ impl CommitState {
     /// Returns whether an epoch is closed and not yet applied.
     pub(super) fn is_closed(&self) -> bool {
         self.closed.is_some()
+    }
+
+    /// Returns whether the closed epoch has yet to send its [seen rows](crate::stores::seen). Nothing may be processed until
+    /// then, because the next epoch's output would be sent with them.
+    pub(super) fn has_seen_rows(&self) -> bool {
+        let mut tasks = self.closed.iter().flat_map(|closed| &closed.tasks);
+        tasks.any(|(_, epoch)| !epoch.seen_rows.is_empty())
     }
 
     pub(super) fn take_undecided(&mut self, task: TaskId) -> Option<TaskEpoch> {
@@ -248,13 +264,14 @@ impl StreamThreadCore {
                     return Ok(());
                 }
                 if let Some(closed) = &mut self.commit.closed {
+                    closed.add_reports(reports);
                     for (id, epoch) in &mut closed.tasks {
                         if let Some(Slot::Running(task)) = self.tasks.get(id) {
-                            task.mark_flushed(epoch, &|slot| reports.highest.get(&slot).copied())?;
+                            task.mark_flushed(epoch, &|slot| closed.reports.highest.get(&slot).copied())?;
                         }
                     }
-                    closed.reports = reports;
                 }
+                self.plan_seen_rows()?;
             }
             (Step::Commit, Outcome::Done) => {
                 let began_ms = self.producer.committed();

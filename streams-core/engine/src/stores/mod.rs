@@ -21,6 +21,7 @@ mod pending;
 mod raw_write_tests;
 mod read;
 mod recent_rows;
+pub(crate) mod seen;
 pub(crate) mod session;
 #[cfg(test)]
 mod shortcut_tests;

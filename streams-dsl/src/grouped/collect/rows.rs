@@ -136,10 +136,6 @@ impl<K: Clone + 'static, V: Clone + 'static> WindowItems<K, V> for ValueStore {
         }))
     }
 
-    fn drops_repeats(&self) -> bool {
-        false
-    }
-
     fn takes_nulls(&self) -> bool {
         false
     }

@@ -61,17 +61,3 @@ fn every_prefix_of_the_changelog_has_the_merged_sessions() {
         }
     }
 }
-
-#[test]
-fn a_final_distinct_count_is_logged_with_its_item() {
-    let mut driver = start(ProcessingOrder::Arrival, at_least_once(1 << 20), |b| {
-        let hours = b
-            .stream::<String, i64>("in")
-            .group_by_key()
-            .windowed_by(TimeWindows::of(HOUR));
-        let finals = hours.emit_strategy(EmitStrategy::OnWindowClose);
-        finals.count_distinct(|_, user| *user, "seats").to_stream().to("out");
-    });
-    send(&mut driver, &[("ann", 7, 0), ("ann", 7, 1), ("ann", 8, 2)]);
-    assert_eq!(numbers(&driver, "app-seats-changelog"), [1, 2]);
-}

@@ -58,7 +58,7 @@ pub fn expiry_time_ms(cx: &mut TaskContext, time: OperatorTime) -> i64 {
 }
 
 /// Returns whether a crash can keep some of the writes since the last commit, and repeat their input (at-least-once).
-pub fn may_repeat(cx: &TaskContext) -> bool {
+pub(crate) fn may_repeat(cx: &TaskContext) -> bool {
     cx.clocks.repeats
 }
 

@@ -30,6 +30,26 @@ impl StreamThreadCore {
         }
     }
 
+    /// Plans a second send for the closed epoch's [seen rows](crate::stores::seen), now that its other output is acknowledged.
+    pub(in crate::runtime) fn plan_seen_rows(&mut self) -> ProcessResult {
+        if !self.commit.has_seen_rows() {
+            return Ok(());
+        }
+        for (id, epoch) in self.commit.closed.iter_mut().flat_map(|closed| &mut closed.tasks) {
+            let rows = std::mem::take(&mut epoch.seen_rows);
+            if let Some(Slot::Running(task)) = self.tasks.get_mut(&*id) {
+                for row in rows {
+                    row.log(task.parts().1)?;
+                }
+            }
+        }
+        // Delivery reports are counted by this number, and those of the first send must not count again.
+        self.commit.epoch = self.commit.epoch.wrapping_add(1).max(1);
+        self.steps.push_front(Step::Flush);
+        self.steps.push_front(Step::Send);
+        Ok(())
+    }
+
     /// Returns whether to commit offsets with this epoch. If it closes only because memory is short, the offsets can
     /// wait until they are due.
     pub(in crate::runtime) fn offsets_due(&self, now_ms: i64) -> Offsets {
