@@ -180,10 +180,6 @@ macro_rules! as_is {
 
             format_name!($format);
         }
-
-        impl DefaultSerde for $type {
-            type Serde = $serde;
-        }
     )*};
 }
 
@@ -200,6 +196,18 @@ as_is! {
     Arc<str>, Utf8, "string", |text| text.as_bytes(), read_text, |into, bytes| read_text(bytes).map(|new| *into = new);
     Vec<u8>, Bytes, "bytes", |bytes| bytes, |bytes| bytes.map(<[u8]>::to_vec).ok_or_else(null_of::<Vec<u8>>), refill_bytes;
     Arc<[u8]>, Bytes, "bytes", |bytes| bytes, read_bytes, |into, bytes| read_bytes(bytes).map(|new| *into = new);
+}
+
+impl DefaultSerde for String {
+    type Serde = Utf8;
+}
+
+impl DefaultSerde for Arc<str> {
+    type Serde = Utf8;
+}
+
+impl DefaultSerde for Arc<[u8]> {
+    type Serde = Bytes;
 }
 
 /// A UUID as a 36-character string (`UUIDSerializer`), not as 16 bytes.

@@ -98,10 +98,6 @@ impl<K: Ord, V, SK: Serde<K>, SV: Serde<V>> Serde<BTreeMap<K, V>> for Elements<F
     }
 }
 
-impl<T: DefaultSerde> DefaultSerde for Vec<T> {
-    type Serde = Elements<T::Serde>;
-}
-
 impl<T: DefaultSerde> DefaultSerde for VecDeque<T> {
     type Serde = Elements<T::Serde>;
 }

@@ -10,3 +10,4 @@ mod decimals;
 mod integers;
 mod tuples;
 mod value;
+mod vectors;
