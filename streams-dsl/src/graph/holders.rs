@@ -9,12 +9,12 @@ use streams_state::StoreKind;
 
 use super::{Graph, GraphNode, Kind, NodeId, Suppression};
 
-/// What delays the records on their way to a node.
+/// The operators that buffer records upstream of a node, and their delays.
 #[derive(Clone, Default)]
 pub(crate) struct Upstream {
     /// The sum of the bounded delays on the slowest path.
     pub(crate) delay_ms: i64,
-    /// The longest lag behind the wall clock of the holders that follow it.
+    /// How far behind the wall clock an upstream window can close.
     pub(crate) wall_lag_ms: i64,
     pub(crate) holders: BTreeMap<NodeId, Holder>,
 }
@@ -88,7 +88,7 @@ impl Graph {
     /// Returns the nodes whose output a node receives, directly or through a topic.
     fn feeders(&self, id: NodeId) -> Vec<NodeId> {
         let Some(node) = self.node(id) else { return Vec::new() };
-        if node.takes_dropped_records() {
+        if node.flags.takes_dropped_records {
             return node.parents.iter().flat_map(|parent| self.feeders(*parent)).collect();
         }
         let mut feeders = node.parents.clone();

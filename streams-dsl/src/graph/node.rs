@@ -88,6 +88,8 @@ pub(crate) struct NodeFlags {
     pub(crate) value_changing: bool,
     /// It runs a user's processor, which can have side outputs.
     pub(crate) is_processor: bool,
+    /// It receives the late or bad records of its parent, and not the results.
+    pub(crate) takes_dropped_records: bool,
     /// It joins several streams into one.
     pub(crate) merge: bool,
     /// The node accepts null keys (left joins), so upstream repartitions keep them (KIP-962).

@@ -79,13 +79,6 @@ impl GraphNode {
             _ => None,
         }
     }
-
-    /// Returns whether it receives the late or bad records of its parent, and not the results.
-    pub(super) fn takes_dropped_records(&self) -> bool {
-        self.flags.delay_ms == Some(i64::MAX)
-            && !self.flags.is_processor
-            && self.processor().is_some_and(|processor| processor.clocks.is_empty())
-    }
 }
 
 impl Graph {
@@ -131,7 +124,7 @@ impl Graph {
             return None;
         }
         // `bad_records` must get a failure in between with its own record. The aggregation's own outlet is for late records.
-        let is_other_outlet = |node: &GraphNode| node.takes_dropped_records() && !node.parents.contains(&id);
+        let is_other_outlet = |node: &GraphNode| node.flags.takes_dropped_records && !node.parents.contains(&id);
         let may_skip = self.nodes.iter().any(is_other_outlet);
         let mut parent = id;
         loop {
@@ -155,7 +148,7 @@ impl Graph {
 
     /// Returns the child that receives a node's results, if there is exactly one.
     fn only_reader(&self, id: NodeId) -> Option<NodeId> {
-        let is_reader = |child: &NodeId| !self.node(*child).is_some_and(GraphNode::takes_dropped_records);
+        let is_reader = |child: &NodeId| !self.node(*child).is_some_and(|node| node.flags.takes_dropped_records);
         let mut readers = self.children(id).filter(is_reader);
         readers.next().filter(|_| readers.next().is_none())
     }

@@ -70,6 +70,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if let Some(added) = graph.node_mut(node) {
                 // This node creates new keys and values, so a downstream repartition must not move above it.
                 added.flags.key_changing = true;
+                added.flags.takes_dropped_records = true;
             }
             node
         });

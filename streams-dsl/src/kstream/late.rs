@@ -162,6 +162,7 @@ pub(crate) fn add_late(graph: &mut Graph, parent: NodeId, kind: Kind) -> NodeId 
     if let Some(added) = graph.node_mut(node) {
         // This node creates new keys and values, so a downstream repartition must not move above it.
         added.flags.key_changing = true;
+        added.flags.takes_dropped_records = true;
     }
     node
 }

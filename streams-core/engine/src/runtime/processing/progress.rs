@@ -236,10 +236,14 @@ impl StreamThreadCore {
         }
         let mut is_trusted = started_ms >= polls.trusted_from_ms;
         self.update_watermarks(&response, is_trusted.then_some(started_ms), finished_ms)?;
-        let held = match self.running().any(Task::awaits_held_records) {
-            true => HeldTimes::of(response.metadata.values()),
-            false => HeldTimes::default(),
-        };
+        let mut held = HeldTimes::default();
+        if self.running().any(Task::awaits_held_records) {
+            for partition in response.metadata.keys() {
+                if let Some(metadata) = self.processing.polls.metadata_of(partition, &response) {
+                    held.read(&metadata);
+                }
+            }
+        }
         let (
             ProgressResponse {
                 committed, mut ends, ..

@@ -35,8 +35,16 @@ struct DecodedMetadata {
 }
 
 impl PollHistory {
+    fn segments_of(&mut self, timeline: Timeline, input: &TopicPartition) -> &mut history::Segments {
+        self.segments.entry((timeline, input.clone())).or_default()
+    }
+
     /// Returns the metadata of a committed offset. Most polls find it unchanged, and decoding would be their largest cost.
-    fn metadata_of(&mut self, at: &TopicPartition, response: &ProgressResponse) -> Option<Rc<CommitMetadata>> {
+    pub(super) fn metadata_of(
+        &mut self,
+        at: &TopicPartition,
+        response: &ProgressResponse,
+    ) -> Option<Rc<CommitMetadata>> {
         let text = response.metadata.get(at)?;
         if let Some(known) = self.metadata.get(at)
             && known.text == *text
@@ -231,12 +239,7 @@ impl StreamThreadCore {
                         all.min().unwrap_or((i64::MIN, *task))
                     });
                     let (read_to, held_ms) = pending.map_or((offset, i64::MAX), |held| (held.read_to, held.time_ms));
-                    let segments = self
-                        .processing
-                        .polls
-                        .segments
-                        .entry((timeline, input.clone()))
-                        .or_default();
+                    let segments = self.processing.polls.segments_of(timeline, input);
                     segments.observe(end, writers_ms, read_to).min(held_ms)
                 } else {
                     let is_committed = offset >= end;
@@ -252,12 +255,7 @@ impl StreamThreadCore {
                     // Source time never decreases within a partition.
                     let mut head_ms = pending.map_or(i64::MIN, |held| held.time_ms);
                     if is_log_time {
-                        let segments = self
-                            .processing
-                            .polls
-                            .segments
-                            .entry((timeline, input.clone()))
-                            .or_default();
+                        let segments = self.processing.polls.segments_of(timeline, input);
                         head_ms = head_ms.max(segments.observe(end, idle_ms, offset));
                     }
                     if is_committed { watermark_ms } else { head_ms }

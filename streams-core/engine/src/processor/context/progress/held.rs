@@ -64,19 +64,14 @@ impl HeldSpan {
 pub(crate) struct HeldTimes(BTreeMap<String, BTreeSet<HeldSpan>>);
 
 impl HeldTimes {
-    /// Reads the times from the metadata of committed offsets.
-    pub(crate) fn of<'m>(metadata: impl Iterator<Item = &'m String>) -> Self {
-        let mut times = HeldTimes::default();
-        for text in metadata {
-            let entries = CommitMetadata::decode(text).unwrap_or_default().entries;
-            for (key, value) in &entries {
-                if let Some(clock) = key.strip_prefix(PREFIX) {
-                    let span = HeldSpan::new(*value, entries.get(clock).copied().unwrap_or(i64::MAX));
-                    times.0.entry(clock.to_owned()).or_default().insert(span);
-                }
+    /// Adds the times in the metadata of a committed offset.
+    pub(crate) fn read(&mut self, metadata: &CommitMetadata) {
+        for (key, value) in &metadata.entries {
+            if let Some(clock) = key.strip_prefix(PREFIX) {
+                let span = HeldSpan::new(*value, metadata.entries.get(clock).copied().unwrap_or(i64::MAX));
+                self.0.entry(clock.to_owned()).or_default().insert(span);
             }
         }
-        times
     }
 
     pub(crate) fn include(&mut self, other: &HeldTimes) {
