@@ -65,16 +65,12 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     if args.accept_missing_history {
         reset = reset.accept_missing_history();
     }
-    let (plan, redriven) = if args.apply {
-        reset.apply_with_redriven().map_err(Failure::of)?
+    let plan = if args.apply { reset.apply() } else { reset.plan() };
+    let plan = plan.map_err(Failure::of)?;
+    let redriven = if args.to_latest {
+        None
     } else {
-        let plan = reset.plan().map_err(Failure::of)?;
-        let redriven = if args.to_latest {
-            None
-        } else {
-            redriven_after_reset(&config, &plan)
-        };
-        (plan, redriven)
+        redriven_after_reset(&config, &plan)
     };
     Ok(Report {
         text: text(&plan, redriven.as_deref(), args.apply),

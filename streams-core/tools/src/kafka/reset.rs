@@ -203,22 +203,11 @@ impl Reset {
     /// # Errors
     /// As [`plan`](Self::plan); [`ResetError::Unfinished`] if the reset may be partly applied.
     pub fn apply(&self) -> Result<ResetPlan, ResetError> {
-        Ok(self.apply_with_redriven()?.0)
-    }
-
-    /// Like [`apply`](Self::apply), but also returns the redriven records that it warns of.
-    ///
-    /// # Errors
-    /// As [`apply`](Self::apply).
-    #[doc(hidden)]
-    pub fn apply_with_redriven(&self) -> Result<(ResetPlan, Option<String>), ResetError> {
         let clients = Clients::new(&self.config, "reset")?;
         let (plan, past) = self.checked_plan(&clients)?;
-        let redriven = match self.to {
-            ResetTo::Latest => None,
-            _ => redriven_after_reset(&self.config, &plan),
-        };
-        if let Some(records) = redriven.as_deref() {
+        if !matches!(self.to, ResetTo::Latest)
+            && let Some(records) = redriven_after_reset(&self.config, &plan)
+        {
             tracing::warn!(
                 records,
                 "these records were redriven, so the replay can process both them and their copies"
@@ -226,7 +215,7 @@ impl Reset {
         }
         let done = self.execute(&clients, &plan, &past);
         done.map_err(|error| ResetError::Unfinished(Box::new(error)))?;
-        Ok((plan, redriven))
+        Ok(plan)
     }
 
     /// Deletes the application's own topics and groups, for example after it has reprocessed the input of another one.
