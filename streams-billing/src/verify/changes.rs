@@ -46,13 +46,13 @@ pub(super) fn read(service: &Service<'_>) -> Result<BTreeMap<String, Vec<PlanCha
     Ok(changes)
 }
 
-/// Returns whether a final statement has lines of several plans, or several lines for one meter and group. That also shows a
+/// Returns whether a final statement has lines of several plans, or several lines for one charge and group. That also shows a
 /// change whose command was deleted, or took effect later than it asked for.
 pub(super) fn shows_change(statement: &Statement) -> bool {
     let (mut plans, mut groups) = (BTreeSet::new(), BTreeSet::new());
     for line in &statement.lines {
         plans.insert((&line.plan, line.plan_version));
-        if !line.meter.is_empty() && !groups.insert((&line.meter, &line.group)) {
+        if !line.meter.is_empty() && !groups.insert((&line.meter, &line.group, line.charge)) {
             return true;
         }
     }
