@@ -20,6 +20,8 @@ mod resume;
 mod service;
 #[path = "compatibility/upgrade.rs"]
 mod upgrade;
+#[path = "compatibility/verify.rs"]
+mod verify;
 
 use std::path::PathBuf;
 use std::process::Command;

@@ -4,6 +4,9 @@
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 
+use clap::{Args as _, CommandFactory as _, FromArgMatches as _};
+use streams_app::{AppArgs, Extension as _};
+use streams_billing::Billing;
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy::CopyReader;
 use streams_testkit::{ChildApp, Kafka, Record, is_child_of_test, wait_until};
@@ -18,6 +21,7 @@ use super::service::{FIXTURE_ID, LIMIT, REPARTITION_TOPICS, Service, broker_opti
 use super::unpack_file;
 
 const CHILD: &str = "compatibility::billing::current_service";
+const COMMAND_CHILD: &str = "compatibility::billing::current_command";
 const ADDRESS_VARIABLE: &str = "BILLING_ADDRESS";
 
 /// The released routes that need no id, with every parameter of 0.1.2 except `after`.
@@ -63,6 +67,28 @@ pub(super) fn current_program() -> (ChildApp, String) {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let program = ChildApp::this_test(CHILD).unwrap();
     (program.env(ADDRESS_VARIABLE, address.to_string()), address.to_string())
+}
+
+#[test]
+#[ignore = "run by run_command"]
+fn current_command() {
+    if is_child_of_test(COMMAND_CHILD) {
+        let words = std::env::var("WORDS").unwrap();
+        let matches = Billing::augment_args(AppArgs::command()).get_matches_from(words.split(' '));
+        let app = Billing::from_arg_matches(&matches).unwrap().apply(log_time::app());
+        app.args(AppArgs::default()).try_run().unwrap();
+    }
+}
+
+/// Runs a command of the current code in a directory, and returns its output.
+pub(super) fn run_command(service: &Service<'_>, words: &str, directory: &Path) -> String {
+    let program = ChildApp::this_test(COMMAND_CHILD).unwrap().current_dir(directory);
+    let mut command = service.start(
+        program.env("WORDS", format!("billing {words}")),
+        &directory.join("state"),
+    );
+    assert!(command.wait(LIMIT).unwrap().is_success(), "{:#?}", command.lines());
+    command.lines().join("\n")
 }
 
 /// Starts a broker on an unpacked fixture, and waits until its partitions can be read.

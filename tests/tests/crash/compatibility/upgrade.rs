@@ -83,6 +83,12 @@ fn from_92ef3085_with_billing() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_92ef3085_with_a_corrected_rule() {
+    super::verify::upgrade_with_a_wrong_bill(&program("release-billing-92ef3085"));
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
 fn c7a3ad34_shares_a_group_under_either_leader() {
     // This release cannot warm up, so no task moves to it until the other member leaves.
     share_a_group(Release("c7a3ad34", None), 1);
