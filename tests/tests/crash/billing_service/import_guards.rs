@@ -127,6 +127,20 @@ fn invalid_lines_are_named_or_skipped() {
 }
 
 #[test]
+fn an_implicit_withdrawal_is_counted() {
+    let service = Service::new();
+    let (import, path) = (history(&service, b""), service.state.path().join("accounts"));
+    let start = subscription("acme", service.last_month, &sample::pay_as_you_go());
+    let end = json!({"customer": "acme", "action": "cancel", "at": Time(service.last_month.0 - DAY_MS)});
+    std::fs::write(path, format!("{start}\n{end}\n")).unwrap();
+    // This flag is for a trial with `--events`.
+    let strict = ["--strict".to_owned(), import[0].clone(), import[1].clone()];
+    expect(&service, &strict, 2, "cannot be used with");
+    let output = expect(&service, &import, 0, "subscriptions withdrawn: 1");
+    assert!(output.contains("line 2: the cancellation also withdraws"), "{output}");
+}
+
+#[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_mirror_needs_no_cutover() {
     let original = imported();

@@ -10,6 +10,7 @@ mod startup;
 mod verify;
 
 use streams_testkit::KafkaOptions;
+use streams_tests::postgres::Postgres;
 
 use self::program::{Bill, expect_contradiction, stop};
 use super::*;
@@ -60,8 +61,10 @@ fn a_restore_after_a_bad_release_gives_a_correction() {
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_reset_after_a_bad_release_gives_a_correction() {
-    let bill = Bill::partitioned(broker(), 2, 10, 60);
+    let (bill, server) = (Bill::partitioned(broker(), 2, 10, 60), Postgres::start());
+    let url = server.database("bills");
     run_a_bad_release(&bill);
+    bill.export(&url, "--horizon-hours 35", &[20]);
     bill.expect("reconcile", 2, "nothing to reconcile");
     bill.expect("streams reset --apply", 0, "Done");
     let apply = bill.dry_run("", "new correction-1: 9.00 USD");
@@ -103,7 +106,7 @@ fn a_reset_after_a_bad_release_gives_a_correction() {
     bill.save("");
     for command in ["streams reset --apply", RESTORE] {
         bill.expect(command, 0, "");
-        bill.serve("", &[20, 9, 2]);
+        bill.export(&url, "", &[20, 9, 2]);
     }
     assert_eq!(bill.kafka.collect(&bill.topic("rejects")).unwrap().len(), 1);
 

@@ -1,9 +1,6 @@
 //! A move to another cluster, whose copies of the topics have other offsets.
 
-use streams_dsl::BoxError;
-use streams_outbox::{BlockingDatabase, Database};
 use streams_testkit::{Mirror, Transaction};
-use streams_tests::postgres::Postgres;
 
 use super::program::plan;
 use super::*;
@@ -89,24 +86,11 @@ fn each_mistake_of_a_move_stops_the_service() {
 fn bills_and_the_export_continue_on_another_cluster() {
     let (other, server) = (other_cluster(), Postgres::start());
     let (url, (mut bill, _)) = (server.database("bills"), aged(broker()));
-    let database = BlockingDatabase::new(Database::new(&url).unwrap());
-    let export = |bill: &Bill<'_>, dues: &[i64]| {
-        let mut running = bill.program("").env("APP_DATABASE", &url).start().unwrap();
-        bill.wait_for_present(&mut running);
-        bill.wait_for_dues(&mut running, dues);
-        let exported = wait_until("the export", LIMIT, || {
-            let query = "select sum(due)::bigint from final_statements";
-            let row = database.run(async |client| Ok::<_, BoxError>(client.query_one(query, &[]).await?));
-            Ok(row.ok().and_then(|row| row.get(0)) == Some(dues.iter().sum::<i64>()))
-        });
-        exported.unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
-        stop(running);
-    };
     let period = bill.day(400);
     let preview = |fee| json!({"action": "rerate", "id": "p", "period": period, "plan": plan(fee)});
     shift(&bill, "accounts");
     bill.command(preview(21));
-    export(&bill, &AGED_DUES[..14]);
+    bill.export(&url, "", &AGED_DUES[..14]);
     bill.save("");
     bill.cut_usage(316);
     finish(&bill);
@@ -125,7 +109,7 @@ fn bills_and_the_export_continue_on_another_cluster() {
         &format!("MISSING acme/{}/final: 50.00 USD", bill.day(420)),
     );
     bill.command(preview(22));
-    export(&bill, &AGED_DUES);
+    bill.export(&url, "", &AGED_DUES);
     let statements = bill.statements("statements");
     let positions = statements.iter().filter_map(|it| it.id.split_once("/preview-"));
     assert_eq!(
@@ -144,7 +128,7 @@ fn bills_and_the_export_continue_on_another_cluster() {
     bill.serve("--horizon-hours 120", &[&AGED_DUES[..], &[20]].concat());
     bill.expect(RESTORE, 0, "");
     bill.expect(&bill.dry_run("", "new correction-2: 9.00 USD"), 0, "Issued 1 ");
-    export(&bill, &[&AGED_DUES[..], &[20, 9]].concat());
+    bill.export(&url, "", &[&AGED_DUES[..], &[20, 9]].concat());
     bill.expect(
         &format!("verify --since {}", Time(now_ms())),
         0,

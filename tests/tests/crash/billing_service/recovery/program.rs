@@ -9,9 +9,10 @@ use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_core::kafka::upgrade::Clients;
-use streams_dsl::{HOUR, OnError, ProcessingOrder, StreamsBuilder, StreamsConfig, partition_for_key};
+use streams_dsl::{BoxError, HOUR, OnError, ProcessingOrder, StreamsBuilder, StreamsConfig, partition_for_key};
 use streams_metering::__private::number_of;
 use streams_metering::{CloudEvent, Meter, Metering};
+use streams_outbox::{BlockingDatabase, Database};
 use streams_testkit::is_child_of_test;
 
 use super::*;
@@ -244,6 +245,21 @@ impl<'a> Bill<'a> {
         let mut running = self.start(flags);
         self.wait_for_present(&mut running);
         self.wait_for_dues(&mut running, dues);
+        stop(running);
+    }
+
+    /// Like [`serve`](Self::serve), but also waits until the database at `url` has the sum of the amounts.
+    pub(super) fn export(&self, url: &str, flags: &str, dues: &[i64]) {
+        let database = BlockingDatabase::new(Database::new(url).unwrap());
+        let mut running = self.program(flags).env("APP_DATABASE", url).start().unwrap();
+        self.wait_for_present(&mut running);
+        self.wait_for_dues(&mut running, dues);
+        let exported = wait_until("the export", LIMIT, || {
+            let query = "select sum(due)::bigint from final_statements";
+            let row = database.run(async |client| Ok::<_, BoxError>(client.query_one(query, &[]).await?));
+            Ok(row.ok().and_then(|row| row.get(0)) == Some(dues.iter().sum::<i64>()))
+        });
+        exported.unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
         stop(running);
     }
 

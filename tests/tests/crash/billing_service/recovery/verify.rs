@@ -111,7 +111,7 @@ fn a_quiet_task_hides_no_difference() {
     bill.cancel(10);
     let mut running = bill.start("--horizon-hours 35");
     bill.wait_for_dues(&mut running, &[20]);
-    // This release rejects the event and sets no timer, so its watermark stays before the replay's correction.
+    // This release rejects the event, so its watermark does not pass the time of the replay's correction.
     bill.send("tokens", [bill.day(1)], 9);
     bill.wait_for_present(&mut running);
     let due_ms = now_ms() + CORRECTION_DELAY_MS + bill.config().max_input_delay_ms;
