@@ -179,11 +179,13 @@ fn add_saved(
 /// Returns whether there is no difference.
 pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
     let watermarks = Watermarks::read(service)?;
-    let progress = Progress::read(service, watermarks.highest())?;
+    let mut progress = Progress::read(service, watermarks.highest())?;
     let end = progress.end().max(watermarks.highest());
     let mut replay = Replay::up_to(service, end)?;
     args.start.choose(service, &mut replay, args.since)?;
     replay.run(|start| {
+        // If this clock is ahead of the brokers', the replay can include input that arrived after the first reading.
+        progress.limit_to(&Progress::read(service, watermarks.highest())?);
         let found = screen(service, &replay, start, &watermarks, &progress)?;
         report(service, &replay, &found, end, out)
     })

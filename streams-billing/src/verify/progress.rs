@@ -38,7 +38,7 @@ fn watermark_of(input: &InputWatermark) -> Time {
 impl Progress {
     /// `highest` is the highest watermark of the ledger's tasks.
     pub(super) fn read(service: &Service<'_>, highest: Time) -> Result<Self, BoxError> {
-        let mut next_input = Time(highest.0 + 1);
+        let mut next_input = Time(highest.0.saturating_add(1));
         let log_time = Time(now().0.saturating_sub(service.config.max_input_delay_ms));
         if cutover(service)?.is_some_and(|cutover| cutover <= log_time) {
             next_input = next_input.max(log_time);
@@ -63,6 +63,13 @@ impl Progress {
             times.push(task.next_statement(next_input));
         }
         Ok(Progress(times))
+    }
+
+    /// Keeps the earlier time of each task.
+    pub(super) fn limit_to(&mut self, other: &Progress) {
+        for (time, limit) in self.0.iter_mut().zip(&other.0) {
+            *time = Time::min(*time, *limit);
+        }
     }
 
     /// Returns whether the service must have issued a customer's statement that is due at `time`.
@@ -95,6 +102,13 @@ mod tests {
     fn a_quiet_task_is_complete_until_its_next_work() {
         assert_eq!(has_passed(false, Some(20), 30), [true, true, true, false]);
         assert_eq!(has_passed(false, Some(30), 20), [true, true, true, false]);
+    }
+
+    #[test]
+    fn a_second_reading_only_lowers_progress() {
+        let mut progress = Progress(vec![Time(20), Time(20)]);
+        progress.limit_to(&Progress(vec![Time(10), Time(30)]));
+        assert_eq!(progress.0, [Time(10), Time(20)]);
     }
 
     #[test]
