@@ -22,7 +22,7 @@ use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::metrics::meters::TaskMeters;
 use crate::output::{OutboxMark, OutputBuffer};
 use crate::stores::GlobalStores;
-use crate::stores::seen::SeenRow;
+use crate::stores::postponed::PostponedRows;
 use crate::topics::Topics;
 use crate::topology::Timeline;
 use crate::trace::TaskTraces;
@@ -60,7 +60,7 @@ pub struct TaskContext {
     pub(crate) state: TaskState,
     pub(crate) traces: TaskTraces,
     pub(crate) outbox: OutputBuffer,
-    pub(crate) seen_rows: Vec<SeenRow>,
+    pub(crate) postponed: PostponedRows,
     pub(crate) punctuations: PunctuationQueue,
     pub(crate) commit_requested: bool,
     pub(crate) input_waits: bool,
@@ -106,7 +106,7 @@ impl TaskContext {
             state,
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),
-            seen_rows: Vec::new(),
+            postponed: PostponedRows::default(),
             punctuations: PunctuationQueue::default(),
             commit_requested: false,
             input_waits: false,

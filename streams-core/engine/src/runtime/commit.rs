@@ -91,11 +91,11 @@ impl CommitState {
         self.closed.is_some()
     }
 
-    /// Returns whether the closed epoch has yet to send its [seen rows](crate::stores::seen). Nothing may be processed until
-    /// then, because the next epoch's output would be sent with them.
-    pub(super) fn has_seen_rows(&self) -> bool {
+    /// Returns whether the closed epoch has yet to send [postponed rows](crate::stores::postponed). Nothing may be processed
+    /// until then, because the next epoch's output would be sent with them.
+    pub(super) fn has_postponed_rows(&self) -> bool {
         let mut tasks = self.closed.iter().flat_map(|closed| &closed.tasks);
-        tasks.any(|(_, epoch)| !epoch.seen_rows.is_empty())
+        tasks.any(|(_, epoch)| !epoch.postponed.is_empty())
     }
 
     pub(super) fn take_undecided(&mut self, task: TaskId) -> Option<TaskEpoch> {
@@ -271,7 +271,7 @@ impl StreamThreadCore {
                         }
                     }
                 }
-                self.plan_seen_rows()?;
+                self.plan_postponed_rows()?;
             }
             (Step::Commit, Outcome::Done) => {
                 let began_ms = self.producer.committed();

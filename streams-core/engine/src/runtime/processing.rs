@@ -191,7 +191,7 @@ impl StreamThreadCore {
         let waits = !self.settings.commit_pipelined
             || self.changes_tasks()
             || self.claims()
-            || self.commit.has_seen_rows()
+            || self.commit.has_postponed_rows()
             || (self.is_transactional() && slow);
         let has_no_room = self.commit.epoch_size().room() == 0;
         self.is_committing() && (waits || has_no_room || self.is_full() || much() || self.has_ordered_output())

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use super::cache::{Cache, Held, Tombstone};
 use super::layout::Layout;
-use super::seen::SeenRow;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
 use crate::processor::context::clocks::may_repeat;
@@ -230,14 +229,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             true => headers,
             false => Headers::empty(),
         };
-        if self.marks_seen.get() && may_repeat(cx) {
-            cx.seen_rows.push(SeenRow {
-                changelog: changelog.clone(),
-                key: key.into(),
-                value: present.then(|| value.into()),
-                timestamp_ms,
-            });
-        } else if !(self.layout.has_sessions() && may_repeat(cx)) {
+        if !(self.layout.has_sessions() && may_repeat(cx)) {
             changelog.log(cx, key, present.then_some(value), timestamp_ms, headers)?;
         } else if present {
             changelog.log(cx, key, Some(value), timestamp_ms, headers)?;

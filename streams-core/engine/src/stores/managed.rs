@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use streams_state::StoreId;
 
-use super::CacheBudget;
+use super::{CacheBudget, Changelog};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreMeter;
-use crate::processor::{OutputTopic, TaskContext};
+use crate::processor::TaskContext;
 use crate::query::StoreSerdes;
 use crate::serde::{Format, Serde, SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
@@ -105,35 +105,6 @@ pub trait FlushListener<K, V> {
     /// # Errors
     /// Returns any processing error.
     fn flushed(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult;
-}
-
-/// The changelog to which a store writes.
-#[derive(Clone, Debug)]
-pub struct Changelog {
-    /// The changelog topic's number in the task.
-    pub(crate) topic: OutputTopic,
-    /// The task's partition.
-    pub(crate) partition: i32,
-    /// The slot number under which acknowledged offsets are reported.
-    pub(crate) slot: u32,
-}
-
-impl Changelog {
-    /// Logs a put (or with `None` a delete) of a store key. Every record is a full put or delete of its key, so
-    /// replaying too much is harmless.
-    pub(crate) fn log(
-        &self,
-        cx: &mut TaskContext,
-        key: &[u8],
-        value: Option<&[u8]>,
-        timestamp_ms: i64,
-        headers: &Headers,
-    ) -> ProcessResult {
-        cx.counters.changelog_records += 1;
-        let headers = headers.iter().map(|header| (&*header.key, header.value.as_deref()));
-        let to = (self.topic, self.partition, self.slot);
-        cx.log_row(to, timestamp_ms, key, value, headers)
-    }
 }
 
 /// The inputs of a store factory.

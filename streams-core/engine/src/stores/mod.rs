@@ -4,6 +4,7 @@
 mod budget;
 mod bytes;
 mod cache;
+mod changelog;
 mod decode;
 pub(crate) mod deferred;
 mod flush;
@@ -17,11 +18,11 @@ mod lru;
 mod managed;
 mod own_writes;
 mod pending;
+pub(crate) mod postponed;
 #[cfg(test)]
 mod raw_write_tests;
 mod read;
 mod recent_rows;
-pub(crate) mod seen;
 pub(crate) mod session;
 #[cfg(test)]
 mod shortcut_tests;
@@ -39,6 +40,7 @@ mod window;
 pub(crate) mod window_rows;
 
 pub use budget::CacheBudget;
+pub use changelog::Changelog;
 #[doc(hidden)]
 pub use decode::read_stored_value;
 pub use global::{GlobalStore, GlobalStores};
@@ -47,7 +49,7 @@ pub use join_window::{JoinRows, JoinWindowOptions, JoinWindowStore};
 pub use layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 pub use lru::LruStore;
 pub use managed::{
-    Changelog, FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores, ValueAndTimestamp,
+    FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores, ValueAndTimestamp,
 };
 pub use pending::{InWindows, PendingWindows};
 pub use read::{Rows, StoredBytes};

@@ -51,8 +51,6 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) options: StoreOptions,
     /// Changelog records carry the headers of the update.
     pub(super) logs_headers: bool,
-    /// Whether its rows mark records as [seen](super::seen).
-    pub(super) marks_seen: Cell<bool>,
     /// Whether the cache holds stored bytes instead of values. A flush then forwards nothing.
     pub(super) caches_bytes: Cell<bool>,
     pub(super) deferral: OnceCell<Deferral<L>>,
@@ -83,7 +81,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             base,
             options: StoreOptions { caching, ..options },
             logs_headers: false,
-            marks_seen: Cell::new(false),
             caches_bytes: Cell::new(false),
             deferral: OnceCell::new(),
             moved: Cell::new(None),

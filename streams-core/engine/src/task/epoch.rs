@@ -11,7 +11,7 @@ use crate::codec::{CodecError, CommitMetadata};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::processor::Schedules;
-use crate::stores::seen::SeenRow;
+use crate::stores::postponed::Batches;
 use crate::topology::STANDING;
 
 /// An offset as it appears in a commit.
@@ -51,7 +51,7 @@ pub(crate) struct TaskEpoch {
     progress: Option<Reported>,
     windows: WindowTimes,
     pub(crate) schedules: Schedules,
-    pub(crate) seen_rows: Vec<SeenRow>,
+    pub(crate) postponed: Batches,
     /// Whether its offsets differ from the committed ones. If so, they reveal whether the epoch was committed.
     pub(crate) moved: bool,
 }
@@ -116,7 +116,7 @@ impl Task {
             progress: self.order.as_ref().map(|order| order.report(&self.cx, &self.queues)),
             windows: self.window_times()?,
             schedules: self.cx.punctuations.next_times(),
-            seen_rows: std::mem::take(&mut self.cx.seen_rows),
+            postponed: self.cx.postponed.take_batches(),
             moved,
         })
     }

@@ -303,6 +303,7 @@ pub(super) fn make_stores(
         }
         let changelog = logged.then(|| {
             changelogs.push((id, slot));
+            cx.postponed.add_store(Arc::clone(name), slot);
             Changelog {
                 topic: cx.output_topic(&topic),
                 partition: cx.task().partition,

@@ -446,9 +446,9 @@ impl Task {
             .min()
     }
 
-    /// Bytes of the open and frozen epochs.
+    /// Bytes of the open and frozen epochs, and of the open one's postponed changelog records.
     pub(crate) fn overlay_bytes(&self) -> usize {
-        self.cx.state.overlay_bytes()
+        self.cx.state.overlay_bytes() + self.cx.postponed.bytes()
     }
 
     /// Returns the task's output buffer.

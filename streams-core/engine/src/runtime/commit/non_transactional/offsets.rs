@@ -30,20 +30,20 @@ impl StreamThreadCore {
         }
     }
 
-    /// Plans a second send for the closed epoch's [seen rows](crate::stores::seen), now that its other output is acknowledged.
-    pub(in crate::runtime) fn plan_seen_rows(&mut self) -> ProcessResult {
-        if !self.commit.has_seen_rows() {
+    /// Plans the next send of the closed epoch's [postponed rows](crate::stores::postponed), now that the last one is acknowledged.
+    pub(in crate::runtime) fn plan_postponed_rows(&mut self) -> ProcessResult {
+        if !self.commit.has_postponed_rows() {
             return Ok(());
         }
         for (id, epoch) in self.commit.closed.iter_mut().flat_map(|closed| &mut closed.tasks) {
-            let rows = std::mem::take(&mut epoch.seen_rows);
+            let rows = epoch.postponed.pop_front().unwrap_or_default();
             if let Some(Slot::Running(task)) = self.tasks.get_mut(&*id) {
                 for row in rows {
                     row.log(task.parts().1)?;
                 }
             }
         }
-        // Delivery reports are counted by this number, and those of the first send must not count again.
+        // Delivery reports are counted by this number, and those of earlier sends must not count again.
         self.commit.epoch = self.commit.epoch.wrapping_add(1).max(1);
         self.steps.push_front(Step::Flush);
         self.steps.push_front(Step::Send);
