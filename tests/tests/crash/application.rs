@@ -29,6 +29,8 @@ pub(crate) enum Kind {
     CountEach,
     /// Records per key behind the record cache: an update per key and commit.
     CountCached,
+    /// Distinct values per key. All values differ, so the results are those of `CountCached`.
+    CountDistinct,
 }
 
 impl Kind {
@@ -37,6 +39,7 @@ impl Kind {
             Kind::Copy => "copy",
             Kind::CountEach => "count-each",
             Kind::CountCached => "count-cached",
+            Kind::CountDistinct => "count-distinct",
         }
     }
 }
@@ -220,6 +223,9 @@ fn topology(kind: &str, input: &str, output: &str) -> Topology {
         .peek(move |_, _| first.call_once(|| println!("FIRST RECORD")));
     if kind == Kind::Copy.name() {
         stream.to(output);
+    } else if kind == Kind::CountDistinct.name() {
+        let counts = stream.group_by_key().count_distinct(|_, value| value.clone(), "counts");
+        counts.to_stream().to(output);
     } else {
         stream.group_by_key().count("counts").to_stream().to(output);
     }

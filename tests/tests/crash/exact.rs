@@ -27,7 +27,7 @@ pub(crate) fn assert_exact(app: &Application) {
             assert_same(&outputs, &expected);
             assert_same(&by_key(&broker().collect(&app.changelog()).unwrap()), &expected);
         }
-        Kind::CountCached => {
+        Kind::CountCached | Kind::CountDistinct => {
             // Every key once a commit at most: rising, and the last one right.
             assert_eq!(outputs.len(), expected.len());
             for (key, values) in &outputs {

@@ -22,7 +22,17 @@ fn a_copy_at_least_once_loses_nothing_under_kills() {
 
 #[test]
 fn at_least_once_never_undercounts_under_kills() {
-    let app = Application::under(Kind::CountEach, "at_least_once");
+    assert_no_undercount(Kind::CountEach);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn at_least_once_loses_no_distinct_value() {
+    assert_no_undercount(Kind::CountDistinct);
+}
+
+fn assert_no_undercount(kind: Kind) {
+    let app = Application::under(kind, "at_least_once");
     under_kills(&app, 500);
     let counts = counts(&app);
     let over: i64 = counts.values().map(|(count, records)| count - records).sum();

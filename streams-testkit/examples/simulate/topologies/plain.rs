@@ -1,7 +1,7 @@
 //! Without transactions: at least once and at most once.
 
 use streams_core::config::ProcessingGuarantee;
-use streams_dsl::{BoxError, Connect, Processor, ProcessorContext, Record, Stores};
+use streams_dsl::{BoxError, Connect, HOUR, Processor, ProcessorContext, Record, Stores};
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, Simulation};
 
@@ -39,8 +39,8 @@ fn number_of(value: &str) -> String {
     value.rsplit(':').next().unwrap_or_default().to_owned()
 }
 
-/// A pass-through, a pass-through via a repartition topic, and idempotent state. No record may be lost, and the final
-/// sets must be exact.
+/// A pass-through, a pass-through via a repartition topic, a deduplication and idempotent state. No record may be lost, and
+/// the final sets must be exact.
 fn at_least_once(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let stream = b.stream::<String, String>("in");
@@ -49,6 +49,7 @@ fn at_least_once(rng: &mut Seeded) -> Simulation {
             .map(|key, value| (value.clone(), format!("{key}!")))
             .repartition();
         moved.to("moved");
+        moved.drop_duplicates(HOUR, "seen").to("unique");
         let grouped = stream.group_by_key();
         grouped
             .aggregate(
