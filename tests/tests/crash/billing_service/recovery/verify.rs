@@ -1,6 +1,7 @@
 //! `verify` after changes that a replay from the first day does not repeat, and its cost after a year.
 
 use streams_metering::__private::CORRECTION_DELAY_MS;
+use streams_testkit::Transaction;
 
 use super::program::{plan, word_after};
 use super::*;
@@ -142,4 +143,32 @@ fn an_upgrade_excuses_only_periods_with_a_change() {
         // This replay rejects the event, which changes a quantity and no amount.
         bill.expect("--horizon-hours 35 verify", code, verdict);
     }
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn an_open_transaction_is_no_difference() {
+    const INCOMPLETE: &str = "the replay is incomplete";
+    let bill = Bill::subscribed(broker(), 10, 60);
+    let expect_while_open = |command: &str, code: i32, text: &str| {
+        let open = Transaction::begin(bill.kafka.bootstrap(), &unique("open")).unwrap();
+        open.send(&bill.topic("usage"), [NewRecord::keyless("")]).unwrap();
+        bill.expect(command, code, text);
+        open.abort().unwrap();
+    };
+    bill.cancel(10);
+    let mut running = bill.start("");
+    bill.wait_for_dues(&mut running, &[20]);
+    // A timer issues the correction, and no record follows it.
+    bill.send("tokens", [bill.day(1)], 9);
+    bill.wait_for_dues(&mut running, &[20, 9]);
+    stop(running);
+    expect_while_open("verify", 2, INCOMPLETE);
+    bill.expect("verify", 0, "1 equal, 0 different");
+    // Now a record has passed that timer.
+    bill.serve("", &[20, 9]);
+    expect_while_open("verify", 0, "1 equal, 0 different");
+    bill.wait_for_empty_group();
+    bill.expect("streams reset --apply", 0, "Done");
+    expect_while_open("reconcile", 2, INCOMPLETE);
 }
