@@ -91,6 +91,12 @@ impl Committed {
         Some(Time(metadata.progress()?.timer_ms))
     }
 
+    /// Returns whether a ledger task may still have a timer at or before `time`.
+    pub(crate) fn has_timer_by(&self, time: Time) -> bool {
+        let mut tasks = self.of(&self.ledger_topic).filter_map(CommitMetadata::progress);
+        tasks.any(|progress| progress.timer_ms <= time.0)
+    }
+
     /// Returns whether the ledger's state comes from a savepoint, and was not reset since.
     pub(crate) fn is_restored(&self) -> bool {
         self.of(&self.ledger_topic)

@@ -21,7 +21,7 @@ use self::comparison::Comparison;
 use self::list::{Code, List};
 use self::writer::Writer;
 use crate::committed::{Committed, Standing};
-use crate::replay::{Replay, cutover};
+use crate::replay::{Goal, Replay, cutover};
 use crate::service::{Service, now};
 use crate::startup::{ISSUED, wait_for_transactions};
 
@@ -75,7 +75,8 @@ impl Args {
             Some(code) => code.end,
             None => end_time(service)?,
         };
-        let replay = continuation(service, topology, &offsets, end)?;
+        let mut replay = continuation(service, topology, &offsets, end)?;
+        replay.goal = end.and(Some(Goal::EndTime));
         if let Some((warning, _)) = replay.lost.first().filter(|_| !self.accept_missing_history) {
             return Err(format!(
                 "the replay would take back what was rightly billed, because {warning}. Restore a savepoint, or add \

@@ -26,11 +26,14 @@ use streams_metering::inspect::{LEDGER_INPUT, Pipeline};
 use tempfile::TempDir;
 
 pub(crate) use self::start::StartArgs;
+use crate::committed::Committed;
 use crate::service::{Service, TIMEOUT_MS, now};
 use crate::verify::ALL_TIME;
 
 /// The exit code after a signal.
 const INTERRUPTED: i32 = 130;
+const INCOMPLETE: &str = "the replay is incomplete, because an input ends at an open transaction or at records that are not \
+                          replicated yet; repeat this command when `streams lag` shows no records held back";
 
 /// The committed watermark of each of the ledger's tasks.
 pub(crate) struct Watermarks(Vec<Time>);
@@ -77,6 +80,15 @@ pub(crate) struct TooOld {
     pub(crate) first: Option<String>,
 }
 
+/// What a replay in log time must reach. An open transaction in an input can prevent that.
+#[derive(Clone, Copy)]
+pub(crate) enum Goal {
+    /// The ledger's timers up to this time. The service cannot have read past an open transaction either.
+    Timers(Time),
+    /// All records and timers before its end time.
+    EndTime,
+}
+
 pub(crate) struct Replay {
     /// The temporary application's settings.
     pub(crate) config: StreamsConfig,
@@ -91,6 +103,7 @@ pub(crate) struct Replay {
     pub(crate) cutover: Option<Time>,
     /// The temporary application's pipeline.
     pub(crate) pipeline: Pipeline,
+    pub(crate) goal: Option<Goal>,
     topology: Topology,
     reprocess: Reprocess,
     /// The savepoint from which it starts, if any.
@@ -118,7 +131,8 @@ impl Replay {
     /// Plans a replay of the input that the service has processed, up to `watermark`.
     pub(crate) fn up_to(service: &Service<'_>, watermark: Time) -> Result<Self, BoxError> {
         let inputs = service.pipeline.topics();
-        let until = match cutover(service)?.filter(|cutover| *cutover <= now()) {
+        let passed_cutover = cutover(service)?.filter(|cutover| *cutover <= now());
+        let until = match passed_cutover {
             Some(cutover) => RunUntil::time_ms(watermark.max(cutover).0 + 1),
             // The watermark is an event time, and says nothing about the records' timestamps.
             None => {
@@ -130,7 +144,9 @@ impl Replay {
                 RunUntil::offsets(ends)
             }
         };
-        Self::new(service, until)
+        let mut replay = Self::new(service, until)?;
+        replay.goal = passed_cutover.and(Some(Goal::Timers(watermark)));
+        Ok(replay)
     }
 
     pub(crate) fn new(service: &Service<'_>, until: RunUntil) -> Result<Self, BoxError> {
@@ -180,6 +196,7 @@ impl Replay {
             first_reject,
             topology,
             reprocess,
+            goal: None,
             savepoint: None,
             restore: None,
             cutover: cutover(service)?,
@@ -243,7 +260,7 @@ impl Replay {
         })
     }
 
-    /// Shows how much of the input is committed, until the run has ended.
+    /// Shows how much of the input is committed, until the run has ended. Fails if it has missed its goal.
     fn wait_for(&self, streams: &KafkaStreams, preview: &ReprocessPreview) -> Result<(), BoxError> {
         let (id, inputs) = (&self.config.application_id, &preview.inputs);
         let total: i64 = inputs.values().map(|part| part.end - part.begin).sum();
@@ -263,7 +280,12 @@ impl Replay {
         while !streams.wait_for(Duration::from_secs(1), State::is_final) {
             bar.set(committed().unwrap_or(0), total.unsigned_abs());
         }
-        Ok(streams.run_report().map(drop)?)
+        let has_end_time = streams.run_report()?.end_time_ms.is_some();
+        match self.goal.filter(|_| !has_end_time) {
+            None => Ok(()),
+            Some(Goal::Timers(end)) if !Committed::read(&self.config)?.has_timer_by(end) => Ok(()),
+            Some(_) => Err(INCOMPLETE.into()),
+        }
     }
 
     fn delete(&self, instance: Option<Arc<KafkaStreams>>) {

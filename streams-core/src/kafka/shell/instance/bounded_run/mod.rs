@@ -156,6 +156,9 @@ impl RunUntil {
 pub struct RunReport {
     /// The end offset (exclusive) of each partition.
     pub ends: BTreeMap<TopicPartition, i64>,
+    /// The log time up to which the run had all records, in milliseconds since the Unix epoch. It is `None` in other orders, for a
+    /// run that ends at offsets, and if an input ends at an open transaction or at records that are not replicated yet.
+    pub end_time_ms: Option<i64>,
     /// The number of records that this instance processed, including those from repartition topics.
     pub records: u64,
     /// The number of dropped records for each reason that occurred. Both counts include reprocessing after an abort,
@@ -258,6 +261,7 @@ impl KafkaStreams {
         match (self.state().is_final(), &*lock(&inner.finished), inner.ends.get()) {
             (true, Some(counters), Some(ends)) => Ok(RunReport {
                 ends: BTreeMap::clone(ends),
+                end_time_ms: inner.end_time_ms.get().copied(),
                 records: counters.processed_records,
                 dropped: DropReason::ALL
                     .into_iter()
