@@ -7,8 +7,9 @@ mod service;
 #[path = "aged/upgrade.rs"]
 mod upgrade;
 
-use streams_testkit::{Aging, Kafka, OldMarkers, wait_until};
+use streams_testkit::{Aging, Kafka, Mirror, OldMarkers, wait_until};
 use streams_tests::classic_groups::members;
+use streams_tests::log_time::APPEND_TIME;
 
 use crate::application::LIMIT;
 use service::{Kind, Service};
@@ -135,6 +136,44 @@ fn aged_billing_is_saved_and_restored() {
     for markers in MARKERS {
         save_and_restore(Kind::Billing, markers);
     }
+}
+
+/// The mirror lacks the expired input, so its offsets differ. One round follows the savepoint.
+fn lose_the_cluster(mut service: Service, inputs: &[&str]) {
+    let location = service.disks.path().join("savepoints").display().to_string();
+    let mut instance = service.start(service.program(), "a");
+    service.round(&mut instance);
+    service.command(&format!("savepoint create --location {location}"), 0, "Saved");
+    service.round(&mut instance);
+    instance.kill();
+
+    let (new_cluster, topics) = (start_broker(), [inputs, service.kind.outputs()].concat());
+    let mut mirror = Mirror::start(&service.kafka, &new_cluster, &topics).unwrap();
+    mirror.catch_up(&service.kafka, &new_cluster, 2 * LIMIT).unwrap();
+    drop(mirror);
+    let ends = |kafka: &Kafka| kafka.topics().end_offsets("meter-usage").unwrap();
+    assert_ne!(ends(&service.kafka), ends(&new_cluster));
+    service.kafka = new_cluster;
+    for input in inputs {
+        service.kafka.topics().replace_configs(input, &[APPEND_TIME]).unwrap();
+    }
+    service.command(&format!("savepoint restore --apply --location {location}"), 0, "Done");
+    service.run_round("b");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_counts_are_restored_on_a_mirror() {
+    lose_the_cluster(Service::aged(Kind::Counts, OldMarkers::Expiring), &["meter-usage"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn aged_billing_is_restored_on_a_mirror() {
+    lose_the_cluster(
+        Service::aged(Kind::Billing, OldMarkers::Deleted),
+        &["meter-usage", "meter-accounts"],
+    );
 }
 
 fn start_broker() -> Kafka {

@@ -276,6 +276,21 @@ fn the_generated_jobs_have_valid_arguments() {
     }
 }
 
+#[test]
+fn each_read_only_container_can_write_to_tmp() {
+    for (template, part, count) in [
+        ("kubernetes.yaml", "readOnlyRootFilesystem: true", 2),
+        ("kubernetes.yaml", "- name: tmp mountPath: /tmp ", 2),
+        ("kubernetes.yaml", "- name: tmp emptyDir: {}", 2),
+        ("compose.yaml", "read_only: true volumes: - state:/state - /tmp ", 1),
+        ("Dockerfile", "--chown=65532:65532 /state /tmp ", 1),
+    ] {
+        let text = std::fs::read_to_string(project_file(&format!("streams-cli/templates/{template}.in"))).unwrap();
+        let words = Vec::from_iter(text.split_whitespace()).join(" ");
+        assert_eq!(words.matches(part).count(), count, "{template}: {part}");
+    }
+}
+
 /// The fixture has the totals of one call of `send`, and one call's events in flight.
 const FIXTURE: &str = "tests/compatibility/savepoint-1";
 

@@ -4,6 +4,8 @@
 mod cut;
 mod follower;
 mod health;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 

@@ -99,6 +99,10 @@ impl Instance {
         assert!(found.is_ok(), "no `{text}` in:\n{}", self.log());
     }
 
+    pub(super) fn kill(mut self) {
+        self.app.kill().unwrap();
+    }
+
     pub(super) fn stop(mut self) {
         assert!(self.app.terminate(LIMIT).unwrap().is_success(), "{}", self.log());
     }

@@ -48,9 +48,10 @@ fn finish(bill: &Bill<'_>) {
 fn a_restore_after_a_bad_release_gives_a_correction() {
     let bill = Bill::subscribed(broker(), 10, 60);
     bill.serve("", &[]);
-    let saved = bill.save("");
+    let output = bill.expect("streams savepoint create", 0, "100 % saving");
+    let saved = program::word_after(&output, "Saved ");
     run_a_bad_release(&bill);
-    bill.expect(RESTORE, 0, "");
+    bill.expect(RESTORE, 0, "% restoring");
     bill.expect("", 1, CONTRADICTION);
     bill.wait_for_empty_group();
     bill.expect(&bill.dry_run("", "new correction-1: 9.00 USD"), 0, "Issued 1 ");

@@ -162,7 +162,7 @@ fn read_manifests(
 }
 
 /// Fails unless every commit below the cut is known to be whole, or was repaired below the base.
-fn check_outcomes(cluster: &mut dyn SaveCluster, recent: Range<i64>) -> Result<()> {
+pub(super) fn check_outcomes(cluster: &mut dyn SaveCluster, recent: Range<i64>) -> Result<()> {
     let survey = health::settled_survey(cluster, recent.end)?.unwrap_or_default();
     if let Some(defect) = health::repair_needed(&survey, recent.end) {
         return Err(SavepointError::Refused(defect));
