@@ -120,6 +120,42 @@ fn a_price_makes_usage_late_only_without_the_setting() {
 }
 
 #[test]
+fn a_price_closes_no_session_join_or_suppression() {
+    let shapes: [fn(&Stream) -> Stream; 3] = [
+        |usage| {
+            let sessions = usage
+                .group_by_key()
+                .windowed_by(SessionWindows::of(5 * MINUTE))
+                .emit_strategy(EmitStrategy::OnWindowClose);
+            let sums = sessions.reduce(|_, value, sum| sum + value, "sessions").to_stream();
+            sums.map(|key, sum| (key.key.clone(), sum.unwrap_or(0)))
+        },
+        |usage| {
+            let hours = usage.group_by_key().windowed_by(TimeWindows::of(HOUR));
+            let table = hours.reduce(|_, value, sum| sum + value, "hours");
+            let sums = table.suppress(Suppressed::until_window_closes()).to_stream();
+            sums.map(|key, sum| (key.key.clone(), sum.unwrap_or(0)))
+        },
+        // Each unit joins with the next one. Only the last has no partner, and counts as -1.
+        |usage| {
+            let windows = JoinWindows::of(MINUTE).later_by_at_least(SECOND).grace(5 * MINUTE);
+            let copies: Stream = usage.map_values(|_, units| *units);
+            usage.left_join(&copies, |_, units, next| units * next.unwrap_or(&-1), windows)
+        },
+    ];
+    for (number, (shape, owed)) in shapes.into_iter().zip([120, 120, 118]).enumerate() {
+        let billed = |setting: bool, partitions: i32| {
+            let build = |b: &StreamsBuilder| {
+                shape(&priced(&b.stream("usage"), &b.table("prices"))).to("out");
+            };
+            catch_up(&mut start(&topology(setting, build), partitions))
+        };
+        assert_eq!([billed(true, 1), billed(true, 4)], [owed; 2], "shape {number}");
+        assert_ne!(billed(false, 1), owed, "shape {number}");
+    }
+}
+
+#[test]
 fn a_stream_join_keeps_its_rows_for_final_results() {
     for (setting, hours_are_left) in [(false, true), (false, false), (true, true), (true, false)] {
         let build = |b: &StreamsBuilder| {
