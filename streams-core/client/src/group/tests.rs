@@ -1,4 +1,4 @@
-//! Tests of the heartbeat thread against scripted brokers.
+//! Tests of the heartbeat thread and the transaction client against scripted brokers.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -11,10 +11,13 @@ use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, Sender, channel};
 
+use streams_core_engine::__private::{Missing, Reach};
+
 use super::*;
 use crate::membership::codec::api_versions::{ApiVersion, Feature};
 use crate::membership::codec::coordinator::Coordinator;
 use crate::membership::codec::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::membership::codec::metadata::{Broker as Node, PartitionMetadata, TopicMetadata};
 use crate::membership::codec::structs::{TaskIds, TaskLists};
 use crate::membership::codec::wire::{Reader, Writer};
 use crate::membership::{MembershipError, Subtopology};
@@ -406,4 +409,67 @@ fn single_requests_end_with_an_explained_time_out() {
 fn settings_that_cannot_work_are_refused_at_once() {
     let text = StreamsMembership::start(config(" ,".into())).unwrap_err().to_string();
     assert!(text.contains("bootstrap.servers"), "{text}");
+}
+
+/// The metadata of a broker that leads the only partition of `out`.
+fn one_partition(port: i32) -> Vec<u8> {
+    let mut out = Writer::new();
+    out.i32(0);
+    out.list(&[Node {
+        id: 0,
+        host: "127.0.0.1".into(),
+        port,
+        rack: None,
+    }]);
+    out.opt_string(None);
+    out.i32(0);
+    out.list(&[TopicMetadata {
+        name: "out".into(),
+        partitions: vec![PartitionMetadata::default()],
+        ..TopicMetadata::default()
+    }]);
+    out.i32(0);
+    out.no_tags();
+    out.into_bytes()
+}
+
+/// A fetch response for that partition, with a batch of format 9. A length is written as one more than it is.
+fn unparsable_batch() -> Vec<u8> {
+    let mut out = Writer::new();
+    // The throttle time, the error code and the session.
+    out.raw(&[0; 10]);
+    out.uvarint(2);
+    out.string("out");
+    out.uvarint(2);
+    // The partition, its error code and three offsets.
+    out.raw(&[0; 30]);
+    out.uvarint(1);
+    out.i32(0);
+    out.uvarint(18);
+    out.i64(0);
+    out.i32(5);
+    out.i32(0);
+    out.i8(9);
+    for _ in 0..3 {
+        out.no_tags();
+    }
+    out.into_bytes()
+}
+
+#[test]
+fn an_unparsable_batch_is_refused() {
+    const FETCH: i16 = 1;
+    const METADATA: i16 = 3;
+    let broker = Broker::start(|port, asked| match asked.key {
+        API_VERSIONS => Some(api_versions(&[(API_VERSIONS, 4), (METADATA, 9), (FETCH, 12)], None)),
+        METADATA => Some(one_partition(port)),
+        _ => Some(unparsable_batch()),
+    });
+    let mut client = transaction_client::TransactionClient::new(GroupTarget::new(broker.address(), "app"));
+    let at = crate::TopicPartition::new("out", 0);
+    let answers = client.fetch(&std::collections::BTreeMap::from([(at.clone(), 0)]), Reach::All);
+    assert!(
+        matches!(&answers[&at], Err(Missing::Refused(cause)) if cause.contains("cannot parse a record batch")),
+        "{answers:?}"
+    );
 }

@@ -521,3 +521,17 @@ fn the_instance_shows_its_memory_by_part() {
     assert!((seen.gauge(&format!("kafka_streams_memory_bytes{{{labels},part=memtables}}")) - 5.0).abs() < 1e-9);
     assert!((seen.gauge(&format!("kafka_streams_memory_limit_bytes{{{labels},part=storage}}")) - 50.0).abs() < 1e-9);
 }
+
+#[test]
+fn the_age_of_unchecked_commits_is_in_seconds() {
+    let (seen, mut status) = (Seen::default(), crate::runtime::commit_check::CheckStatus::default());
+    ::metrics::with_local_recorder(&seen, || {
+        let metrics = commit_checks::CheckMetrics::new(RecordingLevel::Info, "t-1");
+        for (oldest_ms, seconds) in [(61_500, 61.5), (0, 0.0)] {
+            status.oldest_ms = oldest_ms;
+            metrics.publish(&status);
+            let age = seen.gauge("kafka_streams_thread_unchecked_commit_age_seconds{thread_id=t-1}");
+            assert_eq!(age, seconds);
+        }
+    });
+}
