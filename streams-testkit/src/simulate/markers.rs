@@ -153,6 +153,14 @@ impl World<'_> {
                 self.repair();
             }
         } else if self.healed && self.now_ms - since_ms > FOUND_WITHIN_MS {
+            if transactions.lost().is_empty() && transactions.wrong().all(|it| it.at.is_none() && it.commits) {
+                // A commit of nothing but unchanged offsets may be aborted unnoticed. For any other commit, this restart
+                // raises an alarm or changes a result, and either fails the run.
+                transactions.forget_torn();
+                self.repairs.read_offsets = None;
+                self.profile.count("restart after an unnoticed abort of offsets");
+                return self.crash_all();
+            }
             let faults = Vec::from_iter(transactions.wrong().chain(transactions.lost()));
             let faults = Vec::from_iter(faults.iter().map(|marker| (marker.at.clone(), marker.commits)));
             self.fail(format!("a marker fault was neither repaired nor reported: {faults:?}"));

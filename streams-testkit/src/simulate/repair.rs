@@ -29,7 +29,7 @@ pub(super) struct Repairs {
     /// The wrong markers that the current repair has met.
     causes: Vec<Marker>,
     /// A wrong marker of offsets that a task may have started from. Later offsets then do not undo its effect.
-    read_offsets: Option<Marker>,
+    pub(super) read_offsets: Option<Marker>,
     /// Whether the results may be wrong.
     pub(super) is_inexact: bool,
 }
@@ -90,12 +90,16 @@ impl World<'_> {
         }
     }
 
-    /// Stops all instances, and runs `streams txn repair --apply` as its messages advise.
-    pub(super) fn repair(&mut self) {
+    pub(super) fn crash_all(&mut self) {
         for instance in 0..self.instances.len() {
             self.crash(instance);
         }
         self.calls.clear();
+    }
+
+    /// Stops all instances, and runs `streams txn repair --apply` as its messages advise.
+    pub(super) fn repair(&mut self) {
+        self.crash_all();
         // The repair replaces the offsets, which hides their wrong markers.
         self.repairs.causes = self.torn_markers();
         let drawn = self.markers.rng.as_mut().map(|rng| rng.below(24));
@@ -178,7 +182,13 @@ impl World<'_> {
 
     /// Ends the run, because the repair has reported that it is not exact. Fails unless the injected fault explains that.
     fn accept_problem(&mut self, problem: &str) {
+        let is_purged = |at: &TopicPartition| {
+            let is_trimmed = self.broker.log(at).is_some_and(|log| log.log_start() > 0);
+            is_trimmed && problem.ends_with(&format!(" in {at} are already deleted"))
+        };
         let explains = |marker: &Marker| match &marker.at {
+            // A later commit can expire the aborted rows of a window, and purge them before the alarm.
+            Some(at) if self.scenario.changelogs.iter().any(|log| *log.topic == *at.topic) && is_purged(at) => true,
             Some(at) => self.scenario.sources.contains(&at.topic) && problem.contains(&format!("reader of {at} ")),
             None if marker.commits => problem.contains("input was processed again"),
             // Only the offsets are committed, so the transaction is aborted in all its topics.

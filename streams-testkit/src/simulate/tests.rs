@@ -216,6 +216,18 @@ fn seeds_that_once_caused_false_failures_pass() {
 }
 
 #[test]
+fn harmless_marker_faults_fail_no_run() {
+    for (name, seed, outcome) in [
+        ("ordered-windows", 485, "repair reported as not exact"),
+        ("global-join", 1_727, "restart after an unnoticed abort of offsets"),
+    ] {
+        let run = topologies::in_group_of(seed, entry(name, seed)).run(seed..seed + 1);
+        let report = run.unwrap_or_else(|failure| panic!("{failure}"));
+        assert!(report.faults.contains_key(outcome), "{name}: {:?}", report.faults);
+    }
+}
+
+#[test]
 fn dynamic_output_topics_are_checked_like_static_ones() {
     let builder = streams_dsl::StreamsBuilder::new();
     let stream = builder.stream::<String, String>("in");
