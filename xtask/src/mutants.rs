@@ -216,6 +216,9 @@ impl Copy {
         if is_among(&log_time::LOG_TIME, mutant) {
             return self.test_of(mutant, "streams-dsl", "--test=dsl", "log_time::");
         }
+        if mutant.name == unsimulated::OVERTAKING_TABLE {
+            return self.test_of(mutant, "streams-dsl", "--test=dsl", "own_inputs::");
+        }
         if is_of_commit_checks(mutant) {
             return self.test_of(mutant, "streams-core-engine", "--lib", "commit_check::");
         }

@@ -2,11 +2,15 @@
 
 use super::list::Mutant;
 
-pub(super) const ORDER: [Mutant; 32] = [
-Mutant { name: "table-closes-windows", rule: "11", what: "a table's update closes windows that follow their own inputs",
- file: "streams-core/engine/src/task/order/processing.rs", old: "highest_ms: highest_of(own),", new: "highest_ms: highest_of(if BROKEN { watermarks } else { own })," },
-Mutant { name: "table-overtakes-results", rule: "11", what: "a table is updated before earlier results have looked it up",
- file: "streams-core/engine/src/task/order/selection.rs", old: "self.max_leads.get(&other) {", new: "self.max_leads.get(&other).filter(|_| !BROKEN) {" },
+pub(super) const ORDER: [Mutant; 31] = [
+    Mutant {
+        name: "table-closes-windows",
+        rule: "11",
+        what: "a table's update closes windows that follow their own inputs",
+        file: "streams-core/engine/src/task/order/processing.rs",
+        old: "highest_ms: highest_of(own),",
+        new: "highest_ms: highest_of(if BROKEN { watermarks } else { own }),",
+    },
     Mutant {
         name: "hold-watermark",
         rule: "11",

@@ -2,7 +2,18 @@
 
 use super::list::Mutant;
 
-pub(super) const UNSIMULATED: [Mutant; 6] = [
+/// It needs usage that pauses while a table is updated, which only the DSL's tests have.
+pub(super) const OVERTAKING_TABLE: &str = "table-overtakes-results";
+
+pub(super) const UNSIMULATED: [Mutant; 7] = [
+    Mutant {
+        name: OVERTAKING_TABLE,
+        rule: "11",
+        what: "a table is updated before earlier results have looked it up",
+        file: "streams-core/engine/src/task/order/selection.rs",
+        old: "self.max_leads.get(&other) {",
+        new: "self.max_leads.get(&other).filter(|_| !BROKEN) {",
+    },
     Mutant {
         name: "tls-drops-tokens",
         rule: "authentication",
