@@ -180,15 +180,24 @@ impl World<'_> {
         }
     }
 
+    /// A later commit can expire the window rows of a torn one, and purge them before the alarm. The repair cannot tell that
+    /// they had expired.
+    fn names_purged_changelog(&self, problem: &str) -> bool {
+        for changelog in &self.scenario.changelogs {
+            for partition in 0..self.broker.partitions(&changelog.topic).unwrap_or(0) {
+                let at = TopicPartition::new(&*changelog.topic, partition);
+                if problem.ends_with(&format!(" in {at} are already deleted")) {
+                    return self.broker.log(&at).is_some_and(|log| log.log_start() > 0);
+                }
+            }
+        }
+        false
+    }
+
     /// Ends the run, because the repair has reported that it is not exact. Fails unless the injected fault explains that.
     fn accept_problem(&mut self, problem: &str) {
-        let is_purged = |at: &TopicPartition| {
-            let is_trimmed = self.broker.log(at).is_some_and(|log| log.log_start() > 0);
-            is_trimmed && problem.ends_with(&format!(" in {at} are already deleted"))
-        };
         let explains = |marker: &Marker| match &marker.at {
-            // A later commit can expire the aborted rows of a window, and purge them before the alarm.
-            Some(at) if self.scenario.changelogs.iter().any(|log| *log.topic == *at.topic) && is_purged(at) => true,
+            _ if self.names_purged_changelog(problem) => true,
             Some(at) => self.scenario.sources.contains(&at.topic) && problem.contains(&format!("reader of {at} ")),
             None if marker.commits => problem.contains("input was processed again"),
             // Only the offsets are committed, so the transaction is aborted in all its topics.

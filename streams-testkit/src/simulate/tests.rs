@@ -218,7 +218,7 @@ fn seeds_that_once_caused_false_failures_pass() {
 #[test]
 fn harmless_marker_faults_fail_no_run() {
     for (name, seed, outcome) in [
-        ("ordered-windows", 485, "repair reported as not exact"),
+        ("ordered-windows", 7_425, "repair reported as not exact"),
         ("global-join", 1_727, "restart after an unnoticed abort of offsets"),
     ] {
         let run = topologies::in_group_of(seed, entry(name, seed)).run(seed..seed + 1);
