@@ -4,7 +4,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use streams_core::__private::postpone_changelog;
 use streams_dsl::prelude::*;
 
 use super::horizon::Horizon;
@@ -222,7 +221,6 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
     fn init(&mut self, cx: &mut Context<'_>) -> Result<(), BoxError> {
         cx.restamp_rejected_outputs();
         Horizon::keep(cx);
-        postpone_changelog(cx, IDS_STORE);
         self.state = None;
         Ok(())
     }
