@@ -4,6 +4,7 @@ pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, pla
 pub use crate::dead_letters::redriven::RedrivenRuns;
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::clocks::expiry_time_ms;
+pub use crate::processor::context::compact_rows;
 pub use crate::processor::context::progress::clock_lead_ms;
 pub use crate::processor::context::progress::held::{Buffer, Holder, await_other_tasks, held_from_ms, report_held};
 pub use crate::processor::record_context::stored_topic;

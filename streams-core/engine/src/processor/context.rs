@@ -58,6 +58,8 @@ pub struct TaskContext {
     pub(crate) current: RecordContext,
     pub(crate) restore: Option<RestoreMarks>,
     pub(crate) state: TaskState,
+    /// `state.compact.rows`.
+    pub(crate) compact_rows: bool,
     pub(crate) traces: TaskTraces,
     pub(crate) outbox: OutputBuffer,
     pub(crate) postponed: PostponedRows,
@@ -83,6 +85,12 @@ pub struct TaskContext {
     pub(crate) meters: Rc<TaskMeters>,
 }
 
+/// Returns whether `state.compact.rows` is on.
+#[must_use]
+pub fn compact_rows(cx: &TaskContext) -> bool {
+    cx.compact_rows
+}
+
 impl TaskContext {
     pub(crate) fn new(
         task: TaskId,
@@ -104,6 +112,7 @@ impl TaskContext {
             current: RecordContext::of_punctuation(-1),
             restore: None,
             state,
+            compact_rows: false,
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),
             postponed: PostponedRows::default(),

@@ -121,6 +121,7 @@ impl Task {
         let mut cx = TaskContext::new(id, handlers, topics, globals, state, now_ms);
         cx.traces.tracing = tracing;
         cx.meters = meters;
+        cx.compact_rows = topology.compact_rows;
         cx.stateful_topics = stateful_topics;
         cx.source.plan = order_plan.map(|(order, _)| Arc::clone(order));
         cx.source.cutover_ms = cutover_ms;

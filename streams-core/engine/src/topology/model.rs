@@ -286,6 +286,8 @@ pub struct Topology {
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
     pub(crate) packing: super::order::Packing,
     pub(crate) windows_follow_own_inputs: bool,
+    /// `state.compact.rows`.
+    pub(crate) compact_rows: bool,
     pub(crate) closes_by_wall_clock: bool,
     pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.
