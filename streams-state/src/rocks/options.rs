@@ -28,13 +28,11 @@ const MANIFEST_BYTES: usize = 4 << 20;
 const LEVEL_0_FILES: u64 = 4;
 /// RocksDB's default.
 const MAX_FILE_BYTES: u64 = 64 << 20;
-/// A smaller block cache cannot be expected to hold the filters and indexes of whole files.
-const SMALL_CACHE_BYTES: u64 = 64 << 20;
 
 /// The layout of a store's SST files. RocksDB reads files of any layout.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) enum TableLayout {
-    /// The fastest lookups while the filters and indexes fit in the block cache.
+    /// For lookups by key: small data blocks with a hash index.
     #[default]
     Default,
     /// For very many small rows, such as deduplication ids. Data blocks are larger and have no hash index, which saves disk space.
@@ -157,10 +155,8 @@ impl SharedMemory {
             table.set_data_block_hash_ratio(0.75);
         }
         // A cache miss then reads 4 KiB instead of a whole file's filter or index.
-        if matches!(layout, TableLayout::Compact) || self.storage_bytes < SMALL_CACHE_BYTES {
-            table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
-            table.set_partition_filters(true);
-        }
+        table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
+        table.set_partition_filters(true);
         table.set_format_version(5);
         // An epoch's rows are written in order, so the search for each one's place starts from the one before.
         let options = Options::default().get_options_from_string("memtable_insert_with_hint_prefix_extractor=capped:0");
