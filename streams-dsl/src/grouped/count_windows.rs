@@ -3,7 +3,6 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::postpone_changelog;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
@@ -167,7 +166,6 @@ impl<V: 'static, A: 'static, F> Fill<V, A, F> {
         F: Fn(&K, &V, Option<A>) -> Result<A, BoxError> + Send + Sync + 'static,
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
-            postpone_changelog(builder.context(), &seed.store);
             let node = CountWindow {
                 name: builder.name(),
                 children: builder.children::<K, A>()?,

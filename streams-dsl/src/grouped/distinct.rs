@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{postpone_changelog, postpone_changelog_after};
+use streams_core::__private::log_store_after;
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore};
@@ -57,7 +57,6 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
                 serdes: (Arc::clone(&key), Arc::clone(&value)),
                 item: Arc::clone(&items.item),
             };
-            postpone_changelog(builder.context(), &items.store);
             Ok(AnyNode::new::<K, V>(Rc::new(node)))
         });
         let (node, sources) = self.stream.builder.with(|graph| {
@@ -165,7 +164,7 @@ impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, 
         keep_from: KeepFrom,
     ) -> Result<AddItem<K, V>, TopologyError> {
         let store = builder.store::<WindowStore<(K, I), bool>>(&self.store)?;
-        postpone_changelog_after(builder.context(), &self.store, counts);
+        log_store_after(builder.context(), &self.store, counts);
         store.keep_from(keep_from);
         let (name, item) = (builder.name(), Arc::clone(&self.item));
         Ok(Box::new(move |cx, window, record| {

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::postpone_changelog;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
 };
@@ -205,7 +204,6 @@ impl<I: 'static, F> Ids<I, F> {
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let store = builder.store::<WindowStore<I, bool>>(&self.store)?;
-            postpone_changelog(builder.context(), &self.store);
             let (time, retention_ms) = (builder.context().operator_time(&self.clock), self.within.retention_ms());
             store.keep_from(move |cx| Some(cx.observed(time).saturating_sub(retention_ms).saturating_add(1)));
             builder.context().add_deduplication(time, self.within.grace_ms);

@@ -6,7 +6,6 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::postpone_changelog;
 use streams_core::codec::{BufferedValue, RecordContext as BufferedContext};
 use streams_core::processor::{AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext};
 use streams_core::serde::SharedSerde;
@@ -59,7 +58,6 @@ impl<K: 'static, V: 'static> Grace<K, V> {
     ) -> Result<AnyNode, TopologyError> {
         let name = builder.name();
         let time = builder.context().operator_time(&clock(buffer));
-        postpone_changelog(builder.context(), buffer);
         let buffer = builder.store::<Buffer>(buffer)?;
         let node = GraceJoin {
             name,

@@ -5,7 +5,6 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::postpone_changelog;
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
@@ -150,9 +149,6 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let other = builder.store::<JoinWindowStore<K, VO>>(&self.other_store)?;
             other.start(builder.context(), &self.other_clock);
-            if let Some(waiting) = &self.waiting {
-                postpone_changelog(builder.context(), &waiting.store);
-            }
             let waiting = match &self.waiting {
                 None => None,
                 Some(waiting) => Some(OpenWaiting {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Suppressor, first_suppressed_key, postpone_changelog};
+use streams_core::__private::{Suppressor, first_suppressed_key};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::EventTimer;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
@@ -195,7 +195,6 @@ impl<K: 'static> Parts<K> {
     fn factory<V: 'static>(self, store: Arc<str>, clock: Arc<str>) -> Arc<dyn streams_core::processor::NodeFactory> {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
-            postpone_changelog(builder.context(), &store);
             let loaded = Rc::clone(&buffer);
             builder.on_init(move |cx| loaded.load(cx));
             let name = builder.name();

@@ -34,10 +34,14 @@ impl Changelog {
             timestamp_ms,
             headers: headers.clone(),
         };
-        if cx.postponed.keep(self.slot, row) {
-            return Ok(());
+        if !cx.postponed.keep(self.slot, row) {
+            return self.log_now(cx, key, value, timestamp_ms, headers);
         }
-        self.log_now(cx, key, value, timestamp_ms, headers)
+        // Check the topic's limits now, while the input record is known and its results are not sent.
+        let mark = cx.outbox.mark();
+        self.push(cx, key, value, timestamp_ms, headers)?;
+        cx.outbox.truncate(mark);
+        Ok(())
     }
 
     #[inline]
@@ -50,6 +54,18 @@ impl Changelog {
         headers: &Headers,
     ) -> ProcessResult {
         cx.counters.changelog_records += 1;
+        self.push(cx, key, value, timestamp_ms, headers)
+    }
+
+    #[inline]
+    fn push(
+        &self,
+        cx: &mut TaskContext,
+        key: &[u8],
+        value: Option<&[u8]>,
+        timestamp_ms: i64,
+        headers: &Headers,
+    ) -> ProcessResult {
         let headers = headers.iter().map(|header| (&*header.key, header.value.as_deref()));
         let to = (self.topic, self.partition, self.slot);
         cx.log_row(to, timestamp_ms, key, value, headers)

@@ -1,8 +1,8 @@
 //! Changelog records that wait for their results under at-least-once.
 //!
-//! Some rows keep a replay from producing a result again: the id of a seen record, or the tombstone of a buffered one. If a crash
-//! kept such a row and lost the result, the result would be gone. These stores are therefore logged during the commit, once all
-//! other output is acknowledged. A result can be a row of another such store, so they take turns, downstream first.
+//! A row can keep a replay from producing a result again: the id of a seen record, the tombstone of a buffered one, or a table's new
+//! value. If a crash kept the row and lost the result, the result would be gone. All stores are therefore logged during the commit,
+//! once the other output is acknowledged. A result can be a row of another store, so they take turns, downstream first.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,29 +11,17 @@ use super::Changelog;
 use crate::Headers;
 use crate::error::ProcessResult;
 use crate::processor::TaskContext;
-use crate::processor::context::clocks::may_repeat;
 
 /// A task's batch ends at this size, so that it does not expire in the producer under a quota.
 const BATCH_BYTES: usize = 2 << 20;
 
-/// Under at-least-once, logs the rows of `store` only after their results are acknowledged. The stores before it in topological
-/// order wait too, because its rows may be their results.
-pub fn postpone_changelog(cx: &mut TaskContext, store: &str) {
-    if may_repeat(cx)
-        && let Some(index) = cx.postponed.index_of(store)
-    {
-        cx.postponed.waiting_stores = cx.postponed.waiting_stores.max(index + 1);
-    }
-}
-
-/// Like [`postpone_changelog`], for a node that keeps the results in its other store, `results`.
-pub fn postpone_changelog_after(cx: &mut TaskContext, store: &str, results: &str) {
+/// Orders two stores of one node: under at-least-once, `store` is logged after `results`, which holds its results.
+pub fn log_store_after(cx: &mut TaskContext, store: &str, results: &str) {
     if let (Some(own), Some(other)) = (cx.postponed.index_of(store), cx.postponed.index_of(results))
         && other < own
     {
         cx.postponed.stores.swap(own, other);
     }
-    postpone_changelog(cx, store);
 }
 
 #[derive(Clone, Debug)]
@@ -73,10 +61,8 @@ struct LoggedStore {
 /// The postponed rows of a task's open commit epoch.
 #[derive(Default)]
 pub(crate) struct PostponedRows {
-    /// All stores with a changelog, in topological order.
+    /// All stores with a changelog, in topological order. Empty under the other guarantees.
     stores: Vec<LoggedStore>,
-    /// The first this many are postponed.
-    waiting_stores: usize,
     bytes: usize,
 }
 
@@ -93,8 +79,7 @@ impl PostponedRows {
     /// Keeps the row if the changelog with this slot is postponed, and returns whether it is.
     #[inline]
     pub(super) fn keep(&mut self, slot: u32, row: impl FnOnce() -> PostponedRow) -> bool {
-        let mut waiting = self.stores.iter_mut().take(self.waiting_stores);
-        let Some(store) = waiting.find(|store| store.slot == slot) else {
+        let Some(store) = self.stores.iter_mut().find(|store| store.slot == slot) else {
             return false;
         };
         let row = row();

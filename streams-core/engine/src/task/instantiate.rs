@@ -19,6 +19,7 @@ use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
 use crate::partitioning::JoinChecks;
+use crate::processor::context::clocks::may_repeat;
 use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext};
 use crate::query::{Position, QueryRegistry};
 use crate::stores::{CacheBudget, Changelog, GlobalStores, StoreBuilder, TaskStores};
@@ -304,7 +305,9 @@ pub(super) fn make_stores(
         }
         let changelog = logged.then(|| {
             changelogs.push((id, slot));
-            cx.postponed.add_store(Arc::clone(name), slot);
+            if may_repeat(cx) {
+                cx.postponed.add_store(Arc::clone(name), slot);
+            }
             Changelog {
                 topic: cx.output_topic(&topic),
                 partition: cx.task().partition,

@@ -34,6 +34,7 @@ fn start(broker: &MemoryBroker, build: impl Fn(&StreamsBuilder)) -> StreamThread
     let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::Arrival);
     let topology = crate::common::built(build).with_time_settings(&config);
     let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let tasks = Vec::from_iter(plan.subtopologies.iter().map(|sub| TaskId::new(sub.id, 0)));
     let mut topics = Topics::new("app");
     for topic in broker.topic_names() {
         topics.set_partitions(topic, 1);
@@ -56,7 +57,7 @@ fn start(broker: &MemoryBroker, build: impl Fn(&StreamsBuilder)) -> StreamThread
         member_id: "member".to_owned(),
         member_epoch: 1,
     };
-    core.on_assigned(member, [TaskId::new(0, 0)]);
+    core.on_assigned(member, tasks);
     core
 }
 
@@ -262,6 +263,26 @@ fn a_join_with_grace_loses_no_record() {
     });
 }
 
+#[test]
+fn a_regrouped_table_loses_no_change() {
+    for drops_unchanged in [false, true] {
+        let build = |b: &StreamsBuilder| {
+            let table = b.table::<String, i64>("in");
+            let mut all = table.group_by(|_, value| ("all".to_owned(), *value));
+            if drops_unchanged {
+                all = all.drop_unchanged();
+            }
+            let sums = all.reduce(|_, new, sum| sum + new, |_, old, sum| sum - old, "sums");
+            sums.to_stream().to("out");
+        };
+        let inputs: [&[Input]; 3] = [&[("ann", 5, T - 1)], &[("ann", 7, T)], &[]];
+        check_crashes(build, inputs, |sums, crash| {
+            let is_repeated = crash.is_some() && sums.last() == Some(&9);
+            assert!(sums.last() == Some(&7) || is_repeated, "{sums:?} {crash:?}");
+        });
+    }
+}
+
 type Cx<'a> = ProcessorContext<'a, String, i64>;
 
 /// Emits each value a second later.
@@ -287,4 +308,31 @@ fn a_timer_loses_no_result() {
             .process_with(|| Delay, Connect::stores(["timers"]))
             .to("out");
     });
+}
+
+/// Holds a key's value until the next one arrives, and drops a repeated value.
+struct Previous;
+
+impl Processor<String, i64, String, i64> for Previous {
+    fn process(&mut self, cx: &mut Cx<'_>, record: Record<'_, String, i64>) -> Result<(), BoxError> {
+        let store = cx.key_value_store::<String, i64>("held")?;
+        let held = store.get(cx, record.key)?.map(|row| row.value);
+        store.put(cx, record.key, Some(*record.value), record)?;
+        if let Some(held) = held.filter(|held| held != record.value) {
+            cx.forward(record.with_value(&held))?;
+        }
+        Ok(())
+    }
+}
+
+#[test]
+fn a_buffering_processor_loses_no_record() {
+    for is_cached in [false, true] {
+        assert_emits_buffered("ann", |b| {
+            b.add_state_store(Stores::key_value::<String, i64>("held").caching(is_cached));
+            b.stream::<String, i64>("in")
+                .process_with(|| Previous, Connect::stores(["held"]))
+                .to("out");
+        });
+    }
 }

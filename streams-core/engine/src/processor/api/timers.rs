@@ -7,7 +7,6 @@ use crate::Record;
 use crate::error::{Error, ProcessResult};
 use crate::processor::{PunctuationType, RecordContext, TaskContext};
 use crate::stores::TimerStore;
-use crate::stores::postponed::postpone_changelog;
 use crate::topology::TopologyError;
 
 pub(in crate::processor) const NO_TIMER_METHOD: &str =
@@ -36,10 +35,6 @@ where
             let Some(timers) = parts.stores.get::<TimerStore<KIn>>(name) else {
                 continue;
             };
-            // A timer that fires again needs the rows that it has deleted from the other stores.
-            for connected in &parts.store_names {
-                postpone_changelog(cx, connected);
-            }
             let (me, store) = (Rc::downgrade(self), Rc::clone(&timers));
             let wake = move |cx: &mut TaskContext, clock, time_ms| {
                 me.upgrade().map_or(Ok(()), |me| me.fire(cx, &store, clock, time_ms))

@@ -86,7 +86,7 @@ fn a_run_without_a_crash_is_exact_and_has_no_transactions() {
     assert!(totals(&world).commits > 1);
 }
 
-/// All delivery reports arrive before the epoch is applied to the stores, and its offsets are committed last.
+/// The results are acknowledged first, and then the changelogs of both tasks together. The offsets are committed last.
 #[test]
 fn rule_2_7_commit_order_is_changelog_then_state_then_offsets() {
     let mut world = started(true);
@@ -102,8 +102,9 @@ fn rule_2_7_commit_order_is_changelog_then_state_then_offsets() {
     let mut rest = &order[..];
     while !rest.is_empty() {
         let sends = rest.iter().take_while(|name| **name == "send").count();
-        assert_eq!(rest[sends..][..3], ["flush", "apply", "commit-offsets"], "{order:?}");
-        rest = &rest[sends + 3..];
+        let commit = ["flush", "send", "flush", "apply", "commit-offsets"];
+        assert_eq!(rest[sends..][..commit.len()], commit, "{order:?}");
+        rest = &rest[sends + commit.len()..];
     }
 }
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::World;
 use super::nodes::{copy, counting, heedless_counting};
+use crate::config::ProcessingGuarantee;
 use crate::processor::{ErrorHandlers, LogAndContinue};
 use crate::topology::Topology;
 
@@ -115,6 +116,17 @@ fn rule_4_4_oversized_changelog_row_always_stops_the_thread() {
     world.start();
     world.run_to_end();
     assert_eq!(world.all(CHANGELOG).len(), 30);
+}
+
+#[test]
+fn rule_4_4_oversized_postponed_row_stops_before_its_results() {
+    for cache_bytes in [0, 1 << 20] {
+        let mut world = world(counting(), &[("app-counts-changelog", with_value(8) - 1)], cache_bytes);
+        world.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
+        let (text, world) = error(world);
+        assert!(text.contains("no handler can skip it"), "{text}");
+        assert!(world.all("out").is_empty());
+    }
 }
 
 /// If a topic's limit was unknown or has shrunk, the shell learns it from the broker's rejection, and reprocessed
