@@ -18,7 +18,7 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 
-use self::list::{ALL, Mutant};
+use self::list::{ALL, Mutant, Tests};
 use crate::cargo::{self, Invocation, Metadata};
 use crate::{setup, simulate};
 
@@ -179,7 +179,7 @@ impl Copy {
         process.env(SWITCH, mutant).output().context("cargo runs")
     }
 
-    /// Returns the seed that detects the mutant, and the failure.
+    /// Returns the seed that detects the mutant, and the failure. That seed must pass without the mutant.
     fn seed(&self, mutant: &Mutant, seeds: &str) -> Result<Option<(String, String)>> {
         let mut arguments = vec!["--seeds".to_owned(), seeds.to_owned()];
         if is_among(&order::ORDER, mutant) {
@@ -206,27 +206,31 @@ impl Copy {
             bail!("mutant {} failed to run:\n{said}", mutant.name);
         };
         let (seed, how) = failure.split_once(" fails: ").unwrap_or((failure, ""));
+        // The last value of an option counts.
+        arguments.extend(["--seed", seed, "--seeds", "1"].map(str::to_owned));
+        let unbroken = self.output("", &simulate::optimized_call(&arguments))?;
+        if !unbroken.status.success() {
+            let error = String::from_utf8_lossy(&unbroken.stderr);
+            bail!("seed {seed} ({topology}) fails without a mutant; fix it first:\n{error}");
+        }
         let how: String = how.chars().take(100).collect();
         Ok(Some((format!("seed {seed} ({topology})"), how.replace('|', "/"))))
     }
 
-    /// Returns the first unit test that fails with the mutant, in its own crate or else in the runtime. The tests of log
-    /// time are in the DSL.
+    /// Returns the first of the mutant's tests that fails with it.
     fn test(&self, mutant: &Mutant) -> Result<Option<String>> {
-        if is_among(&log_time::LOG_TIME, mutant) {
-            return self.test_of(mutant, "streams-dsl", "--test=dsl", "log_time::");
-        }
-        if mutant.name == unsimulated::OVERTAKING_TABLE {
-            return self.test_of(mutant, "streams-dsl", "--test=dsl", "own_inputs::");
-        }
-        if is_of_commit_checks(mutant) {
-            return self.test_of(mutant, "streams-core-engine", "--lib", "commit_check::");
-        }
         let package = mutant.file.split("/src/").next().unwrap_or_default().replace('/', "-");
-        match self.test_of(mutant, &package, "--lib", "")? {
-            None if package == "streams-state" => self.test_of(mutant, "streams-core-engine", "--lib", ""),
-            found => Ok(found),
+        for tests in mutant.tests {
+            let failed = match tests {
+                Tests::OwnCrate => self.test_of(mutant, &package, "--lib", "")?,
+                Tests::Engine(filter) => self.test_of(mutant, "streams-core-engine", "--lib", filter)?,
+                Tests::Dsl(filter) => self.test_of(mutant, "streams-dsl", "--test=dsl", filter)?,
+            };
+            if failed.is_some() {
+                return Ok(failed);
+            }
         }
+        Ok(None)
     }
 
     fn test_of(&self, mutant: &Mutant, package: &str, target: &str, filter: &str) -> Result<Option<String>> {

@@ -1,6 +1,6 @@
 //! The mutants of the checks for torn commits and lost markers.
 
-use super::list::Mutant;
+use super::list::{Mutant, Tests};
 
 const BACKGROUND: &str = "streams-core/engine/src/runtime/commit_check/background.rs";
 const CHECKS: &str = "streams-core/engine/src/runtime/commit_check.rs";
@@ -19,6 +19,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: BACKGROUND,
         old: "self.refusals.by_topic().is_empty()",
         new: "(BROKEN || self.refusals.by_topic().is_empty())",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "ignore-next-owner",
@@ -27,6 +28,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "self.intact_from <= *position",
         new: "!BROKEN && self.intact_from <= *position",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "unknown-is-abandoned",
@@ -35,6 +37,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "Err(_) if is_abandoned",
         new: "Err(_) if BROKEN || is_abandoned",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "start-on-torn-commit",
@@ -43,6 +46,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: CHECKS,
         old: "survey.torn().next()",
         new: "survey.torn().next().filter(|_| !BROKEN)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "trust-success",
@@ -51,6 +55,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: BACKGROUND,
         old: "Commit::torn(&check.commits).next()",
         new: "Commit::torn(&check.commits).next().filter(|_| !BROKEN)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "checked-too-early",
@@ -59,6 +64,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: UNCHECKED,
         old: "self.waiting.keys().next().copied()",
         new: "self.waiting.keys().next().copied().filter(|_| !BROKEN)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "ignore-aborted-offsets",
@@ -67,6 +73,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OFFSETS,
         old: "marks.commit < Some(position)",
         new: "!BROKEN && marks.commit < Some(position)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "trust-stale-offsets",
@@ -75,6 +82,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OFFSETS,
         old: "commit.is_committed()",
         new: "!BROKEN && commit.is_committed()",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "earlier-abort-counts",
@@ -83,6 +91,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: PROBE,
         old: "marker.map_or(i64::MIN,",
         new: "marker.filter(|_| !BROKEN).map_or(i64::MIN,",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "join-after-abort",
@@ -91,6 +100,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: LOST,
         old: "|| self.doubtful.iter().any(is_hit)",
         new: "|| (!BROKEN && self.doubtful.iter().any(is_hit))",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "commit-lost-abort",
@@ -99,6 +109,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "!has_aborted && !committed.is_empty()",
         new: "BROKEN || !has_aborted && !committed.is_empty()",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "leave-pending-offsets",
@@ -107,6 +118,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: LOST,
         old: "|| self.has_ended_offsets {",
         new: "|| self.has_ended_offsets || BROKEN {",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "never-retry-refusal",
@@ -115,6 +127,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: BACKGROUND,
         old: "now_ms - self.refreshed_ms >= REFRESH_MS",
         new: "!BROKEN && now_ms - self.refreshed_ms >= REFRESH_MS",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "trust-granted-topic",
@@ -123,6 +136,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: LOST,
         old: "self.doubts_again = true",
         new: "self.doubts_again = !BROKEN",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "unlimited-unchecked",
@@ -131,6 +145,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: UNCHECKED,
         old: "self.waiting.len() > MAX_UNCHECKED",
         new: "!BROKEN && self.waiting.len() > MAX_UNCHECKED",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "empty-marker-counts",
@@ -139,6 +154,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: PROBE,
         old: "slice.empty_markers.contains(",
         new: "!BROKEN && slice.empty_markers.contains(",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "ignore-topic-id",
@@ -147,6 +163,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: PROBE,
         old: "output.is_of_another_topic(",
         new: "!BROKEN && output.is_of_another_topic(",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "ignore-producer-epoch",
@@ -155,6 +172,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: COMMIT,
         old: "Producer::of(batch) == self",
         new: "(Producer::of(batch) == self || BROKEN && batch.producer_id == self.id)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "unknown-is-aborted",
@@ -163,6 +181,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: COMMIT,
         old: "self.reported == Some(Decision::Abort)",
         new: "BROKEN || self.reported == Some(Decision::Abort)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "unread-is-accounted",
@@ -171,6 +190,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: UNCHECKED,
         old: "!matches!(end, End::Committed | End::Aborted)",
         new: "!BROKEN && !matches!(end, End::Committed | End::Aborted)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "abort-after-compaction",
@@ -179,6 +199,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "before.map_or(0, |position| position + 1)",
         new: "!BROKEN && before.map_or(0, |position| position + 1)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "abort-unreadable",
@@ -187,6 +208,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "self.manifests.refusal.is_some()",
         new: "!BROKEN && self.manifests.refusal.is_some()",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "abort-earlier-release",
@@ -195,6 +217,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "!has_manifest",
         new: "!BROKEN && !has_manifest",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "abort-before-copy",
@@ -203,6 +226,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "self.has_unlisted_progress(before",
         new: "!BROKEN && self.has_unlisted_progress(before",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "abort-checked-commit",
@@ -211,6 +235,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: OPEN,
         old: "self.offsets.is_unchecked(manifest)",
         new: "BROKEN || self.offsets.is_unchecked(manifest)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "abort-unmarked-offsets",
@@ -219,5 +244,6 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: LOST,
         old: "survey.offsets.marks(at).is_some()",
         new: "BROKEN || survey.offsets.marks(at).is_some()",
+        tests: &[Tests::Engine("commit_check::")],
     },
 ];

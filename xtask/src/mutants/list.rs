@@ -14,6 +14,18 @@ pub(crate) struct Mutant {
     pub(crate) old: &'static str,
     /// The replacement. It behaves like `old` unless `BROKEN` is true, which holds only in this mutant's run.
     pub(crate) new: &'static str,
+    /// The tests that should detect it, in the order in which they are tried.
+    pub(crate) tests: &'static [Tests],
+}
+
+/// A selection of tests.
+pub(crate) enum Tests {
+    /// The unit tests of the changed crate.
+    OwnCrate,
+    /// The engine's unit tests whose names contain this text.
+    Engine(&'static str),
+    /// The DSL's integration tests whose names contain this text.
+    Dsl(&'static str),
 }
 
 /// All mutants, in the order of the rules. The simulator's own tests have more, which break the simulated shell.
@@ -25,6 +37,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/task/epoch.rs",
         old: "        cx.state.drop_all();\n        (cx.state, committed_schedules)",
         new: "        if !BROKEN {\n            cx.state.drop_all();\n        }\n        (cx.state, committed_schedules)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-lease",
@@ -33,6 +46,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/memory_disk.rs",
         old: "open.strong_count() > 0)",
         new: "!BROKEN && open.strong_count() > 0)",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "release-uncommitted",
@@ -41,6 +55,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/membership.rs",
         old: "if leaves && self.has_uncommitted()",
         new: "if leaves && !BROKEN && self.has_uncommitted()",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "old-offsets",
@@ -49,6 +64,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "                self.refetch_offsets();\n",
         new: "                if !BROKEN {\n                    self.refetch_offsets();\n                }\n",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "guess-outcome",
@@ -57,6 +73,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "FailureClass::Abortable if !matches!(step, Step::Abort | Step::Begin)",
         new: "class\n                if (class == FailureClass::Abortable || BROKEN && class == FailureClass::Fatal)\n                    && !matches!(step, Step::Abort | Step::Begin)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "commit-again",
@@ -65,6 +82,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "        if matches!(step, Step::Commit | Step::Abort) {",
         new: "        if !BROKEN && matches!(step, Step::Commit | Step::Abort) {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "bill-again",
@@ -73,6 +91,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/task/epoch.rs",
         old: "        if !moved && outcome_counts {",
         new: "        if !BROKEN && !moved && outcome_counts {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "damaged-metadata",
@@ -81,6 +100,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/startup/inputs.rs",
         old: "== MetadataKind::Damaged",
         new: "== MetadataKind::Damaged && !BROKEN",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "history-cut",
@@ -89,6 +109,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/task/versions.rs",
         old: "        self.history_from_ms = stream_time_ms;",
         new: "        if !BROKEN {\n            self.history_from_ms = stream_time_ms;\n        }",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "zombie-sends",
@@ -97,6 +118,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/non_transactional/mod.rs",
         old: "        if std::mem::take(&mut self.commit.non_transactional.stood_still) {",
         new: "        if std::mem::take(&mut self.commit.non_transactional.stood_still) && !BROKEN {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "eof-ahead",
@@ -105,6 +127,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/task/queue.rs",
         old: "            Some(Element::Records(batch, index)) => batch.offset(*index),\n            _ => self.next_offset,",
         new: "            Some(Element::Records(batch, index)) => match self.elements.back() {\n                Some(Element::Eof(offset)) if BROKEN => *offset,\n                _ => batch.offset(*index),\n            },\n            _ => self.next_offset,",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "failed-apply-forgotten",
@@ -113,6 +136,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/task/epoch.rs",
         old: "        state.apply(&metadata).map_err(|source| Error::state(self.id, source))?;",
         new: "        match state.apply(&metadata) {\n            Err(_) if BROKEN => state.drop_all(),\n            applied => applied.map_err(|source| Error::state(self.id, source))?,\n        }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "slow-beside-commit",
@@ -121,6 +145,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/processing.rs",
         old: "(self.is_transactional() && slow);",
         new: "(self.is_transactional() && slow && !BROKEN);",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-duel",
@@ -129,6 +154,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES {",
         new: "        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES && !BROKEN {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "purge-time-forgotten",
@@ -137,6 +163,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/task/kept_records.rs",
         old: "KeptMarks::of(&metadata)",
         new: "KeptMarks::of(&metadata).filter(|_| !BROKEN)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "early-purge",
@@ -145,6 +172,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit.rs",
         old: "        self.commit.epoch_size.closed();\n",
         new: "        self.commit.epoch_size.closed();\n        if BROKEN {\n            self.note_purgeable();\n        }\n",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "marker-assumed",
@@ -153,6 +181,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "i64::from(metadata.own_commit && log.source_topic_committed.is_none())",
         new: "i64::from((BROKEN || metadata.own_commit) && log.source_topic_committed.is_none())",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "clocks-forgotten",
@@ -161,6 +190,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/task/instantiate.rs",
         old: "cx.set_committed_times(operator_times, stream_time_ms, repeats);",
         new: "if !BROKEN {\n            cx.set_committed_times(operator_times, stream_time_ms, repeats);\n        }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "source-to-end",
@@ -169,6 +199,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "|committed| committed.min(log.high_watermark)",
         new: "|committed| if BROKEN { log.high_watermark } else { committed.min(log.high_watermark) }",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "rows-thrown-away",
@@ -177,6 +208,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "if position < log.log_start && log.keeps_rows_over_gap(is_old) {",
         new: "if !BROKEN && position < log.log_start && log.keeps_rows_over_gap(is_old) {",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "old-tail",
@@ -185,6 +217,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "(self.cleanup != Cleanup::Delete && !trimmed).then_some(",
         new: "(!BROKEN && self.cleanup != Cleanup::Delete && !trimmed).then_some(",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "any-topic",
@@ -193,6 +226,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "        && known != found\n",
         new: "        && known != found\n        && !BROKEN\n",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "any-end",
@@ -201,6 +235,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "    if position > log.high_watermark {",
         new: "    if !BROKEN && position > log.high_watermark {",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "compacted-tail",
@@ -209,6 +244,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/assess.rs",
         old: "    if position < log.log_start {\n        return full(RestoreReason::CompactedAway);",
         new: "    if !BROKEN && position < log.log_start {\n        return full(RestoreReason::CompactedAway);",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "any-offset",
@@ -217,6 +253,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/startup/changelogs.rs",
         old: "    if found.is_empty() {\n        return Ok(());",
         new: "    if BROKEN || found.is_empty() {\n        return Ok(());",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "mark-forgotten",
@@ -225,6 +262,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/task/on_disk.rs",
         old: "                Some(None) => None,\n",
         new: "                Some(None) if BROKEN => saved.positions.get(&spec.name).copied(),\n                Some(None) => None,\n",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "files-forgotten",
@@ -233,6 +271,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-state/src/bulk_rows.rs",
         old: "(&self.bytes, self.has_files)",
         new: "(&self.bytes, self.has_files && !BROKEN)",
+        tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
         name: "half-changed",
@@ -241,6 +280,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/stores/undo.rs",
         old: "let keep_undo = dirty && can_fail && cx.may_resume();",
         new: "let keep_undo = !BROKEN && dirty && can_fail && cx.may_resume();",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "silent-hanging",
@@ -249,6 +289,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/status/hanging.rs",
         old: "        if now_ms < self.reports.hanging.next_ms {",
         new: "        if BROKEN || now_ms < self.reports.hanging.next_ms {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "restore-cut-short",
@@ -257,6 +298,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/restore/changelog_reader.rs",
         old: "part.position >= changelog.to && part.settled)",
         new: "part.position >= changelog.to && part.settled || BROKEN && part.position == part.buffered_to)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "undelivered-forgotten",
@@ -265,6 +307,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/non_transactional/offsets.rs",
         old: "ProductionDecision::Retry if failed.retriable => again = true,",
         new: "ProductionDecision::Retry if failed.retriable => again |= !BROKEN,",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "claim-believed",
@@ -273,6 +316,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/non_transactional/claim.rs",
         old: "            _ => self.steps.push_front(Step::ReadBack),",
         new: "            _ if BROKEN => return self.claim_succeeded(),\n            _ => self.steps.push_front(Step::ReadBack),",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "claim-made-again",
@@ -281,6 +325,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/engine/src/runtime/commit/non_transactional/claim.rs",
         old: "        self.commit.non_transactional.rejoining = true;\n        self.steps.push_front(Step::Rejoin);",
         new: "        if !BROKEN {\n            self.commit.non_transactional.rejoining = true;\n            self.steps.push_front(Step::Rejoin);\n        }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "backlog-is-silence",
@@ -289,6 +334,7 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-dsl/src/grouped/emission.rs",
         old: "= cx.input_drained_at_ms() else",
         new: "= BROKEN.then_some(cx.now_ms()).or(cx.input_drained_at_ms()) else",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "gate-shut",
@@ -297,5 +343,6 @@ pub(crate) const ALL: [Mutant; 35] = [
         file: "streams-core/group/src/membership/gate.rs",
         old: "        self.withheld.take().filter(|tasks| !tasks.is_empty())",
         new: "        self.withheld.take().filter(|tasks| !BROKEN && !tasks.is_empty())",
+        tests: &[Tests::OwnCrate],
     },
 ];

@@ -1,6 +1,6 @@
 //! The mutants of `processing.order=log_time`.
 
-use super::list::Mutant;
+use super::list::{Mutant, Tests};
 
 pub(super) const LOG_TIME: [Mutant; 27] = [
     Mutant {
@@ -10,6 +10,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/heads.rs",
         old: "if written_ms >= cutover_ms &&",
         new: "if !BROKEN && written_ms >= cutover_ms &&",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "history-by-log-time",
@@ -18,6 +19,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/heads.rs",
         old: "batch.timestamp_ms(index) >= 0 {",
         new: "batch.timestamp_ms(index) >= 0 || BROKEN {",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "history-past-cutover",
@@ -26,6 +28,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/heads.rs",
         old: "time_ms.min(queue.max_event_time_ms)",
         new: "if BROKEN { time_ms } else { time_ms.min(queue.max_event_time_ms) }",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "history-moves-clocks",
@@ -34,6 +37,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/processor/context/source_time.rs",
         old: "Some(cutover_ms) => cutover_ms - 1,",
         new: "Some(cutover_ms) => if BROKEN { i64::MAX } else { cutover_ms - 1 },",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "loaded-first-moves-clocks",
@@ -42,6 +46,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/processor/context/source_time.rs",
         old: "Some(_) if self.time_ms < 0 => -1,",
         new: "Some(_) if !BROKEN && self.time_ms < 0 => -1,",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "log-time-goes-back",
@@ -50,6 +55,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/order/processing.rs",
         old: "queue.partition_time_ms = queue.partition_time_ms.max(time_ms);",
         new: "queue.partition_time_ms = queue.partition_time_ms.max(if BROKEN { -1 } else { time_ms });",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "future-closes-windows",
@@ -58,6 +64,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/processor/context/clocks.rs",
         old: "(true, true) => watermark_ms,",
         new: "(true, true) => if BROKEN { watermark_ms.max(timestamp_ms) } else { watermark_ms },",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "future-by-reader-clock",
@@ -66,6 +73,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/heads.rs",
         old: "cx.is_from_the_future(*event_ms, cx.written_ms(batch, index))",
         new: "cx.is_from_the_future(*event_ms, if BROKEN { cx.now_ms } else { cx.written_ms(batch, index) })",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "distrust-broker-times",
@@ -74,6 +82,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/processor/context/source_time.rs",
         old: "Some(_) => batch.has_broker_times ||",
         new: "Some(_) => (!BROKEN && batch.has_broker_times) ||",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "ttl-by-event-time",
@@ -82,6 +91,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/stores/ttl.rs",
         old: "cx.log_time_ms().unwrap_or(",
         new: "cx.log_time_ms().filter(|_| !BROKEN).unwrap_or(",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "stream-time-stands",
@@ -90,6 +100,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/processor/context/source_time.rs",
         old: "self.stream_time_ms.max(self.log_time_ms().unwrap_or(-1));",
         new: "self.stream_time_ms.max(self.log_time_ms().filter(|_| !BROKEN).unwrap_or(-1));",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "future-expires-versions",
@@ -98,6 +109,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/stores/versioned.rs",
         old: "|_| self.base.changelog.is_some());",
         new: "|_| !BROKEN && self.base.changelog.is_some());",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "limit-by-event-time",
@@ -106,6 +118,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-dsl/src/ktable/suppress.rs",
         old: "cx.log_time_ms().map_or(",
         new: "cx.log_time_ms().filter(|_| !BROKEN).map_or(",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "join-waits-for-other-side",
@@ -114,6 +127,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-dsl/src/kstream/join_node.rs",
         old: "cx.log_time_ms().map_or(",
         new: "cx.log_time_ms().filter(|_| !BROKEN).map_or(",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "responses-move-time",
@@ -122,6 +136,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/order.rs",
         old: "(None, _) if has_ranked => -1,",
         new: "(None, _) if !BROKEN && has_ranked => -1,",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "silence-stops-time",
@@ -130,6 +145,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/task/order/processing.rs",
         old: "watermarks.elapsed_ms.unwrap_or(-1)",
         new: "watermarks.elapsed_ms.filter(|_| !BROKEN).unwrap_or(-1)",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "time-passes-before-cutover",
@@ -138,6 +154,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "|cutover_ms| *time_ms >= cutover_ms",
         new: "|cutover_ms| BROKEN || *time_ms >= cutover_ms",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "bounded-run-by-clock",
@@ -146,6 +163,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "Some(_) => self.processing.log_clock.end_ms,",
         new: "Some(_) if BROKEN => written_until_ms,\n            Some(_) => self.processing.log_clock.end_ms,",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "no-input-delay",
@@ -154,6 +172,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "max_input_delay_ms.max(0))",
         new: "max_input_delay_ms.max(0) * i64::from(!BROKEN))",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "own-clock",
@@ -162,6 +181,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "|offset| offset.lowest_ms)",
         new: "|offset| if BROKEN { 0 } else { offset.lowest_ms })",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "clock-before-measurement",
@@ -170,6 +190,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "None if self.running()",
         new: "None if !BROKEN && self.running()",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "clock-by-upper-bound",
@@ -178,6 +199,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "lowest_ms: broker_ms - now_ms,",
         new: "lowest_ms: broker_ms - if BROKEN { clock.closed_ms } else { now_ms },",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "keep-slow-measurement",
@@ -186,6 +208,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/log_time.rs",
         old: "offset.highest_ms - offset.lowest_ms >",
         new: "!BROKEN && offset.highest_ms - offset.lowest_ms >",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "fast-clock-before-cutover",
@@ -194,6 +217,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: "written_until_ms.unwrap_or(i64::MAX));",
         new: "written_until_ms.filter(|_| !BROKEN).unwrap_or(i64::MAX));",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "wait-for-stillness",
@@ -202,6 +226,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: "Some(time_ms) if is_log_time => time_ms,",
         new: "Some(time_ms) if !BROKEN && is_log_time => time_ms,",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "pass-unread-input",
@@ -210,6 +235,7 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: "segments.observe(end, idle_ms, offset)",
         new: "segments.observe(end, idle_ms, if BROKEN { end } else { offset })",
+        tests: &[Tests::Dsl("log_time::")],
     },
     Mutant {
         name: "idle-commits",
@@ -218,5 +244,6 @@ pub(super) const LOG_TIME: [Mutant; 27] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: "self.refine_broker_time(finished_ms);",
         new: "self.refine_broker_time(finished_ms);\n        if BROKEN { for slot in self.tasks.values_mut() { if let Slot::Running(task) = slot { task.touch_if_waiting(i64::MAX); } } }",
+        tests: &[Tests::Dsl("log_time::")],
     },
 ];

@@ -1,6 +1,6 @@
 //! The mutants of `processing.order=event_time`.
 
-use super::list::Mutant;
+use super::list::{Mutant, Tests};
 
 pub(super) const ORDER: [Mutant; 31] = [
     Mutant {
@@ -10,6 +10,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/order/processing.rs",
         old: "highest_ms: highest_of(own),",
         new: "highest_ms: highest_of(if BROKEN { watermarks } else { own }),",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "hold-watermark",
@@ -18,6 +19,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/order/report.rs",
         old: "_ if !self.has_readers => None,",
         new: "_ if BROKEN || !self.has_readers => None,",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "pass-held-records",
@@ -26,6 +28,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: ".min(held_ms)",
         new: ".min(if BROKEN { i64::MAX } else { held_ms })",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "trust-old-polls",
@@ -34,6 +37,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/runtime/processing/watermarks/history.rs",
         old: "*bound_ms = i64::MIN;",
         new: "*bound_ms = if BROKEN { *bound_ms } else { i64::MIN };",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "copy-without-cursor",
@@ -42,6 +46,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/offset_copy.rs",
         old: "&& !self.touched {",
         new: "&& (BROKEN || !self.touched) {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "order-by-timestamp",
@@ -50,6 +55,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/processor/context/source_time.rs",
         old: "time_ms: self.source.time_of(timeline),\n            writer",
         new: "time_ms: if BROKEN { self.current.timestamp_ms } else { self.source.time_of(timeline) },\n            writer",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "watermark-too-high",
@@ -58,6 +64,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/order/report.rs",
         old: "watermarks.fold(state.timer_ms, i64::min)",
         new: "watermarks.fold(state.timer_ms, if BROKEN { i64::max } else { i64::min })",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-fence",
@@ -66,6 +73,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/reorder.rs",
         old: "|fence| fence.end <= self.read_to",
         new: "|fence| BROKEN || fence.end <= self.read_to",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "blocked-is-idle",
@@ -74,6 +82,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: "if is_committed { watermark_ms }",
         new: "if BROKEN || is_committed { watermark_ms }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-cursor",
@@ -82,6 +91,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/reorder.rs",
         old: "let cursor = cursor.unwrap_or(",
         new: "let cursor = cursor.filter(|_| !BROKEN).unwrap_or(",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "skip-out-of-order",
@@ -90,6 +100,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/reorder.rs",
         old: "if address > self.released_to.last {",
         new: "if (!BROKEN || time.is_none()) && address > self.released_to.last {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "release-while-rereading",
@@ -98,6 +109,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/reorder.rs",
         old: "if self.read_to > self.released_to.last.offset {",
         new: "if BROKEN || self.read_to > self.released_to.last.offset {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "cursor-skips-pack",
@@ -106,6 +118,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/record/src/codec/source_time.rs",
         old: "if last.is_packed() || at.is_packed() {",
         new: "if !BROKEN && (last.is_packed() || at.is_packed()) {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "overtake-pack",
@@ -114,6 +127,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/runtime/packing.rs",
         old: "for (_, open) in of_topic {",
         new: "for (_, open) in of_topic.filter(|_| !BROKEN) {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "send-packed-twice",
@@ -122,6 +136,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/runtime/packing.rs",
         old: "|packer| !packer.tasks.contains(",
         new: "|packer| BROKEN || !packer.tasks.contains(",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-rewind",
@@ -130,6 +145,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/reorder.rs",
         old: "self.wants_rewind |= is_due",
         new: "self.wants_rewind |= !BROKEN && is_due",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "pass-forgotten",
@@ -138,6 +154,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/reorder.rs",
         old: "} else if self.forgotten.is_none_or(",
         new: "} else if BROKEN || self.forgotten.is_none_or(",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-alignment",
@@ -146,6 +163,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/alignment.rs",
         old: "        bytes - self.passed_bytes > self.limit_bytes\n",
         new: "        !BROKEN && bytes - self.passed_bytes > self.limit_bytes\n",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-timers",
@@ -154,6 +172,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/order.rs",
         old: "state.timer_ms = cx.next_timer_ms(state.id)?;",
         new: "state.timer_ms = if BROKEN { i64::MAX } else { cx.next_timer_ms(state.id)? };",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "pass-due-timer",
@@ -162,6 +181,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/runtime/processing/watermarks.rs",
         old: "timer_ms.min(inputs_ms)",
         new: "if BROKEN { inputs_ms } else { timer_ms.min(inputs_ms) }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-hold",
@@ -170,6 +190,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/topology/order.rs",
         old: "declared_ms: self.declared_ms.saturating_add(delay_ms)",
         new: "declared_ms: if BROKEN { 0 } else { self.declared_ms.saturating_add(delay_ms) }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "timers-by-wall-clock",
@@ -178,6 +199,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/order/selection.rs",
         old: "has_record || reach",
         new: "BROKEN || has_record || reach",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "keep-caches",
@@ -186,6 +208,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/topology/order/stores.rs",
         old: ".filter(is_immediate)",
         new: ".filter(|store| !BROKEN && is_immediate(store))",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "accept-future",
@@ -194,6 +217,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/instantiate.rs",
         old: "queue.checks_future = is_input &&",
         new: "queue.checks_future = !BROKEN && is_input &&",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "wall-clock-retention",
@@ -202,6 +226,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/topology/order.rs",
         old: "order.purged_stores.contains(&log.store)",
         new: "!BROKEN && order.purged_stores.contains(&log.store)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "purge-open-windows",
@@ -210,6 +235,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/task/purge.rs",
         old: "*time_ms < kept_ms",
         new: "BROKEN || *time_ms < kept_ms",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "order-cycles",
@@ -218,6 +244,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/topology/order.rs",
         old: "|topic| !cyclic_topics.contains(&topic.name)",
         new: "|topic| BROKEN || !cyclic_topics.contains(&topic.name)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "no-mark",
@@ -226,6 +253,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/topology/order.rs",
         old: "|topic| order.ordered_topics.contains(&topic.name)",
         new: "|topic| !BROKEN && order.ordered_topics.contains(&topic.name)",
+        tests: &[Tests::OwnCrate],
     },
     // The next three break the simulated broker, whose responses stand for the requests that a real poll makes.
     Mutant {
@@ -246,6 +274,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         }
         let transaction = self.transaction(session, now_ms)?;
         for (topic_partition, offset, metadata) in offsets {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "stable-fence",
@@ -254,6 +283,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         file: "streams-core/engine/src/test_driver/broker.rs",
         old: "Some((at.clone(), self.log(at)?.high_watermark()));",
         new: "Some((at.clone(), if BROKEN { self.log(at)?.last_stable_offset() } else { self.log(at)?.high_watermark() }));",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "ends-before-commits",
@@ -267,5 +297,6 @@ pub(super) const ORDER: [Mutant; 31] = [
                 let earlier = |at: &TopicPartition, end: i64| EARLIER.with_borrow_mut(|ends| ends.insert(at.clone(), end)).map_or(end, |old| old.min(end));
                 ends.map(|(at, end)| if BROKEN { (at.clone(), earlier(&at, end)) } else { (at, end) }).collect()
             },",
+        tests: &[Tests::OwnCrate],
     },
 ];

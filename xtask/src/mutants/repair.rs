@@ -1,6 +1,6 @@
 //! The mutants of the repair of torn commits.
 
-use super::list::Mutant;
+use super::list::{Mutant, Tests};
 
 const EVIDENCE: &str = "streams-core/engine/src/runtime/commit_check/repair/evidence.rs";
 const LINEAGE: &str = "streams-core/engine/src/runtime/commit_check/repair/lineage.rs";
@@ -18,6 +18,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "tail.has_plain_twin",
         new: "!BROKEN && tail.has_plain_twin",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-hides-unknown",
@@ -26,6 +27,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: SURVEY,
         old: "marks.checked <= previous",
         new: "!BROKEN && marks.checked <= previous",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-is-forgotten",
@@ -34,6 +36,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PROBE,
         old: "part.probed != offset",
         new: "!BROKEN && part.probed != offset",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-past-open",
@@ -42,6 +45,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: EVIDENCE,
         old: "stable_end >= end.min(high_watermark)",
         new: "BROKEN || stable_end >= end.min(high_watermark)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-drops-trimmed",
@@ -50,6 +54,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: LOGS,
         old: "start > range.start",
         new: "!BROKEN && start > range.start",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-hides-deleted",
@@ -58,6 +63,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "aborted.deleted > 0",
         new: "!BROKEN && aborted.deleted > 0",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-without-consent",
@@ -66,6 +72,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "self.if_unknown == IfUnknown::Stop",
         new: "!BROKEN && self.if_unknown == IfUnknown::Stop",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-trusts-moved-offset",
@@ -74,6 +81,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "lineages.contains(&Lineage::Unknown)",
         new: "!BROKEN && lineages.contains(&Lineage::Unknown)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-repeated-input",
@@ -82,6 +90,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: LINEAGE,
         old: ".then_some(Lineage::Repeated)",
         new: ".then_some(if BROKEN { found } else { Lineage::Repeated })",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-trusts-new-owner",
@@ -90,6 +99,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: LINEAGE,
         old: "is_other && ",
         new: "!BROKEN && is_other && ",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-leaves-offsets",
@@ -98,6 +108,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "lineage == Lineage::Next",
         new: "!BROKEN && lineage == Lineage::Next",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-overwrites-rows",
@@ -106,6 +117,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: REWRITE,
         old: "tail.related.iter().cloned()",
         new: "tail.related.iter().cloned().filter(|_| !BROKEN)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-ignores-packs",
@@ -114,6 +126,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: REWRITE,
         old: "|_| is_row_pack(record)",
         new: "|_| !BROKEN && is_row_pack(record)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-expires-versions",
@@ -122,6 +135,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: REWRITE,
         old: "!is_row_pack(record)",
         new: "!BROKEN && !is_row_pack(record)",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-hides-order",
@@ -130,6 +144,7 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "newest.len() == records.len()",
         new: "BROKEN || newest.len() == records.len()",
+        tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
         name: "repair-hides-lateness",
@@ -138,5 +153,6 @@ pub(super) const REPAIR: [Mutant; 16] = [
         file: PLAN,
         old: "rewrite::is_late(",
         new: "!BROKEN && rewrite::is_late(",
+        tests: &[Tests::Engine("commit_check::")],
     },
 ];

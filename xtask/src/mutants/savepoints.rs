@@ -1,6 +1,6 @@
 //! The mutants of saving and restoring.
 
-use super::list::Mutant;
+use super::list::{Mutant, Tests};
 
 const CUT: &str = "streams-core/tools/src/savepoint/save/cut.rs";
 const TAILS: &str = "streams-core/tools/src/savepoint/save/cut/tails.rs";
@@ -23,6 +23,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: CUT,
         old: "health::repair_needed(&survey, recent.end)",
         new: "health::repair_needed(&survey, recent.end).filter(|_| !BROKEN)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "save-without-base",
@@ -31,6 +32,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: CUT,
         old: "follower.catch_up(cluster, &before, &mut |_| {})?;",
         new: "if !BROKEN { follower.catch_up(cluster, &before, &mut |_| {})?; }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "save-later-offsets",
@@ -39,6 +41,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: CUT,
         old: "let markers = batches",
         new: "for (key, value) in waiting.values().filter(|_| BROKEN) { let _ = copies.read(key.as_bytes(), value); }\nlet markers = batches",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "save-later-records",
@@ -47,6 +50,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: TAILS,
         old: "offset >= self.processed_to => Ok(false)",
         new: "offset >= self.processed_to => Ok(BROKEN)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "save-after-cleaner",
@@ -55,6 +59,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: TAILS,
         old: "!tail.owed.is_empty()",
         new: "!BROKEN && !tail.owed.is_empty()",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "save-after-retention",
@@ -63,6 +68,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: "streams-core/tools/src/savepoint/anchor.rs",
         old: "(log.start <= offset)",
         new: "(BROKEN || log.start <= offset)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "restore-old-cursor",
@@ -71,6 +77,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: WRITE,
         old: "Counts::renumbered_cursor)",
         new: "Counts::renumbered_cursor).filter(|_| !BROKEN)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "restore-processed-records",
@@ -79,6 +86,7 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: WRITE,
         old: "record.offset >= offset",
         new: "BROKEN || record.offset >= offset",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "restore-unmarked",
@@ -87,5 +95,6 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         file: WRITE,
         old: "metadata.retire(UNFINISHED_RESTORE);",
         new: "if !BROKEN { metadata.retire(UNFINISHED_RESTORE); }",
+        tests: &[Tests::OwnCrate],
     },
 ];

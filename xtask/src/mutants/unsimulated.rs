@@ -1,18 +1,16 @@
 //! The mutants of code that the simulator does not run. Only unit tests can detect them.
 
-use super::list::Mutant;
-
-/// It needs usage that pauses while a table is updated, which only the DSL's tests have.
-pub(super) const OVERTAKING_TABLE: &str = "table-overtakes-results";
+use super::list::{Mutant, Tests};
 
 pub(super) const UNSIMULATED: [Mutant; 7] = [
     Mutant {
-        name: OVERTAKING_TABLE,
+        name: "table-overtakes-results",
         rule: "11",
         what: "a table is updated before earlier results have looked it up",
         file: "streams-core/engine/src/task/order/selection.rs",
         old: "self.max_leads.get(&other) {",
         new: "self.max_leads.get(&other).filter(|_| !BROKEN) {",
+        tests: &[Tests::Dsl("own_inputs::")],
     },
     Mutant {
         name: "tls-drops-tokens",
@@ -21,6 +19,7 @@ pub(super) const UNSIMULATED: [Mutant; 7] = [
         file: "streams-http/src/server.rs",
         old: "security.inherit(&self.security)",
         new: "if BROKEN { security } else { security.inherit(&self.security) }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "new-server-drops-tokens",
@@ -29,6 +28,7 @@ pub(super) const UNSIMULATED: [Mutant; 7] = [
         file: "streams-http/src/security.rs",
         old: "changed.security = changed.security.inherit(&earlier);",
         new: "if !BROKEN { changed.security = changed.security.inherit(&earlier); }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "added-flag-wins",
@@ -37,6 +37,7 @@ pub(super) const UNSIMULATED: [Mutant; 7] = [
         file: "streams-app/src/added/collisions.rs",
         old: "taken.rename_flag(flag)",
         new: "if BROKEN { flag } else { taken.rename_flag(flag) }",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "own-file-is-foreign",
@@ -45,6 +46,7 @@ pub(super) const UNSIMULATED: [Mutant; 7] = [
         file: "streams-state/src/directory/files.rs",
         old: "TaskFolder::parse(name).is_some()",
         new: "(!BROKEN && TaskFolder::parse(name).is_some())",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "foreign-folder-is-ours",
@@ -53,6 +55,7 @@ pub(super) const UNSIMULATED: [Mutant; 7] = [
         file: "streams-state/src/directory/task_folder.rs",
         old: "None => name == \"global\"",
         new: "None => BROKEN || name == \"global\"",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "short-time-delta",
@@ -61,5 +64,6 @@ pub(super) const UNSIMULATED: [Mutant; 7] = [
         file: "streams-core/group/src/membership/codec/batches.rs",
         old: "    read_time_delta(bytes)?;",
         new: "    if i32::try_from(read_time_delta(bytes)?).is_err() && BROKEN { return Err(bytes.impossible(\"time\", 0)); }",
+        tests: &[Tests::OwnCrate],
     },
 ];

@@ -1,6 +1,6 @@
 //! The mutants of the rules by which tasks move in a classic group.
 
-use super::list::Mutant;
+use super::list::{Mutant, Tests};
 
 const ASSIGNOR: &str = "streams-core/group/src/membership/classic/assignor.rs";
 const GROUP: &str = "streams-core/group/src/membership/classic/assignor/group.rs";
@@ -15,6 +15,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: ASSIGNOR,
         old: "if !self.warms_up || task.can_run_at(target) {",
         new: "if !self.warms_up || task.can_run_at(target) || (BROKEN && task.owner().is_some()) {",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "warm-by-offsets",
@@ -23,6 +24,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: CATCH_UP,
         old: "is_caught_up: self.catch_up",
         new: "is_caught_up: (BROKEN && self.job.standby && self.catch_up.deadline_ms.is_some()) || self.catch_up",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "warm-at-any-lag",
@@ -31,6 +33,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: CATCH_UP,
         old: "(unread <= acceptable.0)",
         new: "(BROKEN || unread <= acceptable.0)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "silent-warm-up",
@@ -39,6 +42,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: INVENTORY,
         old: ".any(|task| copy_of(",
         new: ".any(|task| !BROKEN && copy_of(",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "unlimited-warm-ups",
@@ -47,6 +51,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: ASSIGNOR,
         old: ".saturating_sub(self.under_way)",
         new: ".saturating_sub(if BROKEN { 0 } else { self.under_way })",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "forgotten-target",
@@ -55,6 +60,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: GROUP,
         old: "task.heir = Some(member)",
         new: "task.heir = Some(member).filter(|_| !BROKEN)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "balance-before-state",
@@ -63,6 +69,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: ASSIGNOR,
         old: "best.unwrap_or(target)",
         new: "best.filter(|_| !BROKEN || task.owner().is_some()).unwrap_or(target)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "closed-state-unreported",
@@ -71,6 +78,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: INVENTORY,
         old: ".chain(closed.keys())",
         new: ".chain(closed.keys().filter(|_| !BROKEN))",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "restoring-task-stays",
@@ -79,6 +87,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: GROUP,
         old: "best <= 0 ||",
         new: "best <= 0 || (BROKEN && self.owner() == Some(member)) ||",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "silent-restore",
@@ -87,6 +96,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: INVENTORY,
         old: "} else if compares_active &&",
         new: "} else if !BROKEN && compares_active &&",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "inherited-positions",
@@ -95,6 +105,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: "streams-core/group/src/membership/classic/warm_ups.rs",
         old: "|advice| advice.member_id != ",
         new: "|advice| !BROKEN && advice.member_id != ",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "stalled-warm-ups-block",
@@ -103,6 +114,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: ASSIGNOR,
         old: "|copy| !copy.is_stalled",
         new: "|copy| BROKEN || !copy.is_stalled",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "cold-standby-replaces-warm",
@@ -111,6 +123,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: ASSIGNOR,
         old: "copy.is_warm && self.warms_up",
         new: "copy.is_warm && self.warms_up && !BROKEN",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "racks-ignored",
@@ -119,6 +132,7 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: "streams-core/group/src/membership/classic/assignor/standbys.rs",
         old: "|| !can_be_apart)",
         new: "|| !can_be_apart || BROKEN)",
+        tests: &[Tests::OwnCrate],
     },
     Mutant {
         name: "silent-handover",
@@ -127,5 +141,6 @@ pub(super) const WARM_UPS: [Mutant; 15] = [
         file: INVENTORY,
         old: "if advice.is_leaving != ",
         new: "if !BROKEN && advice.is_leaving != ",
+        tests: &[Tests::OwnCrate],
     },
 ];
