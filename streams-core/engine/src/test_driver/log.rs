@@ -99,6 +99,13 @@ impl Log {
         self.start = self.start.max(offset.min(self.high_watermark()));
     }
 
+    /// Returns whether an ended transaction has records below the log start.
+    pub(super) fn has_purged(&self, transaction: u64) -> bool {
+        self.entries
+            .iter()
+            .any(|entry| matches!(*entry, Entry::Marker(ended, first) if ended == transaction && first < self.start))
+    }
+
     /// Returns whether the log still has every record that was written to it.
     #[must_use]
     pub fn is_whole(&self) -> bool {
@@ -324,5 +331,18 @@ mod tests {
         log.append(record("a"), Some(1));
         log.end(1, false);
         assert_eq!(log.read_committed(0, 10), (Vec::new(), 2));
+    }
+
+    #[test]
+    fn only_transactions_below_the_start_are_purged() {
+        let mut log = Log::default();
+        for transaction in [1, 2] {
+            log.append(record("a"), Some(transaction));
+            log.end(transaction, false);
+        }
+        log.delete_before(2);
+        assert!(log.has_purged(1) && !log.has_purged(2));
+        log.delete_before(3);
+        assert!(log.has_purged(2) && !log.has_purged(3));
     }
 }

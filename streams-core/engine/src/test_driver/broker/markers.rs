@@ -32,6 +32,12 @@ impl Marker {
     pub fn has_offset_of(&self, partitions: &[TopicPartition]) -> bool {
         self.at.is_none() && partitions.iter().any(|at| self.offsets.contains_key(at))
     }
+
+    /// Returns whether its transaction has records below the start of `log`, which may be another partition's.
+    #[must_use]
+    pub fn is_purged_in(&self, log: &Log) -> bool {
+        log.has_purged(self.number)
+    }
 }
 
 /// The markers that were not written as decided, and the other faults that the checks meet.
