@@ -13,6 +13,7 @@ pub use crate::publish::savepoints::SavepointMetrics;
 pub use crate::publish::warm_ups::WarmUpMetrics;
 pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable_lag};
 pub use crate::runtime::clock_skew::{clock_skew_ms, on_system_clock};
+pub use crate::runtime::commit::is_last_flush;
 pub use crate::runtime::commit_check::repair::{
     IfUnknown, RepairClient, RepairError, RepairOptions, RepairReport, RepairedCommit, repair,
 };

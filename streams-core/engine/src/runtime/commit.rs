@@ -141,6 +141,12 @@ impl CommitState {
     }
 }
 
+/// Returns whether the current flush is its commit's last. Under at-least-once, the changelogs follow the results.
+#[must_use]
+pub fn is_last_flush(core: &StreamThreadCore) -> bool {
+    !core.commit.has_postponed_rows()
+}
+
 impl StreamThreadCore {
     /// Closes the epoch and plans its steps.
     pub(super) fn plan_commit(&mut self, now_ms: i64, offsets: Offsets) -> ProcessResult {

@@ -2,7 +2,7 @@
 //! (or the test driver, or a simulator) reports events to it and executes the effects that it requests.
 
 mod audit;
-mod commit;
+pub(crate) mod commit;
 pub(crate) mod commit_check;
 mod core;
 mod effect;

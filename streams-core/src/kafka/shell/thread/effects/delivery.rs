@@ -3,6 +3,7 @@
 use streams_core_client::__private::outputs_of;
 
 use super::{Clients, hooked, no_producer};
+use crate::__private::is_last_flush;
 use crate::TopicPartition;
 use crate::codec::offset_copy;
 use crate::error::{Error, ProcessResult};
@@ -142,7 +143,7 @@ impl Clients {
         // At most once, the input is committed before it is processed.
         let can_replay = !core.claims();
         let Some(failure) = reports.cause() else {
-            if reports.acked > 0 && self.sizes.rejections.delivered() {
+            if reports.acked > 0 && is_last_flush(core) && self.sizes.rejections.delivered() {
                 core.renew_producer();
             }
             let restamped = self.sizes.is_restamped(&self.cluster, reports)?;
