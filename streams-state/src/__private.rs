@@ -13,6 +13,31 @@ pub fn next_offset(metadata: &StoreMetadata) -> i64 {
     metadata.position + i64::from(metadata.own_commit)
 }
 
+/// The reads of a store since its database was opened.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ReadCounts {
+    /// The lookups and seeks that reached RocksDB.
+    pub reads: u64,
+    /// Those that read at least one block from a file.
+    pub misses: u64,
+    /// The size of those blocks in the files.
+    pub miss_bytes: u64,
+}
+
+/// Returns a store's read counts, or `None` if it is in memory.
+#[must_use]
+pub fn read_counts(state: &crate::TaskState, id: crate::StoreId) -> Option<ReadCounts> {
+    state.read_counts(id)
+}
+
+/// Makes a task's expiring stores write compact rows while the state is open. Releases up to 0.1.3 then no longer open its directory.
+///
+/// # Errors
+/// Fails if the storage cannot be written.
+pub fn use_compact_rows(state: &mut crate::TaskState) -> Result<(), crate::StateError> {
+    state.use_compact_rows()
+}
+
 /// A changelog record of a versioned store. Times are event time, in milliseconds since the Unix epoch.
 pub struct RestoredVersion<'r> {
     /// The key.

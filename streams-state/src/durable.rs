@@ -94,6 +94,10 @@ mod absent {
             Vec::new()
         }
 
+        pub(crate) fn read_counts(&self, _: usize) -> Option<crate::__private::ReadCounts> {
+            match self.0 {}
+        }
+
         pub(crate) fn property(&self, _: usize, _: &str) -> Option<u64> {
             match self.0 {}
         }

@@ -142,6 +142,8 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
         "stores": list(&activity.stores, |store| json!({
             "name": &*store.store, "scope": store.scope, "rows": store.rows,
             "disk_bytes": store.disk_bytes, "memtable_bytes": store.memtable_bytes,
+            "recent_reads": store.recent_reads, "recent_cache_misses": store.recent_cache_misses,
+            "recent_miss_bytes": store.recent_miss_bytes,
         })),
     })
 }

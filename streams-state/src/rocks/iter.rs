@@ -5,6 +5,7 @@ use std::sync::Arc;
 use rocksdb::{DB, DBRawIteratorWithThreadMode, ReadOptions};
 use self_cell::self_cell;
 
+use super::reads::MeasuredRead;
 use super::{Database, DatabaseSnapshot};
 use crate::buckets::filter_prefix;
 use crate::error::StateError;
@@ -46,6 +47,7 @@ self_cell!(
 /// An ordered cursor over a column family.
 pub(super) struct RocksCursor {
     iterator: OwnedIterator,
+    family: usize,
     direction: Direction,
 }
 
@@ -67,12 +69,23 @@ impl RocksCursor {
             options.set_iterate_upper_bound(until.clone());
         }
         let iterator = OwnedIterator::try_new(source, |source| source.iterator(family, options))?;
-        let mut cursor = Self { iterator, direction };
-        cursor.step(|iterator, direction| match direction {
+        let mut cursor = Self {
+            iterator,
+            family,
+            direction,
+        };
+        cursor.measured_seek(|iterator, direction| match direction {
             Direction::Forward => iterator.seek_to_first(),
             Direction::Reverse => iterator.seek_to_last(),
         })?;
         Ok(cursor)
+    }
+
+    fn measured_seek(&mut self, seek: impl FnOnce(&mut RawIterator<'_>, Direction)) -> Result<(), StateError> {
+        let measured = MeasuredRead::start();
+        self.step(seek)?;
+        measured.finish(self.iterator.borrow_owner().database(), self.family);
+        Ok(())
     }
 
     fn step(&mut self, step: impl FnOnce(&mut RawIterator<'_>, Direction)) -> Result<(), StateError> {
@@ -108,7 +121,7 @@ impl Cursor for RocksCursor {
     }
 
     fn seek(&mut self, key: &[u8]) -> Result<(), StateError> {
-        self.step(|iterator, direction| match direction {
+        self.measured_seek(|iterator, direction| match direction {
             Direction::Forward => iterator.seek(key),
             Direction::Reverse => iterator.seek_for_prev(key),
         })

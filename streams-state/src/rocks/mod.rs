@@ -17,6 +17,7 @@ mod offline;
 mod open;
 mod options;
 pub(crate) mod positions;
+mod reads;
 mod statistics;
 #[cfg(test)]
 mod tests;
@@ -43,6 +44,7 @@ use iter::{RocksCursor, Source};
 pub use offline::{StoredRow, StoredStore, StoredTask};
 pub(crate) use open::open;
 pub(crate) use options::SharedMemory;
+use reads::MeasuredRead;
 
 /// The families' handles, looked up once.
 struct Families<'db> {
@@ -67,6 +69,8 @@ pub(crate) struct Database {
     /// One for each store. Only those of expiring stores have an effect.
     expiries: Vec<expiry::Expiry>,
     read_options: ReadOptions,
+    /// One for each store.
+    read_counters: Vec<reads::ReadCounters>,
     /// The options that it was opened with, if they keep statistics.
     statistics: Option<rocksdb::Options>,
     /// The number of live snapshots.
@@ -230,9 +234,11 @@ impl Database {
     }
 
     fn get(&self, family: usize, key: &[u8], read: &mut dyn FnMut(Option<&[u8]>)) -> Result<(), StateError> {
+        let measured = MeasuredRead::start();
         let found = self
             .db()
             .get_pinned_cf_opt(&self.family(family)?, key, &self.read_options);
+        measured.finish(self, family);
         let value = found.map_err(|error| self.scope.error("read", error))?;
         read(value.as_deref());
         Ok(())
@@ -269,7 +275,9 @@ impl DatabaseSnapshot {
 
     pub(crate) fn get(&self, family: usize, key: &[u8], read: &mut dyn FnMut(Option<&[u8]>)) -> Result<(), StateError> {
         let database = self.database();
+        let measured = MeasuredRead::start();
         let found = self.0.borrow_dependent().get_pinned_cf(database.family(family)?, key);
+        measured.finish(database, family);
         let value = found.map_err(|error| database.scope.error("read", error))?;
         read(value.as_deref());
         Ok(())

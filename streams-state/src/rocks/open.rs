@@ -12,6 +12,7 @@ use super::bulk::remove_left_over;
 use super::error::{CORRUPT, OpenError, Scope};
 use super::expiry::Expiry;
 use super::options::TableLayout;
+use super::reads::ReadCounters;
 use super::{Database, Families, OpenDb, Opened};
 use crate::directory::TaskLease;
 use crate::error::StateError;
@@ -108,6 +109,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         layouts: stores.iter().map(|store| TableLayout::of(store)).collect(),
         expiries,
         read_options: ReadOptions::default(),
+        read_counters: stores.iter().map(|_| ReadCounters::default()).collect(),
         statistics: shared.statistics.then_some(options),
         snapshots: AtomicUsize::new(0),
         lease: Arc::clone(lease),

@@ -22,6 +22,7 @@ use std::sync::Arc;
 use crate::bulk_rows::BulkRows;
 use crate::durable::Database;
 use crate::error::StateError;
+use crate::expiring::RowFormat;
 use crate::family::{Family, Published};
 use crate::held::HeldOwner;
 use crate::memory_disk::DiskTask;
@@ -56,6 +57,8 @@ pub struct TaskState {
     frozen: bool,
     /// The latest time from which the histories of versioned stores count.
     history_from_ms: i64,
+    /// The format of new rows in expiring stores.
+    row_format: RowFormat,
     set_aside: Option<PathBuf>,
     /// Whether the files were imported and have not been validated against the changelogs yet.
     brought: bool,
@@ -135,6 +138,7 @@ impl TaskState {
             metadata,
             frozen: false,
             history_from_ms: i64::MAX,
+            row_format: RowFormat::Plain,
             set_aside: None,
             brought: false,
             sst_writers: Arc::default(),
@@ -339,6 +343,13 @@ impl TaskState {
     pub fn property(&self, id: StoreId, name: &str) -> Option<u64> {
         match (self.shape.store(id).ok()?.1, &self.database) {
             (Place::Durable(family), Some(database)) => database.property(family, name),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn read_counts(&self, id: StoreId) -> Option<crate::__private::ReadCounts> {
+        match (self.shape.store(id).ok()?.1, &self.database) {
+            (Place::Durable(family), Some(database)) => database.read_counts(family),
             _ => None,
         }
     }

@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use streams_state::TaskState;
+use streams_state::__private::{ReadCounts, read_counts};
+use streams_state::{StoreId, TaskState};
 
 use super::float;
 use super::meters::{Direction, TaskMeters, TaskSight};
@@ -72,7 +73,7 @@ pub struct InputActivity {
     pub last_stable_offset_lag: Option<u64>,
 }
 
-/// The size of one store partition.
+/// The size and recent reads of one store partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StoreSize {
@@ -86,6 +87,12 @@ pub struct StoreSize {
     pub disk_bytes: Option<u64>,
     /// Its memtables; `None` for a store in memory.
     pub memtable_bytes: Option<u64>,
+    /// Its lookups and seeks in RocksDB in the last interval of five seconds; `None` for a store in memory.
+    pub recent_reads: Option<u64>,
+    /// Those of `recent_reads` that missed the block cache.
+    pub recent_cache_misses: Option<u64>,
+    /// The bytes that those misses read from files.
+    pub recent_miss_bytes: Option<u64>,
 }
 
 /// Turns the counts of a thread's tasks into rates.
@@ -102,6 +109,8 @@ struct History {
     /// Record counts per node with their time, oldest first: one sample from before the window, then those within it.
     counts: VecDeque<(i64, BTreeMap<Arc<str>, u64>)>,
     sizes: Option<(i64, Vec<StoreSize>)>,
+    /// The read counts when `sizes` was last refreshed.
+    reads: BTreeMap<StoreId, ReadCounts>,
 }
 
 impl ActivitySampler {
@@ -154,7 +163,9 @@ impl ActivitySampler {
         let history = self.tasks.entry(id).or_default();
         let nodes = history.rates(counts, now_ms);
         history.sizes.take_if(|(asked_ms, _)| now_ms - *asked_ms >= WINDOW_MS);
-        let (_, stores) = history.sizes.get_or_insert_with(|| (now_ms, sizes(meters, state)));
+        let (_, stores) = history
+            .sizes
+            .get_or_insert_with(|| (now_ms, sizes(meters, state, &mut history.reads)));
         let sources = nodes
             .iter()
             .filter(|(name, _)| inputs.iter().any(|input| input.node == **name));
@@ -199,15 +210,20 @@ impl History {
     }
 }
 
-fn sizes(meters: &TaskMeters, state: &TaskState) -> Vec<StoreSize> {
+fn sizes(meters: &TaskMeters, state: &TaskState, reads: &mut BTreeMap<StoreId, ReadCounts>) -> Vec<StoreSize> {
     let sizes = meters.stores().into_iter().filter_map(|meter| {
         let id = state.store_id(&meter.store)?;
+        let now = read_counts(state, id);
+        let before = reads.insert(id, now.unwrap_or_default()).unwrap_or_default();
         Some(StoreSize {
             store: Arc::clone(&meter.store),
             scope: meter.scope,
             rows: state.approximate_num_entries(id).ok(),
             disk_bytes: state.property(id, "total-sst-files-size"),
             memtable_bytes: state.property(id, "size-all-mem-tables"),
+            recent_reads: now.map(|now| now.reads.saturating_sub(before.reads)),
+            recent_cache_misses: now.map(|now| now.misses.saturating_sub(before.misses)),
+            recent_miss_bytes: now.map(|now| now.miss_bytes.saturating_sub(before.miss_bytes)),
         })
     });
     sizes.collect()

@@ -289,6 +289,9 @@ metrics! {
     BLOCK_CACHE_CAPACITY: State "block-cache-capacity" Gauge Bytes Java => "RocksDB: capacity of the block cache, which all stores of the process share.";
     BLOCK_CACHE_USAGE: State "block-cache-usage" Gauge Bytes Java => "RocksDB: bytes in the block cache, which all stores of the process share.";
     BLOCK_CACHE_PINNED_USAGE: State "block-cache-pinned-usage" Gauge Bytes Java => "RocksDB: pinned bytes in the block cache, which all stores of the process share.";
+    STORAGE_READS_TOTAL: State "storage-reads-total" Counter Count Ours => "RocksDB: lookups and seeks. Excludes reads served by the record cache or by uncommitted writes.";
+    BLOCK_CACHE_MISSES_TOTAL: State "block-cache-misses-total" Counter Count Ours => "RocksDB: lookups and seeks that missed the block cache and read from a file. Divide by `storage-reads-total` for the miss ratio.";
+    BLOCK_CACHE_MISS_BYTES_TOTAL: State "block-cache-miss-bytes-total" Counter Bytes Ours => "RocksDB: bytes that lookups and seeks read from files. The operating system may serve them from its page cache.";
     ESTIMATE_NUM_KEYS: State "estimate-num-keys" Gauge Count Java => "RocksDB: estimated number of keys.";
     ESTIMATE_TABLE_READERS_MEM: State "estimate-table-readers-mem" Gauge Bytes Java => "RocksDB: estimated memory used for reading SST files, excluding the block cache.";
     BACKGROUND_ERRORS: State "background-errors" Gauge Count Java => "RocksDB: errors in flushes and compactions.";

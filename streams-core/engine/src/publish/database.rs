@@ -1,12 +1,14 @@
-//! The statistics of a task's database, which all its stores share.
+//! The statistics of a task's database, or of one of its stores.
 
 use std::collections::BTreeMap;
 
 use ::metrics::{Counter, Gauge};
-use streams_state::Statistic;
+use streams_state::__private::read_counts;
+use streams_state::{Statistic, StoreId, TaskState};
 
 use super::stores::property_metric;
 use super::{Labels, float};
+use crate::metrics::table;
 
 #[derive(Default)]
 pub(super) struct DatabaseMetrics {
@@ -36,6 +38,20 @@ impl DatabaseMetrics {
                 .or_insert_with(|| labels.gauge(metric))
                 .set(value);
         }
+    }
+
+    /// Publishes a store's reads and block cache misses, unless it is in memory.
+    pub(super) fn publish_reads(&mut self, labels: &Labels, state: &TaskState, id: StoreId) {
+        let Some(counts) = read_counts(state, id) else { return };
+        let totals = vec![
+            (table::STORAGE_READS_TOTAL.name, Statistic::Total(counts.reads)),
+            (table::BLOCK_CACHE_MISSES_TOTAL.name, Statistic::Total(counts.misses)),
+            (
+                table::BLOCK_CACHE_MISS_BYTES_TOTAL.name,
+                Statistic::Total(counts.miss_bytes),
+            ),
+        ];
+        self.publish(labels, totals);
     }
 
     /// Lets go of the series.

@@ -1,15 +1,25 @@
-//! The metrics of the global task: the records that it drops.
+//! The metrics of the global task: the records that it drops, and the reads of its stores.
 
+use std::collections::BTreeMap;
+
+use streams_state::StoreId;
+
+use super::database::DatabaseMetrics;
+use super::stores::scoped;
 use super::task::dropped_totals;
 use super::{Labels, Total};
 use crate::TaskId;
 use crate::metrics::{RecordingLevel, table};
 use crate::processor::{DropReason, TaskCounters};
+use crate::runtime::GlobalCore;
+use crate::task::scope_of;
 
 /// The counters of the thread that fills the global stores.
 pub struct GlobalMetrics {
     processed: Total,
     dropped: [Total; DropReason::ALL.len()],
+    labels: Labels,
+    reads: BTreeMap<StoreId, (Labels, DatabaseMetrics)>,
 }
 
 impl GlobalMetrics {
@@ -19,6 +29,20 @@ impl GlobalMetrics {
         GlobalMetrics {
             processed: Total::new(&labels, &table::TASK_PROCESS_TOTAL),
             dropped: dropped_totals(&labels),
+            labels,
+            reads: BTreeMap::new(),
+        }
+    }
+
+    /// Publishes the reads of the global stores by all threads.
+    pub fn publish_reads(&mut self, core: &GlobalCore) {
+        let state = core.state();
+        for (id, spec) in state.specs() {
+            let (labels, reads) = self.reads.entry(id).or_insert_with(|| {
+                let labels = scoped(&self.labels, scope_of(state, id), &spec.name);
+                (labels, DatabaseMetrics::default())
+            });
+            reads.publish_reads(labels, state, id);
         }
     }
 

@@ -5,6 +5,7 @@ use std::cell::OnceCell;
 use ::metrics::{Gauge, Histogram};
 use streams_state::{PROPERTY_NAMES, StoreKind, TaskState};
 
+use super::database::DatabaseMetrics;
 use super::{Labels, Total, float, float_of, hand_over};
 use crate::metrics::meters::{StoreMeter, StoreOp};
 use crate::metrics::{Group, METRICS, Metric, table};
@@ -67,6 +68,7 @@ pub(super) struct StoreMetrics {
     buffer: Option<(Histogram, Histogram)>,
     uncommitted: Gauge,
     gauges: Gauges,
+    reads: DatabaseMetrics,
     hit_ratio: Option<(Gauge, f64)>,
     lookups_reported: u64,
     hits_reported: u64,
@@ -84,6 +86,7 @@ impl StoreMetrics {
             buffer: None,
             uncommitted: labels.gauge(&table::UNCOMMITTED_BYTES),
             gauges: Gauges { of: Vec::new() },
+            reads: DatabaseMetrics::default(),
             hit_ratio: None,
             lookups_reported: 0,
             hits_reported: 0,
@@ -127,6 +130,7 @@ impl StoreMetrics {
         self.uncommitted.set(float_of(state.store_overlay_bytes(id)));
         let Some(pass) = deep else { return };
         if state.is_persistent(id) {
+            self.reads.publish_reads(&self.labels, state, id);
             for name in PROPERTY_NAMES {
                 let value = pass.read(name, || state.property(id, name));
                 if let (Some(value), Some(metric)) = (value, property_metric(name)) {
@@ -158,6 +162,7 @@ impl StoreMetrics {
     }
 
     pub(super) fn leave(&mut self) {
+        self.reads.leave();
         let gauges = self.gauges.of.iter().map(|(_, gauge)| gauge);
         let hits = self.hit_ratio.take();
         let hits = hits.iter().map(|(gauge, _)| gauge);

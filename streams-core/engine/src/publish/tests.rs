@@ -85,6 +85,8 @@ impl Recorder for Seen {
 
 mod clients;
 mod lifetimes;
+#[cfg(feature = "rocksdb")]
+mod reads;
 
 const TASK: TaskId = TaskId {
     subtopology: 0,

@@ -300,6 +300,10 @@ impl GlobalCore {
         self.task.counters()
     }
 
+    pub(crate) fn state(&self) -> &TaskState {
+        self.task.state()
+    }
+
     /// Records that are still to be applied before stream threads may start.
     #[must_use]
     pub fn remaining(&self) -> i64 {

@@ -54,12 +54,13 @@ const known = (format) => (value) => (value == null ? UNKNOWN : format(value));
 export const count = known(new Intl.NumberFormat("en").format);
 export const short = known(new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 }).format);
 export const rate = known((value) => short(value < 10 ? Math.round(value * 10) / 10 : Math.round(value)));
+export const percent = known((share) => `${Math.round(share * 100)} %`);
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
 // A record may carry any timestamp, including one outside the range of Date.
 export const utc = known((ms) => new Date(ms).toJSON()?.replace("T", " ").slice(0, -5) ?? `${ms} ms`);
 
 export const bytes = known((value) => {
-  const power = Math.min(4, Math.floor(Math.log2(value || 1) / 10));
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(value, 1)) / 10));
   return `${Number((value / 1024 ** power).toPrecision(3))} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
 });
 

@@ -1,6 +1,6 @@
 // The tables of the page, each a function of the status.
 
-import { badge, bytes, count, duration, h, rate, stateBadge, sum, table, utc } from "./show.js";
+import { badge, bytes, count, duration, h, percent, rate, stateBadge, sum, table, utc } from "./show.js";
 
 function progress({ restored, remaining }) {
   const share = remaining === null ? 0 : restored / (restored + remaining || 1);
@@ -99,6 +99,12 @@ export function threads(status) {
   ]);
 }
 
+/** Returns the mean of a field over a store's recent reads, or null if there were none. */
+function perRead(parts, field) {
+  const reads = sum(parts, "recent_reads");
+  return reads ? sum(parts, field) / reads : null;
+}
+
 export function stores(status) {
   const all = status.tasks.flatMap((task) => task.stores);
   const rows = [...new Set(all.map((store) => store.name))].map((name) => all.filter((store) => store.name === name));
@@ -109,5 +115,7 @@ export function stores(status) {
     ["Rows (estimate)", (parts) => count(sum(parts, "rows")), "number"],
     ["SST files", (parts) => bytes(sum(parts, "disk_bytes")), "number"],
     ["Memtables", (parts) => bytes(sum(parts, "memtable_bytes")), "number"],
+    ["Cache misses", (parts) => percent(perRead(parts, "recent_cache_misses")), "number"],
+    ["Bytes per read", (parts) => bytes(perRead(parts, "recent_miss_bytes")), "number"],
   ]);
 }

@@ -19,7 +19,7 @@ use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::controls::Controlled;
 use crate::kafka::shell::uncaught::Uncaught;
 use crate::metrics::drops::ReportedDrops;
-use crate::processor::{TaskCounters, catch_user};
+use crate::processor::catch_user;
 use crate::restore::LogCheck;
 use crate::runtime::{CoreParts, GlobalCore, GlobalState};
 use crate::topology::TopologyPlan;
@@ -70,8 +70,10 @@ pub(crate) fn start(
     let (ready, readiness) = std::sync::mpsc::channel();
     let stopped = Arc::clone(&stop);
     let (mut metrics, mut reported) = (GlobalMetrics::new(&name), ReportedDrops::default());
-    let mut publish = move |counters: &TaskCounters, now_ms| {
+    let mut publish = move |core: &GlobalCore, now_ms| {
+        let counters = &core.counters();
         metrics.publish(counters);
+        metrics.publish_reads(core);
         uncaught.recent.count_dropped(&mut reported, counters, 0, now_ms);
     };
     let worker = move || {
@@ -179,7 +181,7 @@ fn run(
     logs: &[(TopicPartition, i64, i64)],
     config: &ClientProperties,
     stop: &AtomicBool,
-    (progress, publish): (&std::sync::mpsc::Sender<Progress>, &mut impl FnMut(&TaskCounters, i64)),
+    (progress, publish): (&std::sync::mpsc::Sender<Progress>, &mut impl FnMut(&GlobalCore, i64)),
 ) -> ProcessResult {
     let clock = Clock::new();
     let mut core = GlobalCore::new(parts, state, logs, clock.now_ms())?;
@@ -214,7 +216,7 @@ fn run(
         // bounded.
         let is_filling = waited_for && !core.is_restored();
         let applied = core.apply(&mut fetched, clock.now_ms())?;
-        publish(&core.counters(), clock.now_ms());
+        publish(&core, clock.now_ms());
         if is_filling && applied > 0 {
             let _ = progress.send(Progress::Applied(core.remaining()));
         }
