@@ -6,7 +6,8 @@
 //! leaves the base at a committed point and never requires a wipe. [`StateDirectory`] owns a process's lock, format
 //! marker, identity and memory budget.
 //!
-//! This crate knows topics only by name and has no client or clock. Its only threads write the files of restores.
+//! This crate knows topics only by name and has no client. Its only threads write the files of restores and convert the
+//! files of earlier releases, and only that conversion reads a clock.
 //!
 //! ```
 //! use streams_state::{EpochMetadata, StoreSpec, TaskState};

@@ -6,6 +6,7 @@ mod bulk_tests;
 mod checkpoint;
 #[cfg(test)]
 mod checkpoint_tests;
+mod conversion;
 #[cfg(test)]
 mod crash_tests;
 mod error;
@@ -62,7 +63,10 @@ self_cell!(
 
 /// A task's database. It closes when its last iterator or snapshot is dropped.
 pub(crate) struct Database {
-    db: OpenDb,
+    /// Declared first, so that its thread releases the database before that closes.
+    #[allow(dead_code, reason = "held for its `Drop`")]
+    conversion: Option<conversion::Conversion>,
+    db: Arc<OpenDb>,
     scope: Scope,
     /// The layout of each store's SST files.
     layouts: Vec<options::TableLayout>,

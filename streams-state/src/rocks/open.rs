@@ -9,6 +9,7 @@ use std::sync::atomic::AtomicUsize;
 use rocksdb::{ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, ReadOptions};
 
 use super::bulk::remove_left_over;
+use super::conversion::Conversion;
 use super::error::{CORRUPT, OpenError, Scope};
 use super::expiry::Expiry;
 use super::options::TableLayout;
@@ -103,7 +104,9 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
             .collect::<Result<_, _>>()?;
         Ok(Families { metadata, stores })
     })?;
+    let db = Arc::new(db);
     Ok(Arc::new(Database {
+        conversion: Conversion::start(&db, &scope.task, stores),
         db,
         scope: scope.clone(),
         layouts: stores.iter().map(|store| TableLayout::of(store)).collect(),
