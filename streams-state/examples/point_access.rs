@@ -3,6 +3,9 @@
 //! Run `cargo run -p streams-state --example point_access [-- KEYS]`. With `--no-default-features` it measures the
 //! in-memory store. Prints nanoseconds per operation, using the calling thread's CPU time if the kernel reports it
 //! (which other load barely affects) and wall-clock time otherwise.
+//!
+//! With `-- large [MILLIONS...]`, it instead measures random reads of 20 and 80 million counters with 280 MiB of memory.
+//! The state goes into the temporary directory. Add `--config profile.dev.package.streams-state.opt-level=3`.
 
 #![allow(clippy::disallowed_methods, reason = "a measurement reads the clock")]
 #![allow(clippy::unwrap_used, reason = "an example may fail loudly")]
@@ -10,15 +13,23 @@
 use std::ops::Bound;
 use std::time::Instant;
 
+use streams_state::__private::read_counts;
 use streams_state::{
-    Direction, EpochMetadata, MemoryBudget, StateDirectory, StateDirectoryConfig, StateError, StoreId, StoreSpec,
-    TaskState,
+    Direction, EpochMetadata, MemoryBudget, StateDirectory, StateDirectoryConfig, StateError, StoreId, StoreMetadata,
+    StoreSpec, TaskState,
 };
 
 /// Rows per epoch.
 const EPOCH: u32 = 10_000;
 
 fn main() -> Result<(), StateError> {
+    if std::env::args().nth(1).as_deref() == Some("large") {
+        let mut millions: Vec<u32> = std::env::args().skip(2).map(|arg| arg.parse().unwrap()).collect();
+        if millions.is_empty() {
+            millions = vec![20, 80];
+        }
+        return millions.into_iter().try_for_each(measure_large);
+    }
     let keys: u32 = std::env::args()
         .nth(1)
         .and_then(|arg| arg.parse().ok())
@@ -58,6 +69,74 @@ fn main() -> Result<(), StateError> {
     state.close()?;
     drop(directory);
     std::fs::remove_dir_all(&home).unwrap();
+    Ok(())
+}
+
+/// Measures random reads of a store that is much larger than the block cache.
+fn measure_large(millions: u32) -> Result<(), StateError> {
+    const READS: u32 = 300_000;
+    let (home, keys) = (tempfile::tempdir().unwrap(), u64::from(millions) * 1_000_000);
+    let directory = StateDirectory::open(StateDirectoryConfig {
+        memory: MemoryBudget::of(280 << 20),
+        ..StateDirectoryConfig::new(home.path(), "bench")
+    })?;
+    let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::key_value("counters")])?;
+    let id = state.store_id("counters").unwrap();
+    restore_counters(&mut state, id, keys)?;
+    let mut random = fastrand::Rng::with_seed(1);
+    for cache in ["cold", "warm"] {
+        let (before, begin) = (read_counts(&state, id).unwrap_or_default(), Stopwatch::start());
+        for _ in 0..READS {
+            let row = Counter::new(random.u64(..keys));
+            state.get(id, &row.key, &mut |value| assert_eq!(value, Some(&row.value[..])))?;
+        }
+        let after = read_counts(&state, id).unwrap_or_default();
+        println!(
+            "{millions} million counters in {} MB, {cache} cache: {} bytes and {:.1} µs per read ({:.1} µs elapsed)",
+            state.property(id, "live-sst-files-size").unwrap_or(0) / 1_000_000,
+            (after.miss_bytes - before.miss_bytes) / u64::from(READS),
+            begin.seconds() * 1e6 / f64::from(READS),
+            begin.wall.elapsed().as_secs_f64() * 1e6 / f64::from(READS),
+        );
+    }
+    state.close()
+}
+
+/// A customer's key, and its timestamp and count.
+struct Counter {
+    key: [u8; 16],
+    value: [u8; 16],
+}
+
+impl Counter {
+    fn new(n: u64) -> Self {
+        let join = |high: u64, low: u64| ((u128::from(high) << 64) | u128::from(low)).to_be_bytes();
+        let mut random = fastrand::Rng::with_seed(n);
+        Self {
+            key: join(u64::from_be_bytes(*b"customer"), n),
+            value: join(1_700_000_000_000 + random.u64(..1 << 31), random.u64(..100_000)),
+        }
+    }
+}
+
+/// Restores the counters in key order, so that the files go straight to the last level and need no compaction.
+fn restore_counters(state: &mut TaskState, id: StoreId, keys: u64) -> Result<(), StateError> {
+    let metadata = StoreMetadata {
+        changelog_topic_id: None,
+        position: 1,
+        own_commit: false,
+        applied_at_ms: 0,
+    };
+    state.begin_full_restore(id)?;
+    for from in (0..keys).step_by(EPOCH as usize) {
+        let rows = Vec::from_iter((from..from + u64::from(EPOCH)).map(Counter::new));
+        state.restore(
+            id,
+            rows.iter().map(|row| (&row.key[..], Some(&row.value[..]))),
+            metadata,
+        )?;
+    }
+    state.finish_full_restore(id, metadata)?;
     Ok(())
 }
 
