@@ -3,17 +3,23 @@
 //! | row | key | value |
 //! |---|---|---|
 //! | expiry index | `00`, time 8, key | nothing |
-//! | the row | `01`, key | time 8, value |
+//! | the row | `01`, key | time 8, value; or the [compact format](row) |
 //! | a pack | `02`, time 8, the first key | in memory, its keys, each after a length of 4 bytes |
 //!
 //! A *packed* row has the top bit of its time set, and no entry in the index. It belongs to a pack, which expires with the last of
 //! its rows. RocksDB drops such rows when it compacts, and a store in memory drops them with their pack.
+
+#[cfg(all(test, feature = "rocksdb"))]
+mod disk_tests;
+mod row;
 
 use std::ops::Bound;
 
 use crate::error::StateError;
 use crate::range::{Direction, KeyRange, RangeIter};
 use crate::store::KeyValueStore;
+
+pub(crate) use row::{RowFormat, stored_time, to_plain};
 
 /// The expiry time of rows that never expire.
 pub const NEVER_MS: i64 = i64::MAX;
@@ -32,13 +38,17 @@ pub struct Expiring<S> {
     rows: S,
     /// Whether compactions drop the packed rows.
     pub(crate) is_compacted: bool,
+    pub(crate) format: RowFormat,
 }
 
 impl<S: KeyValueStore> Expiring<S> {
     /// Creates an expiring store on top of `rows`.
     pub fn new(rows: S) -> Self {
-        let is_compacted = false;
-        Self { rows, is_compacted }
+        Self {
+            rows,
+            is_compacted: false,
+            format: RowFormat::Plain,
+        }
     }
 
     /// Writes a row that expires at `dies_at_ms` (at least 0; [`NEVER_MS`] for never), replacing its previous value and
@@ -60,8 +70,8 @@ impl<S: KeyValueStore> Expiring<S> {
     /// Like [`insert`](Self::insert), for a row that the caller then lists in a [pack](Self::put_pack).
     #[doc(hidden)]
     pub fn insert_packed(&mut self, key: &[u8], value: &[u8], dies_at_ms: i64) -> Result<(), StateError> {
-        let time = (dies_at_ms.max(0) | PACKED).to_be_bytes();
-        self.rows.put(&row_key(key), Some(&[&time, value].concat()))
+        let row = self.format.encode(dies_at_ms.max(0) | PACKED, value);
+        self.rows.put(&row_key(key), Some(&row))
     }
 
     /// Records a pack of these rows. Its key starts with the time by which all of them have expired.
@@ -137,8 +147,7 @@ impl<S: KeyValueStore> Expiring<S> {
         if dies_at_ms != NEVER_MS && before != Some(dies_at_ms) {
             self.rows.put(&index_key(dies_at_ms, key), Some(&[]))?;
         }
-        self.rows
-            .put(&row_key, Some(&[&dies_at_ms.to_be_bytes(), value].concat()))
+        self.rows.put(&row_key, Some(&self.format.encode(dies_at_ms, value)))
     }
 
     /// Calls `read` once with a row's value and expiry time. Expired rows remain visible until they are deleted.
@@ -147,7 +156,9 @@ impl<S: KeyValueStore> Expiring<S> {
     /// The storage could not be read.
     pub fn get(&self, key: &[u8], read: &mut dyn FnMut(Option<(&[u8], i64)>)) -> Result<(), StateError> {
         self.rows.get(&row_key(key), &mut |row| {
-            read(row.and_then(split_row).map(|(dies_at_ms, value)| (value, dies_at_ms)));
+            let plain = row.map(to_plain);
+            let parts = plain.as_deref().and_then(split_row);
+            read(parts.map(|(dies_at_ms, value)| (value, dies_at_ms)));
         })
     }
 
@@ -209,6 +220,7 @@ impl Iterator for ExpiringRows {
             match self.rows.next()? {
                 Err(error) => return Some(Err(error)),
                 Ok((key, row)) => {
+                    let row = to_plain(&row);
                     if let (Some(key), Some((dies_at_ms, value))) = (key.get(1..), split_row(&row)) {
                         return Some(Ok((key.into(), value.into(), dies_at_ms)));
                     }
@@ -254,6 +266,7 @@ pub(crate) fn index_key(dies_at_ms: i64, key: &[u8]) -> Vec<u8> {
     [&[INDEX], dies_at_ms.to_be_bytes().as_slice(), key].concat()
 }
 
+/// Splits a plain row into its expiry time and value.
 pub(crate) fn split_row(row: &[u8]) -> Option<(i64, &[u8])> {
     let (dies_at, value) = row.split_first_chunk::<8>()?;
     Some((i64::from_be_bytes(*dies_at) & !PACKED, value))
@@ -267,12 +280,7 @@ pub(crate) fn pack_key(pack: &[u8]) -> Vec<u8> {
 #[must_use]
 #[doc(hidden)]
 pub fn pack_time_ms(pack: &[u8]) -> i64 {
-    stored_time(pack).unwrap_or(0)
-}
-
-/// Returns the time at the start of a row, with its mark.
-pub(crate) fn stored_time(row: &[u8]) -> Option<i64> {
-    row.first_chunk().copied().map(i64::from_be_bytes)
+    pack.first_chunk().copied().map_or(0, i64::from_be_bytes)
 }
 
 /// Returns whether a stored time is that of a packed row which has expired by `now_ms`.
@@ -280,7 +288,7 @@ pub(crate) fn is_packed_until(stored_ms: i64, now_ms: i64) -> bool {
     stored_ms & PACKED != 0 && stored_ms & !PACKED <= now_ms
 }
 
-/// Parses a stored row. Returns `None` for an entry of the expiry index.
+/// Parses a plain row. Returns `None` for an entry of the expiry index.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn stored_row<'a>(key: &'a [u8], row: &'a [u8]) -> Option<crate::StoredRow<'a>> {
     let key = key.strip_prefix(&[ROW])?;
@@ -335,8 +343,10 @@ mod tests {
     #[test]
     fn a_pack_takes_only_its_unchanged_rows_with_it() {
         let (mut store, pack) = (Expiring::new(MemoryStore::new()), 20_i64.to_be_bytes());
-        let keys: [&[u8]; 3] = [b"a", b"b", b"c"];
+        let keys: [&[u8]; 4] = [b"a", b"b", b"c", b"d"];
         keys.iter().for_each(|key| store.insert_packed(key, b"1", 20).unwrap());
+        store.format = RowFormat::Compact;
+        store.insert_packed(b"d", &5_i64.to_be_bytes(), 20).unwrap();
         store.put_pack(&pack, keys.into_iter()).unwrap();
         store.put(b"b", Some(b"2"), 20).unwrap();
         store.insert_packed(b"c", b"3", 21).unwrap();
@@ -358,11 +368,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn rows_and_ends_are_those_of_a_map(ops in proptest::collection::vec((0_u8..5, proptest::option::of(any::<u8>()), 0_i64..50), 1..80)) {
+        fn rows_and_ends_are_those_of_a_map(ops in proptest::collection::vec((0_u8..5, proptest::option::of(any::<u8>()), 0_i64..50, any::<bool>()), 1..80)) {
             let (mut store, mut model) = (Expiring::new(MemoryStore::new()), BTreeMap::new());
-            for (key, value, end) in ops {
+            for (key, value, end, is_compact) in ops {
+                store.format = if is_compact { RowFormat::Compact } else { RowFormat::Plain };
                 let (key, end) = (vec![0xff; usize::from(key)], if end > 40 { NEVER_MS } else { end });
-                let value = value.map(|value| vec![value]);
+                let value = value.map(|value| i64::from(value / 8).to_be_bytes().to_vec());
                 store.put(&key, value.as_deref(), end).unwrap();
                 match value {
                     Some(value) => model.insert(key, (value, end)),

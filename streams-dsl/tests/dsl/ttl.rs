@@ -1,6 +1,7 @@
 //! Rows with a time to live, on the test driver.
 
 use streams_core::TopicPartition;
+use streams_core::config::{ProcessingOrder, StreamsConfig};
 use streams_core::fetch::{PartitionBatch, PartitionId};
 use streams_core::restore::replay_all;
 use streams_core::runtime::ChangelogRestore;
@@ -9,7 +10,7 @@ use streams_dsl::{
     BoxError, Connect, DriverOptions, Processor, ProcessorContext, Record, SECOND, Stores, StreamsBuilder,
     TopologyTestDriver,
 };
-use streams_state::{Direction, StoreMetadata, StoreSpec, TaskState};
+use streams_state::{Direction, KeyValueStore, StoreMetadata, StoreSpec, TaskState};
 
 /// Stores each record and forwards the number of unexpired rows. A negative value sets the row's TTL in seconds.
 struct Keep;
@@ -95,6 +96,47 @@ fn only_rows_with_a_custom_expiry_have_the_header() {
         "the plain value"
     );
     assert_eq!(pipe(&mut driver, "other", 1, 2), 2, "the short one is dead");
+}
+
+/// Forwards the size of the local row of the key `a`, or 0 if there is none.
+struct RowSize;
+
+impl Processor<String, i64, String, i64> for RowSize {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, i64>,
+        record: Record<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        let store = cx.state().store_id("rows").ok_or("the store is missing")?;
+        let mut bytes = 0;
+        let rows = cx.state().view(store)?;
+        rows.get(b"\x01a", &mut |row| bytes = row.map_or(0, <[u8]>::len))?;
+        Ok(cx.forward(record.with_value(&i64::try_from(bytes)?))?)
+    }
+}
+
+#[test]
+fn compact_rows_change_only_the_local_state() {
+    let [plain, compact] = [(false, 24), (true, 20)].map(|(is_compact, bytes)| {
+        let builder = StreamsBuilder::new();
+        builder.add_state_store(Stores::ttl::<String, i64>("rows", 10 * SECOND));
+        let stream = builder.stream::<String, i64>("in");
+        let kept = stream.process_with(|| Keep, Connect::stores(["rows"]));
+        kept.process_with(|| RowSize, Connect::stores(["rows"])).to("out");
+        let config = StreamsConfig::new("app", "")
+            .processing_order(ProcessingOrder::EventTime)
+            .compact_rows(is_compact);
+        let topology = builder.build().unwrap().with_time_settings(&config);
+        let mut driver = TopologyTestDriver::new(&topology, DriverOptions::default()).unwrap();
+        assert_eq!(pipe(&mut driver, "a", 1, 1), bytes);
+        driver.restart().unwrap();
+        assert_eq!(pipe(&mut driver, "b", 1, 2), bytes, "restored");
+        pipe(&mut driver, "b", 1, 30);
+        pipe(&mut driver, "b", 1, 31);
+        assert_eq!(pipe(&mut driver, "b", 1, 32), 0, "expired");
+        log(&driver)
+    });
+    assert_eq!(plain, compact);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `s` store | version 1, flags (1: own commit, 2: topic id follows), position 8, applied at 8, topic id 16 |
 //! | `z` store | a full restore is in progress; empty, or as `s`: the position of the rows already in files |
-//! | `l` store | kind (1 key-value, 2 window, 3 session, 4 versioned, 5 expiring), bucket width 8 |
+//! | `l` store | kind (1 key-value, 2 window, 3 session, 4 versioned, 5 expiring, 6 expiring with compact rows), bucket width 8 |
 //! | `i` topic `\0` partition 4 | next offset 8 |
 //! | `o` operator | time 8 |
 //! | `t` | wall-clock time of the task's last apply 8 |
@@ -33,10 +33,18 @@ pub(crate) enum MetadataRow<'a> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum StoredLayout {
     KeyValue,
-    Window { segment_interval_ms: i64 },
-    Session { segment_interval_ms: i64 },
-    Versioned { segment_interval_ms: i64 },
+    Window {
+        segment_interval_ms: i64,
+    },
+    Session {
+        segment_interval_ms: i64,
+    },
+    Versioned {
+        segment_interval_ms: i64,
+    },
     Expiring,
+    /// An expiring store that may have compact rows. Releases that cannot read those reject this kind.
+    CompactExpiring,
 }
 
 impl StoredLayout {
@@ -62,7 +70,7 @@ impl StoredLayout {
             Self::Window { .. } => "window",
             Self::Session { .. } => "session",
             Self::Versioned { .. } => "versioned",
-            Self::Expiring => "expiring",
+            Self::Expiring | Self::CompactExpiring => "expiring",
         }
     }
 }
@@ -104,6 +112,7 @@ impl MetadataRow<'_> {
                 [&[4_u8][..], &segment_interval_ms.to_be_bytes()].concat()
             }
             Self::Layout(_, StoredLayout::Expiring) => [&[5_u8][..], &0_i64.to_be_bytes()].concat(),
+            Self::Layout(_, StoredLayout::CompactExpiring) => [&[6_u8][..], &0_i64.to_be_bytes()].concat(),
             Self::Input(_, _, number) | Self::OperatorTime(_, number) | Self::AppliedAt(number) => {
                 number.to_be_bytes().to_vec()
             }
@@ -172,6 +181,7 @@ fn decode_layout(value: &[u8]) -> Option<StoredLayout> {
         2 => Some(StoredLayout::Window { segment_interval_ms }),
         4 => Some(StoredLayout::Versioned { segment_interval_ms }),
         5 => Some(StoredLayout::Expiring),
+        6 => Some(StoredLayout::CompactExpiring),
         3 => Some(StoredLayout::Session { segment_interval_ms }),
         _ => None,
     }

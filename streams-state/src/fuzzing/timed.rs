@@ -2,6 +2,7 @@
 
 use super::{law, piece, sized};
 use crate::codec::session_key::SessionKey;
+use crate::expiring::{PACKED, RowFormat, split_row, stored_time, to_plain};
 use crate::metadata::StoreMetadata;
 use crate::range::Direction;
 use crate::spec::StoreSpec;
@@ -47,20 +48,27 @@ pub(super) fn version_row_seeds() -> Vec<Vec<u8>> {
 }
 
 pub(super) fn expiring_row(bytes: &[u8]) -> Result<(), String> {
-    let mark = crate::expiring::stored_time(bytes).unwrap_or(0) & crate::expiring::PACKED;
-    match crate::expiring::split_row(bytes) {
-        Some((dies_at_ms, value)) => law(
-            dies_at_ms >= 0 && [&(dies_at_ms | mark).to_be_bytes()[..], value].concat() == bytes,
-            "an expiring row is written as it was read",
-        ),
-        None => Ok(()),
-    }
+    let plain = to_plain(bytes);
+    let (Some(stored_ms), Some((expiry_ms, value))) = (stored_time(bytes), split_row(&plain)) else {
+        return law(bytes.len() < 8, "only a row without a time is unreadable");
+    };
+    law(
+        stored_ms & !PACKED == expiry_ms,
+        "compactions and reads see the same expiry time",
+    )?;
+    let written = RowFormat::Compact.encode(expiry_ms, value);
+    let read = to_plain(&written);
+    law(
+        split_row(&read) == Some((expiry_ms, value)),
+        "an expiring row is read as it was written",
+    )
 }
 
 pub(super) fn expiring_row_seeds() -> Vec<Vec<u8>> {
     vec![
         [&1_700_000_000_000_i64.to_be_bytes()[..], b"value"].concat(),
         crate::expiring::NEVER_MS.to_be_bytes().to_vec(),
+        b"\xa7\0\xb4\x3e\x94\0\x01\xa3\x18\x5c\x50\0contentsrest".to_vec(),
     ]
 }
 

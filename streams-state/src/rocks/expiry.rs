@@ -84,9 +84,13 @@ mod tests {
 
     #[test]
     fn compaction_drops_expired_packed_rows_only() {
-        for is_full_restore in [false, true] {
+        let timestamp = 3_i64.to_be_bytes();
+        for (is_full_restore, is_compact) in [(false, false), (false, true), (true, false), (true, true)] {
             let (root, specs) = (tempfile::tempdir().unwrap(), vec![StoreSpec::expiring("ids", 10)]);
             let mut state = TaskState::open(&directory(root.path()), "0_0", specs).unwrap();
+            if is_compact {
+                state.use_compact_rows().unwrap();
+            }
             let id = state.store_id("ids").unwrap();
             let metadata = StoreMetadata {
                 changelog_topic_id: None,
@@ -95,12 +99,12 @@ mod tests {
                 applied_at_ms: 0,
             };
             let ([early, late], row) = ([10_i64, 21].map(i64::to_be_bytes), |key, time_ms| {
-                (key, vec![0], time_ms)
+                (key, timestamp.to_vec(), time_ms)
             });
             let changes = [
                 ExpiringChange::Pack(&early, vec![row(&b"a"[..], 9), row(b"b", 10), row(b"c", 10)]),
                 ExpiringChange::Pack(&late, vec![row(b"d", 20), row(b"e", 21)]),
-                ExpiringChange::Row(b"c", Some(b"again"), 10),
+                ExpiringChange::Row(b"c", Some(&timestamp), 10),
                 ExpiringChange::PackExpired(&early),
             ];
             if is_full_restore {

@@ -7,8 +7,11 @@ use std::ops::Bound;
 
 use super::key_layout::Layout;
 use super::{RestoredRow, StoreView, TaskState};
+use crate::codec::metadata::{MetadataRow, StoredLayout};
 use crate::error::StateError;
-use crate::expiring::{Expiring, NEVER_MS, PACK, PACKED, ROW, index_key, pack_key, pack_time_ms, stored_time};
+use crate::expiring::{
+    Expiring, NEVER_MS, PACK, PACKED, ROW, RowFormat, index_key, pack_key, pack_time_ms, stored_time,
+};
 use crate::metadata::StoreMetadata;
 use crate::overlay::Change;
 use crate::range::Direction;
@@ -46,9 +49,33 @@ impl TaskState {
     pub fn expiring(&mut self, id: StoreId) -> Result<Expiring<StoreView<'_>>, StateError> {
         self.shape.expiring(id)?;
         let is_compacted = matches!(self.shape.store(id)?.1, Place::Durable(_));
+        let format = self.row_format;
         let mut rows = Expiring::new(self.view(id)?);
         rows.is_compacted = is_compacted;
+        rows.format = format;
         Ok(rows)
+    }
+
+    /// Makes the expiring stores write compact rows. It first changes their stored kind, so that earlier releases stop instead
+    /// of misreading them.
+    pub(crate) fn use_compact_rows(&mut self) -> Result<(), StateError> {
+        let mut kinds = Vec::new();
+        for (id, spec) in self.specs() {
+            if self.is_persistent(id) && matches!(spec.kind, StoreKind::Expiring { .. }) {
+                kinds.push(MetadataRow::Layout(&spec.name, StoredLayout::CompactExpiring));
+            }
+        }
+        if let Some(database) = &self.database
+            && !kinds.is_empty()
+        {
+            let mut batch = database.batch();
+            for kind in &kinds {
+                database.add_row(&mut batch, kind);
+            }
+            database.write(batch)?;
+        }
+        self.row_format = RowFormat::Compact;
+        Ok(())
     }
 
     /// Returns an expiring store's default time to live, or `None` for other kinds. Its changelog records have expiry
@@ -117,26 +144,29 @@ impl TaskState {
         metadata: StoreMetadata,
     ) -> Result<(), StateError> {
         self.check_idle(id)?;
+        let format = self.row_format;
         let (place, store, mut rows) = (self.shape.store(id)?.1, self.store_mut(id)?, Vec::new());
         store.index = IndexProgress::NotStarted;
-        let row = |key, value, time_ms| RestoredRow {
-            key,
-            time_ms: Some(time_ms),
-            value,
-        };
         for change in changes {
             match change {
-                ExpiringChange::Row(key, value, expires_ms) => rows.push(row(*key, *value, (*expires_ms).max(0))),
+                ExpiringChange::Row(key, value, expires_ms) => {
+                    rows.push((*key, value.map(|value| format.encode((*expires_ms).max(0), value))));
+                }
                 ExpiringChange::Pack(pack, packed) => {
                     store.bulk.add(&pack_key(pack), Some(&[]));
                     for (key, value, expires_ms) in packed {
-                        rows.push(row(*key, Some(&value[..]), (*expires_ms).max(0) | PACKED));
+                        rows.push((*key, Some(format.encode((*expires_ms).max(0) | PACKED, value))));
                     }
                 }
                 ExpiringChange::PackExpired(pack) => store.bulk.add(&pack_key(pack), None),
             }
         }
-        self.restore_in_bulk(id, place, Layout::Expiring, rows, metadata)
+        let records = rows.iter().map(|(key, row)| RestoredRow {
+            key,
+            time_ms: None,
+            value: row.as_deref(),
+        });
+        self.restore_in_bulk(id, place, Layout::Expiring, records, metadata)
     }
 
     /// Lets compactions drop the packed rows that have expired by `time_ms`. That is not part of an epoch, so the time must be

@@ -218,7 +218,8 @@ impl Known {
 #[cfg(feature = "rocksdb")]
 fn adopt_layout(task: &str, spec: &mut StoreSpec, stored: StoredLayout) -> Result<(), StateError> {
     match (&mut spec.kind, stored) {
-        (StoreKind::KeyValue, StoredLayout::KeyValue) | (StoreKind::Expiring { .. }, StoredLayout::Expiring) => Ok(()),
+        (StoreKind::KeyValue, StoredLayout::KeyValue)
+        | (StoreKind::Expiring { .. }, StoredLayout::Expiring | StoredLayout::CompactExpiring) => Ok(()),
         (
             StoreKind::Window {
                 segment_interval_ms, ..

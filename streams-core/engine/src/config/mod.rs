@@ -166,7 +166,7 @@ settings! {
     "allow.lost.stores" allow_lost_stores: Option<String> = None, (value: impl Into<String>) => Some(value.into());
     /// The directory for local state. Default `/tmp/kafka-streams`, which causes a warning.
     "state.dir" state_dir: PathBuf = PathBuf::from("/tmp/kafka-streams"), (value: impl Into<PathBuf>) => value.into();
-    /// Whether metering writes its ids and events in smaller formats, which 0.1.3 and earlier cannot read. Default false.
+    /// Whether TTL stores and metering write their rows in smaller formats, which 0.1.3 and earlier cannot read. Default false.
     /// Not in Java.
     "state.compact.rows" compact_rows: bool = false, (value: bool) => value;
     /// The limit on all memory that the library manages, in bytes. Default 60 % of the cgroup limit, or else 25 % of
