@@ -27,7 +27,10 @@ const ALL: u32 = (1 << PARTS.len()) - 1;
 
 /// Commits the parts whose bits are set, and lets a restart abort the others.
 fn tear(committed: u32) {
-    let service = Service::with_one_batch(broker(), "");
+    tear_next_commit(&Service::with_one_batch(broker(), ""), committed);
+}
+
+fn tear_next_commit(service: &Service, committed: u32) {
     let mut paused = service.pause_in_next_batch(&PARTS);
     for (bit, part) in PARTS.iter().enumerate() {
         if committed & (1 << bit) != 0 {
@@ -63,7 +66,15 @@ fn tear(committed: u32) {
 
 #[test]
 fn a_commit_torn_by_a_crash_is_repaired_exactly() {
-    [0b00001, 0b11110].into_iter().for_each(tear);
+    tear(0b11110);
+}
+
+#[test]
+fn a_torn_commit_with_zstd_is_repaired_and_restored() {
+    // The producer does not compress a batch that would grow. The second setting makes the broker compress those.
+    let service = Service::with_one_batch(broker(), "producer.compression.type=zstd topic.compression.type=zstd");
+    service.assert_zstd_batches();
+    tear_next_commit(&service, 0b00001);
 }
 
 #[test]

@@ -6,6 +6,7 @@ use std::time::Duration;
 use streams_core::kafka::admin::{AdminClient, TopicSpec};
 use streams_core::kafka::group::{GroupTarget, describe_transactions, list_transactions};
 use streams_core::membership::codec::encode_request;
+use streams_core::membership::codec::fetch::{self, FetchRequest};
 use streams_core::membership::codec::structs::TopicOf;
 use streams_core::membership::codec::transactions::{DescribedTransaction, MARKERS_VERSION, WriteTxnMarkersRequest};
 use streams_dsl::prelude::*;
@@ -245,6 +246,21 @@ impl Service {
             let response = acls::try_exchange(self.kafka.bootstrap(), &frame[4..]).unwrap();
             // The partition's error code, then the tagged fields of four levels.
             assert!(response.ends_with(&[0; 6]), "{response:?}");
+        }
+    }
+
+    /// Checks that an output and a changelog contain the magic number of a zstd frame.
+    pub(super) fn assert_zstd_batches(&self) {
+        for topic in [self.topic("direct"), format!("{}-first-changelog", self.id)] {
+            let request = FetchRequest {
+                topic,
+                max_bytes: 1 << 20,
+                ..FetchRequest::default()
+            };
+            let frame = encode_request(&request, fetch::VERSION, 1, "");
+            let response = acls::try_exchange(self.kafka.bootstrap(), &frame[4..]).unwrap();
+            let has_frame = response.windows(4).any(|bytes| bytes == [0x28, 0xb5, 0x2f, 0xfd]);
+            assert!(has_frame, "{}: {response:?}", request.topic);
         }
     }
 
