@@ -239,6 +239,9 @@ settings! {
     /// Whether to stop instead of writing a record that is already older than its topic's `retention.ms`. Default false,
     /// which writes it with a warning. Not in Java.
     "stop.on.expired.output" stop_on_expired_output: bool = false, (value: bool) => value;
+    /// Whether a changed topology takes over when half of the instances have it, instead of at the first one. Default false.
+    /// Not in Java.
+    "deploy.switch.at.half" deploy_switch_at_half: bool = false, (value: bool) => value;
     /// Whether logs may include the keys and values of failing records. Default false. Not in Java.
     "log.record.content" log_record_content: bool = false, (value: bool) => value;
 }

@@ -181,6 +181,7 @@ pub static TABLE: &[Key] = &[
         "How often a snapshot of each running task is saved, if the application has set a snapshot store.",
     ),
     ours("stop.on.expired.output", Boolean, "false", "Stops the application instead of writing a record that is already older than its topic's `retention.ms`, which the broker could delete at once. It resumes from its last commit once the topic is fixed. With `false`, the record is written with a warning. Services from `streams new` set it."),
+    ours("deploy.switch.at.half", Boolean, "false", "In a rolling deploy that changes the topology, each new instance warms up a share of the state and then reports ready. The new version takes over when half of the instances have it. Otherwise, and with fewer than four instances, the first new instance takes all tasks."),
     ours("log.record.content", Boolean, "false", "Includes the keys and values of failing records in logs."),
     key("security.protocol", Text, "PLAINTEXT", Translated),
     key("connections.max.idle.ms", Long, "540000", Translated).default("0").note("With 0, the client never closes idle connections."),
