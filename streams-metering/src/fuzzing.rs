@@ -6,8 +6,10 @@ use streams_dsl::{DefaultSerde, Headers, Serde};
 
 use crate::event::Decoded;
 use crate::history::ImportMarker;
+use crate::ledger::page::{Encoding, PageWriter, expand};
 use crate::ledger::{AccountRow, AccountRowSerde};
-use crate::pipeline::wire::{Entry, Received, transcode};
+use crate::meter::Reading;
+use crate::pipeline::wire::{Entry, Received, append, encode, transcode};
 use crate::pipeline::{key_of, measured};
 use crate::rating::Fact;
 use crate::{AccountCommand, CloudEvent, Message, Meter, Metering, Origin, Time, UsageEvent};
@@ -45,6 +47,11 @@ pub const TARGETS: &[Target] = &[
             serde_is_stable(&AccountRowSerde, [AccountRow::Head(Box::default())], bytes)
         },
         seeds: record_seeds,
+    },
+    Target {
+        name: "metering_page",
+        check: page,
+        seeds: || Vec::from_iter(page_seed()),
     },
 ];
 
@@ -120,6 +127,46 @@ fn event(bytes: &[u8]) -> Result<(), String> {
 fn command(bytes: &[u8]) -> Option<AccountCommand> {
     let command = AccountCommand::parse(bytes).ok()?;
     command.check(&metering().meters).ok().map(|()| command)
+}
+
+fn page(bytes: &[u8]) -> Result<(), String> {
+    let (expanded, resumed) = (expand(bytes), PageWriter::resume(bytes.to_vec()));
+    law(
+        expanded.is_ok() == resumed.is_ok(),
+        "exactly the readable pages can be continued",
+    )?;
+    let (Ok(plain), Ok(writer)) = (expanded, resumed) else {
+        return Ok(());
+    };
+    law(
+        repeats_facts(writer, &plain) == Ok(true),
+        "a page keeps its facts, and those that are added",
+    )
+}
+
+/// Adds a page's own facts to it, and returns whether it then has them twice.
+fn repeats_facts(mut writer: PageWriter, mut plain: &[u8]) -> postcard::Result<bool> {
+    let mut expected = plain.to_vec();
+    while let Ok(((statements, fact), rest)) = postcard::take_from_bytes::<(u32, Fact<Reading<&str, &str>>)>(plain) {
+        writer.push(statements, &encode(&fact)?, Encoding::Compact)?;
+        append(&(statements, fact), &mut expected)?;
+        plain = rest;
+    }
+    let page = writer.finish();
+    let actual = expand(&page)?.into_owned();
+    Ok(actual == expected)
+}
+
+fn page_seed() -> Option<Vec<u8>> {
+    let mut writer = PageWriter::default();
+    for encoding in [Encoding::Plain, Encoding::Compact, Encoding::Compact] {
+        for json in EVENTS {
+            if let Received::Measured(usage) = received(decode(json.as_bytes(), Headers::empty())?) {
+                writer.push(1, &usage.fact.bytes, encoding).ok()?;
+            }
+        }
+    }
+    Some(writer.finish())
 }
 
 fn record_seeds() -> Vec<Vec<u8>> {

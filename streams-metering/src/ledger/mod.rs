@@ -22,6 +22,7 @@ mod history;
 mod migration;
 mod notices;
 mod outcomes;
+pub(crate) mod page;
 mod query;
 mod replay;
 mod rows;

@@ -42,7 +42,7 @@ pub(crate) struct Measured {
     pub(crate) message: Vec<u8>,
 }
 
-/// A fact of new usage, in the form in which the ledger stores it.
+/// A fact of new usage, as a plain page of the ledger has it.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct EncodedFact {
     pub(crate) time: Time,
@@ -53,7 +53,11 @@ pub(crate) struct EncodedFact {
 
 pub(crate) fn encode(value: &impl Serialize) -> postcard::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(128);
-    postcard::serialize_with_flavor(value, Append(&mut bytes)).map(|()| bytes)
+    append(value, &mut bytes).map(|()| bytes)
+}
+
+pub(crate) fn append(value: &impl Serialize, out: &mut Vec<u8>) -> postcard::Result<()> {
+    postcard::serialize_with_flavor(value, Append(out))
 }
 
 /// Lets postcard append to a buffer. Its own flavors call `memcpy` for each number, most of which have one byte.
@@ -145,7 +149,7 @@ impl<T, const VERSION: u8> Default for Binary<T, VERSION> {
 impl<T: Serialize + DeserializeOwned + 'static, const VERSION: u8> streams_dsl::Serde<T> for Binary<T, VERSION> {
     fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         out.push(VERSION);
-        postcard::serialize_with_flavor(value, Append(out)).map_err(convert::<T>)?;
+        append(value, out).map_err(convert::<T>)?;
         Ok(true)
     }
 

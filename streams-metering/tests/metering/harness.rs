@@ -70,7 +70,7 @@ pub(crate) fn topology(metering: Metering) -> Topology {
     topology_with(metering, false)
 }
 
-fn topology_with(metering: Metering, counts_usage: bool) -> Topology {
+pub(crate) fn topology_with(metering: Metering, counts_usage: bool) -> Topology {
     let builder = StreamsBuilder::new();
     let metered = metering.attach::<CloudEvent>(&builder, "usage", "accounts").unwrap();
     metered.statements.to("statements");

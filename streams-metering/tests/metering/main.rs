@@ -10,6 +10,7 @@ mod changed_prices;
 mod changes;
 mod closing;
 mod commands;
+mod compact;
 mod costs;
 mod events;
 mod fairness;

@@ -7,6 +7,7 @@ use streams_dsl::Direction;
 use super::{Slice, Slices};
 use crate::Time;
 use crate::ledger::Fallible;
+use crate::ledger::page::{self, Encoding, PageWriter};
 use crate::ledger::rows::Table;
 use crate::pipeline::wire::{EncodedFact, encode};
 use crate::rating::{Contract, Fact, FactKind};
@@ -105,16 +106,17 @@ impl Slices<'_, '_> {
     }
 
     fn append(&mut self, slice: &mut Slice, (kind, time): (&FactKind, Time), bytes: &[u8]) -> Fallible {
-        let mut buffer = [0; 5];
-        let statements = postcard::to_slice(&self.statements, &mut buffer)?;
-        slice.tail.reserve_exact(statements.len() + bytes.len());
-        slice.tail.extend_from_slice(statements);
-        slice.tail.extend_from_slice(bytes);
+        let mut tail = PageWriter::resume(std::mem::take(&mut slice.tail))?;
+        self.write(&mut tail, self.statements, bytes)?;
+        let is_full = tail.size() >= MAX_TAIL_BYTES;
+        slice.tail = tail.finish();
         slice.note(kind, time);
-        match slice.tail.len() {
-            ..MAX_TAIL_BYTES => Ok(()),
-            _ => self.store_tail(slice),
-        }
+        if is_full { self.store_tail(slice) } else { Ok(()) }
+    }
+
+    fn write(&mut self, page: &mut PageWriter, statements: u32, fact: &[u8]) -> Fallible {
+        self.current.has_compact_facts |= self.encoding == Encoding::Compact;
+        Ok(page.push(statements, fact, self.encoding)?)
     }
 
     /// Moves the newest facts of a slice to a page.
@@ -128,12 +130,12 @@ impl Slices<'_, '_> {
     }
 
     fn append_all(&mut self, slice: &mut Slice, facts: &[Fact]) -> Fallible {
-        let mut page = Vec::new();
+        let mut page = PageWriter::default();
         for (number, fact) in (1..).zip(facts) {
-            page = postcard::to_extend(&(fact.statements, fact), page)?;
+            self.write(&mut page, fact.statements, &encode(fact)?)?;
             slice.note(&fact.kind, fact.time);
-            if page.len() >= MAX_PAGE_BYTES || number == facts.len() {
-                self.add_page(slice, std::mem::take(&mut page))?;
+            if page.size() >= MAX_PAGE_BYTES || number == facts.len() {
+                self.add_page(slice, std::mem::take(&mut page).finish())?;
             }
         }
         Ok(())
@@ -154,12 +156,8 @@ impl Slices<'_, '_> {
 
     pub(super) fn facts_from(&mut self, slice: &Slice, page: u32) -> Fallible<Vec<Fact>> {
         let (id, mut facts) = (slice.id.to_be_bytes(), Vec::new());
-        let mut decode = |_: &[u8], mut page: &[u8]| {
-            while !page.is_empty() {
-                let ((statements, fact), rest) = postcard::take_from_bytes(page)?;
-                facts.push(Fact { statements, ..fact });
-                page = rest;
-            }
+        let mut decode = |_: &[u8], bytes: &[u8]| {
+            page::decode(bytes, &mut facts)?;
             Ok(true)
         };
         if page < slice.pages {

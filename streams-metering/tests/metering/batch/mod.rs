@@ -19,9 +19,24 @@ use streams_metering::*;
 
 use self::history::{History, Input};
 use self::oracle::METERS;
-use crate::harness::Service;
+use crate::harness::{Service, topology_with};
 
-fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &mut usize) -> Service {
+/// The values of `state.compact.rows` for the two halves of live input, by seed. A backlog has only the first.
+const COMPACT_ROWS: [[bool; 2]; 5] = [
+    [false, false],
+    [true, true],
+    [false, true],
+    [true, false],
+    [false, true],
+];
+
+fn run(
+    history: &History,
+    order: ProcessingOrder,
+    compact_rows: [bool; 2],
+    random: &mut Rng,
+    explained: &mut usize,
+) -> Service {
     let inputs = history.inputs(random);
     let others = [
         Meter::sum,
@@ -42,14 +57,15 @@ fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &
         .spread_closing(random.choice([0, 1, 500]).unwrap() * 10 * MINUTE, Time(0))
         .slice_facts(random.choice([1, 3, 30_000]).unwrap());
     let counts_usage = random.bool();
-    let start = if counts_usage {
-        Service::counting
-    } else {
-        Service::tuned
-    };
-    let mut service = start(
-        meters.fold(metering, Metering::meter),
-        order,
+    let metering = meters.fold(metering, Metering::meter);
+    let configs = compact_rows.map(|is_compact| {
+        StreamsConfig::new("billing", "localhost:9092")
+            .processing_order(order)
+            .compact_rows(is_compact)
+    });
+    let mut service = Service::configured(
+        topology_with(metering.clone(), counts_usage),
+        &configs[0],
         random.i32(1..4),
         |options: &mut DriverOptions| {
             options.settings.cache_bytes = random.choice([0, 4 << 10, 1 << 20]).unwrap();
@@ -68,7 +84,12 @@ fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &
         })
     };
     let is_live = random.bool();
-    for inputs in inputs.chunks(if is_live { inputs.len().div_ceil(2) } else { usize::MAX }) {
+    let halves = inputs.chunks(if is_live { inputs.len().div_ceil(2) } else { usize::MAX });
+    for (half, inputs) in halves.enumerate() {
+        if compact_rows[half] != compact_rows[0] {
+            let switched = topology_with(metering.clone(), counts_usage).with_time_settings(&configs[half]);
+            service.driver.restart_with(switched).unwrap();
+        }
         match is_live {
             true => pipe(&mut service.driver, inputs).unwrap(),
             false => service.driver.with_backlog(|driver| pipe(driver, inputs)).unwrap(),
@@ -137,12 +158,13 @@ fn check(seed: u64) -> [usize; 3] {
         history.include_first_tiers();
     }
     crate::fairness::check(seed);
+    let compact_rows = COMPACT_ROWS[seed as usize % COMPACT_ROWS.len()];
     for order in [
         ProcessingOrder::LogTime,
         ProcessingOrder::LogTime,
         ProcessingOrder::EventTime,
     ] {
-        let mut service = run(&history, order, random, &mut explained);
+        let mut service = run(&history, order, compact_rows, random, &mut explained);
         let mut rejects = service.read::<Reject>("rejects");
         // Commands arrive in any order, and grants have any times.
         let notices = [
@@ -156,12 +178,13 @@ fn check(seed: u64) -> [usize; 3] {
         });
         assert_eq!((rejects, service.read::<Conflict>("conflicts")), (vec![], vec![]));
 
-        let (statements, mut ids) = (service.statements(), BTreeSet::new());
-        for statement in service.read::<Statement>("statements") {
+        let (mut statements, mut ids) = (service.read::<Statement>("statements"), BTreeSet::new());
+        for statement in &statements {
             assert!(ids.insert(statement.id.clone()), "{} twice", statement.id);
             corrections += usize::from(statement.kind == StatementKind::Correction);
             credited += usize::from(statement.kind == StatementKind::Final && statement.credits.is_positive());
         }
+        statements.retain(|statement| matches!(statement.kind, StatementKind::Final | StatementKind::Correction));
         let first = first.get_or_insert_with(|| {
             compare(&history, &statements);
             rules::check(&history, &statements);
@@ -196,6 +219,7 @@ fn check(seed: u64) -> [usize; 3] {
         let changed = run(
             &history.disguised(random),
             ProcessingOrder::LogTime,
+            compact_rows,
             random,
             &mut explained,
         );

@@ -1,0 +1,252 @@
+//! The bytes of a page of facts, and of a slice's tail. Each page can be decoded without any other row.
+//!
+//! A *plain* page has, for each fact, the account's number of statements and the [`Fact`], in postcard. A *compact* page is
+//! [`MARKER`] and a list of entries, and expands to exactly the plain page. Its numbers and byte strings are also in postcard.
+//!
+//! | First byte of an entry | What follows |
+//! |---|---|
+//! | [`LAYOUT`] | a [`layout`] as a byte string. It takes the next of seven slots, and the eighth replaces the first |
+//! | [`PLAIN`] | facts of a plain page, as a byte string |
+//! | 32 × slot + partition | a fact: its partition unless that is 0 to 30, key, time, offset, nanoseconds unless 0, and fields |
+//!
+//! The time is the difference from that of the previous compact fact. The offset is the difference from that of the last one with
+//! the same partition modulo 32, or else from that of the previous one. Both start at 0.
+
+mod layout;
+#[cfg(test)]
+mod tests;
+
+use std::borrow::Cow;
+use std::ops::Range;
+
+use postcard::Error::DeserializeBadEncoding;
+use postcard::Result;
+use serde::Deserialize;
+
+use self::layout::{FactHeader, LayoutHeader, SplitFact};
+use crate::pipeline::wire::append;
+use crate::rating::Fact;
+
+/// No plain page starts like this, because the second byte is no kind of fact.
+const MARKER: [u8; 2] = [0, 0x7f];
+const LAYOUT: u8 = 0xe0;
+const PLAIN: u8 = 0xe1;
+const SLOTS: usize = 7;
+const PARTITIONS: u8 = 32;
+/// The partition in a fact's first byte if the real one follows.
+const OTHER_PARTITION: u8 = PARTITIONS - 1;
+/// Enough for most compact facts, besides their fields.
+const USUAL_FACT_BYTES: usize = 28;
+/// The most that a page's first layout adds to its size. Otherwise many meters would leave room for only one fact.
+const COUNTED_LAYOUT_BYTES: usize = 64;
+
+/// How new facts are written. `state.compact.rows` chooses it.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Encoding {
+    Plain,
+    Compact,
+}
+
+fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Result<T> {
+    let (value, rest) = postcard::take_from_bytes(bytes)?;
+    *bytes = rest;
+    Ok(value)
+}
+
+fn append_bytes(bytes: &[u8], out: &mut Vec<u8>) -> Result<()> {
+    append(&serde_bytes::Bytes::new(bytes), out)
+}
+
+/// What the next entry of a compact page can refer to.
+#[derive(Default)]
+struct Context {
+    /// The position of each slot's layout in the page. It is empty for an unused slot.
+    layouts: [Range<usize>; SLOTS],
+    next_slot: usize,
+    time_ms: i64,
+    offset: i64,
+    offsets: [Option<i64>; PARTITIONS as usize],
+}
+
+impl Context {
+    /// Reads a compact page, and expands it into `plain` if that is given.
+    fn read(&mut self, page: &[u8], mut plain: Option<&mut Vec<u8>>) -> Result<()> {
+        let mut rest = page.get(MARKER.len()..).unwrap_or_default();
+        while !rest.is_empty() {
+            match take::<u8>(&mut rest)? {
+                LAYOUT => {
+                    let length = take::<&[u8]>(&mut rest)?.len();
+                    let end = page.len() - rest.len();
+                    self.add_layout(end - length..end);
+                }
+                PLAIN => {
+                    let facts: &[u8] = take(&mut rest)?;
+                    if let Some(plain) = &mut plain {
+                        plain.extend_from_slice(facts);
+                    }
+                }
+                tag => self.read_fact(page, tag, &mut rest, plain.as_deref_mut())?,
+            }
+        }
+        Ok(())
+    }
+
+    fn read_fact(&mut self, page: &[u8], tag: u8, rest: &mut &[u8], plain: Option<&mut Vec<u8>>) -> Result<()> {
+        let mut layout = self
+            .layout(page, usize::from(tag / PARTITIONS))
+            .ok_or(DeserializeBadEncoding)?;
+        let shared: LayoutHeader = take(&mut layout)?;
+        let partition: i32 = match tag % PARTITIONS {
+            OTHER_PARTITION => take(rest)?,
+            partition => partition.into(),
+        };
+        let header = FactHeader {
+            kind: shared.kind,
+            partition,
+            key: take(rest)?,
+            time_ms: self.time_ms.wrapping_add(take(rest)?),
+            offset: self.base_offset(partition).wrapping_add(take(rest)?),
+            nanos: if shared.has_nanos { take(rest)? } else { 0 },
+        };
+        self.advance(&header);
+        let Some(plain) = plain else {
+            return layout::skip_fields(layout, rest);
+        };
+        append(&(shared.statements, header), plain)?;
+        layout::expand_fields(layout, rest, plain)
+    }
+
+    fn layout<'a>(&self, page: &'a [u8], slot: usize) -> Option<&'a [u8]> {
+        page.get(self.layouts.get(slot)?.clone())
+    }
+
+    /// Returns the slot of the new layout.
+    fn add_layout(&mut self, position: Range<usize>) -> usize {
+        let slot = self.next_slot;
+        if let Some(layout) = self.layouts.get_mut(slot) {
+            *layout = position;
+        }
+        self.next_slot = (slot + 1) % SLOTS;
+        slot
+    }
+
+    fn base_offset(&self, partition: i32) -> i64 {
+        let last = self.offsets.get(offset_index(partition));
+        last.copied().flatten().unwrap_or(self.offset)
+    }
+
+    fn advance(&mut self, fact: &FactHeader) {
+        self.time_ms = fact.time_ms;
+        self.offset = fact.offset;
+        if let Some(last) = self.offsets.get_mut(offset_index(fact.partition)) {
+            *last = Some(fact.offset);
+        }
+    }
+}
+
+fn offset_index(partition: i32) -> usize {
+    partition.rem_euclid(i32::from(PARTITIONS)) as usize
+}
+
+/// Returns a page of either kind as a plain one.
+pub(crate) fn expand(page: &[u8]) -> Result<Cow<'_, [u8]>> {
+    if !page.starts_with(&MARKER) {
+        return Ok(Cow::Borrowed(page));
+    }
+    let mut plain = Vec::with_capacity(4 * page.len());
+    Context::default().read(page, Some(&mut plain))?;
+    Ok(Cow::Owned(plain))
+}
+
+/// Appends the facts of a page to `facts`.
+pub(crate) fn decode(page: &[u8], facts: &mut Vec<Fact>) -> Result<()> {
+    let plain = expand(page)?;
+    let mut rest: &[u8] = &plain;
+    while !rest.is_empty() {
+        let (statements, fact): (u32, Fact) = take(&mut rest)?;
+        facts.push(Fact { statements, ..fact });
+    }
+    Ok(())
+}
+
+/// Appends facts to a page, which stays plain until it gets a compact fact.
+#[derive(Default)]
+pub(crate) struct PageWriter {
+    page: Vec<u8>,
+    context: Context,
+}
+
+impl PageWriter {
+    /// Continues a page of either kind.
+    pub(crate) fn resume(page: Vec<u8>) -> Result<Self> {
+        let mut context = Context::default();
+        if page.starts_with(&MARKER) {
+            context.read(&page, None)?;
+        }
+        Ok(PageWriter { page, context })
+    }
+
+    /// Appends the postcard bytes of a [`Fact`]. The page grows in small steps, because each cached account holds one.
+    pub(crate) fn push(&mut self, statements: u32, fact: &[u8], encoding: Encoding) -> Result<()> {
+        let is_compact = self.page.starts_with(&MARKER);
+        if encoding == Encoding::Plain {
+            let mut buffer = [0; 5];
+            let statements = postcard::to_slice(&statements, &mut buffer)?;
+            let length = statements.len() + fact.len();
+            if is_compact {
+                append(&(PLAIN, length), &mut self.page)?;
+            }
+            self.page.reserve_exact(length);
+            self.page.extend_from_slice(statements);
+            self.page.extend_from_slice(fact);
+            return Ok(());
+        }
+        if !is_compact {
+            let earlier = std::mem::replace(&mut self.page, MARKER.to_vec());
+            if !earlier.is_empty() {
+                self.page.push(PLAIN);
+                append_bytes(&earlier, &mut self.page)?;
+            }
+        }
+        self.push_compact(&SplitFact::of(statements, fact)?)
+    }
+
+    fn push_compact(&mut self, fact: &SplitFact) -> Result<()> {
+        let (page, context, header) = (&mut self.page, &mut self.context, &fact.header);
+        let room = USUAL_FACT_BYTES + fact.fields.len();
+        let known = (0..SLOTS).find(|slot| context.layout(page, *slot) == Some(fact.layout.as_slice()));
+        let slot = if let Some(slot) = known {
+            page.reserve_exact(room);
+            slot
+        } else {
+            page.reserve_exact(3 + fact.layout.len() + room);
+            page.push(LAYOUT);
+            append_bytes(&fact.layout, page)?;
+            context.add_layout(page.len() - fact.layout.len()..page.len())
+        };
+        let partition = u8::try_from(header.partition).unwrap_or(u8::MAX).min(OTHER_PARTITION);
+        page.push(slot as u8 * PARTITIONS + partition);
+        if partition == OTHER_PARTITION {
+            append(&header.partition, page)?;
+        }
+        page.extend_from_slice(&header.key);
+        append(&header.time_ms.wrapping_sub(context.time_ms), page)?;
+        append(&header.offset.wrapping_sub(context.base_offset(header.partition)), page)?;
+        if header.nanos != 0 {
+            append(&header.nanos, page)?;
+        }
+        page.extend_from_slice(&fact.fields);
+        context.advance(header);
+        Ok(())
+    }
+
+    /// Returns the number of bytes that count towards a page's limit.
+    pub(crate) fn size(&self) -> usize {
+        let [first, ..] = &self.context.layouts;
+        self.page.len() - first.len().saturating_sub(COUNTED_LAYOUT_BYTES)
+    }
+
+    pub(crate) fn finish(self) -> Vec<u8> {
+        self.page
+    }
+}
