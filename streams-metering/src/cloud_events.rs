@@ -49,18 +49,24 @@ impl DefaultSerde for CloudEvent {
 #[derive(Deserialize)]
 #[serde(expecting = "a JSON object")]
 struct Envelope<'a> {
-    specversion: Option<String>,
+    #[serde(borrow)]
+    specversion: Option<Text<'a>>,
     id: Option<String>,
     source: Option<String>,
     #[serde(rename = "type")]
     kind: Option<String>,
     subject: Option<String>,
-    time: Option<String>,
+    #[serde(borrow)]
+    time: Option<Text<'a>>,
     #[serde(borrow)]
     data: Option<&'a RawValue>,
     data_base64: Option<String>,
     datacontenttype: Option<String>,
 }
+
+/// A string that is copied only if it has escapes. Serde always copies an `Option<Cow>`.
+#[derive(Default, Deserialize)]
+struct Text<'a>(#[serde(borrow)] Cow<'a, str>);
 
 /// The data of a void or an amendment.
 #[derive(Deserialize)]
@@ -106,12 +112,12 @@ fn envelope<'a>(value: &'a [u8], headers: &Headers) -> Result<Envelope<'a>, Erro
         return parse(value, "the CloudEvent");
     }
     Ok(Envelope {
-        specversion,
+        specversion: specversion.map(|text| Text(text.into())),
         id: header("ce_id")?,
         source: header("ce_source")?,
         kind: header("ce_type")?,
         subject: header("ce_subject")?,
-        time: header("ce_time")?,
+        time: header("ce_time")?.map(|text| Text(text.into())),
         data: object_in(value, &content_type)?,
         data_base64: None,
         datacontenttype: None,
@@ -198,13 +204,13 @@ impl<'a> Envelope<'a> {
 
     /// Returns the event, the nanoseconds of its time, and its ambiguous properties.
     fn into_event(mut self, default_time: Option<Time>) -> Result<(Event, u32, Doubts), Error> {
-        let version = self.specversion.take().unwrap_or_default();
+        let Text(version) = self.specversion.take().unwrap_or_default();
         ensure!(
             version == "1.0",
             "`specversion` is {}; set it to \"1.0\"",
             quoted(&version)
         );
-        let time = self.time.as_deref().map(Time::parse_exactly).transpose();
+        let time = self.time.as_ref().map(|text| Time::parse_exactly(&text.0)).transpose();
         let time = time.map_err(|error| Error(format!("`time`: {error}")))?;
         let time = time.or(default_time.map(|time| (time, 0)));
         let (time, nanos) = time.ok_or_else(|| Error("the replacement has no `time`; set it".to_owned()))?;

@@ -214,10 +214,14 @@ impl<'a> Tables<'a> {
 
     /// Deletes the rows whose keys start with `prefix`, and returns their number.
     pub(super) fn delete_all(&mut self, table: Table, prefix: &[u8]) -> Fallible<usize> {
-        let rows = self.all(table, prefix)?;
-        for (key, _) in &rows {
+        let mut keys = Vec::new();
+        self.scan(table, (prefix, prefix), Direction::Forward, |key, _| {
+            keys.push(key.to_vec());
+            Ok(true)
+        })?;
+        for key in &keys {
             self.rows.put(&self.key(table, &[key]), None)?;
         }
-        Ok(rows.len())
+        Ok(keys.len())
     }
 }

@@ -58,11 +58,11 @@ pub(super) fn usage<E: UsageEvent>(
     };
     // The application installs its recorder after it has built the topology.
     let received = OnceLock::new();
-    let accept = move |(message, details): (Message, Details), origin: Origin| {
+    let accept = move |(message, details): (Message, Details), origin: &Origin| {
         received.get_or_init(|| counter("received")).increment(1);
         let key = dedupe::key_of(message.event());
-        let measured = dedupe::measured(&shared, key, &message, &origin, &details);
-        let detailed = || Received::Detailed(Box::new(message), origin, details);
+        let measured = dedupe::measured(&shared, key, &message, origin, &details);
+        let detailed = || Received::Detailed(Box::new(message), origin.clone(), details);
         (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
     };
     let reject = |reject: Reject, _: &Record<'_, Raw, Raw>, _: &mut Headers| {
@@ -91,7 +91,8 @@ pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Met
             Some((command.customer, record.value.clone(), written)),
         ))
     };
-    let accept = |(customer, json, written), origin| (customer, Entry::WrittenCommand(json, origin, written));
+    let accept =
+        |(customer, json, written), origin: &Origin| (customer, Entry::WrittenCommand(json, origin.clone(), written));
     let reject = |mut reject: Reject, record: &Record<'_, Raw, Raw>, headers: &mut Headers| {
         let [customer, id] = AccountCommand::names_in(record.value.as_deref().unwrap_or_default());
         if customer.is_some() {
@@ -112,7 +113,7 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     (name, topic): (&str, &str),
     settings: &Arc<Metering>,
     decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, Option<T>), BoxError> + Send + Sync + 'static,
-    accept: impl Fn(T, Origin) -> (K2, V2) + Clone + Send + Sync + 'static,
+    accept: impl Fn(T, &Origin) -> (K2, V2) + Clone + Send + Sync + 'static,
     reject: impl Fn(Reject, &Record<'_, Raw, Raw>, &mut Headers) -> (K2, V2) + Copy + Send + Sync + 'static,
 ) -> KStream<K2, V2> {
     let consumed = Consumed::<Raw, Decoded<V, Option<T>>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
@@ -125,7 +126,11 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     let source = builder.stream_with(topic, consumed);
     let shared = Arc::clone(settings);
     let good = source.process_with(
-        move || Accept(accept.clone(), Arc::clone(&shared)),
+        move || Accept {
+            accept: accept.clone(),
+            settings: Arc::clone(&shared),
+            origin: None,
+        },
         step(&format!("read-{name}")),
     );
     let (bad, settings) = (source.bad_records(), Arc::clone(settings));
@@ -153,9 +158,16 @@ fn headers(cx: &TaskContext, settings: &Metering) -> Headers {
     headers
 }
 
-struct Accept<F>(F, Arc<Metering>);
+struct Accept<F> {
+    accept: F,
+    settings: Arc<Metering>,
+    /// The last record's origin. It is reused, so that the topic's name is copied once.
+    origin: Option<Origin>,
+}
 
-impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decoded<V, Option<T>>, K2, V2> for Accept<F> {
+impl<V, T, K2, V2, F: Fn(T, &Origin) -> (K2, V2) + 'static> Processor<Raw, Decoded<V, Option<T>>, K2, V2>
+    for Accept<F>
+{
     fn process(
         &mut self,
         cx: &mut ProcessorContext<'_, K2, V2>,
@@ -164,9 +176,17 @@ impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decode
         let Some(result) = record.value.result.take().ok_or("the record was not decoded")? else {
             return Ok(());
         };
-        let (key, value) = self.0(result, origin(cx));
+        let context = cx.record_context();
+        self.origin.take_if(|last| *context.topic != *last.topic);
+        let origin = self.origin.get_or_insert_with(|| origin(cx));
+        origin.partition = context.partition;
+        origin.offset = context.offset;
+        let (key, value) = (self.accept)(result, origin);
         // In log-time order, only the times inside the value matter.
-        let (time_ms, headers) = (cx.log_time_ms().unwrap_or(record.timestamp_ms), headers(cx, &self.1));
+        let (time_ms, headers) = (
+            cx.log_time_ms().unwrap_or(record.timestamp_ms),
+            headers(cx, &self.settings),
+        );
         Ok(cx.forward(Record::new(&key, &value, time_ms).with_headers(&headers))?)
     }
 }

@@ -171,7 +171,11 @@ impl Tally {
         let is_void = fact.kind == FactKind::Voided;
         let signed = |value: &Decimal| if is_void { -value } else { value.clone() };
         self.events += events;
-        self.sum += &signed(&reading.value);
+        if is_void {
+            self.sum += &-&reading.value;
+        } else {
+            self.sum += &reading.value;
+        }
         OffsetRange::merge(&mut self.offsets, offsets);
         for (bounds, sum) in &mut self.fees {
             *sum += &match &fact.kind {
