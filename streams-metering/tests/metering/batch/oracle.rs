@@ -1,5 +1,6 @@
 //! The rules of the guide as a batch computation without rounding. It shares no code with the crate.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -82,8 +83,18 @@ pub(super) struct Period<'a> {
     pub(super) parts: Vec<Part<'a>>,
 }
 
+thread_local! {
+    /// The periods that were looked up, by time, days, zone and anchor. Each cost asks for the same few.
+    static PERIODS: RefCell<BTreeMap<(i64, i64, &'static str, DateTime), (i64, i64)>> = const { RefCell::new(BTreeMap::new()) };
+}
+
 impl Terms {
     fn period_of(&self, time_ms: i64) -> (i64, i64) {
+        let key = (time_ms, self.days, self.zone, self.anchor);
+        PERIODS.with_borrow_mut(|known| *known.entry(key).or_insert_with(|| self.find_period(time_ms)))
+    }
+
+    fn find_period(&self, time_ms: i64) -> (i64, i64) {
         let zone = TimeZone::get(&self.zone.replace("+05:30", "Asia/Kolkata")).unwrap();
         let boundary = |index: i64| {
             let span = if self.days == 0 {

@@ -19,8 +19,13 @@ fn is_additive(meter: &str) -> bool {
 pub(super) fn explain_all(service: &mut Service) -> usize {
     let (statements, mut events) = (service.statements(), 0);
     for (at, statement) in statements.iter().enumerate() {
-        let mut earlier = statements[..at].to_vec();
-        earlier.retain(|other| period_of(other) == period_of(statement));
+        let period = period_of(statement);
+        let earlier = Vec::from_iter(
+            statements[..at]
+                .iter()
+                .filter(|other| period_of(other) == period)
+                .cloned(),
+        );
         let usage = service.inspect(&statement.customer, |account| {
             account.explain(statement, &earlier, &|_| true)
         });
