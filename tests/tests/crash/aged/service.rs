@@ -213,8 +213,8 @@ impl Service {
         instance.stop();
     }
 
-    /// Sends an event of each customer to each partition, and waits until all are processed and the totals are exact.
-    pub(super) fn round(&mut self, instance: &mut Instance) {
+    /// Sends an event of each customer to each partition.
+    pub(super) fn send(&mut self) {
         self.rounds += 1;
         let mut events = Vec::new();
         for partition in 0..self.kafka.topics().partitions(INPUT).unwrap() {
@@ -227,6 +227,15 @@ impl Service {
         if self.kind == Kind::Billing {
             self.retries = events;
         }
+    }
+
+    pub(super) fn wait_until_idle(&self) {
+        wait_until("an empty backlog", LIMIT, || Ok(matches!(self.backlog(), Ok(0)))).unwrap();
+    }
+
+    /// Sends events, and waits until all are processed and the totals are exact.
+    pub(super) fn round(&mut self, instance: &mut Instance) {
+        self.send();
         let mut totals = [None; 4];
         let exact = wait_until("exact totals", LIMIT, || {
             assert_eq!(instance.app.exit()?, None, "{}", instance.log());
