@@ -106,6 +106,7 @@ struct State {
     closed: bool,
     /// The number of requests by API key.
     requests: BTreeMap<i16, u64>,
+    response_bytes: usize,
 }
 
 /// The two sockets of a proxied connection.
@@ -190,6 +191,11 @@ impl Proxy {
     /// Requests over TLS are not counted.
     pub fn take_request_counts(&self) -> BTreeMap<i16, u64> {
         std::mem::take(&mut self.handle.shared.lock().requests)
+    }
+
+    /// Returns the number of bytes that the target has sent since the last call.
+    pub fn take_response_bytes(&self) -> usize {
+        std::mem::take(&mut self.handle.shared.lock().response_bytes)
     }
 }
 

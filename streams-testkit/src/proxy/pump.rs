@@ -54,6 +54,7 @@ pub(super) fn responses(shared: &Shared, connection: &Connection) {
         // Once a chunk is delayed, all later ones take the same way, so that none overtakes it.
         let mut queue: Option<SyncSender<Delayed>> = None;
         while let Some(bytes) = read(&connection.broker, &mut buffer) {
+            shared.lock().response_bytes += bytes.len();
             let delay = match shared.pass() {
                 Passage::Closed => return,
                 Passage::AnswersLost => {
