@@ -7,9 +7,10 @@ mod customers;
 mod events;
 mod overview;
 mod parameters;
+mod rows;
 mod writes;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use axum::Router;
@@ -82,7 +83,12 @@ struct Request<'a> {
     is_fallback: bool,
 }
 
-pub(crate) fn add(server: StateServer, pipeline: &Pipeline, inputs: &Inputs) -> StateServer {
+pub(crate) fn add(
+    server: StateServer,
+    pipeline: &Pipeline,
+    inputs: &Inputs,
+    application_id: Arc<OnceLock<String>>,
+) -> StateServer {
     let (allowances, mut server) = (Arc::default(), server.page("Customers", FILES));
     for (name, route) in ROUTES {
         let (pipeline, allowances) = (pipeline.clone(), Arc::clone(&allowances));
@@ -107,6 +113,10 @@ pub(crate) fn add(server: StateServer, pipeline: &Pipeline, inputs: &Inputs) -> 
             },
         );
     }
+    server = server.view(rows::PATH, move |stores, customer, query| {
+        let id = application_id.get().cloned().unwrap_or_default();
+        rows::get(stores, id, customer, Parameters(query))
+    });
     let listed = pipeline.clone();
     server = server.view(customers::PARTITION_PATH, move |stores, partition, query| {
         customers::of_partition(stores, &listed, partition, Parameters(query))
@@ -348,7 +358,16 @@ mod tests {
     fn the_openapi_file_has_every_route() -> Result<(), BoxError> {
         let spec: Value = serde_json::from_str(include_str!("api/openapi.json"))?;
         let mut routes = Vec::from(ROUTES.map(|(name, _)| format!("/billing/customers/{{customer}}/{name}")));
-        routes.extend([commands::PATH, customers::PATH, customers::PARTITION_PATH, events::PATH].map(str::to_owned));
+        routes.extend(
+            [
+                commands::PATH,
+                customers::PATH,
+                customers::PARTITION_PATH,
+                events::PATH,
+                rows::PATH,
+            ]
+            .map(str::to_owned),
+        );
         routes.sort();
         let mut paths = Vec::from_iter(spec["paths"].as_object().ok_or("no paths")?.keys().cloned());
         paths.sort();

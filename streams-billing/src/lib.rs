@@ -49,6 +49,8 @@ mod reconcile;
 #[cfg(feature = "kafka")]
 mod replay;
 #[cfg(feature = "kafka")]
+mod rows;
+#[cfg(feature = "kafka")]
 mod service;
 #[cfg(feature = "kafka")]
 mod spool;

@@ -2,6 +2,7 @@
 
 use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
+use std::sync::{Arc, OnceLock};
 
 use streams_app::__private::{AddedSwitch, Chosen, Switch, change_config, command_flag, file_reader};
 use streams_app::http::__private::add_finding;
@@ -172,7 +173,13 @@ fn serve(mut app: App, pipeline: Pipeline, accepts_writes: bool) -> App {
         app = (flags.into_iter().fold(app, command_flag))
             .before_start(move |streams| inputs.start(streams.config(), &pipeline));
     }
-    app.http(move |server| api::add(server, &pipeline, &inputs))
+    let application_id = Arc::new(OnceLock::new());
+    let shared = Arc::clone(&application_id);
+    app = app.before_start(move |streams| {
+        shared.get_or_init(|| streams.config().application_id.clone());
+        Ok(())
+    });
+    app.http(move |server| api::add(server, &pipeline, &inputs, Arc::clone(&application_id)))
 }
 
 fn statements_topic(topology: &Topology) -> Option<String> {

@@ -1,7 +1,6 @@
 //! Reads the ids of events from the usage topic, because the ledger stores only their digests.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 use streams_dsl::inspect::ReadRecord;
 use streams_dsl::{BoxError, Headers};
@@ -9,6 +8,7 @@ use streams_metering::__private::event_key;
 use streams_metering::Time;
 use streams_metering::inspect::{ExplainedEvent, ExplainedUsage};
 
+use super::{announce_scan, seek};
 use crate::committed::Committed;
 use crate::service::Service;
 
@@ -32,22 +32,20 @@ pub(super) fn identify(service: &Service<'_>, usage: &mut [ExplainedUsage]) -> R
     for event in unknown(usage) {
         wanted.entry((event.partition, event.offset)).or_default().push(event);
     }
-    let mut ranges = BTreeMap::<_, Range<i64>>::new();
+    let mut offsets = BTreeMap::<i32, Vec<i64>>::new();
     for (partition, offset) in wanted.keys() {
-        ranges.entry(*partition).or_insert(*offset..0).end = offset + 1;
+        offsets.entry(*partition).or_default().push(*offset);
     }
-    let range = |partition, _| ranges.remove(&partition).unwrap_or(0..0);
-    service.inspector.scan(topic, range, |partition, record| {
+    seek::read_at(service, topic, offsets, |partition, record| {
+        let headers: Headers = record.headers.collect();
         for event in wanted.remove(&(partition, record.offset)).unwrap_or_default() {
-            service.pipeline.identify(
-                event,
-                record.value.as_deref(),
-                &headers(&record),
-                Time(record.timestamp_ms),
-            );
+            service
+                .pipeline
+                .identify(event, record.value, &headers, Time(record.timestamp_ms));
         }
     })?;
     if unknown(usage).next().is_some() && Committed::read(service.config)?.generation(topic) != 0 {
+        announce_scan("the usage topic", "a restore has changed its offsets");
         search(service, usage)?;
     }
     Ok(())

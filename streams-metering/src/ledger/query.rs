@@ -65,6 +65,16 @@ impl Outcomes {
 #[derive(Default)]
 pub struct CopiedRows(pub BTreeMap<Vec<u8>, Vec<u8>>);
 
+impl CopiedRows {
+    /// Returns the table of a key that has no customer prefix, followed by its slice for facts and tallies.
+    #[must_use]
+    pub fn section(key: &[u8]) -> &[u8] {
+        let has_slice = key.starts_with(&[Table::Facts as u8]) || key.starts_with(&[Table::Tallies as u8]);
+        let length = if has_slice { 1 + size_of::<u32>() } else { 1 };
+        key.get(..length).unwrap_or(key)
+    }
+}
+
 impl Rows for CopiedRows {
     fn scan(&mut self, (keys, direction): Keys, visit: Visit<'_>) -> Fallible {
         let mut rows = self.0.range(keys);

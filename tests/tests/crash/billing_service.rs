@@ -8,6 +8,8 @@ mod browser;
 mod events;
 #[path = "billing_service/explain.rs"]
 mod explain;
+#[path = "billing_service/explain_sources.rs"]
+mod explain_sources;
 #[path = "billing_service/export.rs"]
 mod export;
 #[path = "billing_service/failover.rs"]

@@ -114,6 +114,7 @@ fn suggested_replay_explains_an_expired_period_and_cleans_up() {
             .iter()
             .any(|statement| statement["start"] == last_month)
     });
+    let asked = service.command(&["explain", &format!("acme/{start}/final")]);
     assert!(running.terminate(LIMIT).unwrap().is_success());
     let (id, issued) = (format!("acme/{start}/final"), || {
         broker().collect(&service.topic("statements")).unwrap().len()
@@ -123,6 +124,8 @@ fn suggested_replay_explains_an_expired_period_and_cleans_up() {
         exit == Exit::Code(2) && advice.contains("repeat this command with --replay"),
         "{advice}"
     );
+    assert!(!asked.1.contains("Scanning the changelogs"), "{asked:?}");
+    assert_eq!((asked.0, asked.1.lines().last()), (exit, advice.lines().last()));
 
     let (exit, table) = service.command(&["explain", &id, "--replay"]);
     assert!(

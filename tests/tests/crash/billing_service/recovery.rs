@@ -109,6 +109,7 @@ fn a_reset_after_a_bad_release_gives_a_correction() {
         bill.expect(command, 0, "");
         bill.export(&url, "", &[20, 9, 2]);
     }
+    assert_explained_both_ways(&bill);
     assert_eq!(bill.kafka.collect(&bill.topic("rejects")).unwrap().len(), 1);
 
     let foreign = json!(bill.statements("statements")[1])
@@ -175,4 +176,41 @@ fn a_savepoint_replaces_usage_that_has_expired() {
         bill.expect(&format!("{reprocess} --savepoint {saved}"), 0, "statements-again: 2");
     }
     assert_eq!(bill.statements("statements-again")[1].due, 50.into());
+}
+
+/// Compares `explain` of a reconciled period's corrections with and without a running instance.
+fn assert_explained_both_ways(bill: &Bill<'_>) {
+    let explain = |number: u32| {
+        bill.expect(
+            &format!("explain acme/{}/correction-{number}", bill.start),
+            0,
+            "tokens-",
+        )
+    };
+    let address = std::net::TcpListener::bind("127.0.0.1:0")
+        .unwrap()
+        .local_addr()
+        .unwrap();
+    let mut running = bill.start(&format!("--http {address}"));
+    running
+        .wait_for_line(LIMIT, |line| line.contains("listening for HTTP"))
+        .unwrap();
+    super::wait_for_response(&address.to_string(), "acme/statements", |it| {
+        it["statements"][2].is_object()
+    });
+    let asked = [1, 2].map(explain);
+    stop(running);
+    bill.wait_for_empty_group();
+    for (asked, scanned) in asked.into_iter().zip([1, 2].map(explain)) {
+        let outputs = [&asked, &scanned];
+        assert_eq!(
+            outputs.map(|it| it.contains("Scanning the changelogs")),
+            [false, true],
+            "{asked}"
+        );
+        // The test harness prints lines too.
+        let is_result = |line: &&str| line.starts_with("  ") || line.contains("total");
+        let [asked, scanned] = outputs.map(|it| Vec::from_iter(it.lines().filter(is_result)));
+        assert_eq!(asked, scanned);
+    }
 }
