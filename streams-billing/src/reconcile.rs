@@ -75,8 +75,7 @@ impl Args {
             Some(code) => code.end,
             None => end_time(service)?,
         };
-        let mut replay = continuation(service, topology, &offsets, end)?;
-        replay.goal = end.and(Some(Goal::EndTime));
+        let replay = continuation(service, topology, &offsets, end)?;
         if let Some((warning, _)) = replay.lost.first().filter(|_| !self.accept_missing_history) {
             return Err(format!(
                 "the replay would take back what was rightly billed, because {warning}. Restore a savepoint, or add \
@@ -125,6 +124,7 @@ fn continuation(
     end: Option<Time>,
 ) -> Result<Replay, BoxError> {
     let until = end.map_or_else(RunUntil::now, |end| RunUntil::time_ms(end.0 + 1));
+    let goal = end.and(Some(Goal::EndTime));
     let has_topics = match service.inspector.partitions(&service.topic(LEDGER_INPUT)) {
         Err(InspectError::NoTopic(_)) => false,
         result => result.map(|_| true)?,
@@ -134,9 +134,9 @@ fn continuation(
             .iter()
             .filter(|it| service.pipeline.topics().contains(&&*it.topic));
         let begins = inputs.map(|it| (TopicPartition::new(&*it.topic, it.partition), it.offset));
-        return Replay::new(service, until.from_offsets(begins));
+        return Replay::new(service, until.from_offsets(begins), goal);
     }
-    let mut replay = Replay::new(service, until)?;
+    let mut replay = Replay::new(service, until, goal)?;
     let directory = replay.config.state_dir.join("savepoints");
     std::fs::create_dir(&directory)?;
     let storage = streams_snapshots::savepoint_storage(&directory.to_string_lossy())?;

@@ -103,7 +103,7 @@ pub(crate) struct Replay {
     pub(crate) cutover: Option<Time>,
     /// The temporary application's pipeline.
     pub(crate) pipeline: Pipeline,
-    pub(crate) goal: Option<Goal>,
+    goal: Option<Goal>,
     topology: Topology,
     reprocess: Reprocess,
     /// The savepoint from which it starts, if any.
@@ -144,12 +144,10 @@ impl Replay {
                 RunUntil::offsets(ends)
             }
         };
-        let mut replay = Self::new(service, until)?;
-        replay.goal = passed_cutover.and(Some(Goal::Timers(watermark)));
-        Ok(replay)
+        Self::new(service, until, passed_cutover.and(Some(Goal::Timers(watermark))))
     }
 
-    pub(crate) fn new(service: &Service<'_>, until: RunUntil) -> Result<Self, BoxError> {
+    pub(crate) fn new(service: &Service<'_>, until: RunUntil, goal: Option<Goal>) -> Result<Self, BoxError> {
         let id = service.topic(&format!("verify-{}", now().0));
         let (topic, inputs) = (format!("{id}-statements"), service.pipeline.topics());
         let state = tempfile::Builder::new().prefix("verify-").tempdir();
@@ -196,7 +194,7 @@ impl Replay {
             first_reject,
             topology,
             reprocess,
-            goal: None,
+            goal,
             savepoint: None,
             restore: None,
             cutover: cutover(service)?,
