@@ -35,20 +35,23 @@ const INTERRUPTED: i32 = 130;
 const INCOMPLETE: &str = "the replay is incomplete, because an input ends at an open transaction or at records that are not \
                           replicated yet; repeat this command when `streams lag` shows no records held back";
 
-/// The committed watermark of each of the ledger's tasks.
-pub(crate) struct Watermarks(Vec<Time>);
+/// A time for each of the ledger's tasks, by partition: its committed watermark, or how far it is known to be complete.
+pub(crate) struct Watermarks(pub(crate) Vec<Time>);
 
 impl Watermarks {
     pub(crate) fn read(service: &Service<'_>) -> Result<Self, BoxError> {
-        let watermarks = Self::of_application(service.config)?;
-        if watermarks.highest() == Time(0) {
+        Self::of_application(service.config)?.require_any(service)
+    }
+
+    pub(crate) fn require_any(self, service: &Service<'_>) -> Result<Self, BoxError> {
+        if self.highest() == Time(0) {
             let (id, remedy) = (
                 &service.config.application_id,
                 "check --application-id, and run the service in log-time or event-time order",
             );
             return Err(format!("{id} has committed no watermark, so there is nothing to recompute; {remedy}").into());
         }
-        Ok(watermarks)
+        Ok(self)
     }
 
     fn of_application(config: &StreamsConfig) -> Result<Self, BoxError> {

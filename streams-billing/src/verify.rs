@@ -76,12 +76,11 @@ fn screen(
     service: &Service<'_>,
     replay: &Replay,
     start: &Watermarks,
-    watermarks: &Watermarks,
     progress: &Progress,
 ) -> Result<Screening, BoxError> {
     let (mut recomputed, mut found) = (BTreeMap::new(), Screening::default());
     scan_statements(service, &replay.topic, |raw| {
-        let is_required = progress.has_passed(&raw.customer, raw.time);
+        let is_required = raw.time < progress.next_statements.of(&raw.customer);
         recomputed.insert(raw.id.clone(), (digest(raw.parse()?), is_required, false));
         Ok(())
     })?;
@@ -95,7 +94,7 @@ fn screen(
                 found.earlier.insert(raw.id);
                 return Ok(());
             }
-            None if raw.time > watermarks.of(&raw.customer) => {
+            None if raw.time > progress.watermarks.of(&raw.customer) => {
                 found.issued_later += usize::from(found.later.insert(raw.parse()?.id));
                 return Ok(());
             }
@@ -178,15 +177,14 @@ fn add_saved(
 
 /// Returns whether there is no difference.
 pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
-    let watermarks = Watermarks::read(service)?;
-    let mut progress = Progress::read(service, watermarks.highest())?;
-    let end = progress.end().max(watermarks.highest());
+    let mut progress = Progress::read(service)?;
+    let end = Time(progress.next_statements.highest().0 - 1).max(progress.watermarks.highest());
     let mut replay = Replay::up_to(service, end)?;
     args.start.choose(service, &mut replay, args.since)?;
     replay.run(|start| {
         // If this clock is ahead of the brokers', the replay can include input that arrived after the first reading.
-        progress.limit_to(&Progress::read(service, watermarks.highest())?);
-        let found = screen(service, &replay, start, &watermarks, &progress)?;
+        progress.limit_to(&Progress::read(service)?.next_statements);
+        let found = screen(service, &replay, start, &progress)?;
         report(service, &replay, &found, end, out)
     })
 }

@@ -2,17 +2,20 @@
 //!
 //! A task's watermark stays at its last record or timer. If no input waits for the task, it is complete until its next timer.
 
+use streams_dsl::BoxError;
 use streams_dsl::inspect::InputWatermark;
-use streams_dsl::{BoxError, partition_for_key};
 use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
 
 use crate::committed::Committed;
-use crate::replay::cutover;
+use crate::replay::{Watermarks, cutover};
 use crate::service::{Service, now};
 
-/// The earliest time of a statement that each task may still issue, by partition.
-pub(super) struct Progress(Vec<Time>);
+pub(super) struct Progress {
+    pub(super) watermarks: Watermarks,
+    /// The earliest time of a statement that each task may still issue.
+    pub(super) next_statements: Watermarks,
+}
 
 struct Task {
     watermark: Time,
@@ -36,22 +39,19 @@ fn watermark_of(input: &InputWatermark) -> Time {
 }
 
 impl Progress {
-    /// `highest` is the highest watermark of the ledger's tasks.
-    pub(super) fn read(service: &Service<'_>, highest: Time) -> Result<Self, BoxError> {
-        let mut next_input = Time(highest.0.saturating_add(1));
+    pub(super) fn read(service: &Service<'_>) -> Result<Self, BoxError> {
         let log_time = Time(now().0.saturating_sub(service.config.max_input_delay_ms));
+        let (topic, inputs) = (service.topic(LEDGER_INPUT), service.inspector.watermarks()?);
+        let (mut own, others): (Vec<_>, Vec<_>) = inputs.into_iter().partition(|input| input.topic == topic);
+        own.sort_by_key(|input| input.partition);
+        let watermarks = Watermarks(own.iter().map(watermark_of).collect()).require_any(service)?;
+        let mut next_input = Time(watermarks.highest().0.saturating_add(1));
         if cutover(service)?.is_some_and(|cutover| cutover <= log_time) {
             next_input = next_input.max(log_time);
         }
-        let (topic, mut own) = (service.topic(LEDGER_INPUT), Vec::new());
-        for input in service.inspector.watermarks()? {
-            if input.topic == topic {
-                own.push(input);
-            } else if input.lag > 0 {
-                next_input = next_input.min(watermark_of(&input));
-            }
+        for input in others.iter().filter(|input| input.lag > 0) {
+            next_input = next_input.min(watermark_of(input));
         }
-        own.sort_by_key(|input| input.partition);
         // The timers are read after the lag, so they include those that the processed records have set.
         let (committed, mut times) = (Committed::read(service.config)?, Vec::new());
         for input in own {
@@ -62,25 +62,17 @@ impl Progress {
             };
             times.push(task.next_statement(next_input));
         }
-        Ok(Progress(times))
+        Ok(Progress {
+            watermarks,
+            next_statements: Watermarks(times),
+        })
     }
 
     /// Keeps the earlier time of each task.
-    pub(super) fn limit_to(&mut self, other: &Progress) {
-        for (time, limit) in self.0.iter_mut().zip(&other.0) {
+    pub(super) fn limit_to(&mut self, limits: &Watermarks) {
+        for (time, limit) in self.next_statements.0.iter_mut().zip(&limits.0) {
             *time = Time::min(*time, *limit);
         }
-    }
-
-    /// Returns whether the service must have issued a customer's statement that is due at `time`.
-    pub(super) fn has_passed(&self, customer: &str, time: Time) -> bool {
-        let partition = partition_for_key(customer.as_bytes(), self.0.len().max(1) as i32);
-        self.0.get(partition as usize).is_some_and(|next| time < *next)
-    }
-
-    /// Returns the last time that any task has passed.
-    pub(super) fn end(&self) -> Time {
-        self.0.iter().max().map_or(Time(0), |next| Time(next.0 - 1))
     }
 }
 
@@ -94,8 +86,7 @@ mod tests {
             has_lag,
             timer: timer.map(Time),
         };
-        let progress = Progress(vec![task.next_statement(Time(next_input))]);
-        [9, 10, 19, 20].map(|time| progress.has_passed("acme", Time(time)))
+        [9, 10, 19, 20].map(|time| Time(time) < task.next_statement(Time(next_input)))
     }
 
     #[test]
@@ -106,9 +97,12 @@ mod tests {
 
     #[test]
     fn a_second_reading_only_lowers_progress() {
-        let mut progress = Progress(vec![Time(20), Time(20)]);
-        progress.limit_to(&Progress(vec![Time(10), Time(30)]));
-        assert_eq!(progress.0, [Time(10), Time(20)]);
+        let mut progress = Progress {
+            watermarks: Watermarks(Vec::new()),
+            next_statements: Watermarks(vec![Time(20), Time(20)]),
+        };
+        progress.limit_to(&Watermarks(vec![Time(10), Time(30)]));
+        assert_eq!(progress.next_statements.0, [Time(10), Time(20)]);
     }
 
     #[test]
