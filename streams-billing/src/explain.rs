@@ -21,7 +21,7 @@ use self::source::Source;
 use self::statements::Found;
 use crate::committed::Committed;
 use crate::issued::{approvals, scan_statements};
-use crate::replay::{Replay, StartArgs, Watermarks};
+use crate::replay::{Replay, StartArgs, Watermarks, cutover};
 use crate::service::Service;
 
 /// The last part of the id with which a period that is not final is explained.
@@ -124,7 +124,7 @@ fn explain_stored(args: &Args, service: &Service<'_>) -> Result<Explained, BoxEr
 /// Plans a replay that ends soon after the statement was `issued`.
 fn plan_replay(args: &Args, service: &Service<'_>, issued: Time) -> Result<Replay, BoxError> {
     let until = Watermarks::read(service)?.highest().min(Time(issued.0 + 60_000));
-    let mut replay = Replay::up_to(service, until)?;
+    let mut replay = Replay::up_to(service, cutover(service)?, until)?;
     args.start.choose(service, &mut replay, Some(issued))?;
     metering::keep_facts(&replay.pipeline);
     // The replay must number the statements of a reconciled period as the service has.

@@ -134,9 +134,9 @@ fn continuation(
             .iter()
             .filter(|it| service.pipeline.topics().contains(&&*it.topic));
         let begins = inputs.map(|it| (TopicPartition::new(&*it.topic, it.partition), it.offset));
-        return Replay::new(service, until.from_offsets(begins), goal);
+        return Replay::new(service, cutover(service)?, until.from_offsets(begins), goal);
     }
-    let mut replay = Replay::new(service, until, goal)?;
+    let mut replay = Replay::new(service, cutover(service)?, until, goal)?;
     let directory = replay.config.state_dir.join("savepoints");
     std::fs::create_dir(&directory)?;
     let storage = streams_snapshots::savepoint_storage(&directory.to_string_lossy())?;

@@ -132,9 +132,9 @@ pub(crate) fn cutover(service: &Service<'_>) -> Result<Option<Time>, BoxError> {
 
 impl Replay {
     /// Plans a replay of the input that the service has processed, up to `watermark`.
-    pub(crate) fn up_to(service: &Service<'_>, watermark: Time) -> Result<Self, BoxError> {
+    pub(crate) fn up_to(service: &Service<'_>, cutover: Option<Time>, watermark: Time) -> Result<Self, BoxError> {
         let inputs = service.pipeline.topics();
-        let passed_cutover = cutover(service)?.filter(|cutover| *cutover <= now());
+        let passed_cutover = cutover.filter(|cutover| *cutover <= now());
         let until = match passed_cutover {
             Some(cutover) => RunUntil::time_ms(watermark.max(cutover).0 + 1),
             // The watermark is an event time, and says nothing about the records' timestamps.
@@ -147,10 +147,20 @@ impl Replay {
                 RunUntil::offsets(ends)
             }
         };
-        Self::new(service, until, passed_cutover.and(Some(Goal::Timers(watermark))))
+        Self::new(
+            service,
+            cutover,
+            until,
+            passed_cutover.and(Some(Goal::Timers(watermark))),
+        )
     }
 
-    pub(crate) fn new(service: &Service<'_>, until: RunUntil, goal: Option<Goal>) -> Result<Self, BoxError> {
+    pub(crate) fn new(
+        service: &Service<'_>,
+        cutover: Option<Time>,
+        until: RunUntil,
+        goal: Option<Goal>,
+    ) -> Result<Self, BoxError> {
         let id = service.topic(&format!("verify-{}", now().0));
         let (topic, inputs) = (format!("{id}-statements"), service.pipeline.topics());
         let state = tempfile::Builder::new().prefix("verify-").tempdir();
@@ -200,7 +210,7 @@ impl Replay {
             goal,
             savepoint: None,
             restore: None,
-            cutover: cutover(service)?,
+            cutover,
             pipeline,
             state,
         })

@@ -21,7 +21,7 @@ use self::progress::Progress;
 use crate::accounts::Accounts;
 use crate::committed::Committed;
 use crate::issued::{approvals, scan_statements};
-use crate::replay::{Replay, StartArgs, Watermarks};
+use crate::replay::{Replay, StartArgs, Watermarks, cutover};
 use crate::service::Service;
 
 /// The most periods whose statements are in memory at once.
@@ -177,13 +177,14 @@ fn add_saved(
 
 /// Returns whether there is no difference.
 pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
-    let mut progress = Progress::read(service)?;
+    let cutover = cutover(service)?;
+    let mut progress = Progress::read(service, cutover)?;
     let end = Time(progress.next_statements.highest().0 - 1).max(progress.watermarks.highest());
-    let mut replay = Replay::up_to(service, end)?;
+    let mut replay = Replay::up_to(service, cutover, end)?;
     args.start.choose(service, &mut replay, args.since)?;
     replay.run(|start| {
         // If this clock is ahead of the brokers', the replay can include input that arrived after the first reading.
-        progress.limit_to(&Progress::read(service)?.next_statements);
+        progress.limit_to(&Progress::read(service, cutover)?.next_statements);
         let found = screen(service, &replay, start, &progress)?;
         report(service, &replay, &found, end, out)
     })

@@ -8,7 +8,7 @@ use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
 
 use crate::committed::Committed;
-use crate::replay::{Watermarks, cutover};
+use crate::replay::Watermarks;
 use crate::service::{Service, now};
 
 pub(super) struct Progress {
@@ -39,14 +39,14 @@ fn watermark_of(input: &InputWatermark) -> Time {
 }
 
 impl Progress {
-    pub(super) fn read(service: &Service<'_>) -> Result<Self, BoxError> {
+    pub(super) fn read(service: &Service<'_>, cutover: Option<Time>) -> Result<Self, BoxError> {
         let log_time = Time(now().0.saturating_sub(service.config.max_input_delay_ms));
         let (topic, inputs) = (service.topic(LEDGER_INPUT), service.inspector.watermarks()?);
         let (mut own, others): (Vec<_>, Vec<_>) = inputs.into_iter().partition(|input| input.topic == topic);
         own.sort_by_key(|input| input.partition);
         let watermarks = Watermarks(own.iter().map(watermark_of).collect()).require_any(service)?;
         let mut next_input = Time(watermarks.highest().0.saturating_add(1));
-        if cutover(service)?.is_some_and(|cutover| cutover <= log_time) {
+        if cutover.is_some_and(|cutover| cutover <= log_time) {
             next_input = next_input.max(log_time);
         }
         for input in others.iter().filter(|input| input.lag > 0) {
