@@ -3,6 +3,7 @@
 
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
+use std::process::ExitCode;
 
 use clap::{Args as _, CommandFactory as _, FromArgMatches as _};
 use streams_app::{AppArgs, Extension as _};
@@ -76,15 +77,21 @@ fn current_command() {
         let words = std::env::var("WORDS").unwrap();
         let matches = Billing::augment_args(AppArgs::command()).get_matches_from(words.split(' '));
         let app = Billing::from_arg_matches(&matches).unwrap().apply(log_time::app());
-        app.args(AppArgs::default()).try_run().unwrap();
+        let expected: u8 = std::env::var("EXIT_CODE").unwrap().parse().unwrap();
+        assert_eq!(
+            app.args(AppArgs::default()).try_run().unwrap(),
+            ExitCode::from(expected)
+        );
     }
 }
 
-/// Runs a command of the current code in a directory, and returns its output.
-pub(super) fn run_command(service: &Service<'_>, words: &str, directory: &Path) -> String {
+/// Runs a command of the current code in a directory, checks its exit code, and returns its output.
+pub(super) fn run_command(service: &Service<'_>, words: &str, directory: &Path, exit_code: u8) -> String {
     let program = ChildApp::this_test(COMMAND_CHILD).unwrap().current_dir(directory);
     let mut command = service.start(
-        program.env("WORDS", format!("billing {words}")),
+        program
+            .env("WORDS", format!("billing {words}"))
+            .env("EXIT_CODE", exit_code.to_string()),
         &directory.join("state"),
     );
     assert!(command.wait(LIMIT).unwrap().is_success(), "{:#?}", command.lines());

@@ -26,7 +26,7 @@ fn a_released_import_is_recognized_and_billed() {
     );
     assert!(commands.iter().any(|it| it.header("metering-written").is_some()));
 
-    let reports = run_command(&service, "import history.jsonl", stored.path());
+    let reports = run_command(&service, "import history.jsonl", stored.path(), 0);
     assert_eq!(reports.matches("wrote 0 record(s)").count(), 2, "{reports}");
     assert!(reports.contains(&read("cutover")), "{reports}");
 

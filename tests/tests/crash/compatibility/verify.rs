@@ -18,8 +18,8 @@ const DAY_MS: i64 = 86_400_000;
 
 /// Asserts that the report has these texts, and that no period is equal only in its sum.
 #[track_caller]
-fn assert_verified(service: &Service<'_>, directory: &Path, texts: &[&str]) {
-    let report = run_command(service, "verify", directory);
+fn assert_verified(service: &Service<'_>, directory: &Path, exit_code: u8, texts: &[&str]) {
+    let report = run_command(service, "verify", directory, exit_code);
     assert!(texts.iter().all(|text| report.contains(*text)), "{report}");
     assert!(!report.contains("only in the sum"), "{report}");
 }
@@ -30,7 +30,7 @@ fn the_backlog_of_a_killed_release_is_no_difference() {
     let stored = unpack_file("92ef3085/billing.tar.gz");
     let kafka = &start_stored_broker(&stored);
     let service = Service { kafka, id: FIXTURE_ID };
-    assert_verified(&service, stored.path(), &[": 4 equal, 0 different, 0 not verified"]);
+    assert_verified(&service, stored.path(), 0, &[": 4 equal, 0 different, 0 not verified"]);
 }
 
 /// The release bills 19 periods with one plan, and a recent one in which it charges 10 instead of 510 for two packages.
@@ -72,5 +72,5 @@ pub(super) fn upgrade_with_a_wrong_bill(program: &Path) {
         "final: total in EUR: issued 10.00, recomputed 510.00",
         "see the changelog for the corrected rule",
     ];
-    assert_verified(&service, state.path(), &texts);
+    assert_verified(&service, state.path(), 1, &texts);
 }
