@@ -289,7 +289,7 @@ pub(crate) fn threads(bench: &Bench) -> Vec<Row> {
 }
 
 pub(crate) fn guarantees(bench: &Bench) -> Vec<Row> {
-    operators(bench, &["copy", "sum"], |ours| {
+    operators(bench, &["copy", "sum", "suppress"], |ours| {
         let ours = ours.variable("COMMIT_MS", 100);
         let other = ours.clone().variable("GUARANTEE", "at_least_once");
         vec![ours.named("exactly-once"), other.named("at-least-once")]
