@@ -11,6 +11,8 @@ pub(crate) const USAGE: Shape = shape(Source::Usage, 10_000);
 pub(crate) const METERING: Shape = shape(Source::Metering, 1_000);
 /// A horizon within which one id expires for each new one.
 const SHORT_HORIZON_S: u32 = 3_700;
+/// Generated billing services have this setting. A baseline does not get it, because older builds lack it.
+const COMPACT_ROWS: &str = "state.compact.rows=true";
 
 pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
     Shape {
@@ -99,7 +101,10 @@ pub(crate) fn rust(bench: &Bench, mode: &'static str, shape: Shape) -> Entry {
         shape,
         threads: 1,
         copies_offsets: true,
-        settings: Vec::new(),
+        settings: match mode {
+            "metering" | "billing" => vec![COMPACT_ROWS.to_owned()],
+            _ => Vec::new(),
+        },
         variables: Vec::new(),
     }
 }
@@ -170,8 +175,11 @@ pub(crate) fn metering_alone(bench: &Bench) -> Vec<Row> {
 }
 
 pub(crate) fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
+    let mut settings = ours.settings.clone();
+    settings.retain(|setting| setting != COMPACT_ROWS);
     Some(Entry {
         name: "baseline",
+        settings,
         program: Program::Rust(bench.options.baseline.clone()?),
         ..ours.clone()
     })
