@@ -2,6 +2,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo.LONG_PRIMITIVE_ARRAY_TYPE_INFO;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,17 +47,13 @@ public class FlinkPeer {
         .build();
     DataStream<byte[]> input = env.fromSource(source, WatermarkStrategy.forBoundedOutOfOrderness(Duration.ofSeconds(4)), "input")
         .map(new Progress(bootstrap, app, in));
-    DataStream<Tuple2<String, String>> results = job.equals("metering") ? Billing.build(input) : Nexmark.build(job, input);
-
-    KafkaRecordSerializationSchema<Tuple2<String, String>> records =
-        (result, context, time) -> new ProducerRecord<>(out, result.f0.getBytes(UTF_8), result.f1.getBytes(UTF_8));
-    results.sinkTo(KafkaSink.<Tuple2<String, String>>builder()
-        .setBootstrapServers(bootstrap).setRecordSerializer(records)
-        .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE).setTransactionalIdPrefix(app)
-        .setProperty("transaction.timeout.ms", "900000")
-        .setProperty("batch.size", "262144")
-        .setProperty("linger.ms", "100")
-        .build());
+    if (job.equals("sum")) {
+      write(Sum.build(input), bootstrap, app,
+          (sum, context, time) -> new ProducerRecord<>(out, sum.f0.getBytes(UTF_8), ByteBuffer.allocate(8).putLong(sum.f1).array()));
+    } else {
+      write(job.equals("metering") ? Billing.build(input) : Nexmark.build(job, input), bootstrap, app,
+          (result, context, time) -> new ProducerRecord<>(out, result.f0.getBytes(UTF_8), result.f1.getBytes(UTF_8)));
+    }
 
     JobClient client = env.executeAsync(app);
     System.out.println("STATE RUNNING");
@@ -66,6 +63,16 @@ public class FlinkPeer {
       e.printStackTrace();
     }
     System.exit(1);
+  }
+
+  static <T> void write(DataStream<T> results, String bootstrap, String app, KafkaRecordSerializationSchema<T> records) {
+    results.sinkTo(KafkaSink.<T>builder()
+        .setBootstrapServers(bootstrap).setRecordSerializer(records)
+        .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE).setTransactionalIdPrefix(app)
+        .setProperty("transaction.timeout.ms", "900000")
+        .setProperty("batch.size", "262144")
+        .setProperty("linger.ms", "100")
+        .build());
   }
 
   static Configuration configuration() throws IOException {

@@ -4,7 +4,7 @@ use std::cell::{Cell, OnceCell};
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::{Instant, SystemTime, UNIX_EPOCH};
 use std::{env, fs};
 
 use anyhow::{Context, Result, ensure};
@@ -14,15 +14,17 @@ use streams_testkit::Proxy;
 
 use crate::Options;
 use crate::process::{Process, finish};
+use crate::run::Entry;
 
 /// The Java peers, relative to the workspace root.
 const PEERS: &str = "tests/peers";
-const FLINK_SOURCES: [&str; 5] = [
+const FLINK_SOURCES: [&str; 6] = [
     "FlinkPeer.java",
     "Billing.java",
     "Keyed.java",
     "Nexmark.java",
     "Progress.java",
+    "Sum.java",
 ];
 /// How far event time starts in the past. Brokers reject timestamps in the future.
 const HEADROOM_MS: i64 = 12 * 3_600_000;
@@ -47,6 +49,7 @@ pub(crate) struct Bench {
     /// The first event time, which is the same for all inputs.
     pub(crate) start_ms: i64,
     pub(crate) bootstrap: String,
+    pub(crate) started: Instant,
     programs: PathBuf,
     java: String,
     flink: OnceCell<String>,
@@ -84,11 +87,21 @@ impl Bench {
             proxy,
             bootstrap,
             start_ms: now_ms - HEADROOM_MS,
+            started: Instant::now(),
             programs,
             java,
             flink: OnceCell::new(),
             applications: Cell::new(0),
         })
+    }
+
+    /// Returns the entries that `--entries` selects.
+    pub(crate) fn chosen(&self, mut entries: Vec<Entry>) -> Result<Vec<Entry>> {
+        let names = Vec::from_iter(entries.iter().map(|entry| entry.name));
+        let wanted = &self.options.entries;
+        entries.retain(|entry| wanted.is_empty() || wanted.iter().any(|name| name == entry.name));
+        ensure!(!entries.is_empty(), "--entries must include one of {names:?}");
+        Ok(entries)
     }
 
     /// Returns the path of another program of this package.

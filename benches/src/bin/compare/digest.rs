@@ -29,9 +29,14 @@ pub(crate) struct Digest {
 
 impl Digest {
     pub(crate) fn read(topic: &str, output: Output) -> Result<Self> {
+        Self::read_since(topic, output, i64::MIN)
+    }
+
+    /// Leaves out the records with a timestamp before `from_ms`.
+    pub(crate) fn read_since(topic: &str, output: Output, from_ms: i64) -> Result<Self> {
         let mut summary = Summary::default();
         Input::open_to_the_last(topic, "digest")?.read_to_end(|batch| {
-            for record in batch.iter() {
+            for record in batch.iter().filter(|record| record.timestamp_ms >= from_ms) {
                 summary.add(output, record.key.unwrap_or_default(), record.value);
             }
         })?;
@@ -47,13 +52,13 @@ impl Digest {
 }
 
 #[derive(Default)]
-struct Summary {
+pub(crate) struct Summary {
     records: Digest,
     latest: HashMap<u64, u64>,
 }
 
 impl Summary {
-    fn add(&mut self, output: Output, key: &[u8], value: Option<&[u8]>) {
+    pub(crate) fn add(&mut self, output: Output, key: &[u8], value: Option<&[u8]>) {
         match output {
             _ if key.starts_with(CLOSING.as_bytes()) => {}
             Output::Stream => self.records = self.records.add(hash((key, value))),
@@ -79,7 +84,7 @@ impl Summary {
         };
     }
 
-    fn digest(self) -> Digest {
+    pub(crate) fn digest(self) -> Digest {
         self.latest.into_values().fold(self.records, Digest::add)
     }
 }

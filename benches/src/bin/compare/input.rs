@@ -1,7 +1,5 @@
 //! Seeded input for the benchmarks. Equal workloads get equal records.
 
-use std::fmt::Write as _;
-
 use anyhow::{Context, Result};
 use benches::raw::{LIMIT_MS, settings};
 use fastrand::Rng;
@@ -15,7 +13,7 @@ use streams_core::murmur2::partition_for_key;
 use streams_core::output::OutputBuffer;
 
 pub(crate) const DAY_MS: i64 = 86_400_000;
-const HOUR_MS: i64 = 3_600_000;
+pub(crate) const HOUR_MS: i64 = 3_600_000;
 /// 2025-01-01, when metering's subscriptions start.
 pub(crate) const METERING_START_MS: i64 = 1_735_689_600_000;
 /// The usual time between two metering events.
@@ -47,8 +45,6 @@ pub(crate) struct Shape {
     pub(crate) source: Source,
     pub(crate) partitions: i32,
     pub(crate) keys: u64,
-    /// Random characters that are appended to each key.
-    pub(crate) key_padding: usize,
     /// The time between two metering events.
     pub(crate) step_ms: i64,
 }
@@ -105,7 +101,13 @@ impl Writer {
         self.send_buffer()
     }
 
-    fn send(&mut self, (topic, partition): (&str, i32), key: Option<&[u8]>, value: &[u8], time_ms: i64) -> Result<()> {
+    pub(crate) fn send(
+        &mut self,
+        (topic, partition): (&str, i32),
+        key: Option<&[u8]>,
+        value: &[u8],
+        time_ms: i64,
+    ) -> Result<()> {
         let topic = self.buffer.topic(topic);
         self.buffer.push(topic, partition, time_ms, key, Some(value), [], 0)?;
         match self.buffer.len() {
@@ -150,18 +152,18 @@ impl Generator {
 
     /// Writes the table or the subscriptions.
     pub(crate) fn prepare(&self, writer: &mut Writer) -> Result<()> {
-        let (rows, padding) = match self.shape.source {
+        let rows = match self.shape.source {
             Source::Usage | Source::Nexmark | Source::Live => return Ok(()),
             Source::Metering => {
-                let subscribe = |n| self.subscribe(writer, &name("customer", n, 0), n, self.start_ms);
+                let subscribe = |n| self.subscribe(writer, &name("customer", n), n, self.start_ms);
                 return (0..self.shape.keys).try_for_each(subscribe);
             }
-            Source::UsageAndPlans => (self.shape.keys, self.shape.key_padding),
-            Source::Orders => (ORDER_CUSTOMERS, 0),
+            Source::UsageAndPlans => self.shape.keys,
+            Source::Orders => ORDER_CUSTOMERS,
         };
         (0..rows).try_for_each(|n| {
             let plan = format!(r#"{{"plan":"p{}","price":{}}}"#, n % 7, 1 + n % 100);
-            let key = name("customer", n, padding);
+            let key = name("customer", n);
             writer.keyed(&self.second, key.as_bytes(), plan.as_bytes(), self.start_ms - 1)
         })
     }
@@ -199,17 +201,25 @@ impl Generator {
                 Source::Metering => (self.time_ms(self.written, self.shape.step_ms) / DAY_MS + 1) * DAY_MS,
                 _ => self.time_ms(self.written, 1),
             } + hours * HOUR_MS;
-            for partition in 0..self.shape.partitions {
-                let value = match self.shape.source {
-                    Source::Metering => self.cloud_event(CLOSING, time_ms)?,
-                    Source::Nexmark => serde_json::to_string(&closing_person(time_ms))?,
-                    _ => usage(CLOSING, 1),
-                };
-                writer.keyed(&self.input, &self.closing_key(partition)?, value.as_bytes(), time_ms)?;
-            }
-            self.advance_second(writer, time_ms)?;
+            self.advance(writer, time_ms)?;
         }
         Ok(())
+    }
+
+    /// Advances every partition's time with records whose output is not compared.
+    pub(crate) fn advance(&mut self, writer: &mut Writer, time_ms: i64) -> Result<()> {
+        for partition in 0..self.shape.partitions {
+            let key = self.closing_key(partition)?;
+            let value = match self.shape.source {
+                Source::Metering => CloudEvent::random(&mut self.random, CLOSING, time_ms).to_json()?,
+                Source::Nexmark => serde_json::to_string(&closing_person(time_ms))?,
+                // This customer also reaches the same partition of the join.
+                Source::UsageAndPlans => usage(std::str::from_utf8(&key)?, 1),
+                _ => usage(CLOSING, 1),
+            };
+            writer.keyed(&self.input, &key, value.as_bytes(), time_ms)?;
+        }
+        self.advance_second(writer, time_ms)
     }
 
     fn time_ms(&self, number: u64, step_ms: i64) -> i64 {
@@ -217,15 +227,15 @@ impl Generator {
     }
 
     fn write_usage(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
-        let (key, padding) = (self.random.u64(..self.shape.keys), self.shape.key_padding);
+        let key = self.random.u64(..self.shape.keys);
         let amount = self.random.u32(1..=100);
         let (key, value) = match self.shape.source {
             Source::Orders => {
-                let customer = name("customer", self.random.u64(..ORDER_CUSTOMERS), 0);
-                (name("order", key, padding), usage(&customer, amount))
+                let customer = name("customer", self.random.u64(..ORDER_CUSTOMERS));
+                (name("order", key), usage(&customer, amount))
             }
             _ => {
-                let customer = name("customer", key, padding);
+                let customer = name("customer", key);
                 let value = usage(&customer, amount);
                 (customer, value)
             }
@@ -244,9 +254,9 @@ impl Generator {
     }
 
     fn write_event(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
-        let customer = name("customer", self.random.u64(..self.shape.keys), 0);
+        let customer = name("customer", self.random.u64(..self.shape.keys));
         let time_ms = self.time_ms(number, self.shape.step_ms);
-        let event = self.cloud_event(&customer, time_ms)?;
+        let event = CloudEvent::random(&mut self.random, &customer, time_ms).to_json()?;
         for _ in 0..if number.is_multiple_of(50) { 2 } else { 1 } {
             let partition = self.random.i32(0..self.shape.partitions);
             writer.send((&self.input, partition), None, event.as_bytes(), time_ms)?;
@@ -254,16 +264,8 @@ impl Generator {
         Ok(())
     }
 
-    fn cloud_event(&mut self, customer: &str, time_ms: i64) -> Result<String> {
-        let (id, time) = (self.random.u128(..), Timestamp::from_millisecond(time_ms)?);
-        let (input, output) = (self.random.u32(..4_000), self.random.u32(..500));
-        Ok(format!(
-            r#"{{"specversion":"1.0","type":"completion","source":"gateway","id":"{id:036x}","subject":"{customer}","time":"{time}","data":{{"input_tokens":{input},"output_tokens":{output}}}}}"#
-        ))
-    }
-
     /// Writes to each partition of the table or the subscriptions, because the benchmarks let no partition become idle.
-    fn advance_second(&self, writer: &mut Writer, time_ms: i64) -> Result<()> {
+    pub(crate) fn advance_second(&self, writer: &mut Writer, time_ms: i64) -> Result<()> {
         (0..self.shape.partitions).try_for_each(|n| match self.shape.source {
             Source::Metering => self.subscribe(writer, &format!("{CLOSING}-{time_ms}-{n}"), n.try_into()?, time_ms),
             Source::UsageAndPlans | Source::Orders => writer.keyed(&self.second, &self.closing_key(n)?, b"{}", time_ms),
@@ -277,7 +279,7 @@ impl Generator {
         key.context("no key belongs to the partition")
     }
 
-    fn subscribe(&self, writer: &mut Writer, customer: &str, number: u64, time_ms: i64) -> Result<()> {
+    pub(crate) fn subscribe(&self, writer: &mut Writer, customer: &str, number: u64, time_ms: i64) -> Result<()> {
         let charge = |meter, price| json!({"meter": meter, "price": {"per_unit": price}});
         let charges = [
             charge("input_tokens", "0.000003"),
@@ -296,16 +298,51 @@ impl Generator {
     }
 }
 
-fn name(kind: &str, number: u64, padding: usize) -> String {
-    let mut random = Rng::with_seed(number);
-    let mut name = format!("{kind}-{number}");
-    for _ in 0..padding / 16 {
-        let _ = write!(name, "{:016x}", random.u64(..));
+/// A usage event of the metering workloads.
+pub(crate) struct CloudEvent {
+    pub(crate) id: String,
+    pub(crate) customer: String,
+    pub(crate) time_ms: i64,
+    pub(crate) input_tokens: u32,
+    pub(crate) output_tokens: u32,
+}
+
+impl CloudEvent {
+    pub(crate) fn random(random: &mut Rng, customer: &str, time_ms: i64) -> Self {
+        CloudEvent {
+            id: format!("{:036x}", random.u128(..)),
+            customer: customer.to_owned(),
+            time_ms,
+            input_tokens: random.u32(..4_000),
+            output_tokens: random.u32(..500),
+        }
+    }
+
+    pub(crate) fn to_json(&self) -> Result<String> {
+        let time = Timestamp::from_millisecond(self.time_ms)?;
+        Ok(format!(
+            r#"{{"specversion":"1.0","type":"completion","source":"gateway","id":"{}","subject":"{}","time":"{time}","data":{{"input_tokens":{},"output_tokens":{}}}}}"#,
+            self.id, self.customer, self.input_tokens, self.output_tokens
+        ))
+    }
+}
+
+fn name(kind: &str, number: u64) -> String {
+    format!("{kind}-{number}")
+}
+
+/// Returns a prefix and a random UUID that depends only on `number`.
+pub(crate) fn uuid_name(prefix: &str, number: u64) -> String {
+    // Consecutive seeds would give similar bits.
+    let mut random = Rng::with_seed(number.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+    let mut name = format!("{prefix}_{:016x}{:016x}", random.u64(..), random.u64(..));
+    for position in [9, 14, 19, 24] {
+        name.insert(prefix.len() + position, '-');
     }
     name
 }
 
-fn usage(customer: &str, amount: u32) -> String {
+pub(crate) fn usage(customer: &str, amount: u32) -> String {
     let mut value = format!(r#"{{"customer":"{customer}","meter":"api","amount":{amount},"pad":""#);
     value.extend(std::iter::repeat_n('x', 98_usize.saturating_sub(value.len())));
     value + "\"}"

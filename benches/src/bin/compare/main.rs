@@ -7,7 +7,10 @@ mod alerts;
 mod allowance;
 mod bench;
 mod digest;
+mod files;
+mod growth;
 mod handover;
+mod ids;
 mod ingest;
 mod input;
 mod latency;
@@ -37,7 +40,7 @@ fn main() -> Result<()> {
             Suite::Java => suites::java(&bench),
             Suite::Flink => suites::flink(&bench),
             Suite::Partitions => suites::partitions(&bench),
-            Suite::Growth => suites::growth(&bench),
+            Suite::Growth => growth::measure(&bench).map(|()| Vec::new())?,
             Suite::Threads => suites::threads(&bench),
             Suite::Guarantees => suites::guarantees(&bench),
             Suite::Order => suites::order(&bench),
@@ -60,8 +63,9 @@ fn main() -> Result<()> {
             Suite::Handover => handover::measure(&bench).map(|()| Vec::new())?,
         };
         let mut results = Vec::new();
-        for row in rows.iter().filter(|row| bench.options.includes(&row.name)) {
-            match rounds::measure(&bench, row) {
+        for mut row in rows.into_iter().filter(|row| bench.options.includes(&row.name)) {
+            row.entries = bench.chosen(row.entries)?;
+            match rounds::measure(&bench, &row) {
                 Ok(result) => results.push(result),
                 Err(error) => {
                     eprintln!("{}: FAILED: {error:#}", row.name);

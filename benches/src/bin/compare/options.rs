@@ -12,7 +12,7 @@ pub(crate) enum Suite {
     Flink,
     /// 500 partitions against 50
     Partitions,
-    /// Ten times the keys, with state larger than memory.max.bytes
+    /// State of several times memory.max.bytes (256 MiB, or the bytes in MEMORY), against Kafka Streams and Flink
     Growth,
     /// Two stream threads against one
     Threads,
@@ -71,6 +71,9 @@ pub(crate) struct Options {
     /// Only these rows, separated by commas
     #[arg(long, value_delimiter = ',')]
     pub(crate) only: Vec<String>,
+    /// Only these entries of each row in a table of results, such as Rust,baseline
+    #[arg(long, value_delimiter = ',')]
+    pub(crate) entries: Vec<String>,
     /// Adds another build of the `peer` program to the java, metering, partitions, growth, live, network and handover suites
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,

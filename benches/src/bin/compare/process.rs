@@ -93,6 +93,15 @@ impl Process {
         Ok((self.usage()?.total_s - before) / period.as_secs_f64())
     }
 
+    /// Waits until background work, such as compactions, has ended.
+    pub(crate) fn wait_until_idle(&mut self, limit: Duration) -> Result<()> {
+        let started = Instant::now();
+        while self.load(Duration::from_secs(2))? >= 0.2 {
+            ensure!(started.elapsed() < limit, "still busy; see {}", self.log.display());
+        }
+        self.check_alive()
+    }
+
     /// Returns the peak resident memory in MiB.
     pub(crate) fn peak_mib(&self) -> Result<f64> {
         let status = fs::read_to_string(self.proc("status"))?;

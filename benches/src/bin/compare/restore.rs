@@ -3,20 +3,16 @@
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
-use benches::raw::Input;
-use fastrand::Rng;
-use streams_core::codec::row_pack::{self, PackedRow, RowPack};
-use streams_core::murmur2::partition_for_key;
+use anyhow::{Result, ensure};
 
 use crate::bench::{Bench, Program, remove_directory};
 use crate::digest::Output;
-use crate::input::{METERING_START_MS, METERING_STEP_MS, Shape};
+use crate::input::Shape;
 use crate::process::finish;
 use crate::run::Run;
-use crate::suites::{METERING, PARTITIONS, USAGE, rust};
+use crate::suites::{METERING, USAGE, rust};
 
-const RESTORE_LIMIT: Duration = Duration::from_secs(3_600);
+pub(crate) const RESTORE_LIMIT: Duration = Duration::from_secs(3_600);
 
 /// Restores the sums of 10 million customers with this library and with Kafka Streams, and checks that both continue
 /// with the same results.
@@ -50,7 +46,7 @@ pub(crate) fn sums(bench: &Bench) -> Result<()> {
 }
 
 /// Starts the application without its state, and prints the cost of the restore.
-fn restore(run: &mut Run<'_>) -> Result<()> {
+pub(crate) fn restore(run: &mut Run<'_>) -> Result<()> {
     remove_directory(&run.state)?;
     let (name, process) = (run.entry.name, run.start()?);
     let is_restored = |line: &str| line.starts_with("STATE RUNNING") && !line.contains("restored=0");
@@ -66,17 +62,15 @@ pub(crate) fn ids(bench: &Bench) -> Result<()> {
     let entry = entry.setting("memory.max.bytes", 512 << 20);
     let events = bench.options.scaled(400_000);
     for ids in [5_000_000, 50_000_000].map(|ids| bench.options.scaled(ids)) {
-        // A short first run creates the topics and a row to copy.
+        // A short first run creates the topics and commits offsets.
         let mut run = Run::new(bench, &entry)?;
         run.start()?.wait_until_running()?;
         run.measure(1_000)?;
         run.stop()?;
-        add_ids(&mut run, ids)?;
+        crate::ids::generate(&mut run, ids)?;
         let started = Instant::now();
         restore(&mut run)?;
-        while run.process()?.load(Duration::from_secs(3))? >= 0.1 {
-            ensure!(started.elapsed() < RESTORE_LIMIT, "the compactions do not end");
-        }
+        run.process()?.wait_until_idle(RESTORE_LIMIT)?;
         println!("{ids} ids: compacted {:.0?} after the start", started.elapsed());
         let billed = run.measure(events)?;
         println!(
@@ -88,43 +82,4 @@ pub(crate) fn ids(bench: &Bench) -> Result<()> {
         );
     }
     Ok(())
-}
-
-/// Appends ids to the changelog that are older than all events; 50 million cover 29 days. Each is a copy of a real row
-/// with a new key and new hashes: the 8 bytes after the version, and the 4 bytes after the state.
-fn add_ids(run: &mut Run<'_>, ids: u64) -> Result<()> {
-    const IDS_PER_PACK: i64 = 250;
-    let (changelog, mut value) = (format!("{}-metering-ids-changelog", run.id), Vec::new());
-    Input::open(&changelog, "ids")?.read_to_end(|batch| {
-        if let Some(row) = batch
-            .iter()
-            .find_map(|record| row_pack::rows(record.value?).ok()?.pop())
-        {
-            value = row.value.to_vec();
-        }
-    })?;
-    let (mut random, mut key) = (Rng::with_seed(ids), [0; 12]);
-    let mut packs = [(); PARTITIONS as usize].map(|()| RowPack::default());
-    run.writer.transaction(|writer| {
-        for age in (1..=ids.cast_signed()).rev() {
-            random.fill(&mut key);
-            for hash in [1..9, 10..14] {
-                random.fill(value.get_mut(hash).context("the id store has no row to copy")?);
-            }
-            let timestamp_ms = METERING_START_MS - age * METERING_STEP_MS;
-            let pack = packs.get_mut(partition_for_key(&key, PARTITIONS) as usize);
-            pack.context("no such partition")?.push(PackedRow {
-                key: &key,
-                value: &value,
-                timestamp_ms,
-                expires_ms: timestamp_ms + 35 * 86_400_000,
-            });
-            if (age - 1) % (IDS_PER_PACK * i64::from(PARTITIONS)) == 0 {
-                for (partition, pack) in (0..).zip(std::mem::take(&mut packs)) {
-                    writer.row_pack((&changelog, partition), &pack)?;
-                }
-            }
-        }
-        Ok(())
-    })
 }

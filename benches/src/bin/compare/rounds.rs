@@ -111,7 +111,7 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
         }
         let digest = run.digest(row.output)?;
         ensure!(digest.items > 0, "{} wrote no output", entry.name);
-        if let Some((other, expected)) = digests.iter().find(|(other, _)| other.shape.keys == entry.shape.keys) {
+        if let Some((other, expected)) = digests.first() {
             let names = format!("{} and {}", row.name_of(other), row.name_of(entry));
             ensure!(
                 digest == *expected,

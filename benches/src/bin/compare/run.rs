@@ -142,6 +142,19 @@ impl<'a> Run<'a> {
         Ok(command)
     }
 
+    pub(crate) fn progress(&self, message: &str) {
+        let seconds = self.bench.started.elapsed().as_secs();
+        eprintln!("[{seconds:4} s] {}, {}: {message}", self.id, self.entry.name);
+    }
+
+    /// Returns the changelog of a store, and keeps the broker from compacting it during a measurement.
+    pub(crate) fn uncleaned_changelog(&self, store: &str) -> Result<String> {
+        let topic = format!("{}-{store}-changelog", self.id);
+        let never = [("min.cleanable.dirty.ratio".to_owned(), "1".to_owned())];
+        self.bench.admin.set_configs(&topic, &never, LIMIT_MS)?;
+        Ok(topic)
+    }
+
     pub(crate) fn process(&mut self) -> Result<&mut Process> {
         self.process.as_mut().context("the application is not running")
     }
@@ -157,6 +170,11 @@ impl<'a> Run<'a> {
     /// Gives the application a backlog, and measures from the moment it is visible until it is committed.
     pub(crate) fn measure(&mut self, records: u64) -> Result<Measurement> {
         self.write(records)?;
+        self.measure_backlog(records)
+    }
+
+    /// Measures a backlog that has just become visible.
+    pub(crate) fn measure_backlog(&mut self, records: u64) -> Result<Measurement> {
         let (first, last) = self.drain(records)?;
         let per_record = |of: fn(&Sample) -> f64| (of(&last) - of(&first)) * 1e6 / records as f64;
         Ok(Measurement {

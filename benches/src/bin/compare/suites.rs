@@ -19,7 +19,6 @@ pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
         source,
         partitions: PARTITIONS,
         keys,
-        key_padding: 0,
         step_ms: METERING_STEP_MS,
     }
 }
@@ -73,7 +72,7 @@ impl Entry {
     }
 
     /// Uses `App`'s order and commits, and the packing of a generated service.
-    fn like_a_service(self) -> Self {
+    pub(crate) fn like_a_service(self) -> Self {
         let ordered = self.in_event_time().setting("repartition.packing", true);
         ordered.variable("ADAPTIVE", true)
     }
@@ -258,32 +257,6 @@ pub(crate) fn partitions(bench: &Bench) -> Vec<Row> {
             [many, few].into_iter().chain(baseline).collect(),
         )
     }]
-}
-
-/// Long keys make the state large with few records. Windows grow with the keys, so that their state does too.
-pub(crate) fn growth(bench: &Bench) -> Vec<Row> {
-    const KEYS: u64 = 1_000_000;
-    const MEMORY_BYTES: u64 = 32 << 20;
-    let keys = bench.options.scaled(KEYS).max(10);
-    let with_keys = |entry: &Entry, keys| {
-        let mut entry = entry.clone().variable("WINDOW_MS", keys).variable("GAP_MS", keys);
-        (entry.shape.keys, entry.shape.key_padding) = (keys, 512);
-        entry
-    };
-    let entries = |ours: Entry| {
-        let large = with_keys(&ours, keys).setting("memory.max.bytes", MEMORY_BYTES);
-        let (base, baseline) = (with_keys(&ours, keys / 10).named("base"), baseline(bench, &large));
-        let both = [large.named("ten times the keys"), base];
-        both.into_iter().chain(baseline).collect()
-    };
-    let mut rows = operators(bench, &[], entries);
-    rows.retain(|row| !["copy", "sum-1m-keys"].contains(&row.name.as_str()));
-    let ordered = entries(rust(bench, "suppress", USAGE).like_a_service());
-    rows.push(row("suppress-ordered", Stream, 0, ordered));
-    for row in &mut rows {
-        (row.records, row.warm_up) = (50_000, KEYS);
-    }
-    rows
 }
 
 pub(crate) fn threads(bench: &Bench) -> Vec<Row> {
