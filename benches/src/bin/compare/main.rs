@@ -24,6 +24,7 @@ mod rounds;
 mod run;
 mod savepoint;
 mod suites;
+mod topics;
 mod verify;
 
 use anyhow::{Result, ensure};
@@ -51,6 +52,7 @@ fn main() -> Result<()> {
             Suite::Live => alerts::live(&bench).map(|()| Vec::new())?,
             Suite::OffsetCopy => suites::offset_copy(&bench),
             Suite::Metering => suites::metering_alone(&bench),
+            Suite::Compression => suites::compression(&bench),
             Suite::Expiry => suites::expiry(&bench),
             Suite::Ids => restore::ids(&bench).map(|()| Vec::new())?,
             Suite::Ledger => ledger::measure(&bench).map(|()| Vec::new())?,

@@ -34,6 +34,8 @@ pub(crate) enum Suite {
     OffsetCopy,
     /// The metering rows without a competitor, for a profile or a comparison with --baseline
     Metering,
+    /// Metering's CPU time and the bytes of its internal topics, with and without zstd
+    Compression,
     /// Metering with ids that expire against ids that do not
     Expiry,
     /// Metering with 5 and 50 million ids in the deduplication store
@@ -74,7 +76,8 @@ pub(crate) struct Options {
     /// Only these entries of each row in a table of results, such as Rust,baseline
     #[arg(long, value_delimiter = ',')]
     pub(crate) entries: Vec<String>,
-    /// Adds another build of the `peer` program to the java, metering, partitions, growth, live, network and handover suites
+    /// Adds another build of the `peer` program to the java, metering, compression, partitions, growth, live, network
+    /// and handover suites
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,
     /// Keeps the CPUs from sleeping during the latency suite

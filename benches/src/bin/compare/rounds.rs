@@ -9,6 +9,7 @@ use crate::bench::Bench;
 use crate::digest::{Digest, Output};
 use crate::report::median_cpu_us;
 use crate::run::{Entry, Measurement, Run, Volume};
+use crate::topics;
 
 /// A row of a results table. Its first entry is compared with each of the others. Entries with one name are
 /// alternatives, and the table shows the one that takes the least CPU time.
@@ -46,6 +47,8 @@ pub(crate) enum Extra {
     Ids,
     /// The records and bytes written to all changelogs.
     Changelogs,
+    /// The bytes per record that the broker stores in internal topics.
+    Topics,
 }
 
 pub(crate) struct RowResult {
@@ -101,7 +104,7 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
             run.disk_bytes() >> 20
         );
         if let Some(extra) = row.extra {
-            println!("{label}: {}", measure_extra(&mut run, extra, records)?);
+            println!("{label}: {}", measure_extra(bench, &mut run, extra, records)?);
         }
         if row.needs_closing {
             let before_s = run.process()?.usage()?.total_s;
@@ -145,7 +148,7 @@ fn fastest_of_each_name(entries: Vec<EntryResult>) -> Vec<EntryResult> {
     fastest
 }
 
-fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String> {
+fn measure_extra(bench: &Bench, run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String> {
     Ok(match extra {
         Extra::Recovery => format!("committed output {:.1?} after SIGKILL", run.recover(records)?),
         Extra::Footprint => {
@@ -162,6 +165,7 @@ fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String
             let Volume { records, bytes } = run.changelog_volume()?;
             format!("{records} changelog records with {:.1} MB", bytes as f64 / 1e6)
         }
+        Extra::Topics => topics::bytes_per_record(bench, run, records)?,
         Extra::Ids => {
             let ids = Digest::read(&format!("{}-metering-ids-changelog", run.id), Output::Table)?;
             format!("{} packs of ids in the changelog", ids.items)

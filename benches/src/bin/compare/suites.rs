@@ -173,6 +173,21 @@ pub(crate) fn metering_alone(bench: &Bench) -> Vec<Row> {
     })
 }
 
+/// A service purges its repartition topics within minutes. Here they are kept, so that their bytes can be counted.
+pub(crate) fn compression(bench: &Bench) -> Vec<Row> {
+    let mut rows = metering(bench, |ours| {
+        let ours = ours.setting("repartition.purge.interval.ms", DAY_MS);
+        let zstd = ours.clone().setting("producer.compression.type", "zstd").named("zstd");
+        let baseline = baseline(bench, &ours);
+        [ours, zstd].into_iter().chain(baseline).collect()
+    });
+    rows.retain(|row| matches!(row.name.as_str(), "metering" | "metering-100k"));
+    for row in &mut rows {
+        row.extra = Some(Extra::Topics);
+    }
+    rows
+}
+
 pub(crate) fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
     let mut settings = ours.settings.clone();
     settings.retain(|setting| setting != COMPACT_ROWS);
