@@ -13,10 +13,11 @@ use streams_metering::{Decimal, Statement, StatementKind, Time};
 
 use crate::alerts::{self, ALERTS};
 use crate::bench::Bench;
-use crate::input::{Source, Writer};
+use crate::files;
+use crate::input::{Shape, Source, Writer};
 use crate::process::PATIENCE;
 use crate::run::{Entry, Run};
-use crate::suites::{rust, shape};
+use crate::suites::{METERING, baseline, rust, shape};
 
 pub(crate) const DAY_MS: i64 = 86_400_000;
 
@@ -26,7 +27,8 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
         .setting("memory.max.bytes", 1 << 30)
         .variable("GROUP_BY", "model")
         .variable("GRACE_S", 1);
-    let rows: [(_, fn(&Bench, &Entry) -> Result<()>); 4] = [
+    let rows: [(_, fn(&Bench, &Entry) -> Result<()>); 5] = [
+        ("disk", disk),
         ("lines", lines),
         ("close", close),
         ("month-end", month_end),
@@ -123,6 +125,42 @@ pub(crate) fn finals(run: &mut Run<'_>, count: u64, patience: Duration) -> Resul
         }
     }
     Ok((sum, first.context("no statement has arrived")?))
+}
+
+/// Measures the disk space of an id and of a fact, for 10,000 customers with 200 events each in one open period.
+fn disk(bench: &Bench, _: &Entry) -> Result<()> {
+    let keys = bench.options.scaled(10_000);
+    let events = 200 * keys;
+    let step_ms = DAY_MS / 2 / events.cast_signed();
+    let ours = rust(
+        bench,
+        "metering",
+        Shape {
+            keys,
+            step_ms,
+            ..METERING
+        },
+    )
+    .like_a_service();
+    let ours = ours.setting("memory.max.bytes", 512 << 20);
+    let baseline = baseline(bench, &ours);
+    for entry in bench.chosen([ours].into_iter().chain(baseline).collect())? {
+        let mut run = Run::new(bench, &entry)?;
+        run.start()?.wait_until_running()?;
+        run.measure(events)?;
+        run.stop()?;
+        // A restart moves the rows of the write-ahead log into data files.
+        run.start()?.wait_until_running()?;
+        run.process()?.wait_until_idle(PATIENCE)?;
+        run.stop()?;
+        println!(
+            "ledger disk entry={} customers={keys} events={events} bytes_per_id={:.1} bytes_per_fact={:.1}",
+            entry.name,
+            files::bytes_of_tasks_with(&run.state, "metering-ids")? as f64 / events as f64,
+            files::bytes_of_tasks_with(&run.state, "metering-ledger")? as f64 / events as f64
+        );
+    }
+    Ok(())
 }
 
 /// Compares the CPU time per event of 20 customers with 600 lines each and with 3, in alternating rounds.

@@ -40,7 +40,7 @@ pub(crate) enum Suite {
     Expiry,
     /// Metering with 5 and 50 million ids in the deduplication store
     Ids,
-    /// Metering with many lines, a million customers, a month's end, and a backdated command for 10 million events
+    /// Metering's disk space, many lines, a million customers, a month's end, and a backdated command for 10 million events
     Ledger,
     /// A restore of 10 million keys into an empty directory
     Restore,
@@ -77,7 +77,7 @@ pub(crate) struct Options {
     #[arg(long, value_delimiter = ',')]
     pub(crate) entries: Vec<String>,
     /// Adds another build of the `peer` program to the java, metering, compression, partitions, growth, live, network
-    /// and handover suites
+    /// and handover suites, and to the ledger's row disk
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,
     /// Keeps the CPUs from sleeping during the latency suite

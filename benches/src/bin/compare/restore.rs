@@ -72,13 +72,13 @@ pub(crate) fn ids(bench: &Bench) -> Result<()> {
         restore(&mut run)?;
         run.process()?.wait_until_idle(RESTORE_LIMIT)?;
         println!("{ids} ids: compacted {:.0?} after the start", started.elapsed());
+        let bytes_per_id = run.disk_bytes() as f64 / ids as f64;
         let billed = run.measure(events)?;
         println!(
-            "{ids} ids: {:.0} events/s, {:.0} CPU µs per event, {:.0} MiB, {:.1} bytes of disk per id",
+            "{ids} ids: {:.0} events/s, {:.0} CPU µs per event, {:.0} MiB, {bytes_per_id:.1} bytes of disk per id",
             billed.records_per_s,
             billed.cpu_us,
             run.process()?.peak_mib()?,
-            run.disk_bytes() as f64 / (ids + events) as f64
         );
     }
     Ok(())
