@@ -50,12 +50,23 @@ pub struct Share {
     pub join_again: bool,
 }
 
+/// What an assignment aims for, besides balance.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Placement {
+    /// Few moves and few rebalances.
+    #[default]
+    Sticky,
+    /// Staying balanced while a deploy stops one instance after another. Each instance's standbys are spread over the
+    /// others, running tasks make room for those of a stopped instance, and the advice lists every cold standby.
+    ForDeploys,
+}
+
 /// Assigns the tasks without warm-ups. `replicas` is `num.standby.replicas`. Returns one assignment per member, in the
 /// same order. The result depends only on the arguments.
 #[must_use]
 pub fn assign(layout: &TaskLayout, members: &[Candidate], replicas: usize) -> Vec<Share> {
     let members = Vec::from_iter(members.iter().map(|member| (member, None)));
-    let assigned = assign_with(layout, &members, replicas, None);
+    let assigned = assign_with(layout, &members, replicas, None, Placement::Sticky);
     assigned.into_iter().map(|(share, _)| share).collect()
 }
 
@@ -65,10 +76,11 @@ pub(super) fn assign_with(
     members: &[(&Candidate, Option<&Report>)],
     replicas: usize,
     max_warm_ups: Option<usize>,
+    placement: Placement,
 ) -> Vec<(Share, Advice)> {
     let group = Group::new(layout, members);
-    let targets = balance::targets(&group, max_warm_ups.is_some());
-    let wanted = standbys::targets(&group, &targets, replicas);
+    let targets = balance::targets(&group, max_warm_ups.is_some(), placement);
+    let wanted = standbys::targets(&group, &targets, replicas, placement);
     let has_no_heir = (members.iter()).all(|(_, report)| report.is_none_or(|report| report.is_leaving));
     let empty = |(_, report): &(&Candidate, Option<&Report>)| {
         let advice = Advice {
@@ -90,6 +102,9 @@ pub(super) fn assign_with(
         outcome.place_standbys(task, holder, target, wanted);
     }
     outcome.start_warm_ups(max_warm_ups.unwrap_or(0));
+    if placement == Placement::ForDeploys {
+        outcome.await_cold_standbys(members);
+    }
     outcome.members
 }
 
@@ -219,6 +234,15 @@ impl Outcome {
             share.standby.insert(task);
             advice.warm_ups.insert(task);
         });
+    }
+
+    /// Makes members rejoin when a standby has caught up, so that the assignment shows whether any is cold.
+    fn await_cold_standbys(&mut self, members: &[(&Candidate, Option<&Report>)]) {
+        for ((share, advice), (_, report)) in self.members.iter_mut().zip(members) {
+            let Some(report) = report else { continue };
+            let is_cold = |task: &TaskId| report.copies.get(task).is_none_or(|copy| !copy.is_warm);
+            advice.warm_ups.extend(share.standby.iter().copied().filter(is_cold));
+        }
     }
 
     fn start_warm_ups(&mut self, max_warm_ups: usize) {

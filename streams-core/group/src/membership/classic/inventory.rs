@@ -1,9 +1,10 @@
 //! What a member knows about its local state. The stream thread writes it, and the membership reports it to the leader.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use super::assignor::Placement;
 use crate::membership::codec::warm_up::{Advice, Report, StateCopy};
 use crate::record::TaskId;
 
@@ -16,6 +17,7 @@ pub struct ProcessInventory {
     /// The positions of the state on disk that no thread has open.
     closed: Mutex<BTreeMap<TaskId, i64>>,
     is_leaving: AtomicBool,
+    placement: Mutex<Placement>,
 }
 
 impl ProcessInventory {
@@ -25,6 +27,16 @@ impl ProcessInventory {
             ..=0 => lock(&self.closed).remove(&task),
             _ => lock(&self.closed).insert(task, position),
         };
+    }
+
+    /// Returns the tasks that have closed state.
+    pub fn closed_tasks(&self) -> BTreeSet<TaskId> {
+        lock(&self.closed).keys().copied().collect()
+    }
+
+    /// Makes a leader in this process prepare its group for losing half of the instances (`deploy.switch.at.half`).
+    pub fn prepare_for_deploys(&self) {
+        *lock(&self.placement) = Placement::ForDeploys;
     }
 
     /// Asks the group to take over this process's tasks, or withdraws that. Returns the previous value.
@@ -101,6 +113,10 @@ impl Inventory {
     /// Returns the leader's latest advice. `None` outside a classic group, and under a leader of an earlier release.
     pub fn advice(&self) -> Option<Advice> {
         lock(&self.advice).clone()
+    }
+
+    pub(super) fn placement(&self) -> Placement {
+        *lock(&self.process.placement)
     }
 
     pub(super) fn set_advice(&self, advice: Option<Advice>) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::assignor::assign_with;
+use super::assignor::{Placement, assign_with};
 use super::{
     Candidate, ClassicMember, ClassicStep, MemberAssignment, Phase, Share, TaskLayout, TopicsReport, claims_count,
 };
@@ -170,7 +170,15 @@ impl ClassicMember {
         let alike = known.iter().filter(|member| member.is_alike && !member.alarms);
         let candidates = Vec::from_iter(alike.map(|member| (&member.candidate, member.report.as_ref())));
         let max_warm_ups = self.warm_ups.as_ref().map(|warm_ups| warm_ups.max_replicas.max(1));
-        let mut shares = assign_with(layout, &candidates, self.config.standby_replicas, max_warm_ups).into_iter();
+        let placement = (self.warm_ups.as_ref()).map_or(Placement::Sticky, |warm_ups| warm_ups.inventory.placement());
+        let mut shares = assign_with(
+            layout,
+            &candidates,
+            self.config.standby_replicas,
+            max_warm_ups,
+            placement,
+        )
+        .into_iter();
         let share = |member: &Known| match member.is_alike && !member.alarms {
             true => shares.next().unwrap_or_default(),
             false => as_reported(member, Share::default()),

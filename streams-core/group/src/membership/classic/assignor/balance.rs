@@ -4,14 +4,22 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Placement;
 use super::group::{Group, Member, Task};
 
 /// Returns the target of each task of the group. Without warm-ups, copies only break ties.
-pub(super) fn targets(group: &Group, warms_up: bool) -> Vec<Member> {
+pub(super) fn targets(group: &Group, warms_up: bool, placement: Placement) -> Vec<Member> {
     let mut plan = Plan::new(group, warms_up);
     plan.seed();
     if warms_up {
         plan.move_to_copies();
+    }
+    // Only after a member has left. A new member would be filled with stateless tasks.
+    let is_orphan = |task: &Task| task.owners.is_empty() && task.heir.is_none();
+    if placement == Placement::ForDeploys && group.tasks.iter().any(is_orphan) {
+        for member in &group.staying {
+            while plan.room(*member) < 0 && plan.pass_on(member.process, &mut BTreeSet::new()) {}
+        }
     }
     while let Some((task, to)) = plan.best_move() {
         plan.give(task, to);
@@ -197,6 +205,41 @@ impl<'a> Plan<'a> {
                 None => drop(usable.remove(&to)),
             }
         }
+    }
+
+    /// Returns how many tasks the member's process is below its share, which is rounded up.
+    fn room(&self, member: Member) -> i64 {
+        let load = self.process(member);
+        let threads = usize::try_from(load.threads).unwrap_or(0);
+        let share = (self.group.tasks.len() * threads).div_ceil(self.group.staying.len().max(1));
+        i64::try_from(share).unwrap_or(i64::MAX) - load.tasks
+    }
+
+    /// Moves one task of a process to another that can run it without a restore. If that one has no room, it passes on a
+    /// task first. Returns whether there is such a chain.
+    fn pass_on(&mut self, process: usize, visited: &mut BTreeSet<usize>) -> bool {
+        visited.insert(process);
+        let mut moves = Vec::new();
+        for (number, (task, from)) in self.group.tasks.iter().zip(&self.targets).enumerate() {
+            let Some(from) = from.filter(|from| from.process == process) else {
+                continue;
+            };
+            for to in self
+                .staying()
+                .filter(|to| self.accepts_moves(to) && task.can_run_at(*to))
+            {
+                let rank = (self.room(to), Reverse(self.load(to)), self.preference(task, from, to));
+                moves.push((rank, (number, task), to));
+            }
+        }
+        moves.sort_by(|a, b| a.0.cmp(&b.0));
+        for (_, task, to) in moves.into_iter().rev() {
+            if !visited.contains(&to.process) && (self.room(to) > 0 || self.pass_on(to.process, visited)) {
+                self.give(task, to);
+                return true;
+            }
+        }
+        false
     }
 
     /// Returns a move from the most to the least loaded member, as long as that balances the members, or balances the

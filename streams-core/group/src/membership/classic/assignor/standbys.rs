@@ -2,16 +2,19 @@
 //! is one, and otherwise stays at its last target or where its state is.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::Placement;
 use super::group::{Group, Member, Task};
 
 /// Returns the members that should have a standby of each task, given the `active` targets.
-pub(super) fn targets(group: &Group, active: &[Member], replicas: usize) -> Vec<Vec<Member>> {
+pub(super) fn targets(group: &Group, active: &[Member], replicas: usize, placement: Placement) -> Vec<Vec<Member>> {
     let processes = BTreeSet::from_iter(group.staying.iter().map(|member| member.process));
     let mut plan = Plan {
         group,
         loads: vec![(0, 0); group.size().0],
+        placement,
+        shared: BTreeMap::new(),
     };
     for member in active {
         if let Some((_, active)) = plan.loads.get_mut(member.index) {
@@ -27,7 +30,7 @@ pub(super) fn targets(group: &Group, active: &[Member], replicas: usize) -> Vec<
         for choose in [Plan::best_copy, Plan::least_loaded] {
             for (task, members) in tasks.iter_mut().filter(|(_, members)| members.len() == count) {
                 if let Some(member) = choose(&plan, task, members) {
-                    plan.add(member, 1);
+                    plan.add(member, members, 1);
                     members.push(member);
                 }
             }
@@ -45,6 +48,13 @@ struct Plan<'a> {
     group: &'a Group,
     /// The standby and active tasks of each member.
     loads: Vec<(i64, i64)>,
+    placement: Placement,
+    /// The number of tasks that each [`pair`] of processes has in common. Only counted for [`Placement::ForDeploys`].
+    shared: BTreeMap<[usize; 2], i64>,
+}
+
+fn pair(a: Member, b: Member) -> [usize; 2] {
+    [a.process.min(b.process), a.process.max(b.process)]
 }
 
 impl Plan<'_> {
@@ -52,7 +62,12 @@ impl Plan<'_> {
         self.loads.get(member.index).copied().unwrap_or_default()
     }
 
-    fn add(&mut self, member: Member, change: i64) {
+    fn add(&mut self, member: Member, others: &[Member], change: i64) {
+        if self.placement == Placement::ForDeploys {
+            for other in others {
+                *self.shared.entry(pair(member, *other)).or_default() += change;
+            }
+        }
         if let Some((standbys, _)) = self.loads.get_mut(member.index) {
             *standbys += change;
         }
@@ -86,7 +101,17 @@ impl Plan<'_> {
         let members = self.group.staying.iter().copied().filter(self.eligible(others));
         members.min_by_key(|member| {
             let (standbys, active) = self.load(*member);
-            (standbys, task.copy_in(member.process).is_none(), active, *member)
+            let shared = others
+                .iter()
+                .filter_map(|other| self.shared.get(&pair(*member, *other)));
+            let shared: i64 = shared.sum();
+            (
+                standbys,
+                task.copy_in(member.process).is_none(),
+                shared,
+                active,
+                *member,
+            )
         })
     }
 
@@ -99,8 +124,8 @@ impl Plan<'_> {
             let to = may_move.then(|| self.least_loaded(task, members)).flatten();
             let to = to.filter(|to| self.load(*to).0 + 2 <= self.load(from).0);
             if let Some(to) = to {
-                self.add(from, -1);
-                self.add(to, 1);
+                self.add(from, members, -1);
+                self.add(to, members, 1);
                 has_moved = true;
             }
             members.insert(slot, to.unwrap_or(from));

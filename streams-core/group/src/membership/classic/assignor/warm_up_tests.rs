@@ -32,6 +32,9 @@ struct Model {
     end: i64,
     replicas: usize,
     max_warm_ups: usize,
+    placement: Placement,
+    /// The most active tasks that a member has had.
+    peak: usize,
     joined: usize,
     rebalances: usize,
     revocations: usize,
@@ -50,6 +53,8 @@ impl Model {
             end: 0,
             replicas,
             max_warm_ups: 2,
+            placement: Placement::Sticky,
+            peak: 0,
             joined: 0,
             rebalances: 0,
             revocations: 0,
@@ -149,7 +154,13 @@ impl Model {
         let members = self.threads.iter().zip(&reports);
         let members = Vec::from_iter(members.map(|(thread, report)| (&thread.candidate, report.as_ref())));
         let started = std::time::Instant::now();
-        let assigned = assign_with(&self.layout, &members, self.replicas, Some(self.max_warm_ups));
+        let assigned = assign_with(
+            &self.layout,
+            &members,
+            self.replicas,
+            Some(self.max_warm_ups),
+            self.placement,
+        );
         self.slowest = self.slowest.max(started.elapsed());
         self.check(&assigned);
         self.rebalances += 1;
@@ -158,6 +169,7 @@ impl Model {
             let dropped = self.threads[member].advice.warm_ups.difference(&share.standby);
             let abandoned = dropped.filter(|task| !self.is_warm(member, **task)).count();
             self.abandoned += abandoned;
+            self.peak = self.peak.max(share.active.len());
             let thread = &mut self.threads[member];
             self.revocations += thread.candidate.active.difference(&share.active).count();
             (thread.candidate.active, thread.candidate.standby) = (share.active, share.standby);
@@ -252,6 +264,31 @@ impl Model {
         let is_waiting =
             |thread: &Thread| !thread.advice.warm_ups.is_empty() || !thread.advice.target.incoming.is_empty();
         assert!(!self.threads.iter().any(is_waiting), "{self:#?}");
+    }
+}
+
+#[test]
+fn losing_half_of_the_instances_at_most_doubles_the_load() {
+    for tasks in [[12, 12], [0, 24]] {
+        for (count, seed) in (2..=12_usize).flat_map(|count| (0..6_usize).map(move |seed| (count, seed))) {
+            let mut model = Model::running(&tasks, &[], 1);
+            model.placement = Placement::ForDeploys;
+            let mut left = Vec::from_iter(0..count);
+            left.iter().for_each(|process| model.join(*process));
+            model.settle();
+            for step in 1..=count / 2 {
+                model.process_records();
+                model.stop(left.remove(seed * step % left.len()));
+                model.rebalance_fully();
+                // The new instances rely on the advice to see every cold copy.
+                for (member, task) in model.open().into_iter().filter(|(_, task)| task.subtopology == 1) {
+                    assert!(model.is_warm(member, task) || model.threads[member].advice.warm_ups.contains(&task));
+                }
+                model.settle();
+            }
+            model.assert_balanced();
+            assert!(model.peak <= 48_usize.div_ceil(count), "seed {seed}: {model:#?}");
+        }
     }
 }
 
