@@ -1,5 +1,7 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
+pub use crate::membership::classic::deploy::claim::ShareClaim;
+pub use crate::membership::classic::deploy::{GroupRecovery, ShareClaims, SharePlan, ShareStep};
 pub use crate::membership::classic::inventory::{Inventory, OpenCopy, Positions, ProcessInventory};
 pub use crate::membership::classic::matched::{MatchedTopics, set_matched_topics};
 pub use crate::membership::classic::warm_ups::WarmUps;

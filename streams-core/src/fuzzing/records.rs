@@ -1,5 +1,7 @@
 //! Records that tools read: dead-letter records, redrive notes, event ids, drain requests, end offsets and lockfiles.
 
+use streams_core_group::__private::ShareClaim;
+
 use super::{Target, law, read_back, valid};
 use crate::Headers;
 use crate::codec::drain_request::Request;
@@ -34,6 +36,11 @@ pub(super) const TARGETS: &[Target] = &[
         seeds: || valid(&REQUESTS, |seed| request(seed).is_some()),
     },
     Target {
+        name: "share_claim",
+        check: |bytes| read_back(claim(bytes), |read| ShareClaim::decode(&read.encode())),
+        seeds: || valid(&CLAIMS, |seed| claim(seed).is_some()),
+    },
+    Target {
         name: "end_offset",
         check: |bytes| {
             read_back(Some(end(bytes)), |(range, end_ms)| {
@@ -59,6 +66,7 @@ const IDS: [&str; 4] = [
 ];
 
 const REQUESTS: [&str; 2] = ["1 hold 0 a", "1 stop 1800000000000 app-a-repartition app-b-repartition"];
+const CLAIMS: [&str; 2] = ["1 7 cold  a", "1 3735928559 2 1_0,2_11 billing-5"];
 const END: &str = "from the oldest until now; log time 1800000000000";
 const LOCK: &str = "version = 1\n[sub-topology 0]\nreads = usage\n[store a]\ndefinition.b = c\n[repartition d]\nkey =";
 
@@ -68,6 +76,10 @@ fn lock(bytes: &[u8]) -> Option<TopologyLock> {
 
 fn request(bytes: &[u8]) -> Option<Request> {
     Request::decode(&String::from_utf8_lossy(bytes))
+}
+
+fn claim(bytes: &[u8]) -> Option<ShareClaim> {
+    ShareClaim::decode(&String::from_utf8_lossy(bytes))
 }
 
 fn end(bytes: &[u8]) -> (String, Option<i64>) {

@@ -5,6 +5,8 @@
 mod coordinator;
 #[path = "rolling/failover.rs"]
 mod failover;
+#[path = "rolling/halves.rs"]
+mod halves;
 #[path = "rolling/order.rs"]
 mod order;
 #[path = "rolling/rollback.rs"]
@@ -158,9 +160,13 @@ impl<'k> Service<'k> {
     }
 
     fn on(kafka: &'k Kafka, settings: &'static str) -> Self {
+        Service::with_partitions(kafka, settings, PARTITIONS)
+    }
+
+    fn with_partitions(kafka: &'k Kafka, settings: &'static str, partitions: i32) -> Self {
         let id = unique("rolling");
         for topic in ["in", "out", "added"] {
-            kafka.create_topic(&format!("{id}.{topic}"), PARTITIONS, &[]).unwrap();
+            kafka.create_topic(&format!("{id}.{topic}"), partitions, &[]).unwrap();
         }
         Service {
             kafka,

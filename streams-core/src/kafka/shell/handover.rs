@@ -24,6 +24,7 @@ pub(super) struct Moves {
     pub(super) has_run: AtomicBool,
     /// Whether the standbys have been warm since then.
     was_warm: AtomicBool,
+    awaits_switch: AtomicBool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -63,6 +64,20 @@ impl Moves {
     pub(super) fn has_warmed_up(&self) -> bool {
         let is_cold = |thread: &ThreadMoves| thread.advice.is_some() && thread.is_cold;
         self.was_warm.load(Ordering::Relaxed) || !lock(&self.threads).values().any(is_cold)
+    }
+
+    /// Stops cold standbys from delaying readiness.
+    pub(super) fn set_warmed_up(&self) {
+        self.was_warm.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns whether the instance has warmed up its share for a deploy, and needs the rollout to continue.
+    pub(super) fn awaits_switch(&self) -> bool {
+        self.awaits_switch.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn set_awaits_switch(&self, awaits: bool) {
+        self.awaits_switch.store(awaits, Ordering::Relaxed);
     }
 
     /// Returns the status of the requested handover. Of the `expected` threads, those that have not started may own tasks.
@@ -145,7 +160,7 @@ impl MoveReporter {
         }
         drop(threads);
         if self.moves.has_run.load(Ordering::Relaxed) && self.moves.has_warmed_up() {
-            self.moves.was_warm.store(true, Ordering::Relaxed);
+            self.moves.set_warmed_up();
         }
         are_all_warm
     }

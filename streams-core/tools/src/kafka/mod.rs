@@ -28,6 +28,7 @@ pub mod __private {
     pub use super::redrive::replay::{redriven_after_reset, redriven_in};
     pub use super::repair::repair_cluster;
     pub use super::transaction_logs::ClusterTransactions;
+    pub use super::upgrade::claims::ClaimLog;
     pub use super::writer::{NewRecord, WriteError, Writer, Written};
     use crate::inspect::doctor::{Facts, Finding};
 

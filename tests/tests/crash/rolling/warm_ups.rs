@@ -12,14 +12,15 @@ use streams_tests::{classic_groups, prometheus, quotas};
 use super::{KEYS, Service, ready, stop};
 use crate::application::LIMIT;
 
-const SETTINGS: &str = "client.id=# producer.batch.size=16000 restore.consumer.max.partition.fetch.bytes=20000";
+pub(super) const SETTINGS: &str =
+    "client.id=# producer.batch.size=16000 restore.consumer.max.partition.fetch.bytes=20000";
 const QUOTA_BYTES_PER_SECOND: u32 = 20_000;
 const VALUE_BYTES: usize = 10_000;
 const TOKEN: &str = "secret";
 
 /// A running instance with its HTTP address.
-struct Instance {
-    app: RunningApp,
+pub(super) struct Instance {
+    pub(super) app: RunningApp,
     address: String,
 }
 
@@ -40,22 +41,22 @@ impl Instance {
         serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap()
     }
 
-    fn status(&self) -> Value {
+    pub(super) fn status(&self) -> Value {
         self.request("GET /status.json", &Value::Null)
     }
 
-    fn wait(&self, what: &str, holds: impl Fn(&Value) -> bool) {
+    pub(super) fn wait(&self, what: &str, holds: impl Fn(&Value) -> bool) {
         let waited = wait_until(what, LIMIT, || Ok(holds(&self.status())));
         waited.unwrap_or_else(|error| panic!("{error}: {}\n{}", self.status(), self.app.lines().join("\n")));
     }
 
-    fn has_probe_passed(&self, probe: &str) -> bool {
+    pub(super) fn has_probe_passed(&self, probe: &str) -> bool {
         self.status()["failed_checks"][probe] == json!([])
     }
 }
 
 /// Returns whether a warm-up has begun and has far to go.
-fn is_warming_up(status: &Value) -> bool {
+pub(super) fn is_warming_up(status: &Value) -> bool {
     let is_slow = |warm_up: &Value| warm_up["restored"].as_u64() > Some(0) && warm_up["remaining"].as_u64() > Some(30);
     status["warm_ups"].as_array().unwrap().iter().any(is_slow)
 }
@@ -74,7 +75,7 @@ fn stateful_tasks(status: &Value, phase: Option<&str>) -> BTreeSet<String> {
 }
 
 impl Service<'_> {
-    fn instance(&self, name: &str, version: &str, settings: &str) -> Instance {
+    pub(super) fn instance(&self, name: &str, version: &str, settings: &str) -> Instance {
         let child = self.child(name, version, settings).env("HTTP", "127.0.0.1:0");
         // The first instance accepts operations. The others need no token.
         let child = child.env("INSTANCE_TOKEN", if name == "a" { TOKEN } else { "" });
@@ -85,15 +86,20 @@ impl Service<'_> {
     fn with_large_state<const N: usize>(&self, names: [&str; N], settings: &str) -> [Instance; N] {
         let instances = names.map(|name| self.instance(name, "rl", settings));
         self.wait_for_balance(N);
+        self.produce_large_values();
+        instances
+    }
+
+    /// Writes 12 values of 10 KB for each key.
+    pub(super) fn produce_large_values(&self) {
         let mut rng = Seeded::new(1);
         let mut value = || Vec::from_iter((0..VALUE_BYTES).map(|_| b'0' + u8::try_from(rng.below(75)).unwrap()));
         let records = Vec::from_iter((0..12 * KEYS).map(|at| NewRecord::new(format!("k{}", at % KEYS), value())));
         self.kafka.produce(&format!("{}.in", self.id), records).unwrap();
         *self.rounds.lock().unwrap() += 12;
-        instances
     }
 
-    fn throttle(&self, names: &[&str], is_on: bool) {
+    pub(super) fn throttle(&self, names: &[&str], is_on: bool) {
         for name in names {
             let client = format!("{}-{name}-StateUpdater-1-restore-consumer", self.id);
             let quota = is_on.then_some(QUOTA_BYTES_PER_SECOND);
@@ -113,14 +119,14 @@ impl Service<'_> {
     }
 
     /// Asserts that `version` produces output for every key, three times over, while an instance is warming up.
-    fn assert_progress_during_warm_up(&self, version: &str, warming: &Instance) {
+    pub(super) fn assert_progress_during_warm_up(&self, version: &str, warming: &Instance) {
         warming.wait("a warm-up", is_warming_up);
         (0..3).for_each(|_| self.wait_for_output(version, &[&warming.app]));
         let status = warming.status();
         assert!(is_warming_up(&status), "the output waited for the restore: {status}");
     }
 
-    fn finish(&self, versions: &[&str], instances: Vec<Instance>) {
+    pub(super) fn finish(&self, versions: &[&str], instances: Vec<Instance>) {
         self.assert_exact(versions);
         instances.into_iter().for_each(|instance| stop(instance.app));
     }

@@ -18,6 +18,7 @@
 //! Source: `AbstractCoordinator`, `ConsumerCoordinator`, `GroupMetadataManager.classicGroupJoin`, KIP-429.
 
 mod assignor;
+pub(crate) mod deploy;
 pub(crate) mod inventory;
 mod layout;
 mod leader;

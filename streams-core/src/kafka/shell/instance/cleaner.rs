@@ -28,8 +28,15 @@ impl Cleaner {
     }
 
     pub(super) fn clean(&mut self, inner: &Inner) {
+        if *inner.state.borrow() == State::Running {
+            self.clean_if_due(inner);
+        }
+    }
+
+    /// Like [`clean`](Self::clean), in any state. The caller must have the state open that it needs.
+    pub(super) fn clean_if_due(&mut self, inner: &Inner) {
         let now_ms = self.clock.now_ms();
-        if now_ms < self.next_ms || *inner.state.borrow() != State::Running {
+        if now_ms < self.next_ms {
             return;
         }
         self.next_ms = now_ms.saturating_add(self.delay_ms);

@@ -7,15 +7,18 @@
 //!   theirs.
 //! * A leader assigns tasks only if, after the members have joined, the history still ends with its topology.
 //! * An instance that restarts with a superseded topology starts no stream threads.
+//!
+//! With `deploy.switch.at.half`, several new instances divide the warm-up before one of them appends the topology.
 
 mod drain;
+mod share;
 mod warm_up;
 
 use std::io::Write;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use streams_state::StateDirectory;
@@ -57,6 +60,9 @@ impl KafkaStreams {
     /// [`drain_for_rollback`](Self::drain_for_rollback). It has no effect on a
     /// [bounded run](Self::start_until).
     ///
+    /// With `deploy.switch.at.half` and four or more instances, each new instance restores only a share of the state, and
+    /// the new version takes over when half of the instances have it.
+    ///
     /// ```no_run
     /// # fn run(streams: streams_core::kafka::KafkaStreams) -> Result<(), Box<streams_core::Error>> {
     /// streams.enable_rolling_deploys()?;
@@ -92,6 +98,9 @@ pub(super) struct Rollout {
     last_run: Option<String>,
     /// Whether another topology was the active one at the start, and this one may replace it.
     replaces: bool,
+    process_id: String,
+    /// Set from a switch at half until the warm instances have joined the group.
+    peers: Mutex<Option<share::Peers>>,
 }
 
 impl Rollout {
@@ -125,6 +134,9 @@ impl Rollout {
             }
             Admission::Active | Admission::First | Admission::Superseded => false,
         };
+        if inner.config.deploy_switch_at_half {
+            inner.moves.inventory.prepare_for_deploys();
+        }
         let mut config = inner.config.clone();
         config.group_protocol = GroupProtocol::Classic;
         Ok(Some(Arc::new(Rollout {
@@ -135,6 +147,8 @@ impl Rollout {
             file,
             last_run,
             replaces,
+            process_id: directory.identity().process_id.clone(),
+            peers: Mutex::default(),
         })))
     }
 
@@ -266,13 +280,17 @@ impl std::fmt::Debug for Rollout {
 impl InternalTopicManager for Rollout {
     fn look(&self, timeout_ms: u64) -> TopicsReport {
         let deadline = Deadline::after_ms(timeout_ms);
-        if self.deploy.is_still_active(timeout_ms / 2) {
+        let detail = if self.awaits_peers(timeout_ms / 4) {
+            "the leader waits for the other instances that have warmed up the new topology"
+        } else if self.deploy.is_still_active(timeout_ms / 2) {
             return self.topics.look(deadline.remaining_ms().max(timeout_ms / 2));
-        }
+        } else {
+            "the leader's topology is not confirmed as the active one"
+        };
         // Members keep the tasks that they hold and get no others.
         TopicsReport::NotReady(vec![Status {
             code: StatusCode::StaleTopology,
-            detail: "the leader's topology is not confirmed as the active one".to_owned(),
+            detail: detail.to_owned(),
         }])
     }
 

@@ -95,6 +95,9 @@ impl Inner {
     }
 
     fn is_ready(&self) -> bool {
+        if self.moves.awaits_switch() {
+            return self.is_open();
+        }
         *self.state.borrow() == State::Running
             && self.moves.has_warmed_up()
             && self.metadata().iter().all(ThreadMetadata::is_ready)
@@ -271,7 +274,8 @@ impl KafkaStreams {
 
     /// Returns `true` if the instance is running and every thread is [ready](ThreadMetadata::is_ready). Use it for a
     /// readiness probe. A new instance of a classic group is not running until its share of the tasks has moved to it, and
-    /// not ready until its standbys have caught up or stalled.
+    /// not ready until its standbys have caught up or stalled. With `deploy.switch.at.half`, an instance is also ready while
+    /// it waits with a warm share for the rest of a [rolling deploy](Self::enable_rolling_deploys).
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.inner.is_ready()

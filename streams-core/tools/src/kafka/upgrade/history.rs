@@ -3,7 +3,9 @@
 //! A record's value is a [`Version`], and its key is the offset of the record that it replaces. A record whose key is
 //! any other offset has lost a race and is ignored, so each version was compared with its actual predecessor. A null
 //! value clears the history. A record with the key `drain` and that offset holds a [`Request`]; versions that do not know
-//! it take it for the loser of a race.
+//! it take it for the loser of a race. The same holds for a [`ShareClaim`], whose key starts with `share`.
+
+use streams_core_group::__private::ShareClaim;
 
 use super::{Clients, Copier, Topics, UpgradeError};
 use crate::TopicPartition;
@@ -22,6 +24,10 @@ impl Version {
         let text = lock.to_text();
         let lines: Vec<&str> = text.lines().filter(|line| !line.starts_with('#')).collect();
         Version(format!("# processing.order={order}\n{}\n", lines.join("\n")))
+    }
+
+    pub(super) fn checksum(&self) -> u32 {
+        crc32fast::hash(self.0.as_bytes())
     }
 
     pub(super) fn order(&self) -> &str {
@@ -43,6 +49,8 @@ pub(super) struct History {
     pub(super) end: i64,
     /// The last request to the instances of the last version.
     pub(super) request: Option<Request>,
+    /// Each instance's latest claim, oldest first: those that led to the last version, and those written since.
+    pub(super) claims: Vec<ShareClaim>,
 }
 
 impl History {
@@ -52,6 +60,15 @@ impl History {
 
     fn request_key(&self) -> String {
         format!("drain {}", self.key())
+    }
+
+    /// Returns the key that a claim at `offset` must have. A new share counts only if its writer had read all earlier
+    /// records, so two instances never choose the same tasks in a race.
+    fn claim_key(&self, claim: &ShareClaim, offset: i64) -> String {
+        match claim.round {
+            None => format!("share {} {offset}", self.key()),
+            Some(_) => format!("share {}", self.key()),
+        }
     }
 
     fn read(&mut self, offset: i64, key: Option<&[u8]>, value: Option<&[u8]>) {
@@ -64,10 +81,21 @@ impl History {
                 }
                 return;
             }
+            Some(text) if key.is_some_and(|key| key.starts_with(b"share ")) => {
+                if let Some(claim) = ShareClaim::decode(&String::from_utf8_lossy(text)) {
+                    if key == Some(self.claim_key(&claim, offset).as_bytes()) {
+                        self.claims.retain(|earlier| earlier.instance != claim.instance);
+                        self.claims.push(claim);
+                    }
+                }
+                return;
+            }
             Some(_) if self.head.is_some() && key != Some(self.key().as_bytes()) => return,
             Some(text) => self.versions.push(Version(String::from_utf8_lossy(text).into_owned())),
         }
         (self.head, self.request) = (Some(offset), None);
+        let active = self.versions.last().map(Version::checksum);
+        self.claims.retain(|claim| Some(claim.version) == active);
     }
 }
 
@@ -128,6 +156,15 @@ impl Clients {
         )
     }
 
+    /// Appends a claim. Read the history again to find out whether it counts.
+    pub(super) fn append_claim(&self, history: &History, claim: &ShareClaim) -> Result<(), UpgradeError> {
+        // Earlier releases take the first record for a version, whatever its key.
+        if history.head.is_none() {
+            return Ok(());
+        }
+        self.append(&history.claim_key(claim, history.end), Some(&claim.encode()))
+    }
+
     fn append(&self, key: &str, value: Option<&str>) -> Result<(), UpgradeError> {
         let topic = self.history_topic();
         let mut writer = Copier::new(self, "the topology", &topic)?;
@@ -182,6 +219,24 @@ mod tests {
         assert_eq!(append("2", None), "");
         assert_eq!(append("2", Some("e")), "");
         assert_eq!(append("4", Some("f")), "f");
+    }
+
+    #[test]
+    fn claims_lose_races_and_end_with_their_version() {
+        let mut history = History::default();
+        let mut append = |key: &str, value: &str| {
+            history.read(history.end, Some(key.as_bytes()), Some(value.as_bytes()));
+            history.claims.iter().map(|claim| &*claim.instance).collect::<String>()
+        };
+        append("-1", "a");
+        // 1908338681 is the checksum of the version `b`.
+        assert_eq!(append("share 0 1", "1 1908338681 cold 0_0 x"), "x");
+        assert_eq!(append("share 0 1", "1 1908338681 cold 0_0 y"), "x");
+        assert_eq!(append("share 0 3", "1 1908338681 cold 0_1 y"), "xy");
+        assert_eq!(append("share 0", "1 1908338681 1 0_0 x"), "yx");
+        assert_eq!(append("0", "b"), "yx");
+        assert_eq!(append("share 0", "1 1908338681 1 0_1 y"), "yx");
+        assert_eq!(append("5", "a"), "");
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Changes a group's topology and keeps its offsets, by executing the plan of [`crate::upgrade`].
 
+pub(super) mod claims;
 mod copier;
 mod drain;
 mod error;

@@ -59,9 +59,9 @@ struct Rollback {
 /// One instance's view of the topology history.
 #[doc(hidden)]
 pub struct RollingDeploy {
-    clients: Clients,
+    pub(super) clients: Clients,
     lock: TopologyLock,
-    version: Version,
+    pub(super) version: Version,
     /// The end offset of the history when this topology was last seen to be active, or -1.
     active_at: AtomicI64,
     rollback: Mutex<Rollback>,
@@ -185,7 +185,7 @@ impl RollingDeploy {
         ))
     }
 
-    fn restless(&self) -> UpgradeError {
+    pub(super) fn restless(&self) -> UpgradeError {
         let group = self.clients.config.application_id.clone();
         UpgradeError::Restless { group }
     }

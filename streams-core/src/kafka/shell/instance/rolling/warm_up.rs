@@ -1,27 +1,31 @@
-//! Warms up the first instance of a new topology while the old version keeps processing.
+//! Warms up an instance of a new topology while the old version keeps processing.
 //!
-//! That instance gets every task as soon as it records its topology, so it first follows all changelogs as standbys. It
+//! The instance follows the changelogs of the tasks that it will get at the switch: all of them, or its [`Share`]. It
 //! does that outside the group: as its leader, it could not assign the old version's tasks.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core_client::deadline::Deadline;
 
 use super::Rollout;
-use crate::TopicPartition;
+use super::share::Share;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::{GroupTarget, InternalTopicManager, describe_classic_group, offsets_so_far};
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
-use crate::kafka::shell::handover::MoveReporter;
+use crate::kafka::shell::handover::{MoveReporter, Moves};
+use crate::kafka::shell::instance::cleaner::Cleaner;
 use crate::kafka::shell::instance::launch::Launcher;
 use crate::kafka::shell::restore::restorer::Restorer;
+use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::group_target;
 use crate::kafka::shell::thread::committed::offsets_of;
 use crate::kafka::upgrade::Admission;
 use crate::membership::classic::TopicsReport;
 use crate::runtime::{CallFailure, Effect, FailureClass, GroupIdentity, Outcome, StreamThreadCore};
+use crate::{TaskId, TopicPartition};
 
 /// The pause between two rounds.
 const ROUND: Duration = Duration::from_millis(50);
@@ -44,7 +48,7 @@ impl Rollout {
     }
 
     /// Follows the changelogs until they are caught up, and then calls `then` while it still follows them. It stops waiting
-    /// if the other version has stopped, or if the instance is closed or fails.
+    /// if the other version has stopped, or if the instance is closed or fails. With a share, it also waits for the others.
     pub(super) fn after_warm_up<T>(
         &self,
         launcher: &Launcher,
@@ -53,8 +57,20 @@ impl Rollout {
         then: impl FnOnce() -> ProcessResult<T>,
     ) -> ProcessResult<T> {
         let (cluster, target) = (&mut cluster, group_target(&self.config, &self.ids, 1)?);
-        let mut lanes = self.lanes(launcher, cluster, threads)?;
-        tracing::info!("warming up the state of all tasks; the deployed version processes until that is done");
+        let (stateful, moves) = (self.stateful_tasks(launcher, &target)?, &*launcher.inner.moves);
+        let mut share = Share::claim(self, &target, &stateful, moves)?;
+        let mut lanes = if let Some(Share { plan, .. }) = &share {
+            tracing::info!(
+                shares = plan.shares,
+                tasks = plan.tasks.len(),
+                "warming up a share of the state; the deployed version keeps processing"
+            );
+            Self::lanes(launcher, cluster, &plan.tasks, threads)?
+        } else {
+            tracing::info!("warming up the state of all tasks; the deployed version processes until that is done");
+            Self::lanes(launcher, cluster, &stateful, threads)?
+        };
+        let mut cleaner = Cleaner::new(self.config.state_cleanup_delay_ms);
         let (mut next_check, mut occupied) = (Deadline::after_ms(CHECK_MS), Deadline::after_ms(EMPTY_MS));
         let mut history_end = None;
         while launcher.inner.is_open() && !occupied.has_passed() {
@@ -63,11 +79,17 @@ impl Rollout {
                 is_warm &= lane.round(cluster, &target)?;
             }
             supervise();
-            if is_warm {
+            if is_warm && share.is_none() {
                 tracing::info!("all tasks are warm");
                 break;
             }
             if next_check.has_passed() {
+                if let Some(share) = &mut share {
+                    if share.poll(is_warm, moves) {
+                        break;
+                    }
+                    cleaner.clean_if_due(&launcher.inner);
+                }
                 if !is_empty(&target) {
                     occupied = Deadline::after_ms(EMPTY_MS);
                 }
@@ -79,7 +101,11 @@ impl Rollout {
             std::thread::park_timeout(ROUND);
         }
         let result = then();
-        lanes.into_iter().try_for_each(|lane| lane.close(cluster, &target))?;
+        lanes
+            .into_iter()
+            .try_for_each(|lane| lane.close(cluster, &target, moves))?;
+        let peers = share.map(|share| share.finish(threads, moves));
+        *lock(&self.peers) = peers;
         result
     }
 
@@ -94,21 +120,24 @@ impl Rollout {
         matches!(admission, Ok(Admission::Replaces(_)) | Err(_))
     }
 
-    /// Divides the stateful tasks among as many restore threads as the instance will have.
-    fn lanes(&self, launcher: &Launcher, cluster: &mut Cluster, threads: usize) -> ProcessResult<Vec<Lane>> {
-        let inner = &launcher.inner;
-        let unknown = |cause: String| {
-            let message =
-                format!("failed to describe the topics to warm up; the deployed version is unaffected: {cause}");
-            Box::new(Error::Topics { message })
-        };
-        let checked = (launcher.history.restores).check_once(&group_target(&self.config, &self.ids, 1)?)?;
+    fn stateful_tasks(&self, launcher: &Launcher, target: &GroupTarget) -> ProcessResult<BTreeSet<TaskId>> {
+        let checked = launcher.history.restores.check_once(target)?;
         checked.map_err(|failure| unknown(failure.message))?;
-        let layout = match self.topics.look(REQUEST_TIMEOUT_MS) {
-            TopicsReport::Ready(layout) => layout,
-            TopicsReport::NotReady(all) => return Err(unknown(all.into_iter().map(|status| status.detail).collect())),
-            TopicsReport::Unknown(cause) => return Err(unknown(cause)),
-        };
+        match self.topics.look(REQUEST_TIMEOUT_MS) {
+            TopicsReport::Ready(layout) => Ok(layout.stateful_ids().collect()),
+            TopicsReport::NotReady(all) => Err(unknown(all.into_iter().map(|status| status.detail).collect())),
+            TopicsReport::Unknown(cause) => Err(unknown(cause)),
+        }
+    }
+
+    /// Divides the tasks among as many restore threads as the instance will have.
+    fn lanes(
+        launcher: &Launcher,
+        cluster: &mut Cluster,
+        tasks: &BTreeSet<TaskId>,
+        threads: usize,
+    ) -> ProcessResult<Vec<Lane>> {
+        let inner = &launcher.inner;
         let topics = cluster.checked_topics(&inner.inputs.current().plan, inner.topology.time.max_time_ahead_ms)?;
         let topics = Arc::new(topics.map_err(|error| unknown(error.to_string()))?);
         let lane = |number: usize| {
@@ -117,7 +146,7 @@ impl Rollout {
             (parts.kept, parts.queries) = (Arc::clone(&launcher.kept), Arc::default());
             parts.topics = Arc::clone(&topics);
             let mut core = StreamThreadCore::new(parts, Clock::new().now_ms());
-            let tasks = layout.stateful_ids().skip(number - 1).step_by(threads);
+            let tasks = tasks.iter().copied().skip(number - 1).step_by(threads);
             core.on_assigned_with(GroupIdentity::default(), [], tasks);
             Lane {
                 core,
@@ -129,6 +158,11 @@ impl Rollout {
         };
         Ok((1..=threads).map(lane).collect())
     }
+}
+
+fn unknown(cause: String) -> Box<Error> {
+    let message = format!("failed to describe the topics to warm up; the deployed version is unaffected: {cause}");
+    Box::new(Error::Topics { message })
 }
 
 fn is_empty(target: &GroupTarget) -> bool {
@@ -177,12 +211,20 @@ impl Lane {
     }
 
     /// Closes the state, so that the stream threads can open it.
-    fn close(mut self, cluster: &mut Cluster, target: &GroupTarget) -> ProcessResult {
+    fn close(mut self, cluster: &mut Cluster, target: &GroupTarget, moves: &Moves) -> ProcessResult {
+        let replays = self.restorer.replays();
         self.core.on_assigned(GroupIdentity::default(), []);
         self.round(cluster, target)?;
         while self.jobs > 0 && self.restorer.is_running() {
             std::thread::park_timeout(ROUND / 10);
             self.round(cluster, target)?;
+        }
+        // In-memory stores are retained for the stream threads, so the leader must count them too.
+        drop(self);
+        for (task, replay) in replays {
+            if replay.positions.all > replay.positions.on_disk {
+                moves.inventory.set_closed(task, replay.positions.all);
+            }
         }
         Ok(())
     }
