@@ -73,7 +73,7 @@ impl Rollout {
         let mut cleaner = Cleaner::new(self.config.state_cleanup_delay_ms);
         let (mut next_check, mut occupied) = (Deadline::after_ms(CHECK_MS), Deadline::after_ms(EMPTY_MS));
         let mut history_end = None;
-        while launcher.inner.is_open() && !occupied.has_passed() {
+        while launcher.inner.is_open() {
             let mut is_warm = true;
             for lane in &mut lanes {
                 is_warm &= lane.round(cluster, &target)?;
@@ -92,6 +92,8 @@ impl Rollout {
                 }
                 if !is_empty(&target) {
                     occupied = Deadline::after_ms(EMPTY_MS);
+                } else if occupied.has_passed() {
+                    break;
                 }
                 if !self.still_replaces(&mut history_end) {
                     break;
