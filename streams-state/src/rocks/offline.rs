@@ -186,7 +186,8 @@ impl StoredTask {
         let mut rows = self.db.raw_iterator_cf(self.family(&family_name(store))?);
         rows.seek_to_first();
         while let Some((key, value)) = rows.item() {
-            if let Some(row) = row_of(kind, key, value)
+            let plain = (kind == "expiring").then(|| crate::expiring::to_plain(value).into_owned());
+            if let Some(row) = row_of(kind, key, plain.as_deref().unwrap_or(value))
                 && !visit(row)
             {
                 return Ok(());

@@ -202,5 +202,14 @@ pub(super) fn rows(state: &mut TaskState, store: &str) -> ProcessResult<BTreeMap
     while let Some((key, value)) = all.next().transpose().map_err(of_store)? {
         rows.insert(text(Some(&key)), text(Some(&value)));
     }
+    // An expiring row has two formats, so compare its content. Its stored key starts with the byte 1.
+    if let Ok(mut expiring) = state.expiring(id) {
+        for row in expiring.range(None, None, Direction::Forward).map_err(of_store)? {
+            let (key, value, expiry_ms) = row.map_err(of_store)?;
+            let stored_key = [[1_u8].as_slice(), &*key].concat();
+            let content = [expiry_ms.to_be_bytes().as_slice(), &*value].concat();
+            rows.insert(text(Some(&stored_key)), text(Some(&content)));
+        }
+    }
     Ok(rows)
 }
