@@ -93,8 +93,12 @@ fn decode(bytes: &[u8], headers: &Headers) -> Option<Decoded> {
     decoded.check(&metering().meters).ok().map(|()| decoded)
 }
 
-fn received(Decoded { message, details, .. }: Decoded) -> Received {
-    let measured = measured(&metering(), key_of(message.event()), &message, &origin(), &details);
+fn received(
+    Decoded {
+        mut message, details, ..
+    }: Decoded,
+) -> Received {
+    let measured = measured(&metering(), key_of(message.event()), &mut message, &origin(), &details);
     measured.map_or_else(
         || Received::Detailed(Box::new(message), origin(), details),
         Received::Measured,

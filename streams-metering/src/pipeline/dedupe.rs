@@ -1,5 +1,6 @@
 //! Remembers each event's id and content, and turns new events and valid corrections into entries for the ledger.
 
+use std::borrow::Borrow;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -7,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
 
 use super::horizon::Horizon;
-use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default, encode, transcode};
+use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, append, binary_by_default, encode, transcode};
 use super::{Metering, counter, now};
 use crate::digest::digest;
 use crate::event::Details;
@@ -21,6 +22,7 @@ pub(super) const CONFLICTS: SideOutput<String, Conflict> = SideOutput::new("mete
 
 /// A conflict leaves out the data of a larger event, so that its JSON fits in a record.
 const MAX_CONFLICT_BYTES: usize = 72 * 1024;
+const USUAL_MESSAGE_BYTES: usize = 256;
 
 type Context<'a> = ProcessorContext<'a, String, Entry>;
 type Content = [u8; 8];
@@ -93,10 +95,16 @@ fn content_of(event: &Event) -> Content {
     )
 }
 
-fn checksum<'a, 'r: 'a>(readings: impl Iterator<Item = &'a ReadingRef<'r>>) -> postcard::Result<[u8; 4]> {
-    let mut readings = Vec::from_iter(readings);
-    readings.sort_by_key(|reading| reading.meter);
-    Ok(crc32fast::hash(&encode(&readings)?).to_be_bytes())
+/// Sorts readings by meter, and returns the checksum of their encoding. `buffer` must be empty, and is left empty.
+fn checksum<'r, R>(readings: &mut [R], buffer: &mut Vec<u8>) -> postcard::Result<[u8; 4]>
+where
+    R: Borrow<ReadingRef<'r>> + Serialize,
+{
+    readings.sort_by_key(|reading| <R as Borrow<ReadingRef<'r>>>::borrow(reading).meter);
+    append(&readings, buffer)?;
+    let checksum = crc32fast::hash(buffer);
+    buffer.clear();
+    Ok(checksum.to_be_bytes())
 }
 
 fn fact<'a>(
@@ -121,34 +129,42 @@ fn fact<'a>(
 }
 
 /// Reads the meters before the repartition, so that deduplication need not decode the event. Returns `None` for a correction,
-/// and for usage that will be rejected unless it is a retry.
+/// and for usage that will be rejected unless it is a retry. Only a `Some` takes the customer out of `message`.
 pub(crate) fn measured(
     settings: &Metering,
     key: EventKey,
-    message: &Message,
+    message: &mut Message,
     origin: &Origin,
     details: &Details,
 ) -> Option<Measured> {
-    let Message::Usage(event) = message else { return None };
+    let Message::Usage(event) = &*message else { return None };
     let readings = Meter::read_all(&settings.meters, event)
         .ok()
         .filter(|all| !all.is_empty())?;
-    let fact = fact(
+    let mut fact = fact(
         (FactKind::Added, key, event.time),
         (settings, event),
         (origin, details),
         readings,
     );
+    // Encode the fact before the checksum reorders its readings.
+    let encoded = EncodedFact {
+        time: event.time,
+        has_levels: fact.readings.iter().any(|it| it.aggregation == Aggregation::Level),
+        bytes: encode(&fact).ok()?,
+    };
+    let mut buffer = Vec::with_capacity(USUAL_MESSAGE_BYTES);
+    let checksum = checksum(&mut fact.readings, &mut buffer).ok()?;
+    drop(fact);
+    append(&*message, &mut buffer).ok()?;
+    let Message::Usage(event) = message else { return None };
+    let content = content_of(event);
     Some(Measured {
-        customer: event.customer.clone(),
-        content: content_of(event),
-        checksum: checksum(fact.readings.iter()).ok()?,
-        fact: EncodedFact {
-            time: event.time,
-            has_levels: fact.readings.iter().any(|it| it.aggregation == Aggregation::Level),
-            bytes: encode(&fact).ok()?,
-        },
-        message: encode(message).ok()?,
+        customer: std::mem::take(&mut event.customer),
+        content,
+        checksum,
+        fact: encoded,
+        message: buffer,
     })
 }
 
@@ -166,8 +182,9 @@ fn billed_readings(possible: Vec<ReadingRef<'_>>, wanted: [u8; 4]) -> Result<Opt
             .filter(move |(index, _)| is_kept(*index, choice))
             .map(|(_, reading)| reading)
     };
+    let mut buffer = Vec::new();
     for choice in (1..=count).rev().map(|kept| (kept, 0)).chain(masks) {
-        if checksum(subset(choice))? == wanted {
+        if checksum(&mut Vec::from_iter(subset(choice)), &mut buffer)? == wanted {
             return Ok(Some(subset(choice).cloned().collect()));
         }
     }
@@ -179,6 +196,8 @@ pub(super) struct Dedupe {
     duplicates: metrics::Counter,
     /// Both are known from the first record on.
     state: Option<Opened>,
+    /// Reused for each forwarded fact.
+    buffer: Vec<u8>,
 }
 
 type Opened = (Rc<TtlStore<Vec<u8>, Seen>>, Horizon);
@@ -200,6 +219,7 @@ impl Dedupe {
             settings: Arc::clone(settings),
             duplicates: counter("duplicate"),
             state: None,
+            buffer: Vec::new(),
         }
     }
 
@@ -211,8 +231,14 @@ impl Dedupe {
         }
         let row = (usage.content, State::Original, usage.checksum);
         Seen::put((cx, ids, &self.settings), key, row, time)?;
-        let (entry, timestamp_ms) = (Entry::Added(usage.fact.clone()), cx.log_time_ms().unwrap_or(time.0));
+        let mut bytes = std::mem::take(&mut self.buffer);
+        bytes.clone_from(&usage.fact.bytes);
+        let entry = Entry::Added(EncodedFact { bytes, ..usage.fact });
+        let timestamp_ms = cx.log_time_ms().unwrap_or(time.0);
         cx.forward(Record::new(&usage.customer, &entry, timestamp_ms))?;
+        if let Entry::Added(fact) = entry {
+            self.buffer = fact.bytes;
+        }
         Ok(true)
     }
 }
@@ -436,7 +462,8 @@ impl<'a> Call<'a, '_> {
     }
 
     fn put(&mut self, key: &Vec<u8>, first: Content, state: State, fact: &FactRef<'_>) -> Result<(), BoxError> {
-        let row = (first, state, checksum(fact.readings.iter())?);
+        let readings = checksum(&mut Vec::from_iter(&fact.readings), &mut Vec::new())?;
+        let row = (first, state, readings);
         Seen::put((self.cx, self.ids, self.settings), key, row, fact.time)
     }
 

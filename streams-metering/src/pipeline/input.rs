@@ -58,10 +58,10 @@ pub(super) fn usage<E: UsageEvent>(
     };
     // The application installs its recorder after it has built the topology.
     let received = OnceLock::new();
-    let accept = move |(message, details): (Message, Details), origin: &Origin| {
+    let accept = move |(mut message, details): (Message, Details), origin: &Origin| {
         received.get_or_init(|| counter("received")).increment(1);
         let key = dedupe::key_of(message.event());
-        let measured = dedupe::measured(&shared, key, &message, origin, &details);
+        let measured = dedupe::measured(&shared, key, &mut message, origin, &details);
         let detailed = || Received::Detailed(Box::new(message), origin.clone(), details);
         (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
     };
