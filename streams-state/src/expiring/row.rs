@@ -33,16 +33,21 @@ pub(crate) enum RowFormat {
 impl RowFormat {
     /// Encodes a row. `stored_ms` is its expiry time, with the mark [`PACKED`] if it is packed.
     pub(crate) fn encode(self, stored_ms: i64, value: &[u8]) -> Vec<u8> {
-        if self == Self::Compact
-            && let Some(row) = encode_compact(stored_ms, value)
-        {
-            return row;
+        let mut row = Vec::with_capacity(size_of::<i64>() + value.len());
+        self.append(stored_ms, value, &mut row);
+        row
+    }
+
+    /// Like [`encode`](Self::encode), but appends the row to `out`.
+    pub(crate) fn append(self, stored_ms: i64, value: &[u8], out: &mut Vec<u8>) {
+        if self == Self::Compact && append_compact(stored_ms, value, out).is_some() {
+            return;
         }
-        let time = match stored_ms.to_be_bytes() {
+        out.extend(match stored_ms.to_be_bytes() {
             [first, ..] if is_tag(first) => (NEVER_MS | PACKED).to_be_bytes(),
             time => time,
-        };
-        [time.as_slice(), value].concat()
+        });
+        out.extend_from_slice(value);
     }
 }
 
@@ -50,19 +55,23 @@ fn is_tag(byte: u8) -> bool {
     byte & !(IS_PACKED | IS_SHORTENED) == TAG
 }
 
-fn encode_compact(stored_ms: i64, value: &[u8]) -> Option<Vec<u8>> {
+/// Returns `None` and appends nothing if the row has no compact form.
+fn append_compact(stored_ms: i64, value: &[u8], out: &mut Vec<u8>) -> Option<()> {
     let (timestamp, rest) = value.split_first_chunk::<8>()?;
     let timestamp_ms = i64::from_be_bytes(*timestamp);
     let timestamp = narrow::<TIMESTAMP_BYTES>(timestamp_ms)?;
     let lifetime = narrow::<LIFETIME_BYTES>((stored_ms & !PACKED) - timestamp_ms)?;
     let tag = if stored_ms & PACKED == 0 { TAG } else { TAG | IS_PACKED };
-    let row = match rest.split_at_checked(10) {
-        Some(([1, between @ .., 0], after)) => {
-            [[tag | IS_SHORTENED].as_slice(), &lifetime, &timestamp, between, after].concat()
-        }
-        _ => [[tag].as_slice(), &lifetime, &timestamp, rest].concat(),
+    let (tag, between, after): (u8, &[u8], &[u8]) = match rest.split_at_checked(10) {
+        Some(([1, between @ .., 0], after)) => (tag | IS_SHORTENED, between, after),
+        _ => (tag, [].as_slice(), rest),
     };
-    Some(row)
+    out.push(tag);
+    out.extend(lifetime);
+    out.extend(timestamp);
+    out.extend_from_slice(between);
+    out.extend_from_slice(after);
+    Some(())
 }
 
 /// Returns a number in `N` bytes, or `None` if it is negative or too large.

@@ -144,27 +144,32 @@ impl TaskState {
         metadata: StoreMetadata,
     ) -> Result<(), StateError> {
         self.check_idle(id)?;
-        let format = self.row_format;
+        let (format, mut bytes) = (self.row_format, Vec::new());
+        let mut append = |stored_ms: i64, value: &[u8]| {
+            let start = bytes.len();
+            format.append(stored_ms, value, &mut bytes);
+            start..bytes.len()
+        };
         let (place, store, mut rows) = (self.shape.store(id)?.1, self.store_mut(id)?, Vec::new());
         store.index = IndexProgress::NotStarted;
         for change in changes {
             match change {
                 ExpiringChange::Row(key, value, expires_ms) => {
-                    rows.push((*key, value.map(|value| format.encode((*expires_ms).max(0), value))));
+                    rows.push((*key, value.map(|value| append((*expires_ms).max(0), value))));
                 }
                 ExpiringChange::Pack(pack, packed) => {
                     store.bulk.add(&pack_key(pack), Some(&[]));
                     for (key, value, expires_ms) in packed {
-                        rows.push((*key, Some(format.encode((*expires_ms).max(0) | PACKED, value))));
+                        rows.push((*key, Some(append((*expires_ms).max(0) | PACKED, value))));
                     }
                 }
                 ExpiringChange::PackExpired(pack) => store.bulk.add(&pack_key(pack), None),
             }
         }
-        let records = rows.iter().map(|(key, row)| RestoredRow {
+        let records = rows.into_iter().map(|(key, range)| RestoredRow {
             key,
             time_ms: None,
-            value: row.as_deref(),
+            value: range.and_then(|range| bytes.get(range)),
         });
         self.restore_in_bulk(id, place, Layout::Expiring, records, metadata)
     }
