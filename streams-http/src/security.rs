@@ -121,7 +121,7 @@ impl Security {
         self
     }
 
-    /// Trusts the certificate authorities in this PEM file instead of the system's. Implies TLS.
+    /// Trusts the certificate authorities in this PEM file in addition to the system's. Implies TLS.
     #[must_use]
     pub fn authorities(mut self, file: impl Into<PathBuf>) -> Self {
         self.authorities = Some(file.into());
