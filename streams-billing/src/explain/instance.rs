@@ -16,13 +16,15 @@ use ureq::Agent;
 use ureq::tls::{PemItem, RootCerts, TlsConfig, TlsProvider, parse_pem};
 
 use crate::rows::{self, CustomerRows, Page};
-use crate::service::TIMEOUT_MS;
+use crate::service::{TIMEOUT_MS, now};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 const MAX_RESPONSE_BYTES: u64 = 64 << 20;
 /// The most instances that are tried.
 const MAX_INSTANCES: usize = 3;
+/// No further instance is tried after this time, because it would probably wait for the same owner.
+const SEARCH_MS: i64 = 30_000;
 
 const NO_INSTANCE: &str = "no instance advertises an address; if one is running, pass --instance URL";
 const NO_TOKEN: &str =
@@ -107,14 +109,14 @@ impl Instance {
         let own = config.application_endpoint().map(|(host, port)| url_of(host, port));
         let named = given.map(str::to_owned).or(own);
         let mut urls = Vec::from_iter(named.clone());
-        if given.is_none() {
-            urls.extend(
-                advertised(config)?
-                    .into_iter()
-                    .filter(|url| Some(url) != named.as_ref()),
-            );
-        }
         let mut failures = Vec::new();
+        if given.is_none() {
+            match advertised(config) {
+                Ok(all) => urls.extend(all.into_iter().filter(|url| Some(url) != named.as_ref())),
+                Err(error) => failures.push(format!("the group's members are unknown ({error})")),
+            }
+        }
+        let deadline_ms = now().0 + SEARCH_MS;
         for url in urls.into_iter().take(MAX_INSTANCES) {
             let instance = Instance {
                 agent: agent()?,
@@ -124,6 +126,9 @@ impl Instance {
             match instance.rows(&config.application_id, customer) {
                 Ok(rows) => return Ok((instance, rows)),
                 Err(error) => failures.push(format!("{} failed ({error})", instance.url)),
+            }
+            if now().0 >= deadline_ms {
+                break;
             }
         }
         if failures.is_empty() {
