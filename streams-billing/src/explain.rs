@@ -114,6 +114,9 @@ fn explain_stored(args: &Args, service: &Service<'_>) -> Result<Explained, BoxEr
     let reason = match statements::in_ledger(&mut reader, &args.id)? {
         Some(found) if tasks.is_current(customer) => return explain_issued(args, &source, &mut reader, found),
         Some(_) => "the ledger has not caught up with them since a restore or a reset",
+        None if name == "draft" => {
+            "the ledger keeps no drafts; until the period is final, /open gives its current bill"
+        }
         None => "the ledger does not keep this one, or one that it corrects",
     };
     announce_scan("the statements", reason);

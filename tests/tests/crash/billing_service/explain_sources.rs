@@ -192,6 +192,33 @@ fn a_large_customer_takes_several_responses() {
     );
 }
 
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_large_statement_has_all_its_lines() {
+    const MODELS: usize = 3_000;
+    let service = Service::new();
+    let events = (0..MODELS).map(|number| {
+        let mut event = event("acme", &format!("wanted-{number}"), service.last_month.0, 1_000_000);
+        event["data"]["model"] = json!(format!("{number:0100}"));
+        event
+    });
+    service.send("usage", events);
+    let (mut running, address) = service.start("a", |app| app);
+    wait_for_response(&address, "acme/bill", |it| it["pending"] == MODELS);
+    let (id, meter) = (subscribe(&service, "acme"), "--meter=input_tokens");
+    assert!(service.statement(&id).detail_pages > 1);
+    wait_for_response(&address, "acme/bill", |it| it["pending"] == 0);
+
+    let asked = ask(|| service.program(), &[&id, meter]);
+    assert_eq!((asked.count(": 3.00 (plan"), asked.count("wanted-")), (MODELS, MODELS));
+    let draft = explain(service.program(), &[&id.replace("/final", "/draft"), meter]);
+    assert!(draft.scans.contains("/open"), "{}", draft.scans);
+    // The first line is the id.
+    assert_eq!(draft.result[1..], asked.result[1..]);
+    assert!(running.terminate(LIMIT).unwrap().is_success());
+    assert_eq!(explain(service.program(), &[&id, meter]).result, asked.result);
+}
+
 /// Sends 8 events of a customer, each followed by one of `others` other customers, in batches of up to 15 KB.
 fn send_among_others(service: &Service<'_>, customer: &str, others: usize) {
     let (start, plan) = (service.last_month, sample::pay_as_you_go());
