@@ -1,11 +1,13 @@
 //! Records that a topic does not accept reach the production handler, and do not take valid records with them.
 
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use streams_dsl::{
-    ErrorContext, ErrorHandlers, FailedRecord, Grouped, HOUR, HandlerResponse, Headers, LogAndContinue,
-    ProductionDecision, ProductionHandler, SerdeError, StreamsBuilder, TimeWindows,
+    BoxError, Connect, ErrorContext, ErrorHandlers, FailedRecord, Grouped, HOUR, HandlerResponse, Headers,
+    LogAndContinue, Processor, ProcessorContext, ProductionDecision, ProductionHandler, SerdeError, Stores,
+    StreamsBuilder, TimeWindows,
 };
 use streams_testkit::{NewRecord, Record};
 use streams_tests::local::{Local, Names, stop, wait_error};
@@ -146,6 +148,48 @@ fn future_timestamp_for_changelog_skips_only_its_input_record() {
         assert_eq!(app.stored_counts("c")["a"], "4");
         assert_eq!(app.counts("out").pop().unwrap().1, "4");
     }
+}
+
+static ATTEMPTS: AtomicI64 = AtomicI64::new(0);
+
+/// Forwards each record, and stores it with a future timestamp that differs in each attempt.
+struct StoreAhead;
+
+impl Processor<String, String, String, String> for StoreAhead {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, String>,
+        record: streams_dsl::Record<'_, String, String>,
+    ) -> Result<(), BoxError> {
+        let future = record.timestamp_ms + 2 * HOUR_MS + ATTEMPTS.fetch_add(1, Ordering::Relaxed);
+        let store = cx.key_value_store::<String, i64>("rows")?;
+        store.put(cx, record.key, Some(1), record.with_timestamp(future))?;
+        Ok(cx.forward(record)?)
+    }
+}
+
+/// Under at-least-once, each attempt delivers its result before its row is rejected.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn replays_for_a_rejected_row_are_limited() {
+    const MAX_REPLAYS: i64 = 50;
+    let app = Local::without_topics("ahead-always", |builder, names| {
+        builder.add_state_store(Stores::key_value::<String, i64>("rows"));
+        let stream = builder.stream::<String, String>(names.of("in"));
+        stream
+            .process_with(|| StoreAhead, Connect::stores(["rows"]))
+            .to(names.of("out"));
+    });
+    let app = with_topics(app, &[]).with("processing.guarantee", "at_least_once");
+    app.kafka()
+        .produce(app.name("in"), [NewRecord::new("a", "x").at(now_ms())])
+        .unwrap();
+    let error = wait_error(&app.start());
+    assert!(
+        error.contains("INVALID_TIMESTAMP") && error.contains(&app.changelog("rows")),
+        "{error}"
+    );
+    assert_eq!(ATTEMPTS.load(Ordering::Relaxed), 1 + MAX_REPLAYS);
 }
 
 /// A cache writes only the highest timestamp of a key, so each abort reveals one.
