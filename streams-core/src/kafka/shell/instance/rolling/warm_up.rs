@@ -32,7 +32,7 @@ const ROUND: Duration = Duration::from_millis(50);
 /// The interval between checks that the old version still runs, in milliseconds.
 const CHECK_MS: u64 = 1_000;
 /// How long the group must be empty to end a warm-up, in milliseconds. The last old instance may only be restarting.
-const EMPTY_MS: u64 = 10_000;
+const EMPTY_MS: i64 = 10_000;
 
 /// What the supervisor provides for a warm-up on its thread.
 pub(in super::super) struct WarmUp<'a> {
@@ -71,7 +71,7 @@ impl Rollout {
             Self::lanes(launcher, cluster, &stateful, threads)?
         };
         let mut cleaner = Cleaner::new(self.config.state_cleanup_delay_ms);
-        let (mut next_check, mut occupied) = (Deadline::after_ms(CHECK_MS), Deadline::after_ms(EMPTY_MS));
+        let (mut next_check, mut empty, clock) = (Deadline::after_ms(CHECK_MS), EmptyTimer::default(), Clock::new());
         let mut history_end = None;
         while launcher.inner.is_open() {
             let mut is_warm = true;
@@ -90,12 +90,7 @@ impl Rollout {
                     }
                     cleaner.clean_if_due(&launcher.inner);
                 }
-                if !is_empty(&target) {
-                    occupied = Deadline::after_ms(EMPTY_MS);
-                } else if occupied.has_passed() {
-                    break;
-                }
-                if !self.still_replaces(&mut history_end) {
+                if empty.has_expired(is_empty(&target), clock.now_ms()) || !self.still_replaces(&mut history_end) {
                     break;
                 }
                 next_check = Deadline::after_ms(CHECK_MS);
@@ -171,6 +166,19 @@ fn is_empty(target: &GroupTarget) -> bool {
     describe_classic_group(target).is_ok_and(|group| group.members.is_empty())
 }
 
+/// Measures how long the group has been seen empty. A slow request before that does not count.
+#[derive(Default)]
+struct EmptyTimer {
+    since_ms: Option<i64>,
+}
+
+impl EmptyTimer {
+    fn has_expired(&mut self, is_empty: bool, now_ms: i64) -> bool {
+        self.since_ms = is_empty.then_some(self.since_ms.unwrap_or(now_ms));
+        self.since_ms.is_some_and(|since_ms| now_ms - since_ms >= EMPTY_MS)
+    }
+}
+
 /// A core with only standby tasks, and its restore thread.
 struct Lane {
     core: StreamThreadCore,
@@ -241,5 +249,22 @@ fn committed(target: &GroupTarget, partitions: &[TopicPartition]) -> Outcome {
             code: "OFFSET_FETCH".to_owned(),
             message: error.to_string(),
         }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_group_that_stays_empty_ends_a_warm_up() {
+        let mut timer = EmptyTimer::default();
+        // The first checks are slow, and the last old instance restarts twice.
+        assert!(!timer.has_expired(false, 30_000));
+        assert!(!timer.has_expired(true, 60_000));
+        assert!(!timer.has_expired(false, 90_000));
+        assert!(!timer.has_expired(true, 91_000));
+        assert!(!timer.has_expired(true, 100_999));
+        assert!(timer.has_expired(true, 101_000));
     }
 }
