@@ -55,7 +55,11 @@ struct StatefulSet<'a> {
 impl<'a> StatefulSet<'a> {
     /// Starts a balanced group of the old version, with large state.
     fn new(service: &'a Service<'static>, count: usize) -> Self {
-        let pods = Vec::from_iter(NAMES[..count].iter().map(|name| service.instance(name, OLD, AT_HALF)));
+        let pods = Vec::from_iter(
+            NAMES[..count]
+                .iter()
+                .map(|name| service.reachable_instance(name, OLD, AT_HALF)),
+        );
         let set = StatefulSet { service, pods };
         set.wait_for_balance(count);
         service.produce_large_values();
@@ -73,7 +77,7 @@ impl<'a> StatefulSet<'a> {
     }
 
     fn start(&mut self, pod: usize, version: &str) {
-        self.pods[pod] = self.service.instance(NAMES[pod], version, AT_HALF);
+        self.pods[pod] = self.service.reachable_instance(NAMES[pod], version, AT_HALF);
     }
 
     /// Starts the new version on an empty disk, and checks that the old one processes during its slow restore.
@@ -123,6 +127,8 @@ fn slow_six_instances_switch_at_half() {
                 assert!(status["warm_ups"].as_array().unwrap().len() <= 2, "{status}");
                 service.throttle(&[NAMES[pod]], false);
                 set.wait_until_ready(pod);
+                // This includes the new pods before the switch, and the old ones after it.
+                set.pods.iter().for_each(Instance::wait_for_queries);
             }
             set.wait_for_output(NEW);
             set.wait_for_balance(3);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::io::{Read, Write};
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
 
 use serde_json::{Value, json};
 use streams_testkit::{NewRecord, RunningApp, Seeded, wait_until};
@@ -50,6 +50,15 @@ impl Instance {
         waited.unwrap_or_else(|error| panic!("{error}: {}\n{}", self.status(), self.app.lines().join("\n")));
     }
 
+    /// Waits until a query for each key returns its count.
+    pub(super) fn wait_for_queries(&self) {
+        for key in 0..KEYS {
+            let query = || self.request(&format!("GET /stores/counts?key=k{key}"), &Value::Null);
+            let waited = wait_until("a count", LIMIT, || Ok(query()["rows"][0].is_object()));
+            waited.unwrap_or_else(|error| panic!("{error}: {}", query()));
+        }
+    }
+
     pub(super) fn has_probe_passed(&self, probe: &str) -> bool {
         self.status()["failed_checks"][probe] == json!([])
     }
@@ -75,7 +84,14 @@ fn stateful_tasks(status: &Value, phase: Option<&str>) -> BTreeSet<String> {
 }
 
 impl Service<'_> {
-    pub(super) fn instance(&self, name: &str, version: &str, settings: &str) -> Instance {
+    /// Starts an instance to which others can forward queries.
+    pub(super) fn reachable_instance(&self, name: &str, version: &str, settings: &str) -> Instance {
+        let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let child = self.child(name, version, settings).env("HTTP", address.to_string());
+        Instance::of(child.env("INSTANCE_TOKEN", TOKEN).start().unwrap())
+    }
+
+    fn instance(&self, name: &str, version: &str, settings: &str) -> Instance {
         let child = self.child(name, version, settings).env("HTTP", "127.0.0.1:0");
         // The first instance accepts operations. The others need no token.
         let child = child.env("INSTANCE_TOKEN", if name == "a" { TOKEN } else { "" });

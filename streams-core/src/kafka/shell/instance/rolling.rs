@@ -11,6 +11,7 @@
 //! With `deploy.switch.at.half`, several new instances divide the warm-up before one of them appends the topology.
 
 mod drain;
+mod hosts;
 mod share;
 mod warm_up;
 
@@ -336,6 +337,9 @@ impl HistoryWatch {
                         Ok(()) => seen = end,
                         Err(error) => tracing::warn!(%error, "failed to read the topology history; retrying"),
                     }
+                }
+                if parked.is_some() {
+                    rollout.refresh_hosts(&inner);
                 }
                 if let Some(topics) = rollout.deploy.requested_drain() {
                     if !std::mem::replace(&mut is_holding, true) {

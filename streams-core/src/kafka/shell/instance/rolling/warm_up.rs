@@ -84,6 +84,7 @@ impl Rollout {
                 break;
             }
             if next_check.has_passed() {
+                self.refresh_hosts(&launcher.inner);
                 if let Some(share) = &mut share {
                     if share.poll(is_warm, moves) {
                         break;
