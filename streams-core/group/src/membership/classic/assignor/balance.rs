@@ -20,10 +20,13 @@ pub(super) fn targets(group: &Group, warms_up: bool, placement: Placement) -> Ve
         for member in &group.staying {
             while plan.room(*member) < 0 && plan.pass_on(member.process, &mut BTreeSet::new()) {}
         }
+        // A process's threads share its state. Otherwise one gains a task while another's waits for a warm-up elsewhere.
+        for process in 0..plan.processes.len() {
+            let threads = Vec::from_iter(plan.staying().filter(|member| member.process == process));
+            plan.balance(&threads);
+        }
     }
-    while let Some((task, to)) = plan.best_move() {
-        plan.give(task, to);
-    }
+    plan.balance(&group.staying);
     plan.targets.into_iter().flatten().collect()
 }
 
@@ -242,15 +245,21 @@ impl<'a> Plan<'a> {
         false
     }
 
+    fn balance(&mut self, members: &[Member]) {
+        while let Some((task, to)) = self.best_move(members) {
+            self.give(task, to);
+        }
+    }
+
     /// Returns a move from the most to the least loaded member, as long as that balances the members, or balances the
     /// processes without unbalancing the members. Each move lowers a sum of squares, so they come to an end.
-    fn best_move(&self) -> Option<(Numbered<'a>, Member)> {
-        let takers = self.staying().filter(|member| self.accepts_moves(member));
+    fn best_move(&self, members: &[Member]) -> Option<(Numbered<'a>, Member)> {
+        let takers = members.iter().copied().filter(|member| self.accepts_moves(member));
         let to = takers.min_by(|a, b| self.by_cost(*a, *b, Load::of_next_task))?;
         // Tasks that their member does not have yet move first, because that revokes nothing.
         let gains = |member: &Member| self.members.get(member.index).is_some_and(|planned| planned.gained > 0);
         let by_load = |a: &Member, b: &Member| self.by_cost(*a, *b, Load::of_last_task);
-        let givers = self.staying().filter(|from| self.improves(*from, to));
+        let givers = members.iter().copied().filter(|from| self.improves(*from, to));
         let from = givers.max_by(|a, b| gains(a).cmp(&gains(b)).then_with(|| by_load(a, b)))?;
         let tasks = self.members.get(from.index)?.tasks.iter();
         let tasks = tasks.filter_map(|number| Some((*number, self.group.tasks.get(*number)?)));

@@ -15,8 +15,10 @@ pub(super) fn targets(group: &Group, active: &[Member], replicas: usize, placeme
         loads: vec![(0, 0); group.size().0],
         placement,
         shared: BTreeMap::new(),
+        copies: BTreeMap::new(),
     };
     for member in active {
+        *plan.copies.entry(member.process).or_default() += 1;
         if let Some((_, active)) = plan.loads.get_mut(member.index) {
             *active += 1;
         }
@@ -51,6 +53,8 @@ struct Plan<'a> {
     placement: Placement,
     /// The number of tasks that each [`pair`] of processes has in common. Only counted for [`Placement::ForDeploys`].
     shared: BTreeMap<[usize; 2], i64>,
+    /// The number of active and standby tasks of each process.
+    copies: BTreeMap<usize, i64>,
 }
 
 fn pair(a: Member, b: Member) -> [usize; 2] {
@@ -63,6 +67,7 @@ impl Plan<'_> {
     }
 
     fn add(&mut self, member: Member, others: &[Member], change: i64) {
+        *self.copies.entry(member.process).or_default() += change;
         if self.placement == Placement::ForDeploys {
             for other in others {
                 *self.shared.entry(pair(member, *other)).or_default() += change;
@@ -101,18 +106,25 @@ impl Plan<'_> {
         let members = self.group.staying.iter().copied().filter(self.eligible(others));
         members.min_by_key(|member| {
             let (standbys, active) = self.load(*member);
-            let shared = others
-                .iter()
-                .filter_map(|other| self.shared.get(&pair(*member, *other)));
-            let shared: i64 = shared.sum();
-            (
-                standbys,
-                task.copy_in(member.process).is_none(),
-                shared,
-                active,
-                *member,
-            )
+            let is_new = task.copy_in(member.process).is_none();
+            (standbys, is_new, self.crowding(*member, others), active, *member)
         })
+    }
+
+    /// Ranks a member for [`Placement::ForDeploys`]. Processes that share tasks only with each other could pass none on
+    /// when one of them stops, so the last tie goes to the next process in a ring.
+    fn crowding(&self, member: Member, others: &[Member]) -> Option<impl Ord + use<>> {
+        if self.placement != Placement::ForDeploys {
+            return None;
+        }
+        let shared: i64 = others
+            .iter()
+            .filter_map(|other| self.shared.get(&pair(member, *other)))
+            .sum();
+        let copies = self.copies.get(&member.process).copied().unwrap_or(0);
+        let distance = member.process.wrapping_sub(others.first()?.process);
+        let (_, active) = self.load(member);
+        Some((shared, copies, active, distance))
     }
 
     /// Moves a task's standbys to members that have at least two fewer. Returns whether any moved.

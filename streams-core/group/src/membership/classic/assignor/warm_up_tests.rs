@@ -33,7 +33,7 @@ struct Model {
     replicas: usize,
     max_warm_ups: usize,
     placement: Placement,
-    /// The most active tasks that a member has had.
+    /// The most active tasks that a process has had.
     peak: usize,
     joined: usize,
     rebalances: usize,
@@ -165,12 +165,15 @@ impl Model {
         self.check(&assigned);
         self.rebalances += 1;
         let must_rejoin = assigned.iter().any(|(share, _)| share.join_again);
+        let mut loads = BTreeMap::<String, usize>::new();
         for (member, (share, advice)) in assigned.into_iter().enumerate() {
             let dropped = self.threads[member].advice.warm_ups.difference(&share.standby);
             let abandoned = dropped.filter(|task| !self.is_warm(member, **task)).count();
             self.abandoned += abandoned;
-            self.peak = self.peak.max(share.active.len());
             let thread = &mut self.threads[member];
+            let load = loads.entry(thread.candidate.process_id.clone()).or_default();
+            *load += share.active.len();
+            self.peak = self.peak.max(*load);
             self.revocations += thread.candidate.active.difference(&share.active).count();
             (thread.candidate.active, thread.candidate.standby) = (share.active, share.standby);
             thread.advice = advice;
@@ -267,27 +270,43 @@ impl Model {
     }
 }
 
+/// Stops half of the instances, one after another. Returns the most active tasks that an instance has had.
+fn lose_half(tasks: &[i32], instances: usize, threads: usize, seed: usize) -> usize {
+    let mut model = Model::running(tasks, &[], 1);
+    model.placement = Placement::ForDeploys;
+    for member in 0..instances * threads {
+        model.join(member / threads);
+    }
+    model.settle();
+    let mut left = Vec::from_iter(0..instances);
+    for step in 1..=instances / 2 {
+        model.process_records();
+        model.stop(left.remove(seed * step % left.len()));
+        model.rebalance_fully();
+        // The new instances rely on the advice to see every cold copy.
+        for (member, task) in model.open().into_iter().filter(|(_, task)| task.subtopology == 1) {
+            assert!(model.is_warm(member, task) || model.threads[member].advice.warm_ups.contains(&task));
+        }
+        model.settle();
+    }
+    model.assert_balanced();
+    model.peak
+}
+
 #[test]
 fn losing_half_of_the_instances_at_most_doubles_the_load() {
-    for tasks in [[12, 12], [0, 24]] {
-        for (count, seed) in (2..=12_usize).flat_map(|count| (0..6_usize).map(move |seed| (count, seed))) {
-            let mut model = Model::running(&tasks, &[], 1);
-            model.placement = Placement::ForDeploys;
-            let mut left = Vec::from_iter(0..count);
-            left.iter().for_each(|process| model.join(*process));
-            model.settle();
-            for step in 1..=count / 2 {
-                model.process_records();
-                model.stop(left.remove(seed * step % left.len()));
-                model.rebalance_fully();
-                // The new instances rely on the advice to see every cold copy.
-                for (member, task) in model.open().into_iter().filter(|(_, task)| task.subtopology == 1) {
-                    assert!(model.is_warm(member, task) || model.threads[member].advice.warm_ups.contains(&task));
+    for tasks in [[6, 6], [0, 12], [12, 12], [0, 24]] {
+        let total = layout(&tasks).task_ids().count();
+        for instances in [4, 6, 8, 12] {
+            for threads in [1, 2, 4] {
+                for seed in 0..6 {
+                    let peak = lose_half(&tasks, instances, threads, seed);
+                    assert!(
+                        peak <= (2 * total).div_ceil(instances),
+                        "{peak} of {tasks:?} with {instances} instances, {threads} threads and seed {seed}"
+                    );
                 }
-                model.settle();
             }
-            model.assert_balanced();
-            assert!(model.peak <= 48_usize.div_ceil(count), "seed {seed}: {model:#?}");
         }
     }
 }
