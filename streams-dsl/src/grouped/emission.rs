@@ -20,7 +20,9 @@ pub enum EmitStrategy {
     OnWindowUpdate,
     /// Emits each window's final result once, when a record arrives and the window is closed, ordered by window and
     /// key. Progress is committed with the offsets, so no result is duplicated or lost after a restart. With the cache on,
-    /// the changelog gets one record per row and commit.
+    /// the changelog gets one record per row and commit. A tumbling, hopping or calendar window that opens, closes and
+    /// expires within one commit may be neither stored nor logged. To read closed windows from the store, set
+    /// [`Materialized::retention`](crate::Materialized::retention).
     ///
     /// Unlike in Java, a window is emitted as soon as it closes rather than once a second, and even if stream time
     /// jumps far beyond its retention.

@@ -13,6 +13,7 @@ mod distinct;
 mod drop_duplicates;
 mod event_id;
 mod final_costs;
+mod final_windows;
 mod late;
 mod late_steps;
 mod optional_keys;
