@@ -178,6 +178,7 @@ pub(crate) fn compression(bench: &Bench) -> Vec<Row> {
     let mut rows = metering(bench, |ours| {
         let ours = ours.setting("repartition.purge.interval.ms", DAY_MS);
         let zstd = ours.clone().setting("producer.compression.type", "zstd").named("zstd");
+        let zstd = zstd.setting("producer.compression.level", 1);
         let baseline = baseline(bench, &ours);
         [ours, zstd].into_iter().chain(baseline).collect()
     });
