@@ -4,6 +4,7 @@ pub use crate::directory::files::DEPLOYED_TOPOLOGY;
 pub use crate::directory::restored::LastRestore;
 #[cfg(feature = "rocksdb")]
 pub use crate::rocks::positions::stored_positions;
+pub use crate::sort::sorted_by_key;
 
 use crate::metadata::StoreMetadata;
 

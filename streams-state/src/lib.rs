@@ -53,6 +53,7 @@ mod range;
 mod rocks;
 mod session;
 mod snapshot;
+mod sort;
 mod spec;
 mod sst_writers;
 mod store;

@@ -9,6 +9,7 @@ use super::arena::{Arena, Place};
 use super::index::{Position, SlotIndex};
 use crate::error::StateError;
 use crate::range::{Cursor, Direction, KeyRange, LayerRow};
+use crate::sort::sorted_by_key;
 
 /// One change of a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -167,21 +168,7 @@ impl Layer {
 
     /// Returns the slots sorted by key. Writing in this order makes insertion cheaper.
     fn in_order(&self) -> Vec<u32> {
-        let (slots, first) = (0..self.slots.len() as u32, self.key(0));
-        let common = |shared: usize, slot| {
-            let pairs = first.iter().zip(self.key(slot)).take(shared);
-            pairs.take_while(|(a, b)| a == b).count()
-        };
-        // The eight bytes after the keys' common start decide most comparisons, without a visit to the arena.
-        let shared = slots.clone().fold(first.len(), common);
-        let abbreviated = |slot| {
-            let mut bytes = self.key(slot).iter().skip(shared);
-            let number = std::array::from_fn(|_| bytes.next().copied().unwrap_or(0));
-            (u64::from_be_bytes(number), slot)
-        };
-        let mut order = Vec::from_iter(slots.map(abbreviated));
-        order.sort_unstable_by(|a, b| a.0.cmp(&b.0).then_with(|| self.key(a.1).cmp(self.key(b.1))));
-        order.into_iter().map(|(_, slot)| slot).collect()
+        sorted_by_key(0..self.slots.len() as u32, |slot| self.key(slot))
     }
 
     pub(super) fn min_key(&self) -> Option<&[u8]> {
@@ -228,6 +215,8 @@ pub(super) struct LayerCursor {
     range: KeyRange,
     direction: Direction,
     position: Option<Position>,
+    /// The slot at that position, if it is in the range.
+    slot: Option<u32>,
 }
 
 impl LayerCursor {
@@ -238,11 +227,13 @@ impl LayerCursor {
             range,
             direction,
             position: None,
+            slot: None,
         };
         cursor.position = match direction {
             Direction::Forward => cursor.at_or_above(&cursor.range.from),
             Direction::Reverse => cursor.last_of_range(),
         };
+        cursor.slot = cursor.find_slot();
         cursor
     }
 
@@ -259,7 +250,7 @@ impl LayerCursor {
         index.previous(end)
     }
 
-    fn slot(&self) -> Option<u32> {
+    fn find_slot(&self) -> Option<u32> {
         let slot = self.layer.index.as_ref()?.slot(self.position?)?;
         self.range.contains(self.layer.key(slot)).then_some(slot)
     }
@@ -267,7 +258,7 @@ impl LayerCursor {
 
 impl Cursor for LayerCursor {
     fn current(&self) -> Option<LayerRow<'_>> {
-        let slot = self.slot()?;
+        let slot = self.slot?;
         Some(LayerRow {
             key: self.layer.key(slot),
             value: self.layer.value(slot),
@@ -281,6 +272,7 @@ impl Cursor for LayerCursor {
                 Direction::Reverse => index.previous(position),
             };
         }
+        self.slot = self.find_slot();
         Ok(())
     }
 
@@ -296,6 +288,7 @@ impl Cursor for LayerCursor {
                 _ => None,
             },
         };
+        self.slot = self.find_slot();
         Ok(())
     }
 }

@@ -3,6 +3,8 @@
 use std::any::Any;
 use std::rc::Rc;
 
+use streams_state::__private::sorted_by_key;
+
 use super::{SuppressBuffer, hash};
 use crate::Headers;
 use crate::codec::{BufferedValue, SUPPRESS_VERSION_HEADER, SUPPRESS_VERSION_VALUE};
@@ -47,25 +49,26 @@ impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
             .charge(std::mem::take(&mut index.unwritten_bytes), 0);
         // Every unwritten key is dirty.
         let unwritten = std::mem::take(&mut index.unwritten);
-        let mut dirty = Vec::from_iter(std::mem::take(&mut index.dirty));
-        dirty.sort_unstable();
+        let dirty = Vec::from_iter(std::mem::take(&mut index.dirty));
+        let key_of = |at: u32| dirty.get(at as usize).map_or(&[][..], |key| key);
+        let order = sorted_by_key((0..).take(dirty.len()), key_of);
         let version: Headers = [(SUPPRESS_VERSION_HEADER, Some(&SUPPRESS_VERSION_VALUE[..]))]
             .into_iter()
             .collect();
         // Java sets no timestamp on these records, so they get the producer's.
         let now_ms = cx.now_ms();
         let mut row = Vec::new();
-        for key in dirty {
-            if let Some(value) = unwritten.get(&key) {
-                self.write_value(cx, &key, value, &mut row)?;
-            } else if let Some(stored) = self.rows.get(cx, &key)? {
+        for key in order.into_iter().map(key_of) {
+            if let Some(value) = unwritten.get(key) {
+                self.write_value(cx, key, value, &mut row)?;
+            } else if let Some(stored) = self.rows.get(cx, key)? {
                 row = stored;
             } else {
-                self.rows.log(cx, &key, None, now_ms, Headers::empty())?;
+                self.rows.log(cx, key, None, now_ms, Headers::empty())?;
                 continue;
             }
-            self.rows.log(cx, &key, Some(&row), now_ms, &version)?;
-            if let Some(entry) = index.listed.by_key.get_mut(&key) {
+            self.rows.log(cx, key, Some(&row), now_ms, &version)?;
+            if let Some(entry) = index.listed.by_key.get_mut(key) {
                 (entry.stored, entry.is_logged) = (Some(hash(&row)), true);
             }
         }
