@@ -27,6 +27,7 @@ pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
 pub use crate::runtime::startup::set_known_restores;
 pub use crate::stores::deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
+pub use crate::stores::final_windows::{ClosedWindows, expect_final_results, first_window_end_ms};
 pub use crate::stores::postponed::log_store_after;
 pub use crate::stores::session::take_only_session;
 pub use crate::stores::suppress::first_suppressed_key;

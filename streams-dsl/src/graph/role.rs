@@ -25,6 +25,8 @@ pub(crate) struct Role {
     pub(crate) upstream: Upstream,
     /// Set if such windows wait for this node.
     holder: Option<Holder>,
+    /// Whether the node has a store that no other node uses.
+    pub(crate) has_private_store: bool,
     /// Set if the node's store is read only by a `suppress`.
     pub(crate) suppressed_by: Option<SuppressedBy>,
 }
@@ -100,8 +102,10 @@ impl Graph {
                 }
                 roles.entry(id).or_default().upstream = upstream;
             }
-            if let Some(suppressed_by) = self.suppressed_by(id) {
-                roles.entry(id).or_default().suppressed_by = Some(suppressed_by);
+            if self.has_private_store(node) {
+                let role = roles.entry(id).or_default();
+                role.has_private_store = true;
+                role.suppressed_by = self.suppressed_by(id);
             }
         }
         for (id, role) in roles {
@@ -112,17 +116,18 @@ impl Graph {
         }
     }
 
-    /// Returns the `suppress` that is the only one to see the updates and the rows of a node's store.
+    fn has_private_store(&self, node: &GraphNode) -> bool {
+        let Some(store) = node.processor().and_then(|processor| processor.store.as_ref()) else {
+            return false;
+        };
+        let processors = self.nodes.iter().filter_map(GraphNode::processor);
+        processors
+            .flat_map(|other| &other.uses)
+            .all(|used| **used != *store.spec.name)
+    }
+
+    /// Returns the `suppress` that is the only one to see a node's updates.
     fn suppressed_by(&self, id: NodeId) -> Option<SuppressedBy> {
-        let store = &self.node(id)?.processor()?.store.as_ref()?.spec.name;
-        let mut uses = self
-            .nodes
-            .iter()
-            .filter_map(GraphNode::processor)
-            .flat_map(|other| &other.uses);
-        if uses.any(|used| **used == **store) {
-            return None;
-        }
         // `bad_records` must get a failure in between with its own record. The aggregation's own outlet is for late records.
         let is_other_outlet = |node: &GraphNode| node.flags.takes_dropped_records && !node.parents.contains(&id);
         let may_skip = self.nodes.iter().any(is_other_outlet);

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
+use streams_core::__private::{ClosedWindows, expect_final_results, first_window_end_ms};
 use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::WindowLayout;
 use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
@@ -15,6 +16,7 @@ use super::window_node::{Parts, WindowItems, WindowNode};
 use super::windowed::{TimeWindowedKStream, WindowKind};
 use super::{sliding_aggregate, zoned_aggregate};
 use crate::config::Materialized;
+use crate::graph::Role;
 use crate::ktable::KTable;
 use crate::node::ForwardChanges;
 use crate::stores::Shape;
@@ -127,6 +129,10 @@ where
             windows.size_ms(),
             ForwardChanges,
         )?;
+        // A join or a processor can still read an expired window until its time bucket is dropped.
+        if node.is_deferring || (node.clocks.emits_on_close() && Role::of(builder).has_private_store) {
+            expect_final_results(&node.store);
+        }
         let cutoff = move |time_ms| last_closed_end_ms(windows, time_ms);
         builder.context().add_late_cutoff(node.clocks.observed, cutoff);
         Ok(node.finish(
@@ -247,14 +253,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
         if let Some(end_ms) = self.first_end_ms.get().filter(|end_ms| *end_ms >= open_ms) {
             return Ok(Some(end_ms));
         }
-        let (store, mut end_ms) = (&self.node.store, i64::MAX);
-        let mut rows = store.fetch_all(cx, open_ms.saturating_sub(self.windows.size_ms()), i64::MAX - 1)?;
-        while let Some((key, _)) = store.next_row(cx, &mut rows)? {
-            if key.window.end_ms >= open_ms {
-                end_ms = key.window.end_ms;
-                break;
-            }
-        }
+        let from_ms = open_ms.saturating_sub(self.windows.size_ms());
+        let end_ms = first_window_end_ms(&self.node.store, cx, from_ms, open_ms)?.unwrap_or(i64::MAX);
         self.first_end_ms.set(Some(end_ms));
         Ok(Some(end_ms))
     }
@@ -275,8 +275,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
         };
         let node = &self.node;
         node.meter.emit_finals(|| {
-            let mut rows = node.store.fetch_all(cx, from_ms, to_ms)?;
-            node.forward_finals(cx, headers, |cx| node.store.next_row(cx, &mut rows))
+            let mut rows = ClosedWindows::take(&node.store, cx, from_ms, to_ms)?;
+            node.forward_finals(cx, headers, |cx| rows.next_row(&node.store, cx))
         })
     }
 }

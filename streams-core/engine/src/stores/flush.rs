@@ -1,5 +1,6 @@
 //! Flushes each dirty entry once to the task's state and changelog, and once to the listener.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use super::cache::{Cache, Held, Tombstone};
@@ -37,11 +38,12 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             return Ok(());
         }
         let outer = cx.current.clone();
+        let discardable = self.discardable_starts(cx);
         self.cache.borrow_mut().begin_flush();
         loop {
             let next = self.cache.borrow_mut().next_to_flush();
             let Some(at) = next else { break };
-            self.flush_entry(cx, at)?;
+            self.flush_entry(cx, at, &discardable)?;
         }
         self.log_tombstones(cx)?;
         cx.current = outer;
@@ -52,7 +54,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(())
     }
 
-    fn flush_entry(&self, cx: &mut TaskContext, at: u32) -> ProcessResult {
+    fn flush_entry(&self, cx: &mut TaskContext, at: u32, discardable: &Range<i64>) -> ProcessResult {
         let mut key = std::mem::take(&mut *self.key_buffer.borrow_mut());
         key.clear();
         let taken = {
@@ -77,16 +79,23 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let (held, old, context, existed, written_for_scan, suppressed) = taken;
         cx.current = context;
-        let is_written = self.write_entry(cx, &key, &held, (at, existed, written_for_scan))?;
-        let is_news = (is_written || suppressed.is_buffered) && !suppressed.is_forwarded;
+        let start_ms = self.layout.bucket_time_ms(&key);
+        let is_discarded = start_ms.is_some_and(|start_ms| discardable.contains(&start_ms));
+        let is_change = match held {
+            Held::Value(..) if is_discarded => true,
+            _ => self.write_entry(cx, &key, &held, (at, existed, written_for_scan))?,
+        };
+        let is_news = (is_change || suppressed.is_buffered) && !suppressed.is_forwarded;
         let held = match is_news && !self.caches_bytes.get() {
             true => self.forward(cx, &key, held, old.as_deref())?,
             false => held,
         };
-        if let Some(slot) = self.cache.borrow_mut().slot_mut(at) {
-            // A downstream node may have read or written the row in the meantime, in which case its value is newer.
-            if matches!(slot.held, Held::Out) {
-                slot.held = held;
+        let mut cache = self.cache.borrow_mut();
+        // A downstream node may have read or written the row in the meantime, in which case its value is newer.
+        if let Some(slot) = cache.slot_mut(at).filter(|slot| matches!(slot.held, Held::Out)) {
+            slot.held = held;
+            if is_discarded {
+                self.uncache(&mut cache, at);
             }
         }
         *self.key_buffer.borrow_mut() = key;
@@ -196,6 +205,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     fn store(&self, cx: &mut TaskContext, key: &[u8], row: Row<'_, V>) -> ProcessResult<Option<usize>> {
         let mut buffer = std::mem::take(&mut *self.value_buffer.borrow_mut());
         let bytes = self.encode_row(cx, row, &mut buffer)?.then_some(buffer.as_slice());
+        self.note_written_row(key);
         let (task, len) = (cx.task(), bytes.map(<[u8]>::len));
         let result = self
             .own_writes

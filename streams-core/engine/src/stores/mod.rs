@@ -7,6 +7,7 @@ mod cache;
 mod changelog;
 mod decode;
 pub(crate) mod deferred;
+pub(crate) mod final_windows;
 mod flush;
 mod global;
 mod immediate;

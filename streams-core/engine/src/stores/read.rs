@@ -145,10 +145,12 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
         }
         let mut len = 0;
-        let is_new = |time_ms| found.is_none() && time_ms > self.cached_after_ms.get() && self.own_writes.are_all(cx);
-        let row = match self.layout.bucket_time_ms(key).is_some_and(is_new) {
-            true => None,
-            false => self.read_stored(cx, key, |this, cx, bytes| {
+        let is_new =
+            |time_ms: &i64| found.is_none() && *time_ms > self.cached_after_ms.get() && self.own_writes.are_all(cx);
+        let new_row_ms = self.layout.bucket_time_ms(key).filter(is_new);
+        let row = match new_row_ms {
+            Some(_) => None,
+            None => self.read_stored(cx, key, |this, cx, bytes| {
                 len = bytes.len();
                 if this.caches_bytes.get() {
                     return Ok(Held::Bytes(bytes.into(), -1));
@@ -171,6 +173,9 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 self.charging(&mut cache, |cache| cache.insert(key, held, bytes))
             }
         };
+        if let Some(start_ms) = new_row_ms {
+            self.note_new_row(start_ms, at);
+        }
         Ok(at)
     }
 

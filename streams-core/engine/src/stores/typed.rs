@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::cache::{Cache, Measure};
 use super::decode::{Decoder, read_stored_value, unreadable};
 use super::deferred::Deferral;
+use super::final_windows::FinalWindows;
 use super::flush::Row;
 use super::key_check::{self, KeyCheck};
 use super::layout::{KeyValueLayout, Layout};
@@ -54,6 +55,7 @@ pub struct TypedStore<L: Layout, V> {
     /// Whether the cache holds stored bytes instead of values. A flush then forwards nothing.
     pub(super) caches_bytes: Cell<bool>,
     pub(super) deferral: OnceCell<Deferral<L>>,
+    pub(super) final_windows: RefCell<Option<FinalWindows>>,
     /// The size of a session's value that has been taken out of the cache, until the next update puts it back.
     pub(super) moved: Cell<Option<Measure>>,
     pub(super) cache: RefCell<Cache<V>>,
@@ -83,6 +85,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             logs_headers: false,
             caches_bytes: Cell::new(false),
             deferral: OnceCell::new(),
+            final_windows: RefCell::default(),
             moved: Cell::new(None),
             cache: RefCell::default(),
             listener: RefCell::default(),

@@ -123,7 +123,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 cache.forget(|key| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms));
                 cache.sessions.keep_from(live_from_ms);
             });
-            self.cached_after_ms.set(self.cached_after_ms.get().max(live_from_ms));
+            self.cached_after_ms
+                .set(self.cached_after_ms.get().max(live_from_ms - 1));
         }
         Ok(buckets)
     }

@@ -1,0 +1,188 @@
+//! Shortcuts for a store of time windows that has only final results.
+//!
+//! A window whose rows are all in the cache is emitted from there. On a backlog, a window can also open, close and expire
+//! between two flushes. Nothing needs its rows then, so they are neither stored nor logged.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use streams_state::__private::sorted_by_key;
+
+use super::cache::Held;
+use super::layout::{Layout, WindowLayout};
+use super::managed::ValueAndTimestamp;
+use super::typed::TypedStore;
+use super::window_rows::WindowRows;
+use crate::Windowed;
+use crate::error::{Error, ProcessResult};
+use crate::metrics::meters::StoreOp;
+use crate::processor::TaskContext;
+
+pub(super) struct FinalWindows {
+    /// No row of a window with a later start has been written.
+    written_until_ms: i64,
+    /// The cache slots of the windows that await emission, by start. They are valid after the store's `cached_after_ms`. Empty if
+    /// a `suppress` emits the results.
+    slots: BTreeMap<i64, Vec<u32>>,
+}
+
+/// Turns the shortcuts on. Call it before the store is used. Unless a `suppress` reads the store, emit with [`ClosedWindows`].
+pub fn expect_final_results<K: 'static, V: 'static>(store: &TypedStore<WindowLayout<K>, V>) {
+    store.final_windows.replace(store.is_cached().then(|| FinalWindows {
+        written_until_ms: -1,
+        slots: BTreeMap::new(),
+    }));
+}
+
+impl<L: Layout, V: 'static> TypedStore<L, V> {
+    /// Notes the slot of a new row in a window that is entirely in the cache.
+    pub(super) fn note_new_row(&self, start_ms: i64, at: u32) {
+        if let Some(windows) = &mut *self.final_windows.borrow_mut()
+            && self.deferral.get().is_none()
+        {
+            windows.slots.entry(start_ms).or_default().push(at);
+        }
+    }
+
+    pub(super) fn note_written_row(&self, key: &[u8]) {
+        if let Some(windows) = &mut *self.final_windows.borrow_mut()
+            && let Some(start_ms) = self.layout.bucket_time_ms(key)
+        {
+            windows.written_until_ms = windows.written_until_ms.max(start_ms);
+        }
+    }
+
+    /// Returns the starts of the windows that a flush can discard. None has a stored row, so a query never sees part of one.
+    pub(super) fn discardable_starts(&self, cx: &mut TaskContext) -> Range<i64> {
+        let windows = self.final_windows.borrow();
+        let Some(windows) = windows.as_ref().filter(|_| self.own_writes.are_all(cx)) else {
+            return 0..0;
+        };
+        let stored_until_ms = windows.written_until_ms.max(self.cached_after_ms.get());
+        let live_from_ms = cx.outlived(|cx| self.live_from(cx)).unwrap_or(0);
+        let first_open_ms = windows.slots.keys().next().copied().unwrap_or(i64::MAX);
+        stored_until_ms.saturating_add(1)..live_from_ms.min(first_open_ms)
+    }
+
+    fn has_cached_all_from(&self, cx: &TaskContext, start_ms: i64) -> bool {
+        start_ms > self.cached_after_ms.get() && self.own_writes.are_all(cx)
+    }
+}
+
+/// Returns the end of the first window that has a row, starts at or after `from_ms`, and ends at or after `from_end_ms`.
+///
+/// # Errors
+/// Fails if rows cannot be read.
+pub fn first_window_end_ms<K: 'static, V: 'static>(
+    store: &TypedStore<WindowLayout<K>, V>,
+    cx: &mut TaskContext,
+    from_ms: i64,
+    from_end_ms: i64,
+) -> ProcessResult<Option<i64>> {
+    if store.has_cached_all_from(cx, from_ms.max(0))
+        && let Some(windows) = &*store.final_windows.borrow()
+    {
+        let cache = store.cache.borrow();
+        let has_row = |at: &u32| cache.slot(*at).is_some_and(|slot| !matches!(slot.held, Held::Absent));
+        for (start_ms, slots) in windows.slots.range(from_ms..) {
+            let end_ms = store.layout.window(&[], *start_ms).end_ms;
+            if end_ms >= from_end_ms && slots.iter().any(has_row) {
+                return Ok(Some(end_ms));
+            }
+        }
+        return Ok(None);
+    }
+    let mut rows = store.fetch_all(cx, from_ms, i64::MAX - 1)?;
+    while let Some((key, _)) = store.next_row(cx, &mut rows)? {
+        if key.window.end_ms >= from_end_ms {
+            return Ok(Some(key.window.end_ms));
+        }
+    }
+    Ok(None)
+}
+
+/// A snapshot of the rows of closed windows, ordered by window and key bytes.
+pub struct ClosedWindows(Source);
+
+enum Source {
+    Storage(WindowRows),
+    /// Values need not implement `Clone`, so the serde makes the copies.
+    Cache {
+        bytes: Vec<u8>,
+        rows: std::vec::IntoIter<CopiedRow>,
+    },
+}
+
+struct CopiedRow {
+    key: Range<usize>,
+    value: Range<usize>,
+}
+
+impl ClosedWindows {
+    /// Takes the windows that start from `from_ms` to `to_ms` (inclusive). Each window can be taken once.
+    ///
+    /// # Errors
+    /// Fails if rows cannot be read.
+    pub fn take<K: 'static, V: 'static>(
+        store: &TypedStore<WindowLayout<K>, V>,
+        cx: &mut TaskContext,
+        from_ms: i64,
+        to_ms: i64,
+    ) -> ProcessResult<Self> {
+        let closed = store.final_windows.borrow_mut().as_mut().map(|windows| {
+            let open = windows.slots.split_off(&to_ms.saturating_add(1));
+            std::mem::replace(&mut windows.slots, open)
+        });
+        let Some(closed) = closed.filter(|_| store.has_cached_all_from(cx, from_ms.max(0))) else {
+            return Ok(ClosedWindows(Source::Storage(store.fetch_all(cx, from_ms, to_ms)?)));
+        };
+        let started = store.base.meter.start();
+        let cache = store.cache.borrow();
+        let key_of = |at| cache.slot(at).map_or(&[][..], |slot| &slot.key);
+        let (mut bytes, mut rows, mut value) = (Vec::new(), Vec::new(), Vec::new());
+        for (_, slots) in closed.range(from_ms..) {
+            for at in sorted_by_key(slots.iter().copied(), key_of) {
+                let Some(slot) = cache.slot(at).filter(|slot| !matches!(slot.held, Held::Out)) else {
+                    return Err(store.base.row_not_returned(cx));
+                };
+                if store.encode_row(cx, (&slot.held).into(), &mut value)? {
+                    rows.push(CopiedRow {
+                        key: append(&mut bytes, &slot.key),
+                        value: append(&mut bytes, &value),
+                    });
+                }
+            }
+        }
+        store.base.meter.done(StoreOp::Range, started);
+        let rows = rows.into_iter();
+        Ok(ClosedWindows(Source::Cache { bytes, rows }))
+    }
+
+    /// Reads the next row.
+    ///
+    /// # Errors
+    /// Fails if it cannot be read.
+    pub fn next_row<K: 'static, V: 'static>(
+        &mut self,
+        store: &TypedStore<WindowLayout<K>, V>,
+        cx: &TaskContext,
+    ) -> ProcessResult<Option<(Windowed<K>, ValueAndTimestamp<V>)>> {
+        let (bytes, rows) = match &mut self.0 {
+            Source::Storage(rows) => return store.next_row(cx, rows),
+            Source::Cache { bytes, rows } => (bytes, rows),
+        };
+        let Some(row) = rows.next() else { return Ok(None) };
+        let (Some(key), Some(value)) = (bytes.get(row.key), bytes.get(row.value)) else {
+            return Err(Error::bug("a copied row is outside its buffer"));
+        };
+        let key = store.layout.decode(&store.base.topic, key);
+        let key = key.map_err(|source| store.unreadable(cx, &source))?;
+        Ok(Some((key, store.decode_value(cx, value)?)))
+    }
+}
+
+fn append(buffer: &mut Vec<u8>, bytes: &[u8]) -> Range<usize> {
+    let start = buffer.len();
+    buffer.extend_from_slice(bytes);
+    start..buffer.len()
+}
