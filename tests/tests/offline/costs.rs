@@ -1,5 +1,5 @@
 //! Budgets for each operator's allocations and instructions per record. They cover the engine with in-memory stores and
-//! the test driver, in the unoptimized test build. After a deliberate change, copy the new figures from the failure.
+//! the test driver, in the unoptimized test build. After a deliberate change, copy the figures that `--nocapture` shows.
 
 use streams_dsl::{DriverOptions, ProcessingOrder, StreamsConfig, TopologyTestDriver};
 
@@ -13,14 +13,14 @@ const COSTS: [(&str, f64, f64); 14] = [
     ("suppress", 16.4, 1.98),
     ("session", 15.7, 2.12),
     ("ordered window", 12.0, 1.6),
-    ("ordered suppress", 17.3, 2.45),
-    ("ordered final", 13.6, 1.93),
+    ("ordered suppress", 16.3, 2.36),
+    ("ordered final", 12.1, 1.71),
     ("ordered final-session", 18.6, 2.78),
     ("join", 18.8, 2.15),
     ("inner", 29.5, 2.69),
     ("fk", 19.6, 1.98),
     // Its plan has no charges, so two of the allocations report unpriced usage.
-    ("metering", 49.0, 11.16),
+    ("metering", 43.0, 10.99),
 ];
 /// Less than one more allocation per record.
 const ALLOCATION_MARGIN: f64 = 0.5;
@@ -100,7 +100,8 @@ fn no_operator_allocates_more_than_its_budget() {
     let is_within = measured
         .iter()
         .all(|(_, count, budget)| *count <= budget + ALLOCATION_MARGIN);
-    assert!(is_within, "mode, allocations per record, budget: {measured:.1?}");
+    println!("mode, allocations per record, budget: {measured:.1?}");
+    assert!(is_within);
 }
 
 /// One commit for each event, as for a customer among very many.
@@ -168,8 +169,6 @@ fn no_operator_executes_more_instructions_than_its_budget() {
     let is_within = measured
         .iter()
         .all(|(_, multiple, budget)| *multiple <= budget * MARGIN);
-    assert!(
-        is_within && copy <= COPY_INSTRUCTIONS * 1.5,
-        "{copy:.0} instructions per copied record; mode, multiple, budget: {measured:.2?}"
-    );
+    println!("{copy:.0} instructions per copied record; mode, multiple, budget: {measured:.2?}");
+    assert!(is_within && copy <= COPY_INSTRUCTIONS * 1.5);
 }
