@@ -69,7 +69,7 @@ pub(super) struct LostMarkers {
     turn: Turn,
     /// Whether all partitions become doubtful after the current transaction.
     doubts_again: bool,
-    /// Whether the pending offsets were ended since the last abort or restart.
+    /// Whether the pending offsets were ended since the last transaction or restart.
     has_ended_offsets: bool,
     next_ms: i64,
 }
@@ -90,8 +90,10 @@ impl LostMarkers {
     pub(super) fn on_producer(&mut self, event: ProducerEvent) {
         if matches!(event, ProducerEvent::Initialized | ProducerEvent::Aborted) {
             self.doubt_all();
-            (self.has_ended_offsets, self.next_ms) = (false, i64::MIN);
+            self.next_ms = i64::MIN;
         }
+        // Any transaction can leave its offsets pending, even a successful one.
+        self.has_ended_offsets = false;
         match (event, &self.turn) {
             (ProducerEvent::Destroyed, _) => self.turn = Turn::Busy,
             (ProducerEvent::Initialized, _) | (_, Turn::Busy) => self.turn = Turn::Free,

@@ -192,6 +192,26 @@ fn offsets_that_lost_their_marker_get_their_true_outcome() {
 }
 
 #[test]
+fn a_running_producer_ends_pending_offsets_after_each_transaction() {
+    let mut writer = Writer::new();
+    writer.faulty = vec![None];
+    for (decision, fate, offset) in [
+        (Commits, Written, 1),
+        (Commits, Lost, 2),
+        (Commits, Lost, 3),
+        (Abort, Lost, 3),
+    ] {
+        writer.run(decision, fate);
+        assert_eq!(writer.broker.is_stable(&input()), matches!(fate, Written));
+        writer
+            .checks
+            .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
+        assert!(writer.broker.is_stable(&input()));
+        assert_eq!(writer.broker.committed(&input()).unwrap().0, offset);
+    }
+}
+
+#[test]
 fn pending_offsets_of_a_release_without_manifests_are_not_aborted() {
     let mut writer = Writer::new();
     (writer.faulty, writer.has_manifests) = (vec![None], false);
