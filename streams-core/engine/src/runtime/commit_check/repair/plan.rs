@@ -186,8 +186,9 @@ impl<'e> Planner<'e> {
                     .push(format!("its task may have continued without the aborted rows of {at}"));
             }
             Role::Repartition | Role::Input if rewrite::is_late(&torn.commit.manifest, at, &records, tail, offsets) => {
-                let problem =
-                    format!("the reader of {at} has moved on, so these records arrive late and may be dropped");
+                let problem = format!(
+                    "the reader of {at} or another task has moved on, so these records may arrive late and be dropped"
+                );
                 report.problems.push(problem);
             }
             _ => {}

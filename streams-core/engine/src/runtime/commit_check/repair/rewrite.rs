@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::Manifest;
+use streams_core_record::__private::{Manifest, task_progress};
 
-use super::super::offsets::Offsets;
+use super::super::offsets::{Offset, Offsets};
 use super::evidence::Tail;
 use crate::TopicPartition;
 use crate::codec::{SOURCE_TIME_HEADER, SourceTime, pack, row_pack};
@@ -81,10 +81,31 @@ pub(super) fn is_late(
     let mut marks = manifest.inputs.iter().filter_map(|input| offsets.marks(&input.at));
     let has_continued = marks.any(|marks| marks.commit > Some(manifest.position));
     let is_split = manifest.output(at).map(|output| output.last) > aborted.last().map(|record| record.offset);
-    let progress = reader.and_then(|reader| reader.metadata.as_ref()?.progress());
-    has_continued
-        || is_split
-        || progress.is_some_and(|progress| progress.time_ms >= source_ms || progress.watermark_ms > source_ms)
+    if has_continued || is_split || reader.is_some_and(|reader| has_passed(reader, source_ms)) {
+        return true;
+    }
+    // An idle reader commits no progress, and the tasks downstream follow the watermarks of its writers instead.
+    let mut others = offsets.known.iter().filter(|(other, _)| other.topic != at.topic);
+    others.any(|(_, other)| may_depend_on(other, manifest) && has_passed(other, source_ms))
+}
+
+/// Returns whether an offset's task may have acted on the watermarks of a commit. The repair does not know the topology, so
+/// every reader of an ordered topic counts, unless its last commit is known to be no later.
+fn may_depend_on(reader: &Offset, manifest: &Manifest) -> bool {
+    let Some(metadata) = &reader.metadata else {
+        return false;
+    };
+    let commit = reader.marks.and_then(|marks| marks.commit);
+    metadata.cursor(reader.offset).is_some() && commit.is_none_or(|position| position > manifest.position)
+}
+
+/// Returns whether an offset's timeline or task has passed a source time.
+fn has_passed(reader: &Offset, source_ms: i64) -> bool {
+    let Some(metadata) = &reader.metadata else {
+        return false;
+    };
+    let mut both = metadata.progress().into_iter().chain(task_progress(metadata));
+    both.any(|progress| progress.time_ms >= source_ms || progress.watermark_ms > source_ms)
 }
 
 /// Returns the lowest source time among the records of an ordered repartition topic.

@@ -4,7 +4,9 @@ use streams_state::{StoreMetadata, StoreSpec, TaskState};
 
 use super::super::repair::{IfUnknown, RepairError, RepairOptions, RepairReport, repair};
 use super::*;
+use crate::TaskId;
 use crate::codec::row_pack::{self, PackedRow, RowPack};
+use crate::codec::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress};
 use crate::fetch::PartitionId;
 use crate::runtime::ChangelogRestore;
 use crate::test_driver::batch_of;
@@ -244,6 +246,45 @@ fn newer_records_of_a_key_are_kept_or_reported() {
             .problems(IfUnknown::Stop)
             .contains("arrive late")
     );
+}
+
+#[test]
+fn records_that_a_downstream_task_has_passed_are_late() {
+    let source = SourceTime {
+        time_ms: 10,
+        writer: TaskId::new(0, 0),
+    };
+    let header = source.encode();
+    for (topic, time_ms, commit, is_late) in [
+        ("app-next-repartition", 10, Some(1), true),
+        ("app-next-repartition", 10, None, true),
+        ("app-next-repartition", 9, Some(1), false),
+        ("app-previous-repartition", 10, Some(0), false),
+        ("app-torn-repartition", 10, Some(1), false),
+    ] {
+        let mut writer = Writer::to("app-torn-repartition");
+        let mut aborted = record("key", "0");
+        aborted.headers = Headers::from_iter([(SOURCE_TIME_HEADER, Some(header.as_slice()))]);
+        writer.commit(vec![aborted], Reversed);
+        let mut metadata = CommitMetadata::default();
+        metadata.set_progress(TaskProgress {
+            time_ms,
+            rank: 0,
+            watermark_ms: time_ms,
+            timer_ms: i64::MAX,
+            highest_ms: time_ms,
+            out_of_order: 0,
+        });
+        let key = (SourceTime { time_ms, ..source }, 0);
+        metadata.set_cursor(Cursor { read_to: 1, key }, 1);
+        metadata.mark_copied(copy().id);
+        CommitMarks { commit, checked: 0 }.add_to(&mut metadata);
+        let committed = Some((1, metadata.encode().unwrap()));
+        writer.broker.set_committed(&TopicPartition::new(topic, 1), committed);
+        let problems = writer.problems(IfUnknown::Stop);
+        assert_eq!(problems.contains("arrive late"), is_late, "{topic} at {time_ms}");
+        assert_eq!(writer.visible(), ["0"]);
+    }
 }
 
 #[test]
