@@ -196,6 +196,56 @@ fn a_later_line_pays_no_ended_flat_fee() {
 }
 
 #[test]
+fn the_line_used_first_pays_an_unused_price() {
+    for meter in [peak(), seats()] {
+        let mut steps = [
+            monthly("04-01", entry(30)),
+            monthly("04-11", entry(60)),
+            by_model("04-15", "b", 1),
+            monthly("04-21", entry(90)),
+            by_model("04-25", "a", 1),
+        ];
+        adjust(&mut steps[1], json!({"cap": 20}));
+        // "b" pays 10, the other 10 of its cap, and 30. "a" pays 30.
+        check(meter, &steps, "05-02", "80");
+    }
+}
+
+#[test]
+fn the_line_used_first_pays_an_unused_month() {
+    for (meter, price) in [(peak(), 365), (sum(), 31)] {
+        let mut steps = [
+            yearly("01-01", unit(price)),
+            by_model("01-05", "b", 10),
+            monthly("02-01", entry(20)),
+            monthly("03-01", included(1, 1)),
+            by_model("03-05", "a", 3),
+            ("03-10", cancel("04-01")),
+        ];
+        adjust(&mut steps[2], json!({"cap": 100}));
+        // 310 + 0 + 2: "b" has used up February's cap.
+        check(meter, &steps, "04-02", "312");
+    }
+}
+
+#[test]
+fn the_line_used_first_continues_an_unused_pool() {
+    let mut steps = [
+        april(priced(entry(30), json!({"pooled": true}))),
+        monthly("04-11", entry(60)),
+        monthly("04-21", entry(90)),
+        by_model("04-22", "b", 1),
+        monthly("04-26", unit(6)),
+        by_model("04-27", "a", 1),
+    ];
+    for index in [1, 2, 4] {
+        adjust(&mut steps[index], json!({"cap": 10}));
+    }
+    // The pool's 10 use up the cap of "b". "a" pays 1.
+    check(peak(), &steps, "05-02", "11");
+}
+
+#[test]
 fn a_later_line_raises_no_ended_pool() {
     let pooled = |at, price| (at, change(at, priced(price, json!({"pooled": true}))));
     for model in ["a", "b", "c"] {

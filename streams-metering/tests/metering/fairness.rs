@@ -327,10 +327,46 @@ fn nothing_later_raises_an_ended_price() {
     check_seeds(check_ended_prices);
 }
 
-/// These seeds switch `pooled` before a second line's first use.
+fn flat_fee(included: i64, flat: i64, pooled: bool) -> Vec<Value> {
+    vec![json!({"meter": "sum", "price": stepped(0, included, 0, 1, flat), "pooled": pooled})]
+}
+
+#[test]
+fn a_later_line_pays_an_equal_fee_in_its_own_plan() {
+    let april = April {
+        stays: [0..15, 15..30].map(|days| Stay { days, period_days: 30 }).into(),
+        events: [(5, 1), (20, 0)]
+            .map(|(day, model)| Used { day, model, value: 1 })
+            .into(),
+        cancelled_day: None,
+    };
+    let charges = [flat_fee(100, 20, false), flat_fee(1_000, 20, false)];
+    let mut amounts = april.amounts(&charges, 30, 1);
+    amounts.retain(|(meter, _), _| meter == "sum");
+    assert_eq!(Vec::from_iter(amounts.into_values()), [number("20"), number("20")]);
+}
+
+#[test]
+fn later_usage_moves_no_fee_to_an_ended_pool() {
+    let stays = [(0..7, 30), (7..9, 7), (9..11, 7), (11..30, 7)];
+    let april = April {
+        stays: stays.map(|(days, period_days)| Stay { days, period_days }).into(),
+        events: vec![Used {
+            day: 12,
+            model: 0,
+            value: 1,
+        }],
+        cancelled_day: None,
+    };
+    let charges = [10, 20, 30, 40].map(|flat| flat_fee(100, flat, flat == 30));
+    let amounts = Vec::from_iter(april.amounts(&charges, 30, 2).into_values());
+    assert_eq!(amounts, [number("10"), number("20")]);
+}
+
+/// These seeds switch `pooled`, or leave a price unused, before a second line's first use.
 #[test]
 fn an_unused_line_raises_no_ended_price() {
-    for seed in [150, 364, 782] {
+    for seed in [150, 364, 782, 1772] {
         check_ended_prices(seed);
     }
 }

@@ -6,6 +6,7 @@
 mod blocks;
 mod bounds;
 mod changes;
+mod first_use;
 mod flat_fees;
 mod gauges;
 mod levels;
@@ -146,8 +147,9 @@ impl Pass<'_> {
         let quantities = self.usages(run).into_iter().map(|usage| usage.quantity);
         let weights = Vec::from_iter(quantities.map(|quantity| quantity.max(Decimal::default())));
         amount.allocate(&weights, rounding.places).unwrap_or_else(|_| {
-            let zeros = std::iter::repeat(Decimal::default().round(rounding));
-            std::iter::once(amount).chain(zeros).take(weights.len()).collect()
+            let (first, zero) = (run.first_key(), Decimal::default().round(rounding));
+            let parts = run.keys().map(|key| if Some(key) == first { &amount } else { &zero });
+            parts.cloned().collect()
         })
     }
 

@@ -60,19 +60,24 @@ fn pieces<'a>(pass: Pass<'_>, run: &Run<'a>) -> Vec<Run<'a>> {
     pieces
 }
 
-/// In each later count, the lines that are used pay for the first tier. If a charge has none, its first line does.
+/// In each later count, the lines that are used pay for the first tier. If a charge has none, the line that is used first does.
 fn choose_first_lines(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
-    let is_later = |run: &Run<'_>| run.counts_from > pass.span.range.start;
-    let mut paid = BTreeSet::new();
-    for run in tracks.iter().flat_map(|track| &track.runs) {
-        if is_later(run) && run.has_events(pass, run.range.end) {
-            paid.insert((run.when(), run.counts_from));
+    let mut runs = Vec::from_iter(tracks.iter_mut().flat_map(|track| &mut track.runs));
+    runs.retain(|run| run.counts_from > pass.span.range.start);
+    runs.sort_by_key(|run| (run.range.start, run.rank));
+    let (mut paid, mut pooled) = (BTreeSet::new(), BTreeSet::new());
+    for run in &runs {
+        let count = (run.when(), run.counts_from);
+        // A pool does not wait for usage, so usage after its end would move the fee to it.
+        if !pooled.contains(&count) && run.has_events(pass, run.range.end) {
+            paid.insert(count);
+        }
+        if run.pool().is_some() {
+            pooled.insert(count);
         }
     }
-    for run in tracks.iter_mut().flat_map(|track| &mut track.runs) {
-        if is_later(run) {
-            let is_first = paid.insert((run.when(), run.counts_from));
-            run.waits_for_usage = run.pool().is_none() && !is_first;
-        }
+    for run in runs {
+        let is_first = paid.insert((run.when(), run.counts_from));
+        run.waits_for_usage = run.pool().is_none() && !is_first;
     }
 }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::Pass;
 use super::refunds::Units;
+use super::{Pass, first_use};
 use crate::meter::Aggregation;
 use crate::rating::measure::MeasuredLine;
 use crate::rating::span::Span;
@@ -24,6 +24,8 @@ pub(super) struct Run<'a> {
     /// The charge with its index in the plan; `None` if the line is unpriced.
     pub(super) charge: Option<(usize, &'a Charge)>,
     pub(super) lines: Vec<&'a MeasuredLine<'a>>,
+    /// The rank of the line that is used first. An idle line has none.
+    pub(super) rank: Option<Rank<'a>>,
     pub(super) amount: Decimal,
     pub(super) items: Vec<Item>,
     /// For a count or a sum, what it adds to the running total.
@@ -40,6 +42,13 @@ pub(super) struct Run<'a> {
     pub(super) is_first_tier_paid: bool,
     /// Its line is the idle one of a charge that is not pooled.
     pub(super) is_vacant: bool,
+}
+
+/// A line's place in the order of first use.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Rank<'a> {
+    first_use: Time,
+    key: &'a LineKey,
 }
 
 /// A line's quantity over some time.
@@ -71,7 +80,7 @@ impl<'a> Run<'a> {
     }
 
     /// Returns the flat fee of its first tier, after its discount and within its cap.
-    fn first_fee(&self) -> Option<Decimal> {
+    pub(super) fn first_fee(&self) -> Option<Decimal> {
         let fee = &self.price()?.unchecked_amount(&Quantity::default()) * &self.rate();
         Some(self.cap().map_or(&fee, |cap| cap.min(&fee)).clone())
     }
@@ -94,12 +103,17 @@ impl<'a> Run<'a> {
         self.lines.iter().map(|line| line.key)
     }
 
+    /// Returns the key of the line that is used first.
+    pub(super) fn first_key(&self) -> Option<&'a LineKey> {
+        self.rank.map(|rank| rank.key).or(self.keys().next())
+    }
+
     /// Returns the keys of its lines that have usage before `end`.
     pub(super) fn used_keys(&self, pass: Pass<'_>, end: Time) -> impl Iterator<Item = &'a LineKey> {
-        let used = self.lines.iter().filter(move |line| match line.key.aggregation {
-            Aggregation::Level => is_present(pass, line, end),
-            _ => line.within(&(pass.span.range.start..end), pass.at.until).events != 0,
-        });
+        let used = self
+            .lines
+            .iter()
+            .filter(move |line| first_use::is_before(pass, line, end));
         used.map(|line| line.key)
     }
 }
@@ -138,6 +152,7 @@ fn stretches_of<'a>(span: &'a Span<'a>, line: &LineKey, flag: impl Fn(Time) -> b
         plan,
         charge: plan.plan.charge(&line.meter, &line.group),
         lines: Vec::new(),
+        rank: None,
         amount: Decimal::default(),
         items: Vec::new(),
         units: None,
@@ -163,8 +178,15 @@ pub(super) fn is_present(pass: Pass<'_>, line: &MeasuredLine<'_>, end: Time) -> 
 }
 
 /// Returns the runs of a line under each charge that prices it at some time. It has belonged to that charge from its start.
-fn used_runs<'a>(pass: Pass<'a>, line: &MeasuredLine<'_>) -> Vec<Run<'a>> {
+fn used_runs<'a>(pass: Pass<'a>, line: &MeasuredLine<'a>) -> Vec<Run<'a>> {
     let mut runs = charges_of(pass.span, line.key);
+    let rank = Rank {
+        first_use: first_use::of(pass, line),
+        key: line.key,
+    };
+    for run in &mut runs {
+        run.rank = Some(rank);
+    }
     retain_stretches(
         &mut runs,
         |a, b| a.when() == b.when(),
@@ -186,7 +208,7 @@ fn retain_stretches<'a>(
     runs.retain(|_| wanted.next().unwrap_or(false));
 }
 
-/// Returns the first line of each charge, which takes the place of its idle line: the one that is used at the earliest flat fee.
+/// Returns the first line of each charge, which takes the place of its idle line: the one that is used first.
 fn first_lines<'a>(
     pass: Pass<'_>,
     lines: &[(&'a MeasuredLine<'a>, Vec<Run<'a>>)],
@@ -194,12 +216,8 @@ fn first_lines<'a>(
     let mut firsts = BTreeMap::new();
     for (line, runs) in lines.iter().filter(|_| pass.span.parts.len() > 1) {
         for own in runs.chunk_by(|a, b| a.when() == b.when()) {
-            let fees = own
-                .chunk_by(|a, b| a.first_fee() == b.first_fee())
-                .filter_map(<[_]>::last);
-            let unused = fees.take_while(|run| !is_present(pass, line, run.range.end)).count();
             if let Some(run) = own.first() {
-                let rank = (run.range.start, unused, line.key);
+                let rank = (run.range.start, run.rank, line.key);
                 firsts
                     .entry(run.when())
                     .and_modify(|first| *first = rank.min(*first))
@@ -228,7 +246,10 @@ pub(super) fn of<'a>(
         for mut run in own {
             run.waits_for_usage = run.pool().is_none() && firsts.get(&run.when()) != Some(&line.key);
             used.insert((run.when(), run.range.start, run.range.end));
-            runs.entry(key(&run, line.key)).or_insert(run).lines.push(line);
+            let rank = run.rank;
+            let joined = runs.entry(key(&run, line.key)).or_insert(run);
+            joined.rank = joined.rank.min(rank);
+            joined.lines.push(line);
         }
     }
     for line in idle {

@@ -45,7 +45,7 @@ fn waive_unused(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
     let has_fee = |price: &Price| !price.unchecked_amount(&Quantity::default()).is_zero();
     let mut runs = Vec::from_iter(tracks.iter_mut().flat_map(|track| &mut track.runs));
     runs.retain(|run| run.price().is_some_and(has_fee));
-    runs.sort_by_key(|run| (run.is_unused, run.keys().next()));
+    runs.sort_by_key(|run| (run.is_unused, run.rank));
     let mut paid = BTreeSet::new();
     for run in runs {
         for (part, _) in &pass.span.parts {

@@ -83,11 +83,11 @@ impl<'a> Linker<'a> {
     fn same_used_lines(&self, pass: Pass<'_>, run: &Run<'a>) -> Option<usize> {
         let end = run.range.end;
         let first_used = run.used_keys(pass, end).next();
-        let line = first_used.or(run.keys().next())?;
+        let line = first_used.or(run.first_key())?;
         let last = *self.lines.get(line)?.last()?;
         let previous = self.ending(last)?;
-        // If no line of a pool is used, only the first one continues its track.
-        let may_continue = first_used.is_some() || previous.keys().next() == Some(line);
+        // If no line of a pool is used yet, only the one that is used first continues its track.
+        let may_continue = first_used.is_some() || previous.first_key() == Some(line);
         (may_continue && previous.used_keys(pass, end).eq(run.used_keys(pass, end))).then_some(last.1)
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::metered::{Metered, charged_ms};
+use super::metered::Metered;
 use super::prices::{Model, Price, Run, Share};
 
 /// Returns whether `holds` for the amounts of two prices at every quantity up to `most`.
@@ -48,7 +48,7 @@ impl Metered<'_> {
             } else {
                 run.own_period
             };
-            let share = charged_ms(&uncut, &unused, track, index) as f64 / (end - start) as f64;
+            let share = self.charged_ms(&uncut, &unused, track, index) as f64 / (end - start) as f64;
             shares.push((run.charge.rate() * run.charge.price.of(quantity, events) * share, true));
         }
         shares

@@ -42,6 +42,29 @@ impl Metered<'_> {
         }
     }
 
+    /// Orders groups by the price or own period of their first use, and then by their numbers.
+    fn rank(&self, group: u8) -> (i64, u8) {
+        let period = self.period;
+        let runs = period.runs(self.meter, |Part { plan, .. }| {
+            let special = plan.special.filter(|_| group == 0);
+            Some((special.unwrap_or(plan.charge_of(self.meter)), vec![group]))
+        });
+        let mut first_use = period.start;
+        for same in runs.chunk_by(|a, b| a.is_special == b.is_special && a.charge.starts_like(&b.charge)) {
+            let price = Run {
+                end: same[same.len() - 1].end,
+                ..same[0].clone()
+            };
+            for Run { start, .. } in period.by_own_period(&price) {
+                let is_held = self.meter == "level" && self.has_usage(group, start);
+                if !is_held && self.events(&[group], period.start, start).is_empty() {
+                    first_use = start;
+                }
+            }
+        }
+        (first_use, group)
+    }
+
     pub(super) fn cost(&self) -> f64 {
         let (period, meter) = (self.period, self.meter);
         let is_pooled = self.is_pooled();
@@ -70,15 +93,9 @@ impl Metered<'_> {
         });
 
         // A charge's first line reaches its first tier at once, and the other one when it is used.
-        let rank = |group, runs: &[&Run]| {
-            let own = runs.chunk_by(|a, b| a.end == b.start).next()?;
-            let fee = |run: &Run| run.charge.rate() * run.charge.price.of(0.0, 0);
-            let fees = own.chunk_by(|a, b| fee(a) == fee(b));
-            let unused = fees.take_while(|runs| !self.has_usage(group, runs[runs.len() - 1].end));
-            Some((own[0].start, unused.count(), group))
-        };
+        let rank = |group, runs: &[&Run]| Some((runs.first()?.start, self.rank(group)));
         let ranks = [rank(0, &shared), rank(1, &Vec::from_iter(&second)).filter(|_| !is_idle)];
-        let leader = ranks.into_iter().flatten().min().map(|(.., group)| group);
+        let leader = ranks.into_iter().flatten().min().map(|(_, (_, group))| group);
         let joined = shared
             .first()
             .map(|run| run.start)
@@ -153,11 +170,13 @@ impl Metered<'_> {
     /// After a count has started again, an unused line pays a flat fee only if no line is used.
     fn choose_later_leaders(&self, tracks: &mut [Vec<Run>; 2]) {
         let all = tracks.concat();
-        for (index, run) in tracks.iter_mut().flatten().enumerate() {
+        let order = |run: &Run| (run.start, self.rank(run.groups[0]));
+        for run in tracks.iter_mut().flatten() {
             let is_alike = |other: &&Run| (other.is_special, other.counts_from) == (run.is_special, run.counts_from);
             if run.counts_from > self.period.start {
                 let is_used = all.iter().filter(is_alike).any(|other| self.is_used(other, other.end));
-                run.waits_for_usage = !self.is_pooled() && (is_used || all[..index].iter().any(|it| is_alike(&it)));
+                let is_first = all.iter().filter(is_alike).all(|other| order(run) <= order(other));
+                run.waits_for_usage = !self.is_pooled() && (is_used || !is_first);
             }
         }
     }
@@ -203,22 +222,31 @@ impl Metered<'_> {
         });
         let mut shares = level_shares(runs, &self.held(runs));
         for (index, (share, _)) in shares.iter_mut().enumerate() {
-            if charged_ms(tracks, &unused, track, index) == 0 {
+            if self.charged_ms(tracks, &unused, track, index) == 0 {
                 *share = 0.0;
             }
         }
         shares
     }
-}
 
-/// Returns the time that a run pays for. While its line is unused, that is only where the charge has no other line to pay.
-pub(super) fn charged_ms(tracks: &[Vec<Run>; 2], unused: &[Vec<bool>; 2], track: usize, index: usize) -> i64 {
-    let run = &tracks[track][index];
-    let mut length_ms = run.end - run.start;
-    for (other, is_unused) in tracks[1 - track].iter().zip(&unused[1 - track]) {
-        if unused[track][index] && other.is_special == run.is_special && (track == 1 || !is_unused) {
-            length_ms -= (run.end.min(other.end) - run.start.max(other.start)).max(0);
+    /// Returns the time that a run pays for. While its line is unused, that is only where the charge has no other line to pay.
+    pub(super) fn charged_ms(
+        &self,
+        tracks: &[Vec<Run>; 2],
+        unused: &[Vec<bool>; 2],
+        track: usize,
+        index: usize,
+    ) -> i64 {
+        let run = &tracks[track][index];
+        let mut length_ms = run.end - run.start;
+        for (other, is_unused) in tracks[1 - track].iter().zip(&unused[1 - track]) {
+            if unused[track][index]
+                && other.is_special == run.is_special
+                && (!is_unused || self.rank(other.groups[0]) < self.rank(run.groups[0]))
+            {
+                length_ms -= (run.end.min(other.end) - run.start.max(other.start)).max(0);
+            }
         }
+        length_ms
     }
-    length_ms
 }

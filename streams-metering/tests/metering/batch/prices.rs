@@ -137,6 +137,29 @@ impl Run {
 }
 
 impl Charge {
+    /// Returns whether two charges differ at most in their second tiers, their minimums, and caps above their first fees.
+    pub(super) fn starts_like(&self, other: &Charge) -> bool {
+        let [own, others] = [self, other].map(|charge| {
+            let Price {
+                model,
+                limit,
+                units,
+                flat,
+            } = charge.price;
+            let price = match model {
+                Model::PerUnit => (model, 0, 0),
+                Model::Package => (model, limit, 0),
+                Model::Graduated | Model::Volume => (Model::Graduated, limit, flat[0]),
+                Model::GraduatedBlocks | Model::VolumeBlocks => (model, limit, units[1]),
+                Model::Percentage | Model::BoundedPercentage => (model, 0, flat[0]),
+            };
+            let low_cap = charge.cap.filter(|_| charge.exceeds_cap(charge.price.of(0.0, 0)));
+            let is_free = charge.cap == Some(0) || charge.discount_percent == 100;
+            (price, units[0], charge.discount_percent, low_cap, is_free)
+        });
+        own == others
+    }
+
     pub(super) fn exceeds_cap(&self, amount: f64) -> bool {
         self.cap.is_some_and(|cap| self.rate() * amount > money(cap) + 1e-9)
     }
