@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core::config::ProcessingGuarantee;
 use streams_dsl::prelude::*;
 
 use super::orders::{T, numbers, options, send, start};
@@ -188,6 +189,23 @@ fn a_backlog_logs_only_live_windows() {
 #[test]
 fn a_longer_retention_logs_every_window() {
     check_backlog(|| Materialized::named("sums").retention(HOUR), 50 * 3);
+}
+
+/// A replay after a crash must find the rows that it has already added to.
+#[test]
+fn at_least_once_logs_every_window() {
+    let events = Vec::from_iter((0..50).flat_map(|n| KEYS.map(|key| (key, n, n * SIZE_MS))));
+    for form in [Form::OnClose, Form::Suppress] {
+        let mut options = options();
+        options.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
+        let mut driver = start(ProcessingOrder::EventTime, options, |b| {
+            let (windows, store) = (TimeWindows::of(ms(SIZE_MS.unsigned_abs())), Materialized::named("sums"));
+            sums(&b.stream("in"), form, windows, store).to_stream().to("out");
+        });
+        send(&mut driver, &events);
+        assert_eq!(driver.read_all("app-sums-changelog").len(), 50 * 3, "{form:?}");
+        assert_eq!(driver.read_all("out").len(), 49 * 3, "{form:?}");
+    }
 }
 
 #[test]
