@@ -103,8 +103,7 @@ fn customer_of(period: &str) -> Option<&str> {
 fn explain_stored(args: &Args, service: &Service<'_>) -> Result<Explained, BoxError> {
     let (period, name) = split_id(&args.id);
     let customer = customer_of(period).ok_or_else(|| format!("the id has no period; {ID_HINT}"))?;
-    // This only saves a scan, so the command also works without access to the group.
-    let tasks = Committed::read(service.config).and_then(|committed| committed.tasks(&service.inspector));
+    let tasks = Committed::read(service.config)?.tasks(&service.inspector)?;
     let mut source = Source::new(service, &service.config.application_id, customer);
     let mut rows = source.read(args)?;
     let mut reader = source.reader(&mut rows)?;
@@ -113,15 +112,12 @@ fn explain_stored(args: &Args, service: &Service<'_>) -> Result<Explained, BoxEr
     }
     // Until a task has caught up with the topic, its statements may not be those that were issued.
     let reason = match statements::in_ledger(&mut reader, &args.id)? {
-        Some(found) => match tasks {
-            Ok(tasks) if tasks.is_current(customer) => return explain_issued(args, &source, &mut reader, found),
-            Ok(_) => "the ledger has not caught up with them since a restore or a reset".to_owned(),
-            Err(error) => format!("the service's offsets cannot be read ({error})"),
-        },
+        Some(found) if tasks.is_current(customer) => return explain_issued(args, &source, &mut reader, found),
+        Some(_) => "the ledger has not caught up with them since a restore or a reset",
         None if name == "draft" => {
-            "the ledger keeps no drafts; until the period is final, /open gives its current bill".to_owned()
+            "the ledger keeps no drafts; until the period is final, /open gives its current bill"
         }
-        None => "the ledger does not keep this one, or one that it corrects".to_owned(),
+        None => "the ledger does not keep this one, or one that it corrects",
     };
     announce_scan("the statements", reason);
     let (found, _) = statements::in_topic(service, &args.id)?;

@@ -44,16 +44,11 @@ pub(super) fn identify(service: &Service<'_>, usage: &mut [ExplainedUsage]) -> R
                 .identify(event, record.value, &headers, Time(record.timestamp_ms));
         }
     })?;
-    if unknown(usage).next().is_none() {
-        return Ok(());
+    if unknown(usage).next().is_some() && Committed::read(service.config)?.generation(topic) != 0 {
+        announce_scan("the usage topic", "a restore has changed its offsets");
+        search(service, usage)?;
     }
-    let reason = match Committed::read(service.config) {
-        Ok(committed) if committed.generation(topic) == 0 => return Ok(()),
-        Ok(_) => "a restore has changed its offsets".to_owned(),
-        Err(error) => format!("the service's offsets, which would show a restore, cannot be read ({error})"),
-    };
-    announce_scan("the usage topic", reason);
-    search(service, usage)
+    Ok(())
 }
 
 /// Finds the events whose offsets are those of another cluster.

@@ -56,20 +56,6 @@ fn only_a_replay_needs_to_read_the_statements() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn explain_needs_no_access_to_the_group() {
-    let kafka = broker_with_acls();
-    let bill = Bill::subscribed(&kafka, 10, 60);
-    bill.send("tokens", [bill.day(1), bill.day(2)], 3);
-    bill.cancel(10);
-    bill.serve("", &[26]);
-    bill.cut_usage(1);
-    deny(kafka.bootstrap(), Resource::Group, &bill.id, Operation::All);
-    let output = bill.expect(&format!("explain acme/{}/final", bill.start), 0, "total 26.00");
-    assert!(output.contains(&format!("tokens-{}", bill.day(2))), "{output}");
-}
-
-#[test]
-#[ignore = "run by cargo xtask nightly slow"]
 fn an_upgrade_with_an_idle_task_is_no_replay() {
     let (kafka, order) = (broker_with_acls(), "--set=processing.order=arrival");
     let bill = Bill::partitioned(&kafka, 2, 100, 20);
