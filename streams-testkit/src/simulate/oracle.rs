@@ -1,7 +1,7 @@
 //! The expected result of a run: the outputs and changelogs of a fault-free run, and stores that equal their
 //! changelogs.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use streams_core::TopicPartition;
 use streams_core::codec::BufferedValue;
@@ -9,7 +9,6 @@ use streams_core::codec::row_pack;
 use streams_core::fetch::{FetchedRecord, PartitionId};
 use streams_core::processor::DropReason;
 use streams_core::test_driver::{LogRecord, batch_of};
-use streams_state::codec::window_key::WindowKey;
 use streams_state::{Cleanup, StoreKind, StoreSpec};
 
 use super::scenario::{Compare, InputRecord, Scenario};
@@ -20,11 +19,13 @@ mod inexact;
 mod offset_copy;
 mod standby;
 mod stores;
+mod windows;
 
 use difference::{first_difference, first_in_lists};
 pub(super) use offset_copy::copy_differs;
 pub(super) use standby::standby_differs;
 pub(super) use stores::stores_differ;
+use windows::LoggedWindows;
 
 type Bytes = Option<Vec<u8>>;
 
@@ -34,18 +35,12 @@ pub(super) struct Written {
     outputs: BTreeMap<String, Vec<(i32, LogRecord)>>,
     /// The last value of each key.
     changelogs: BTreeMap<String, BTreeMap<Bytes, Bytes>>,
-    /// The window of each key, for the changelogs of windowed aggregations.
-    windows: BTreeMap<String, BTreeMap<Bytes, TaskWindow>>,
+    /// For the changelogs of windowed aggregations.
+    windows: BTreeMap<String, LoggedWindows>,
     /// The headers of each deleted key's last tombstone, which compaction may have removed.
     deletions: BTreeMap<String, BTreeMap<String, String>>,
     /// Records that were dropped as late, as far as the threads that are left know.
     pub(super) late: u64,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct TaskWindow {
-    partition: i32,
-    start_ms: i64,
 }
 
 impl Written {
@@ -91,7 +86,7 @@ impl Written {
             late: late.sum(),
             outputs: outputs.collect(),
             changelogs: changelogs.collect(),
-            windows: windows(world),
+            windows: windows::of(world),
             deletions: deletions.collect(),
         }
     }
@@ -143,12 +138,11 @@ impl Written {
         self.outputs.get(topic).map(Vec::as_slice).unwrap_or_default()
     }
 
-    /// Returns a changelog's rows, except for whole windows that `other` lacks: one that expires within a commit is not logged.
+    /// Returns a changelog's rows, except for the windows that `other` has rightly skipped.
     fn comparable_rows(&self, topic: &str, other: &Written) -> BTreeMap<Bytes, Bytes> {
         let mut rows = self.changelogs.get(topic).cloned().unwrap_or_default();
         if let (Some(own), Some(other)) = (self.windows.get(topic), other.windows.get(topic)) {
-            let logged = BTreeSet::from_iter(other.values());
-            rows.retain(|key, _| own.get(key).is_none_or(|window| logged.contains(window)));
+            rows.retain(|key, _| !own.is_skipped_by(other, key));
         }
         rows
     }
@@ -188,23 +182,6 @@ impl Written {
 fn changelogs(scenario: &Scenario) -> impl Iterator<Item = (u32, String, String)> {
     let each = scenario.changelogs.iter();
     each.map(|changelog| (changelog.subtopology, changelog.store.clone(), changelog.topic.clone()))
-}
-
-fn windows(world: &World<'_>) -> BTreeMap<String, BTreeMap<Bytes, TaskWindow>> {
-    let mut windows = BTreeMap::<_, BTreeMap<_, _>>::new();
-    for (_, store, topic) in changelogs(world.scenario) {
-        let is_aggregate = |spec: &StoreSpec| matches!(spec.kind, StoreKind::Window { .. }) && !is_numbered(spec);
-        if !world.scenario.topology.store_spec(&store).is_some_and(is_aggregate) {
-            continue;
-        }
-        let keys = windows.entry(topic.clone()).or_default();
-        for (partition, record) in history(world, &topic) {
-            if let Some(WindowKey { start_ms, .. }) = record.key.as_deref().and_then(WindowKey::from_changelog_key) {
-                keys.insert(record.key, TaskWindow { partition, start_ms });
-            }
-        }
-    }
-    windows
 }
 
 /// Returns all committed records of a topic, including those that retention deleted.

@@ -106,7 +106,7 @@ pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log) -> impl Fn(&s
 /// event time, which the changelog does not record.
 pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world: &World<'_>) -> u64 {
     let spec = state.specs().find(|(_, spec)| spec.name == store);
-    let Some((
+    let Some(
         StoreKind::Window {
             retention_ms,
             segment_interval_ms,
@@ -116,23 +116,25 @@ pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world
             retention_ms,
             segment_interval_ms,
         },
-        Some(newest_ms),
-    )) = spec.map(|(_, spec)| (spec.kind, world.newest_ms()))
+    ) = spec.map(|(_, spec)| spec.kind)
     else {
         return 0;
     };
-    // The wall clock may have advanced the operator's time beyond all records. A restore uses the committed time, which
-    // the state only has after its own commit.
+    // A restore uses the committed time, which the state only has after its own commit.
+    let stored_ms = state.operator_times().get(&format!("~{store}")).copied();
+    let newest_ms = newest_time_ms(store, partition, world).max(stored_ms.unwrap_or(0));
+    let live_from_ms = newest_ms.saturating_sub(retention_ms).max(0);
+    u64::try_from(live_from_ms / segment_interval_ms.max(1)).unwrap_or(0)
+}
+
+/// Returns the time of the newest input, or the committed time of the store's operator if the wall clock has advanced that further.
+pub(super) fn newest_time_ms(store: &str, partition: i32, world: &World<'_>) -> i64 {
     let name = format!("~{store}");
     let committed_ms = world.scenario.sources.iter().filter_map(|topic| {
         let (_, metadata) = world.broker.committed(&TopicPartition::new(&**topic, partition))?;
         CommitMetadata::decode(metadata).ok()?.entries.get(&*name).copied()
     });
-    let newest_ms = committed_ms
-        .chain(state.operator_times().get(&name).copied())
-        .fold(newest_ms, i64::max);
-    let live_from_ms = newest_ms.saturating_sub(retention_ms).max(0);
-    u64::try_from(live_from_ms / segment_interval_ms.max(1)).unwrap_or(0)
+    committed_ms.fold(world.newest_ms().unwrap_or(0), i64::max)
 }
 
 /// Parses the bucket prefix of a formatted row key.
