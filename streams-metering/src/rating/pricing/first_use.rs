@@ -1,17 +1,16 @@
 //! Orders lines by their first use. The first one pays the flat fee of an unused price, so that a later line cannot move that fee.
 
 use super::Pass;
-use super::runs::{Run, charges_of, is_present};
+use super::runs::{Run, is_present};
 use crate::meter::Aggregation;
 use crate::rating::measure::MeasuredLine;
 use crate::{Price, Time};
 
 /// Returns the start of the price or own period in which a line is first used. Tallies do not keep the exact time.
-pub(super) fn of(pass: Pass<'_>, line: &MeasuredLine<'_>) -> Time {
+pub(super) fn of(pass: Pass<'_>, line: &MeasuredLine<'_>, runs: &[Run<'_>]) -> Time {
     if pass.span.parts.len() == 1 {
         return pass.span.range.start;
     }
-    let runs = charges_of(pass.span, line.key);
     let prices = runs.chunk_by(|a, b| a.starts_like(b)).filter_map(<[_]>::first);
     let mut starts = Vec::from_iter(prices.map(|run| run.range.start));
     starts.extend(pass.own_periods.iter().map(|own| own.range.start));

@@ -181,7 +181,7 @@ pub(super) fn is_present(pass: Pass<'_>, line: &MeasuredLine<'_>, end: Time) -> 
 fn used_runs<'a>(pass: Pass<'a>, line: &MeasuredLine<'a>) -> Vec<Run<'a>> {
     let mut runs = charges_of(pass.span, line.key);
     let rank = Rank {
-        first_use: first_use::of(pass, line),
+        first_use: first_use::of(pass, line, &runs),
         key: line.key,
     };
     for run in &mut runs {
@@ -214,18 +214,20 @@ fn first_lines<'a>(
     lines: &[(&'a MeasuredLine<'a>, Vec<Run<'a>>)],
 ) -> BTreeMap<Option<&'a Group>, &'a LineKey> {
     let mut firsts = BTreeMap::new();
-    for (line, runs) in lines.iter().filter(|_| pass.span.parts.len() > 1) {
+    for (_, runs) in lines.iter().filter(|_| pass.span.parts.len() > 1) {
         for own in runs.chunk_by(|a, b| a.when() == b.when()) {
-            if let Some(run) = own.first() {
-                let rank = (run.range.start, run.rank, line.key);
+            if let Some(run) = own.first()
+                && let Some(rank) = run.rank
+            {
+                let place = (run.range.start, rank);
                 firsts
                     .entry(run.when())
-                    .and_modify(|first| *first = rank.min(*first))
-                    .or_insert(rank);
+                    .and_modify(|first| *first = place.min(*first))
+                    .or_insert(place);
             }
         }
     }
-    firsts.into_iter().map(|(when, (.., line))| (when, line)).collect()
+    firsts.into_iter().map(|(when, (_, rank))| (when, rank.key)).collect()
 }
 
 /// Returns the runs of a meter by their starts.
