@@ -75,10 +75,18 @@ impl Writer {
 
     /// Writes the records of `fill` and commits them, which makes them all visible at once.
     pub(crate) fn transaction(&mut self, fill: impl FnOnce(&mut Self) -> Result<()>) -> Result<()> {
+        self.write_uncommitted(fill)?;
+        self.commit()
+    }
+
+    pub(crate) fn write_uncommitted(&mut self, fill: impl FnOnce(&mut Self) -> Result<()>) -> Result<()> {
         self.producer.begin()?;
         fill(self)?;
         self.send_buffer()?;
-        self.producer.flush(LIMIT_MS)?;
+        Ok(self.producer.flush(LIMIT_MS)?)
+    }
+
+    pub(crate) fn commit(&mut self) -> Result<()> {
         Ok(self.producer.commit(LIMIT_MS)?)
     }
 

@@ -80,6 +80,10 @@ pub(crate) struct Options {
     /// and handover suites, and to the ledger's row disk
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,
+    /// Runs the entries of a row at the same time, so that a change of the machine's speed affects all alike. This
+    /// resolves small differences in CPU time, but not in the rate
+    #[arg(long)]
+    pub(crate) together: bool,
     /// Keeps the CPUs from sleeping during the latency suite
     #[arg(long)]
     pub(crate) awake: bool,

@@ -77,8 +77,8 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
         runs.push((run, Vec::new()));
     }
     for round in 1..=bench.options.rounds {
-        for (run, rounds) in &mut runs {
-            let it = run.measure(records)?;
+        let measurements = measure_round(bench, &mut runs, records)?;
+        for ((run, rounds), it) in runs.iter_mut().zip(measurements) {
             println!(
                 "{}, {}, round {round}: {:.0} records/s; CPU µs per record: {:.2}, JIT {:.2}, broker {:.2}",
                 row.name,
@@ -134,6 +134,41 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
         name: row.name.clone(),
         entries: fastest_of_each_name(entries),
     })
+}
+
+/// Gives each run a backlog: in turn, or all at once with `--together`.
+fn measure_round(bench: &Bench, runs: &mut [(Run<'_>, Vec<Measurement>)], records: u64) -> Result<Vec<Measurement>> {
+    if !bench.options.together {
+        return runs.iter_mut().map(|(run, _)| run.measure(records)).collect();
+    }
+    for (run, _) in runs.iter_mut() {
+        run.writer
+            .write_uncommitted(|writer| run.generator.next(writer, records))?;
+    }
+    let (started, broker) = (Instant::now(), bench.broker.usage()?);
+    let mut before = Vec::new();
+    for (run, _) in runs.iter_mut() {
+        before.push(run.process()?.usage()?);
+        run.writer.commit()?;
+    }
+    for (run, _) in runs.iter_mut() {
+        run.wait_until_drained(records)?;
+    }
+    let per_record_us = |seconds: f64| seconds * 1e6 / records as f64;
+    let records_per_s = records as f64 / started.elapsed().as_secs_f64();
+    let broker_us = per_record_us(bench.broker.usage()?.total_s - broker.total_s);
+    let mut measurements = Vec::new();
+    for ((run, _), before) in runs.iter_mut().zip(before) {
+        let after = run.process()?.usage()?;
+        let compiler_us = per_record_us(after.compiling_s - before.compiling_s);
+        measurements.push(Measurement {
+            records_per_s,
+            cpu_us: per_record_us(after.total_s - before.total_s) - compiler_us,
+            compiler_us,
+            broker_us,
+        });
+    }
+    Ok(measurements)
 }
 
 fn fastest_of_each_name(entries: Vec<EntryResult>) -> Vec<EntryResult> {
