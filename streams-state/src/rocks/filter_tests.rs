@@ -3,6 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use rocksdb::{DB, IteratorMode, Options};
+
+use super::open::family_name;
+use super::options::TableLayout;
 use super::tests::{directory, flush};
 use crate::{Direction, EpochMetadata, StoreSpec, TaskState};
 
@@ -93,4 +97,48 @@ fn a_session_scan_finds_all_rows() {
             rows.unwrap().map(|row| row.unwrap().end_ms).collect()
         },
     );
+}
+
+#[test]
+fn a_session_lookup_passes_the_prefix_filters() {
+    let root = tempfile::tempdir().unwrap();
+    let spec = StoreSpec::session("s", 2 * BUCKET_MS);
+    let mut state = TaskState::open(&directory(root.path()), "0_0", vec![spec]).unwrap();
+    let id = state.store_id("s").unwrap();
+    let rows = fill(&mut state, |state, key, end_ms| {
+        state.session_put(id, key, 0, end_ms, Some(b"v")).unwrap();
+    });
+    for (key, end_ms) in rows {
+        for (start_ms, expected) in [(0, true), (1, false)] {
+            let mut is_found = false;
+            let mut read = |value: Option<&[u8]>| is_found = value.is_some();
+            state.session_fetch(id, key, start_ms, end_ms, &mut read).unwrap();
+            assert_eq!(is_found, expected, "{key:?} from {start_ms} to {end_ms}");
+        }
+    }
+}
+
+/// Releases up to 0.1.3 open a session store with the layout of a window store.
+#[test]
+fn a_reader_that_expects_whole_keys_finds_all_sessions() {
+    let root = tempfile::tempdir().unwrap();
+    let (directory, spec) = (directory(root.path()), StoreSpec::session("s", 2 * BUCKET_MS));
+    let mut state = TaskState::open(&directory, "0_0", vec![spec]).unwrap();
+    let id = state.store_id("s").unwrap();
+    let rows = fill(&mut state, |state, key, end_ms| {
+        state.session_put(id, key, 0, end_ms, Some(b"v")).unwrap();
+    });
+    let (name, options) = (
+        family_name("s"),
+        directory.shared().family_options(1, TableLayout::Buckets),
+    );
+    let path = state.database().unwrap().path().to_owned();
+    state.close().unwrap();
+    let old = DB::open_cf_with_opts_for_read_only(&Options::default(), path, [(&name, options)], false).unwrap();
+    let family = old.cf_handle(&name).unwrap();
+    let mut found = 0;
+    for row in old.full_iterator_cf(family, IteratorMode::Start) {
+        found += usize::from(old.get_cf(family, row.unwrap().0).unwrap().is_some());
+    }
+    assert_eq!(found, rows.len());
 }

@@ -3,8 +3,8 @@
 //! The example `write_path` measures the alternatives, and `docs/performance.md` has the results.
 
 use rocksdb::{
-    BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options,
-    SliceTransform, WriteBufferManager, WriteOptions,
+    BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, LruCacheOptions,
+    Options, SliceTransform, WriteBufferManager, WriteOptions,
 };
 
 use crate::buckets::filter_prefix;
@@ -28,6 +28,10 @@ const MANIFEST_BYTES: usize = 4 << 20;
 const LEVEL_0_FILES: u64 = 4;
 /// RocksDB's default.
 const MAX_FILE_BYTES: u64 = 64 << 20;
+/// Memtables are charged to random shards in pieces of 256 KiB, which would fill some shards of RocksDB's default size.
+const MIN_SHARD_BYTES: u64 = 8 << 20;
+/// RocksDB's default.
+const MAX_SHARDS: u64 = 64;
 
 /// The layout of a store's SST files. RocksDB reads files of any layout.
 #[derive(Clone, Copy, Debug, Default)]
@@ -39,6 +43,8 @@ pub(super) enum TableLayout {
     Compact,
     /// Like `Default`, with filters that also serve the scans of one key in a time bucket.
     Buckets,
+    /// Like `Buckets`, with filters of half the size that serve only those scans. Sessions are found by scanning.
+    Sessions,
     /// Like `Default`, but without a memtable filter: for the metadata and for stores that the topology no longer has.
     Metadata,
 }
@@ -47,7 +53,8 @@ impl TableLayout {
     pub(super) fn of(store: &StoreSpec) -> Self {
         match store.kind {
             StoreKind::Expiring { .. } => Self::Compact,
-            StoreKind::Window { .. } | StoreKind::Session { .. } => Self::Buckets,
+            StoreKind::Window { .. } => Self::Buckets,
+            StoreKind::Session { .. } => Self::Sessions,
             _ => Self::Default,
         }
     }
@@ -72,8 +79,11 @@ impl std::fmt::Debug for SharedMemory {
 impl SharedMemory {
     pub(crate) fn new(budget: &MemoryBudget, statistics: bool) -> Self {
         let bytes = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
-        // 5 % faster lookups than the LRU cache, and no lock that queries would share with tasks.
-        let cache = Cache::new_hyper_clock_cache(bytes(budget.storage()), 0);
+        // The LRU cache evicts data blocks before filters and indexes. In the clock cache, random reads displace those too.
+        let mut options = LruCacheOptions::default();
+        options.set_capacity(bytes(budget.storage()));
+        options.set_num_shard_bits(shard_bits(budget.storage()));
+        let cache = Cache::new_lru_cache_opts(&options);
         // Memtables are charged to the cache. Reaching the shared limit starts a flush and stalls nothing. RocksDB still
         // delays the writes of a store that has three full memtables or 20 files in level 0.
         let memtables =
@@ -143,7 +153,7 @@ impl SharedMemory {
         let mut table = BlockBasedOptions::default();
         table.set_block_cache(&self.cache);
         table.set_bloom_filter(10.0, false);
-        table.set_whole_key_filtering(true);
+        table.set_whole_key_filtering(!matches!(layout, TableLayout::Sessions));
         table.set_optimize_filters_for_memory(true);
         // Charge index and filter blocks to the shared memory limit. Those of level 0 are pinned.
         table.set_cache_index_and_filter_blocks(true);
@@ -161,7 +171,7 @@ impl SharedMemory {
         // An epoch's rows are written in order, so the search for each one's place starts from the one before.
         let options = Options::default().get_options_from_string("memtable_insert_with_hint_prefix_extractor=capped:0");
         let mut options = options.unwrap_or_default();
-        if matches!(layout, TableLayout::Buckets) {
+        if matches!(layout, TableLayout::Buckets | TableLayout::Sessions) {
             // The files record this name, and RocksDB ignores their prefix filters under another.
             options.set_prefix_extractor(SliceTransform::create(
                 "bucket-and-key-1",
@@ -174,7 +184,7 @@ impl SharedMemory {
         options.set_max_write_buffer_number(3);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_level_compaction_dynamic_level_bytes(true);
-        if matches!(layout, TableLayout::Default | TableLayout::Buckets) {
+        if !matches!(layout, TableLayout::Compact | TableLayout::Metadata) {
             // Each compaction of level 0 rewrites the next level, so that level must not be much larger. RocksDB's
             // default of 256 MiB assumes flushes of 64 MiB.
             let level_0_bytes = LEVEL_0_FILES * self.memtable_bytes.min(log_bytes(tasks));
@@ -195,6 +205,14 @@ impl SharedMemory {
 /// Returns the limit of a task's write-ahead log. Reaching it flushes the memtables.
 fn log_bytes(tasks: usize) -> u64 {
     (LOG_BYTES / tasks.max(1) as u64).max(SMALLEST_LOG)
+}
+
+/// Returns the base-2 logarithm of the block cache's number of shards, each of which has its own lock and capacity.
+fn shard_bits(cache_bytes: u64) -> i32 {
+    (cache_bytes / MIN_SHARD_BYTES)
+        .clamp(1, MAX_SHARDS)
+        .ilog2()
+        .cast_signed()
 }
 
 /// Returns the number of background threads for a host with this many CPUs. All databases of the process share them: a

@@ -25,6 +25,7 @@ mod raw_write_tests;
 mod read;
 mod recent_rows;
 pub(crate) mod session;
+mod session_scan;
 #[cfg(test)]
 mod shortcut_tests;
 mod shorthands;

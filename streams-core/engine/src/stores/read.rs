@@ -186,6 +186,11 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         key: &[u8],
         mut decode: impl FnMut(&Self, &TaskContext, &[u8]) -> ProcessResult<R>,
     ) -> ProcessResult<Option<R>> {
+        if let Some(scan) = &*self.last_scan.borrow()
+            && scan.covers(key, cx.state.write_count(self.base.id))
+        {
+            return scan.value(key).map(|bytes| decode(self, cx, bytes)).transpose();
+        }
         let mut result = None;
         let mut read = |bytes: Option<&[u8]>| result = bytes.map(|bytes| decode(self, cx, bytes));
         self.layout

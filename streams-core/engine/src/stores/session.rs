@@ -4,6 +4,7 @@ use super::cache::Held;
 use super::deferred::Deferral;
 use super::flush::Row;
 use super::layout::{SessionLayout, append_session};
+use super::session_scan::{ScannedRow, SessionScan};
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
@@ -89,11 +90,20 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
             .state()
             .session_find_ending(self.base.id, key, from_end_ms..=to_end_ms, to_start_ms)
             .map_err(|source| Error::state(task, source))?;
-        let mut found = Vec::new();
+        let (mut found, mut scanned) = (Vec::new(), Vec::new());
         while let Some((session, value)) = rows.next_row().map_err(|source| Error::state(task, source))? {
             let window = Window::new(session.start_ms, session.end_ms);
             found.push((window, self.decode_value(cx, value)?.value));
+            let value = value.to_vec();
+            scanned.push(ScannedRow { window, value });
         }
+        self.last_scan.replace(Some(SessionScan {
+            key: key.to_vec(),
+            from_end_ms,
+            to_start_ms,
+            rows: scanned,
+            write_count: cx.state.write_count(self.base.id),
+        }));
         Ok(found)
     }
 }

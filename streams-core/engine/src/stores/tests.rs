@@ -21,7 +21,10 @@ fn store(cache_bytes: usize) -> (KeyValueStore<String, i64>, TaskContext) {
 }
 
 pub(super) fn context(spec: StoreSpec) -> TaskContext {
-    let state = TaskState::in_memory("0_0", vec![spec]).unwrap();
+    context_with(TaskState::in_memory("0_0", vec![spec]).unwrap())
+}
+
+pub(super) fn context_with(state: TaskState) -> TaskContext {
     let task = TaskId::new(0, 0);
     TaskContext::new(task, Arc::default(), Arc::default(), Arc::default(), state, 0)
 }

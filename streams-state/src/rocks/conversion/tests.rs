@@ -20,6 +20,8 @@ const FILES: u64 = 8;
 const LARGE_MEMORY: u64 = 1 << 30;
 /// Its block cache holds less than half of the filters.
 const SMALL_MEMORY: u64 = 2 << 20;
+/// Its block cache holds the filters and indexes twice, but only a small part of the data.
+const MEDIUM_MEMORY: u64 = 10 << 20;
 
 fn open_store(root: &Path, memory: u64, spec: StoreSpec) -> TaskState {
     let config = StateDirectoryConfig {
@@ -134,6 +136,29 @@ fn a_read_takes_at_most_16_kb() {
     let (whole, partitioned) = (bytes_per_read(old.path()), bytes_per_read(new.path()));
     assert!(whole > MAX_READ_BYTES, "{whole} bytes");
     assert!(partitioned <= MAX_READ_BYTES, "{partitioned} bytes");
+}
+
+#[test]
+fn random_reads_do_not_evict_filters() {
+    const READS: u64 = 20_000;
+    const LOOKUPS: u64 = 400;
+    let root = tempfile::tempdir().unwrap();
+    write_new_files(root.path());
+    let state = open(root.path(), MEDIUM_MEMORY);
+    let id = state.store_id("s").unwrap();
+    let mut random = fastrand::Rng::with_seed(1);
+    for _ in 0..READS {
+        let key = random.u64(..FILES * FILE_ROWS).to_be_bytes();
+        assert!(state.get_vec(id, &key).unwrap().is_some());
+    }
+    let before = state.read_counts(id).unwrap();
+    for _ in 0..LOOKUPS {
+        let absent = [&random.u64(..FILES * FILE_ROWS).to_be_bytes()[..], b"x"].concat();
+        assert_eq!(state.get_vec(id, &absent).unwrap(), None);
+    }
+    let misses = state.read_counts(id).unwrap().misses - before.misses;
+    // Absent keys need only the filters, apart from false positives. With RocksDB's clock cache, a fifth of them miss.
+    assert!(misses <= LOOKUPS / 10, "{misses} misses");
 }
 
 #[test]
