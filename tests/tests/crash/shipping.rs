@@ -14,6 +14,7 @@ use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use serde_json::Value;
+use streams_core::config::{Properties, StreamsConfig};
 use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, NewRecord};
 use tempfile::TempDir;
 
@@ -155,6 +156,25 @@ fn streams_new_fills_in_every_template_and_rejects_bad_input() {
     fs::write(project.join("README.md"), "mine").unwrap();
     assert!(new("billing", &project, &[]).err.contains("already exists"));
     assert_eq!(fs::read_to_string(project.join("README.md")).unwrap(), "mine");
+}
+
+#[test]
+fn a_generated_service_is_compact_and_switches_at_half() {
+    let parent = TempDir::new().unwrap();
+    let service = parent.path().join("totals");
+    assert_eq!(new("totals", &service, &["--git", &git_url()]).exit_code, 0);
+    let file = fs::read(service.join("service.properties")).unwrap();
+    let properties = Properties::new().file("service.properties", &file).unwrap();
+    let config = StreamsConfig::new("app", "localhost:9092").with(&properties).unwrap();
+    let config = config.state_dir("/state");
+    assert_eq!(config.validate().unwrap(), []);
+    assert!(config.compact_rows);
+    assert_eq!(properties.get("producer.compression.type"), Some("zstd"));
+    // The switch at half needs all three.
+    assert!(config.deploy_switch_at_half);
+    assert_eq!(config.num_standby_replicas, 1);
+    let manifest = fs::read_to_string(service.join("kubernetes.yaml")).unwrap();
+    assert!(manifest.contains("\n  replicas: 4\n"), "{manifest}");
 }
 
 #[test]

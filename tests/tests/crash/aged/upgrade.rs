@@ -50,11 +50,16 @@ fn billing_rolls_back_until_rows_are_compact() {
     next.stop();
     other.stop();
 
-    // The release stops at the first account with compact facts, and loses none of the waiting events.
+    // The release stops at compact rows on its disk or in a changelog, and loses none of the waiting events.
     service.send();
-    let mut too_old = service.start(old, "empty");
-    too_old.wait_for_log("is not in metering format 2");
-    too_old.kill();
+    for (disk, error) in [
+        ("a", "unreadable metadata row"),
+        ("empty", "is not in metering format 2"),
+    ] {
+        let mut too_old = service.start(old.clone(), disk);
+        too_old.wait_for_log(error);
+        too_old.kill();
+    }
     service.run_round("a");
 }
 

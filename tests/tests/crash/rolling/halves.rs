@@ -55,10 +55,14 @@ struct StatefulSet<'a> {
 impl<'a> StatefulSet<'a> {
     /// Starts a balanced group of the old version, with large state.
     fn new(service: &'a Service<'static>, count: usize) -> Self {
+        Self::with_settings(service, count, AT_HALF)
+    }
+
+    fn with_settings(service: &'a Service<'static>, count: usize, settings: &str) -> Self {
         let pods = Vec::from_iter(
             NAMES[..count]
                 .iter()
-                .map(|name| service.reachable_instance(name, OLD, AT_HALF)),
+                .map(|name| service.reachable_instance(name, OLD, settings)),
         );
         let set = StatefulSet { service, pods };
         set.wait_for_balance(count);
@@ -140,6 +144,23 @@ fn slow_six_instances_switch_at_half() {
     });
     service.finish(&[OLD, NEW], set.pods);
     assert_eq!(peak, 2 * TASKS / 6);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_old_instances_need_not_have_the_setting() {
+    let service = service();
+    let mut set = StatefulSet::with_settings(&service, 4, "num.standby.replicas=1");
+    service.under_load(|| {
+        set.roll(&[3], NEW);
+        set.wait_for_output(OLD);
+        set.roll(&[2], NEW);
+        set.wait_for_output(NEW);
+        set.wait_for_balance(2);
+        set.roll(&[1, 0], NEW);
+        set.wait_for_balance(4);
+    });
+    service.finish(&[OLD, NEW], set.pods);
 }
 
 #[test]
