@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use super::project_file;
 
 /// Limits of formats and of tools that end, which nobody meets in a running application.
-const OTHERS: [&str; 21] = [
+const OTHERS: [&str; 22] = [
+    "streams-state/src/rocks/options.rs MAX_SHARDS",
     "streams-core/src/kafka/shell/cluster/inputs.rs MAX_DELAY_MS",
     "streams-core/record/src/serde/heap_size.rs MAX_DEPTH",
     "streams-state/src/buckets.rs MAX_BUCKETS",

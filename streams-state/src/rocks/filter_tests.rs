@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use rocksdb::{DB, IteratorMode, Options};
+use rocksdb::{DB, IteratorMode};
 
 use super::open::family_name;
 use super::options::TableLayout;
@@ -134,7 +134,7 @@ fn a_reader_that_expects_whole_keys_finds_all_sessions() {
     );
     let path = state.database().unwrap().path().to_owned();
     state.close().unwrap();
-    let old = DB::open_cf_with_opts_for_read_only(&Options::default(), path, [(&name, options)], false).unwrap();
+    let old = DB::open_cf_with_opts(&directory.shared().database_options(1), path, [(&name, options)]).unwrap();
     let family = old.cf_handle(&name).unwrap();
     let mut found = 0;
     for row in old.full_iterator_cf(family, IteratorMode::Start) {
