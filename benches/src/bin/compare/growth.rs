@@ -64,6 +64,10 @@ impl Series {
 }
 
 pub(crate) fn measure(bench: &Bench) -> Result<()> {
+    ensure!(
+        !bench.options.together,
+        "growth runs its programs in turn; omit --together"
+    );
     let memory = benches::env("MEMORY", &DEFAULT_MEMORY_BYTES.to_string());
     let memory_bytes: u64 = memory.parse().context("MEMORY must be a number of bytes")?;
     let (mut table, mut failures) = (HEADER.to_owned(), 0);

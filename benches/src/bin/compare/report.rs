@@ -39,6 +39,9 @@ impl Spread {
 
     fn cell(self, decimals: usize) -> String {
         let Spread { median, min, max } = self;
+        if median.is_nan() {
+            return "–".to_owned();
+        }
         format!("{median:.decimals$} ({min:.decimals$}–{max:.decimals$})")
     }
 }

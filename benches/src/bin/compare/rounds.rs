@@ -145,27 +145,20 @@ fn measure_round(bench: &Bench, runs: &mut [(Run<'_>, Vec<Measurement>)], record
         run.writer
             .write_uncommitted(|writer| run.generator.next(writer, records))?;
     }
-    let (started, broker) = (Instant::now(), bench.broker.usage()?);
-    let mut before = Vec::new();
+    let mut firsts = Vec::new();
     for (run, _) in runs.iter_mut() {
-        before.push(run.process()?.usage()?);
+        firsts.push(run.sample_now()?);
         run.writer.commit()?;
     }
     for (run, _) in runs.iter_mut() {
         run.wait_until_drained(records)?;
     }
-    let per_record_us = |seconds: f64| seconds * 1e6 / records as f64;
-    let records_per_s = records as f64 / started.elapsed().as_secs_f64();
-    let broker_us = per_record_us(bench.broker.usage()?.total_s - broker.total_s);
     let mut measurements = Vec::new();
-    for ((run, _), before) in runs.iter_mut().zip(before) {
-        let after = run.process()?.usage()?;
-        let compiler_us = per_record_us(after.compiling_s - before.compiling_s);
+    for ((run, _), first) in runs.iter_mut().zip(firsts) {
         measurements.push(Measurement {
-            records_per_s,
-            cpu_us: per_record_us(after.total_s - before.total_s) - compiler_us,
-            compiler_us,
-            broker_us,
+            // The runs competed for the cores.
+            records_per_s: f64::NAN,
+            ..Measurement::between(&first, &run.sample_now()?, records)
         });
     }
     Ok(measurements)

@@ -47,6 +47,18 @@ pub(crate) struct Measurement {
     pub(crate) broker_us: f64,
 }
 
+impl Measurement {
+    pub(crate) fn between(first: &Sample, last: &Sample, records: u64) -> Self {
+        let per_record = |of: fn(&Sample) -> f64| (of(last) - of(first)) * 1e6 / records as f64;
+        Measurement {
+            records_per_s: records as f64 / last.at.duration_since(first.at).as_secs_f64(),
+            cpu_us: per_record(|sample| sample.application.total_s - sample.application.compiling_s),
+            compiler_us: per_record(|sample| sample.application.compiling_s),
+            broker_us: per_record(|sample| sample.broker.total_s),
+        }
+    }
+}
+
 /// A number of records, and the bytes of their keys, values and headers before compression.
 #[derive(Default)]
 pub(crate) struct Volume {
@@ -55,7 +67,7 @@ pub(crate) struct Volume {
 }
 
 #[derive(Clone, Copy)]
-struct Sample {
+pub(crate) struct Sample {
     at: Instant,
     /// The sum of the watched offsets.
     progress: i64,
@@ -176,13 +188,12 @@ impl<'a> Run<'a> {
     /// Measures a backlog that has just become visible.
     pub(crate) fn measure_backlog(&mut self, records: u64) -> Result<Measurement> {
         let (first, last) = self.drain(records)?;
-        let per_record = |of: fn(&Sample) -> f64| (of(&last) - of(&first)) * 1e6 / records as f64;
-        Ok(Measurement {
-            records_per_s: records as f64 / last.at.duration_since(first.at).as_secs_f64(),
-            cpu_us: per_record(|sample| sample.application.total_s - sample.application.compiling_s),
-            compiler_us: per_record(|sample| sample.application.compiling_s),
-            broker_us: per_record(|sample| sample.broker.total_s),
-        })
+        Ok(Measurement::between(&first, &last, records))
+    }
+
+    /// Returns the time and the CPU times so far.
+    pub(crate) fn sample_now(&mut self) -> Result<Sample> {
+        self.sample(&Watched::default())
     }
 
     /// Closes all windows and waits for the results.
@@ -278,6 +289,9 @@ impl<'a> Run<'a> {
     }
 
     fn committed(&self, partitions: &[TopicPartition]) -> Result<i64> {
+        if partitions.is_empty() {
+            return Ok(0);
+        }
         let offsets = self.offsets.committed(partitions, LIMIT_MS)?;
         Ok(offsets.iter().flat_map(|(_, at)| at).map(|at| at.offset).sum())
     }
