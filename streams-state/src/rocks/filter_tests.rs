@@ -2,13 +2,14 @@
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use rocksdb::{DB, IteratorMode};
 
 use super::open::family_name;
 use super::options::TableLayout;
 use super::tests::{directory, flush};
-use crate::{Direction, EpochMetadata, StoreSpec, TaskState};
+use crate::{Direction, EpochMetadata, StateDirectory, StoreSpec, TaskState};
 
 const BUCKET_MS: i64 = 60_000;
 /// The longer ones continue with bytes that look like times, so their rows lie between those of the shorter ones.
@@ -38,6 +39,15 @@ fn fill(state: &mut TaskState, put: impl Fn(&mut TaskState, &[u8], i64)) -> BTre
         flush(state);
     }
     rows
+}
+
+fn put_session(state: &mut TaskState, key: &[u8], end_ms: i64) {
+    let id = state.store_id("s").unwrap();
+    state.session_put(id, key, 0, end_ms, Some(b"v")).unwrap();
+}
+
+fn open_sessions(directory: &Arc<StateDirectory>) -> TaskState {
+    TaskState::open(directory, "0_0", vec![StoreSpec::session("s", 2 * BUCKET_MS)]).unwrap()
 }
 
 fn check(
@@ -87,11 +97,7 @@ fn a_window_scan_finds_all_rows() {
 fn a_session_scan_finds_all_rows() {
     check(
         StoreSpec::session("s", 2 * BUCKET_MS),
-        |state, key, time_ms| {
-            state
-                .session_put(state.store_id("s").unwrap(), key, 0, time_ms, Some(b"v"))
-                .unwrap()
-        },
+        put_session,
         |state, key, from_ms, to_ms| {
             let rows = state.session_find_ending(state.store_id("s").unwrap(), key, from_ms..=to_ms, 0);
             rows.unwrap().map(|row| row.unwrap().end_ms).collect()
@@ -102,13 +108,9 @@ fn a_session_scan_finds_all_rows() {
 #[test]
 fn a_session_lookup_passes_the_prefix_filters() {
     let root = tempfile::tempdir().unwrap();
-    let spec = StoreSpec::session("s", 2 * BUCKET_MS);
-    let mut state = TaskState::open(&directory(root.path()), "0_0", vec![spec]).unwrap();
+    let mut state = open_sessions(&directory(root.path()));
     let id = state.store_id("s").unwrap();
-    let rows = fill(&mut state, |state, key, end_ms| {
-        state.session_put(id, key, 0, end_ms, Some(b"v")).unwrap();
-    });
-    for (key, end_ms) in rows {
+    for (key, end_ms) in fill(&mut state, put_session) {
         for (start_ms, expected) in [(0, true), (1, false)] {
             let mut is_found = false;
             let mut read = |value: Option<&[u8]>| is_found = value.is_some();
@@ -122,12 +124,9 @@ fn a_session_lookup_passes_the_prefix_filters() {
 #[test]
 fn a_reader_that_expects_whole_keys_finds_all_sessions() {
     let root = tempfile::tempdir().unwrap();
-    let (directory, spec) = (directory(root.path()), StoreSpec::session("s", 2 * BUCKET_MS));
-    let mut state = TaskState::open(&directory, "0_0", vec![spec]).unwrap();
-    let id = state.store_id("s").unwrap();
-    let rows = fill(&mut state, |state, key, end_ms| {
-        state.session_put(id, key, 0, end_ms, Some(b"v")).unwrap();
-    });
+    let directory = directory(root.path());
+    let mut state = open_sessions(&directory);
+    let rows = fill(&mut state, put_session);
     let (name, options) = (
         family_name("s"),
         directory.shared().family_options(1, TableLayout::Buckets),

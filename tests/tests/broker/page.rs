@@ -167,12 +167,16 @@ fn probes_and_status_follow_an_instance_through_start_restore_and_failure() {
     wait_probes(&server, [200, 200, 503]);
     drop(hold);
     wait_probes(&server, [200, 200, 200]);
-    let status = wait_status(&server, "the restored rows", |status| {
+    wait_status(&server, "the restored rows", |status| {
         status["tasks"][0]["stores"][0]["rows"].as_u64() >= Some(5)
     });
-    let count = |field: &str| status["tasks"][0]["stores"][0][field].as_u64().unwrap();
-    assert!(count("recent_cache_misses") <= count("recent_reads"), "{status:#}");
-    assert_eq!(count("recent_cache_misses") > 0, count("recent_miss_bytes") > 0);
+    // Each new key is a read, which the filters answer without a miss.
+    let mut new_keys = (11..).step_by(2);
+    wait_status(&server, "reads without cache misses", |status| {
+        feed(&app, new_keys.next());
+        let count = |field: &str| status["tasks"][0]["stores"][0][field].as_u64().unwrap();
+        count("recent_reads") > 0 && count("recent_cache_misses") == 0 && count("recent_miss_bytes") == 0
+    });
 
     feed(&app, [FATAL]);
     let status = wait_status(&server, "the end", |status| status["state"] == "ERROR");

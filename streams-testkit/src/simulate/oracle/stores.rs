@@ -121,7 +121,7 @@ pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world
         return 0;
     };
     // A restore uses the committed time, which the state only has after its own commit.
-    let stored_ms = state.operator_times().get(&format!("~{store}")).copied();
+    let stored_ms = state.operator_times().get(&clock_name(store)).copied();
     let newest_ms = newest_time_ms(store, partition, world).max(stored_ms.unwrap_or(0));
     let live_from_ms = newest_ms.saturating_sub(retention_ms).max(0);
     u64::try_from(live_from_ms / segment_interval_ms.max(1)).unwrap_or(0)
@@ -129,12 +129,17 @@ pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world
 
 /// Returns the time of the newest input, or the committed time of the store's operator if the wall clock has advanced that further.
 pub(super) fn newest_time_ms(store: &str, partition: i32, world: &World<'_>) -> i64 {
-    let name = format!("~{store}");
+    let name = clock_name(store);
     let committed_ms = world.scenario.sources.iter().filter_map(|topic| {
         let (_, metadata) = world.broker.committed(&TopicPartition::new(&**topic, partition))?;
         CommitMetadata::decode(metadata).ok()?.entries.get(&*name).copied()
     });
     committed_ms.fold(world.newest_ms().unwrap_or(0), i64::max)
+}
+
+/// Returns the name of the operator time by which a store's rows expire.
+fn clock_name(store: &str) -> String {
+    format!("~{store}")
 }
 
 /// Parses the bucket prefix of a formatted row key.
