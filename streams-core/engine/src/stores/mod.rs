@@ -25,7 +25,8 @@ mod raw_write_tests;
 mod read;
 mod recent_rows;
 pub(crate) mod session;
-mod session_scan;
+#[cfg(all(test, feature = "rocksdb"))]
+mod session_tests;
 #[cfg(test)]
 mod shortcut_tests;
 mod shorthands;

@@ -152,11 +152,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Some(_) => None,
             None => self.read_stored(cx, key, |this, cx, bytes| {
                 len = bytes.len();
-                if this.caches_bytes.get() {
-                    return Ok(Held::Bytes(bytes.into(), -1));
-                }
-                let row = this.decode_value(cx, bytes)?;
-                Ok(Held::Value(row.value, row.timestamp_ms))
+                this.cached_form(cx, bytes)
             })?,
         };
         let held = row.unwrap_or(Held::Absent);
@@ -179,6 +175,15 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(at)
     }
 
+    /// Converts a row's stored bytes to the contents of its cache slot.
+    pub(super) fn cached_form(&self, cx: &TaskContext, bytes: &[u8]) -> ProcessResult<Held<V>> {
+        if self.caches_bytes.get() {
+            return Ok(Held::Bytes(bytes.into(), -1));
+        }
+        let row = self.decode_value(cx, bytes)?;
+        Ok(Held::Value(row.value, row.timestamp_ms))
+    }
+
     /// Decodes the stored bytes of a key, bypassing the cache.
     pub(super) fn read_stored<R>(
         &self,
@@ -186,11 +191,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         key: &[u8],
         mut decode: impl FnMut(&Self, &TaskContext, &[u8]) -> ProcessResult<R>,
     ) -> ProcessResult<Option<R>> {
-        if let Some(scan) = &*self.last_scan.borrow()
-            && scan.covers(key, cx.state.write_count(self.base.id))
-        {
-            return scan.value(key).map(|bytes| decode(self, cx, bytes)).transpose();
-        }
         let mut result = None;
         let mut read = |bytes: Option<&[u8]>| result = bytes.map(|bytes| decode(self, cx, bytes));
         self.layout

@@ -1,10 +1,11 @@
 //! Session lookups by key.
 
+use streams_state::SessionIter;
+
 use super::cache::Held;
 use super::deferred::Deferral;
 use super::flush::Row;
 use super::layout::{SessionLayout, append_session};
-use super::session_scan::{ScannedRow, SessionScan};
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
@@ -30,34 +31,78 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
             self.layout.key_serde().serialize_guarded(topic, key, out)
         })?;
         let Some(mut key) = encoded else { return Ok(Vec::new()) };
-        let has_started = |window: &Window| window.start_ms <= to_start_ms;
-        let started_of = |windows: &[Window]| windows.iter().copied().filter(has_started).collect();
-        let listed = self
-            .cache
-            .borrow()
-            .sessions
-            .find(&key, from_end_ms, i64::MAX)
-            .filter(|_| self.own_writes.are_all(cx))
-            .map(started_of);
-        let found = match listed {
-            Some(windows) => self.read_listed(cx, &mut key, windows),
-            None => self.scan(cx, &key, from_end_ms, to_start_ms),
+        let found = if self.options.caching && self.own_writes.are_all(cx) {
+            let windows = self.with_listed(cx, &key, from_end_ms, to_start_ms, <[_]>::to_vec)?;
+            self.read_listed(cx, &mut key, windows, to_start_ms)
+        } else {
+            self.read_stored_sessions(cx, &key, from_end_ms, to_start_ms)
         };
         *self.key_buffer.borrow_mut() = key;
         self.base.meter.done(StoreOp::Fetch, started);
         found
     }
 
-    /// Reads the listed sessions through the cache, and removes those that do not exist from the index.
+    /// Passes the key's sessions that end at or after `from_end_ms` to `read`, from the index.
+    fn with_listed<R>(
+        &self,
+        cx: &mut TaskContext,
+        key: &[u8],
+        from_end_ms: i64,
+        to_start_ms: i64,
+        read: impl FnOnce(&[Window]) -> R,
+    ) -> ProcessResult<R> {
+        if let Some(windows) = self.cache.borrow().sessions.find(key, from_end_ms, i64::MAX) {
+            return Ok(read(windows));
+        }
+        self.index_key(cx, key, from_end_ms, to_start_ms)?;
+        match self.cache.borrow().sessions.find(key, from_end_ms, i64::MAX) {
+            Some(windows) => Ok(read(windows)),
+            None => Err(Error::bug("a scanned key is missing from the session index")),
+        }
+    }
+
+    /// Adds the key's stored sessions to the index, and those that start by `to_start_ms` to the cache.
+    ///
+    /// A busy key must not be scanned for each record. Each extension of its session leaves a tombstone for the next scan to skip.
+    fn index_key(&self, cx: &mut TaskContext, key: &[u8], from_end_ms: i64, to_start_ms: i64) -> ProcessResult {
+        // The scan need not see the dirty sessions that the index lists.
+        if self.cache.borrow_mut().sessions.take_omitted() {
+            self.serialize_dirty(cx)?;
+        }
+        let meter = &self.base.meter;
+        meter.lookups.set(meter.lookups.get() + 1);
+        let mut rows = self.scan(cx, key, from_end_ms, i64::MAX)?;
+        let (mut windows, mut identity) = (Vec::new(), key.to_vec());
+        while let Some((session, bytes)) = rows.next_row().map_err(|source| Error::state(cx.task(), source))? {
+            let window = Window::new(session.start_ms, session.end_ms);
+            windows.push(window);
+            identity.truncate(key.len());
+            append_session(&mut identity, window);
+            if window.start_ms <= to_start_ms && self.cache.borrow_mut().find(&identity).is_none() {
+                let held = self.cached_form(cx, bytes)?;
+                let heap_bytes = self.heap_bytes(&held, bytes.len());
+                self.charging(&mut self.cache.borrow_mut(), |cache| {
+                    cache.insert(&identity, held, heap_bytes)
+                });
+            }
+        }
+        self.charging(&mut self.cache.borrow_mut(), |cache| {
+            cache.sessions.insert_scanned(key, from_end_ms, windows);
+        });
+        Ok(())
+    }
+
+    /// Reads the listed sessions that start by `to_start_ms` through the cache, and removes those that do not exist from the index.
     fn read_listed(
         &self,
         cx: &TaskContext,
         key: &mut Vec<u8>,
         windows: Vec<Window>,
+        to_start_ms: i64,
     ) -> ProcessResult<Vec<(Window, V)>> {
         let (key_len, mut found) = (key.len(), Vec::new());
         let mut bytes = self.value_buffer.take();
-        for window in windows {
+        for window in windows.into_iter().filter(|window| window.start_ms <= to_start_ms) {
             append_session(key, window);
             let at = self.load(cx, key)?;
             key.truncate(key_len);
@@ -74,7 +119,8 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         Ok(found)
     }
 
-    fn scan(
+    /// Reads the sessions without the index and the cache.
+    fn read_stored_sessions(
         &self,
         cx: &mut TaskContext,
         key: &[u8],
@@ -82,29 +128,23 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         to_start_ms: i64,
     ) -> ProcessResult<Vec<(Window, V)>> {
         self.serialize_dirty(cx)?;
+        let mut rows = self.scan(cx, key, from_end_ms, to_start_ms)?;
+        let mut found = Vec::new();
+        while let Some((session, value)) = rows.next_row().map_err(|source| Error::state(cx.task(), source))? {
+            let window = Window::new(session.start_ms, session.end_ms);
+            found.push((window, self.decode_value(cx, value)?.value));
+        }
+        Ok(found)
+    }
+
+    fn scan(&self, cx: &mut TaskContext, key: &[u8], from_end_ms: i64, to_start_ms: i64) -> ProcessResult<SessionIter> {
         let (task, to_end_ms) = match self.own_writes.are_all(cx) {
             true => (cx.task(), self.cache.borrow().sessions.latest_ms()),
             false => (cx.task(), i64::MAX),
         };
-        let mut rows = cx
-            .state()
+        cx.state()
             .session_find_ending(self.base.id, key, from_end_ms..=to_end_ms, to_start_ms)
-            .map_err(|source| Error::state(task, source))?;
-        let (mut found, mut scanned) = (Vec::new(), Vec::new());
-        while let Some((session, value)) = rows.next_row().map_err(|source| Error::state(task, source))? {
-            let window = Window::new(session.start_ms, session.end_ms);
-            found.push((window, self.decode_value(cx, value)?.value));
-            let value = value.to_vec();
-            scanned.push(ScannedRow { window, value });
-        }
-        self.last_scan.replace(Some(SessionScan {
-            key: key.to_vec(),
-            from_end_ms,
-            to_start_ms,
-            rows: scanned,
-            write_count: cx.state.write_count(self.base.id),
-        }));
-        Ok(found)
+            .map_err(|source| Error::state(task, source))
     }
 }
 
@@ -131,12 +171,13 @@ pub fn take_only_session<K: 'static, V: 'static, VR>(
         store.layout.key_serde().serialize_guarded(topic, record.key, out)
     })?;
     let Some(mut key) = encoded else { return Ok(None) };
-    let window = match store.cache.borrow().sessions.find(&key, from_end_ms, i64::MAX) {
-        Some([only]) if only.start_ms <= to_start_ms => *only,
-        _ => {
-            store.key_buffer.replace(key);
-            return Ok(None);
-        }
+    let only = store.with_listed(cx, &key, from_end_ms, to_start_ms, |windows| match windows {
+        [only] if only.start_ms <= to_start_ms => Some(*only),
+        _ => None,
+    })?;
+    let Some(window) = only else {
+        store.key_buffer.replace(key);
+        return Ok(None);
     };
     append_session(&mut key, window);
     let at = store.load(cx, &key)?;

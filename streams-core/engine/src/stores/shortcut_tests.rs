@@ -8,6 +8,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use streams_state::{Direction, StoreSpec};
 
+use super::session::take_only_session;
 use super::tests::{builder, context};
 use super::{
     Changelog, JoinWindowOptions, JoinWindowStore, KeyValueLayout, KeyValueStore, ManagedStore, SessionLayout,
@@ -131,7 +132,13 @@ proptest! {
                 10..14 => {
                     let matches = model.iter().filter(|((of, end, start), _)| *of == key && *end >= start_ms && *start <= end_ms);
                     let expected = matches.filter_map(|((_, end, start), value)| Some((Window::new(*start, *end), (*value)?)));
-                    prop_assert_eq!(store.find(&mut cx, &key, start_ms, end_ms).unwrap(), Vec::from_iter(expected));
+                    let (expected, record) = (Vec::from_iter(expected), Record::new(&key, &(), end_ms));
+                    if operation == 13 && let Some((window, value)) = take_only_session(&store, &mut cx, record, start_ms, end_ms).unwrap() {
+                        prop_assert_eq!(expected, [(window, value)]);
+                        model.remove(&(key, window.end_ms, window.start_ms));
+                    } else {
+                        prop_assert_eq!(store.find(&mut cx, &key, start_ms, end_ms).unwrap(), expected);
+                    }
                 }
                 14..17 => {
                     let found = store.get(&mut cx, &session).unwrap().map(|row| row.value);

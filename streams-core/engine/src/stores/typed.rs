@@ -15,7 +15,6 @@ use super::key_check::{self, KeyCheck};
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::own_writes::OwnWrites;
-use super::session_scan::SessionScan;
 use super::window::{LiveFrom, Retention};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
@@ -59,8 +58,6 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) final_windows: RefCell<Option<FinalWindows>>,
     /// The size of a session's value that has been taken out of the cache, until the next update puts it back.
     pub(super) moved: Cell<Option<Measure>>,
-    /// Kept until the next flush, and only by a session store.
-    pub(super) last_scan: RefCell<Option<SessionScan>>,
     pub(super) cache: RefCell<Cache<V>>,
     pub(super) listener: RefCell<Option<Rc<dyn FlushListener<L::Key, V>>>>,
     pub(super) send_old: Cell<bool>,
@@ -90,7 +87,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             deferral: OnceCell::new(),
             final_windows: RefCell::default(),
             moved: Cell::new(None),
-            last_scan: RefCell::default(),
             cache: RefCell::default(),
             listener: RefCell::default(),
             send_old: Cell::new(false),
@@ -357,7 +353,6 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
         let meter = &self.base.meter;
         let started = meter.start().filter(|_| self.is_dirty());
         self.flush_dirty(cx)?;
-        self.last_scan.take();
         meter.done(StoreOp::Flush, started);
         self.expire_unneeded(cx)
     }

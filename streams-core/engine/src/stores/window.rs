@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::cache::Held;
 use super::layout::{Layout, WindowLayout, session_of};
 use super::managed::ValueAndTimestamp;
 use super::recent_rows::RecentRows;
@@ -96,7 +97,15 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if self.layout.has_sessions() && self.own_writes.are_all(cx) {
             let (session, mut cache) = (session_of(key), self.cache.borrow_mut());
             let window = Window::new(session.start_ms, session.end_ms);
-            self.charging(&mut cache, |cache| cache.sessions.insert(session.key, window));
+            self.charging(&mut cache, |cache| {
+                // A session that the index did not list is absent, so the write need not read it.
+                if cache.sessions.insert(session.key, window)
+                    && session.end_ms <= self.cached_after_ms.get()
+                    && cache.find(key).is_none()
+                {
+                    cache.insert(key, Held::Absent, 0);
+                }
+            });
         }
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)
