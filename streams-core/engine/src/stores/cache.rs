@@ -8,7 +8,6 @@ use std::hash::BuildHasher;
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
-use super::layout::session_of;
 use super::recent_rows::RecentRows;
 use crate::processor::RecordContext;
 use crate::{Headers, Window};
@@ -235,12 +234,12 @@ impl<V> Cache<V> {
         updates
     }
 
-    /// Removes the session of a deleted row from the index of sessions.
-    pub(super) fn unlist_session(&mut self, at: u32) {
-        if let Some(slot) = self.slots.get(at as usize) {
-            let session = session_of(&slot.key);
-            self.sessions
-                .remove(session.key, &Window::new(session.start_ms, session.end_ms));
+    /// Updates the session index after a write to this slot.
+    pub(super) fn update_session_index(&mut self, at: u32) {
+        match self.slots.get(at as usize) {
+            Some(slot) if matches!(slot.held, Held::Absent) => self.sessions.remove_session(&slot.key),
+            Some(slot) => self.sessions.insert_session(&slot.key),
+            None => {}
         }
     }
 

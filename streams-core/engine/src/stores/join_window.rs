@@ -190,9 +190,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             sequence,
             value: value.into(),
         };
-        self.change_recent(|recent| {
-            recent.insert(key, row);
-        });
+        self.change_recent(|recent| recent.insert(key, row));
         Ok(Some(sequence))
     }
 

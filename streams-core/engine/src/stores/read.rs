@@ -145,8 +145,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
         }
         let mut len = 0;
-        let is_new =
-            |time_ms: &i64| found.is_none() && *time_ms > self.cached_after_ms.get() && self.own_writes.are_all(cx);
+        let is_new = |time_ms: &i64| found.is_none() && self.is_known_absent(cx, key, *time_ms);
         let new_row_ms = self.layout.bucket_time_ms(key).filter(is_new);
         let row = match new_row_ms {
             Some(_) => None,

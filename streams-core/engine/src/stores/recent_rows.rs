@@ -3,6 +3,7 @@
 
 use rustc_hash::FxHashMap;
 
+use super::layout::session_of;
 use crate::Window;
 
 /// A key's memory cost in addition to its bytes: its table entry and two allocations.
@@ -77,28 +78,20 @@ impl<T: RecentRow> RecentRows<T> {
         self.latest_ms.max(self.complete_after_ms)
     }
 
-    /// Lists a row if the index covers its key and time. Returns whether it is new to the list.
-    pub(super) fn insert(&mut self, key: &[u8], row: T) -> bool {
+    /// Lists a row if the index covers its key and time.
+    pub(super) fn insert(&mut self, key: &[u8], row: T) {
         let (time_ms, _) = row.order();
         self.latest_ms = self.latest_ms.max(time_ms);
         let is_recent = time_ms > self.complete_after_ms;
         match self.by_key.get_mut(key) {
             Some(list) if is_recent || list.is_scanned_at(time_ms) => {
-                let Err(at) = list.rows.binary_search_by_key(&row.order(), T::order) else {
-                    return false;
-                };
-                self.bytes += row.bytes();
-                list.rows.insert(at, row);
-                true
+                if let Err(at) = list.rows.binary_search_by_key(&row.order(), T::order) {
+                    self.bytes += row.bytes();
+                    list.rows.insert(at, row);
+                }
             }
-            None if is_recent => {
-                self.add_key(key, vec![row], None);
-                true
-            }
-            _ => {
-                self.has_omitted = true;
-                false
-            }
+            None if is_recent => self.add_key(key, vec![row], None),
+            _ => self.has_omitted = true,
         }
     }
 
@@ -163,6 +156,26 @@ impl<T: RecentRow> RecentRows<T> {
     /// Frees all memory. Lookups scan the store until they have moved past the rows written so far.
     pub(super) fn clear(&mut self) {
         *self = Self::after(self.latest_ms());
+    }
+}
+
+/// These methods take a session's identity: its key, end and start.
+impl RecentRows<Window> {
+    pub(super) fn insert_session(&mut self, identity: &[u8]) {
+        let session = session_of(identity);
+        self.insert(session.key, Window::new(session.start_ms, session.end_ms));
+    }
+
+    pub(super) fn remove_session(&mut self, identity: &[u8]) {
+        let session = session_of(identity);
+        self.remove(session.key, &Window::new(session.start_ms, session.end_ms));
+    }
+
+    /// Returns whether the index covers the session's key and end, but does not list it.
+    pub(super) fn rules_out(&self, identity: &[u8]) -> bool {
+        let session = session_of(identity);
+        self.find(session.key, session.end_ms, session.end_ms)
+            .is_some_and(|windows| windows.iter().all(|window| window.start_ms != session.start_ms))
     }
 }
 

@@ -32,8 +32,10 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         })?;
         let Some(mut key) = encoded else { return Ok(Vec::new()) };
         let found = if self.options.caching && self.own_writes.are_all(cx) {
-            let windows = self.with_listed(cx, &key, from_end_ms, to_start_ms, <[_]>::to_vec)?;
-            self.read_listed(cx, &mut key, windows, to_start_ms)
+            let windows = self.with_listed(cx, &key, from_end_ms, to_start_ms, |windows| {
+                Vec::from_iter(windows.iter().copied().filter(|window| window.start_ms <= to_start_ms))
+            })?;
+            self.read_listed(cx, &mut key, windows)
         } else {
             self.read_stored_sessions(cx, &key, from_end_ms, to_start_ms)
         };
@@ -92,17 +94,16 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         Ok(())
     }
 
-    /// Reads the listed sessions that start by `to_start_ms` through the cache, and removes those that do not exist from the index.
+    /// Reads the listed sessions through the cache, and removes those that do not exist from the index.
     fn read_listed(
         &self,
         cx: &TaskContext,
         key: &mut Vec<u8>,
         windows: Vec<Window>,
-        to_start_ms: i64,
     ) -> ProcessResult<Vec<(Window, V)>> {
         let (key_len, mut found) = (key.len(), Vec::new());
         let mut bytes = self.value_buffer.take();
-        for window in windows.into_iter().filter(|window| window.start_ms <= to_start_ms) {
+        for window in windows {
             append_session(key, window);
             let at = self.load(cx, key)?;
             key.truncate(key_len);

@@ -221,6 +221,9 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             return Ok(Update::Skipped);
         };
         let started = meter.start();
+        if after.is_some() && self.lists_sessions(cx) {
+            self.charging(&mut self.cache.borrow_mut(), |cache| cache.sessions.insert_session(key));
+        }
         let timestamp_ms = after.as_ref().map_or(record.timestamp_ms, |after| after.timestamp_ms);
         let row = after
             .as_ref()

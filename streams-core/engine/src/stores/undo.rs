@@ -80,8 +80,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let Some(slot) = cache.slot_mut(at) else { return };
         slot.held = held;
         let is_empty = matches!(slot.held, Held::Absent) && slot.old.is_none();
-        if matches!(slot.held, Held::Absent) && self.layout.has_sessions() {
-            self.charging(&mut cache, |cache| cache.unlist_session(at));
+        if self.lists_sessions(cx) {
+            self.charging(&mut cache, |cache| cache.update_session_index(at));
         }
         let mut updates = cache.mark_dirty(at, cx.record_context(), timestamp_ms, headers);
         if !std::mem::needs_drop::<V>() {

@@ -4,8 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::cache::Held;
-use super::layout::{Layout, WindowLayout, session_of};
+use super::layout::{Layout, WindowLayout};
 use super::managed::ValueAndTimestamp;
 use super::recent_rows::RecentRows;
 use super::typed::{TypedStore, Update};
@@ -92,21 +91,22 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         }
     }
 
+    /// Returns whether a row that the cache does not have is known to be absent from the storage too.
+    pub(super) fn is_known_absent(&self, cx: &TaskContext, key: &[u8], time_ms: i64) -> bool {
+        if !self.own_writes.are_all(cx) {
+            return false;
+        }
+        time_ms > self.cached_after_ms.get()
+            || (self.layout.has_sessions() && self.cache.borrow().sessions.rules_out(key))
+    }
+
+    /// Returns whether written rows must be added to the session index.
+    pub(super) fn lists_sessions(&self, cx: &TaskContext) -> bool {
+        self.layout.has_sessions() && self.own_writes.are_all(cx)
+    }
+
     /// Records a write of the row with this identity.
     pub(super) fn observe_row(&self, cx: &mut TaskContext, key: &[u8]) {
-        if self.layout.has_sessions() && self.own_writes.are_all(cx) {
-            let (session, mut cache) = (session_of(key), self.cache.borrow_mut());
-            let window = Window::new(session.start_ms, session.end_ms);
-            self.charging(&mut cache, |cache| {
-                // A session that the index did not list is absent, so the write need not read it.
-                if cache.sessions.insert(session.key, window)
-                    && session.end_ms <= self.cached_after_ms.get()
-                    && cache.find(key).is_none()
-                {
-                    cache.insert(key, Held::Absent, 0);
-                }
-            });
-        }
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)
         {
