@@ -68,7 +68,7 @@ fn operator(bench: &Bench, entry: &Entry) -> Result<String> {
     run.write(2 * records)?;
     run.start()?.wait_until_running()?;
     run.wait_until_drained(records)?;
-    let records_per_s = run.measure(records)?.records_per_s;
+    let records_per_s = run.measure(records)?.rate()?;
 
     let [rate, bytes, keys] = LOAD;
     let mut latency = Command::new(bench.program("latency"));

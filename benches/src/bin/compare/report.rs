@@ -31,10 +31,8 @@ impl Spread {
         }
     }
 
-    /// Divides the figure of `first` by that of `other`, round by round.
-    fn ratio(first: &EntryResult, other: &EntryResult, figure: fn(&Measurement) -> f64) -> Self {
-        let rounds = first.rounds.iter().zip(&other.rounds);
-        Self::of(rounds.map(|(first, other)| figure(first) / figure(other)))
+    fn ratio(first: &EntryResult, other: &EntryResult, figure: Figure) -> Self {
+        Self::of(ratios(first, other, figure).into_iter())
     }
 
     fn cell(self, decimals: usize) -> String {
@@ -50,12 +48,20 @@ pub(crate) fn median_cpu_us(entry: &EntryResult) -> f64 {
     Spread::of(entry.rounds.iter().map(|it| it.cpu_us)).median
 }
 
-fn rate(measurement: &Measurement) -> f64 {
+type Figure = fn(&Measurement) -> Option<f64>;
+
+/// Divides the figure of `first` by that of `other`, for each round that has one.
+fn ratios(first: &EntryResult, other: &EntryResult, figure: Figure) -> Vec<f64> {
+    let rounds = first.rounds.iter().zip(&other.rounds);
+    Vec::from_iter(rounds.filter_map(|(first, other)| Some(figure(first)? / figure(other)?)))
+}
+
+fn rate(measurement: &Measurement) -> Option<f64> {
     measurement.records_per_s
 }
 
-fn records_per_cpu(measurement: &Measurement) -> f64 {
-    1.0 / measurement.cpu_us
+fn records_per_cpu(measurement: &Measurement) -> Option<f64> {
+    (measurement.cpu_us > 0.0).then(|| 1.0 / measurement.cpu_us)
 }
 
 /// Prints the table, and writes it and the plot to `path` with the extensions `md` and `svg`.
@@ -88,7 +94,7 @@ fn table(rows: &[RowResult]) -> Result<String> {
     writeln!(table, "\n{}|", "|---".repeat(4 + 3 * others.len()))?;
     for row in rows {
         let (first, others) = entries(Some(row))?;
-        let thousands = Spread::of(first.rounds.iter().map(|it| rate(it) / 1e3)).cell(0);
+        let thousands = Spread::of(first.rounds.iter().filter_map(rate).map(|rate| rate / 1e3)).cell(0);
         let cpu = median_cpu_us(first);
         write!(
             table,
@@ -124,8 +130,11 @@ fn means(rows: &[RowResult]) -> Result<String> {
         let (first, others) = entries(Some(row))?;
         for other in others.iter().filter(|other| other.rounds.len() >= 16) {
             let [rate, cpu] = [rate, records_per_cpu].map(|figure| {
-                let rounds = first.rounds.iter().zip(&other.rounds);
-                let [mean, low, high] = geometric_mean(rounds.map(|(first, other)| figure(first) / figure(other)));
+                let ratios = ratios(first, other, figure);
+                if ratios.is_empty() {
+                    return "–".to_owned();
+                }
+                let [mean, low, high] = geometric_mean(ratios.into_iter());
                 format!("{mean:.3} ({low:.3}–{high:.3})")
             });
             let (row, other) = (&row.name, other.name);

@@ -76,7 +76,7 @@ pub(crate) fn ids(bench: &Bench) -> Result<()> {
         let billed = run.measure(events)?;
         println!(
             "{ids} ids: {:.0} events/s, {:.0} CPU µs per event, {:.0} MiB, {bytes_per_id:.1} bytes of disk per id",
-            billed.records_per_s,
+            billed.rate()?,
             billed.cpu_us,
             run.process()?.peak_mib()?,
         );

@@ -79,11 +79,12 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
     for round in 1..=bench.options.rounds {
         let measurements = measure_round(bench, &mut runs, records)?;
         for ((run, rounds), it) in runs.iter_mut().zip(measurements) {
+            let rate = it.records_per_s.map(|rate| format!("{rate:.0} records/s; "));
             println!(
-                "{}, {}, round {round}: {:.0} records/s; CPU µs per record: {:.2}, JIT {:.2}, broker {:.2}",
+                "{}, {}, round {round}: {}CPU µs per record: {:.2}, JIT {:.2}, broker {:.2}",
                 row.name,
                 row.name_of(run.entry),
-                it.records_per_s,
+                rate.unwrap_or_default(),
                 it.cpu_us,
                 it.compiler_us,
                 it.broker_us
@@ -156,8 +157,7 @@ fn measure_round(bench: &Bench, runs: &mut [(Run<'_>, Vec<Measurement>)], record
     let mut measurements = Vec::new();
     for ((run, _), first) in runs.iter_mut().zip(firsts) {
         measurements.push(Measurement {
-            // The runs competed for the cores.
-            records_per_s: f64::NAN,
+            records_per_s: None,
             ..Measurement::between(&first, &run.sample_now()?, records)
         });
     }

@@ -40,7 +40,8 @@ pub(crate) struct Entry {
 /// The cost of one backlog.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Measurement {
-    pub(crate) records_per_s: f64,
+    /// `None` if the program shared the cores with another.
+    pub(crate) records_per_s: Option<f64>,
     /// CPU time per input record, without a JVM's compiler threads.
     pub(crate) cpu_us: f64,
     pub(crate) compiler_us: f64,
@@ -51,11 +52,15 @@ impl Measurement {
     pub(crate) fn between(first: &Sample, last: &Sample, records: u64) -> Self {
         let per_record = |of: fn(&Sample) -> f64| (of(last) - of(first)) * 1e6 / records as f64;
         Measurement {
-            records_per_s: records as f64 / last.at.duration_since(first.at).as_secs_f64(),
+            records_per_s: Some(records as f64 / last.at.duration_since(first.at).as_secs_f64()),
             cpu_us: per_record(|sample| sample.application.total_s - sample.application.compiling_s),
             compiler_us: per_record(|sample| sample.application.compiling_s),
             broker_us: per_record(|sample| sample.broker.total_s),
         }
+    }
+
+    pub(crate) fn rate(&self) -> Result<f64> {
+        self.records_per_s.context("this suite needs a rate; omit --together")
     }
 }
 

@@ -92,7 +92,7 @@ impl<'a> Loaded<'a> {
         self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
         replaced.retain(|path, _| !path.exists());
         Ok(Round {
-            elapsed_us: 1e6 / committed.records_per_s,
+            elapsed_us: 1e6 / committed.rate()?,
             cpu_us: (self.cpu_s()? - before_s) * 1e6 / self.records as f64,
             peak_mib: self.run.process()?.peak_mib()?,
             disk_mib: self.disk_bytes() >> 20,
