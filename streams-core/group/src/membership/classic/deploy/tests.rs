@@ -149,6 +149,20 @@ fn a_restart_keeps_its_share() {
 }
 
 #[test]
+fn a_restart_keeps_its_share_while_the_next_instance_is_down() {
+    for instances in [4, 6, 8] {
+        let mut rollout = Rollout::new(instances, 12, 0);
+        rollout.replace_one();
+        rollout.old -= 1;
+        let killed = rollout.new.remove(0);
+        rollout.start(&killed.instance);
+        assert_eq!(rollout.new[0].tasks, killed.tasks);
+        rollout.start(&format!("pod-{}", rollout.old));
+        rollout.assert_switches_at_half();
+    }
+}
+
+#[test]
 fn a_dead_instance_loses_its_share() {
     for mut rollout in Rollout::all().into_iter().filter(|rollout| rollout.old >= 4) {
         rollout.replace_one();
