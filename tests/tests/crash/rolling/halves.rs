@@ -142,6 +142,11 @@ fn slow_six_instances_switch_at_half() {
         });
         println!("six instances, switching at half: the longest pause of a key was {pause:.1?}");
     });
+    // That wait would have paused processing for 10 s.
+    for pod in &set.pods {
+        let log = pod.app.lines().join("\n");
+        assert!(!log.contains("without all warm instances"), "{log}");
+    }
     service.finish(&[OLD, NEW], set.pods);
     assert_eq!(peak, 2 * TASKS / 6);
 }

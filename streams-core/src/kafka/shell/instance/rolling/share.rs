@@ -137,11 +137,13 @@ impl Rollout {
             return false;
         };
         peers.target.request_timeout_ms = timeout_ms.max(1);
-        let is_over = peers.deadline.has_passed()
-            || describe_classic_group(&peers.target).is_ok_and(|group| peers.claims.have_joined(&group, peers.threads));
-        if is_over {
-            *lock(&self.peers) = None;
+        if !describe_classic_group(&peers.target).is_ok_and(|group| peers.claims.have_joined(&group, peers.threads)) {
+            if !peers.deadline.has_passed() {
+                return true;
+            }
+            tracing::warn!("assigning tasks without all warm instances; check that they are running");
         }
-        !is_over
+        *lock(&self.peers) = None;
+        false
     }
 }
