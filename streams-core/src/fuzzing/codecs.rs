@@ -16,6 +16,7 @@ use crate::codec::{
 use crate::config::StreamsConfig;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::output::OutRecord;
+use crate::savepoint::__private::rewrite_index;
 use crate::serde::Utf8;
 use crate::stores::{Layout, WindowLayout};
 use crate::upgrade::{GroupOffset, SavedGroup};
@@ -43,6 +44,7 @@ pub(super) const TARGETS: &[Target] = targets! {
     "offset_copy" offset_copy, offset_copy_seeds;
     "manifest" manifest, manifest_seeds;
     "savepoint_chunk" savepoint_chunk, savepoint_chunk_seeds;
+    "savepoint_index" |bytes| read_back(rewrite_index(bytes), |first| rewrite_index(first)), savepoint_index_seeds;
     "pack" packed_records, || vec![vec![10, 12, 2, 4, 2, b'k', 1, 2, 2, b'h', 0, 1, 4, 2, 4, 1, 2, b'v', 0]];
     "row_pack" packed_rows, || vec![vec![10, 40, 2, b'a', 2, b'v', 2, 3, 2, b'b', 2, b'v']];
     "subscription" subscription, subscription_seeds;
@@ -297,6 +299,15 @@ fn savepoint_chunk_seeds() -> Vec<Vec<u8>> {
     super::valid(&[b"\x02\x04\x0e\x12\x02k\x01\x02\x02h\x02v"], |seed| {
         ChunkDecoder::new(seed).next_record().is_ok()
     })
+}
+
+fn savepoint_index_seeds() -> Vec<Vec<u8>> {
+    let json = br#"{"application_id":"a","kind":"regular","time_ms":1,"lock":"","left_out":[],"defects":[],
+"topics":[{"name":"t","role":{"input":{"table":"s","is_written":false}},"id":[0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,1],
+"settings":{"partitions":1,"configs":{"a":"b"}},"has_append_time":true,"is_compacted":false,"retention_ms":1,
+"positions":[{"offset":1,"metadata":"","anchor":null,"end":null}]}],
+"chunks":[{"bytes":1,"uncompressed_bytes":2,"records":1,"crc32":3}]}"#;
+    vec![json.to_vec(), rewrite_index(json).unwrap_or_default()]
 }
 
 fn packed_records(bytes: &[u8]) -> Result<(), String> {

@@ -128,9 +128,7 @@ pub(super) struct Chunk {
 
 impl Index {
     pub(super) fn encode(&self) -> serde_json::Result<Vec<u8>> {
-        let json = serde_json::to_string(self)?;
-        let checksum = crc32fast::hash(json.as_bytes());
-        Ok(format!("{MAGIC} {VERSION} {checksum:08x}\n{json}\n").into_bytes())
+        Ok(with_header(&serde_json::to_string(self)?))
     }
 
     /// The error completes the sentence "the savepoint cannot be used".
@@ -149,4 +147,16 @@ impl Index {
             _ => Err("its index differs from its checksum".to_owned()),
         }
     }
+}
+
+fn with_header(json: &str) -> Vec<u8> {
+    let checksum = crc32fast::hash(json.as_bytes());
+    format!("{MAGIC} {VERSION} {checksum:08x}\n{json}\n").into_bytes()
+}
+
+/// Decodes an index and encodes it again. It also accepts the JSON alone, because a fuzzer cannot guess the checksum.
+#[must_use]
+pub fn rewrite_index(bytes: &[u8]) -> Option<Vec<u8>> {
+    let index = Index::decode(bytes).or_else(|_| Index::decode(&with_header(&String::from_utf8_lossy(bytes))));
+    index.ok()?.encode().ok()
 }

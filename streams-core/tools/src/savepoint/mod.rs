@@ -23,7 +23,7 @@ pub use restore::RestoreReport;
 pub mod __private {
     pub use super::catalog::MemoryStorage;
     pub use super::cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
-    pub use super::index::TopicSettings;
+    pub use super::index::{TopicSettings, rewrite_index};
     pub use super::layout::Layout;
     pub use super::restore::{InputStart, RestoreOptions, RestorePlan};
     pub use super::save::{Purpose, save};
