@@ -49,7 +49,7 @@ fn run() -> Result<ExitCode> {
         }
     }
     println!("{passed} passed, {failed} failed, {skipped} skipped");
-    Ok(ExitCode::from(u8::from(failed > 0)))
+    Ok(ExitCode::from(u8::from(failed > 0 || passed == 0)))
 }
 
 /// Returns whether `actual` has all the values of `expected`. Numbers, fractions and times are compared by value.

@@ -24,7 +24,7 @@ fn main() -> ExitCode {
     }
     let (passed, failed, skipped) = counts(&outcomes);
     println!("{passed} passed, {failed} failed, {skipped} skipped");
-    if failed == 0 {
+    if failed == 0 && passed > 0 {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE

@@ -200,7 +200,7 @@ impl<'k> Service<'k> {
     fn assert_refused(&self, instance: &str, version: &str, settings: &str, reason: &str) {
         let mut refused = self.spawn(instance, version, settings);
         let (exit, printed) = (refused.wait(LIMIT).unwrap(), refused.lines().join("\n"));
-        assert!(exit != Exit::Code(0) && printed.contains(reason), "{exit:?}: {printed}");
+        assert!(exit == Exit::Code(2) && printed.contains(reason), "{exit:?}: {printed}");
     }
 
     /// Writes `rounds` records for each key.

@@ -45,7 +45,11 @@ fn mirrored_offsets_without_state_stop_the_application() {
     let (old, new) = mirrored(cumulative);
     sync_input_offsets(&old, &new);
     assert_stops(&new);
-    assert_fails(new.plain("doctor"), "copied from another cluster");
+    let (exit_code, findings) = new.plain("doctor");
+    assert!(
+        exit_code == 1 && findings.contains("copied from another cluster"),
+        "{exit_code}: {findings}"
+    );
     assert_fails(new.plain("reset --apply"), "is a copy");
     assert_fails(new.own("reprocess --as again"), "has replaced another topic");
     let offsets = offsets_of(&new);

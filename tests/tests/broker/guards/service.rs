@@ -170,10 +170,10 @@ impl Service {
     }
 }
 
-/// Asserts that a command has failed with this cause.
+/// Asserts that a command has refused to run, with this cause.
 #[track_caller]
 pub(super) fn assert_fails((exit_code, output): (u8, String), cause: &str) {
-    assert!(exit_code != 0 && output.contains(cause), "{exit_code}: {output}");
+    assert!(exit_code == 2 && output.contains(cause), "{exit_code}: {output}");
 }
 
 #[track_caller]

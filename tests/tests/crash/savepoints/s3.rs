@@ -1,5 +1,6 @@
 //! Savepoints on a server that speaks S3. The commands run in child processes, because credentials come from the environment.
 
+use streams_testkit::Exit;
 use streams_tests::broker;
 use streams_tests::s3::{BUCKET, S3, SECRET};
 
@@ -18,7 +19,7 @@ fn totals_are_restored_from_a_bucket() {
         }
         let mut process = program.start().unwrap();
         let (exit, text) = (process.wait(LIMIT).unwrap(), process.lines().join("\n"));
-        assert_eq!(exit.is_success(), secret == SECRET, "{text}");
+        assert_eq!(exit, Exit::Code(if secret == SECRET { 0 } else { 2 }), "{text}");
         assert!(text.contains(expected) && !text.contains(secret), "{text}");
     };
     site.send();

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use streams_app::prelude::*;
 use streams_dsl::savepoint::{Progress, Restore, Save, Savepoints};
 use streams_dsl::{Optimization, ProcessingGuarantee, ProcessingOrder, TopologyConfig};
-use streams_testkit::{ChildApp, Kafka, NewRecord, RunningApp, is_child_of_test, latest_by_key, wait_until};
+use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, is_child_of_test, latest_by_key, wait_until};
 use streams_tests::unique;
 use tempfile::TempDir;
 
@@ -143,12 +143,13 @@ fn child() {
                 .apply(progress)
                 .unwrap(),
         ),
-        Err(_) => drop(
-            spec.app()
-                .listen(std::net::SocketAddr::from(([127, 0, 0, 1], 0)))
-                .try_run()
-                .unwrap(),
-        ),
+        Err(_) => {
+            let app = spec.app().listen(std::net::SocketAddr::from(([127, 0, 0, 1], 0)));
+            if let Err(error) = app.try_run() {
+                eprintln!("{error}");
+                std::process::exit(error.exit() as i32);
+            }
+        }
     }
 }
 
@@ -279,7 +280,7 @@ impl<'k> Site<'k> {
     pub(super) fn assert_cannot_start(&self, reason: &str) {
         let mut instance = self.program("refused").start().unwrap();
         let (exit, log) = (instance.wait(LIMIT).unwrap(), instance.lines().join("\n"));
-        assert!(!exit.is_success() && log.contains(reason), "{log}");
+        assert!(exit == Exit::Code(2) && log.contains(reason), "{exit:?}: {log}");
         self.stop(instance);
     }
 
