@@ -280,7 +280,7 @@ impl<'k> Site<'k> {
     pub(super) fn assert_cannot_start(&self, reason: &str) {
         let mut instance = self.program("refused").start().unwrap();
         let (exit, log) = (instance.wait(LIMIT).unwrap(), instance.lines().join("\n"));
-        assert!(exit == Exit::Code(2) && log.contains(reason), "{exit:?}: {log}");
+        assert!(exit == Exit::Code(1) && log.contains(reason), "{exit:?}: {log}");
         self.stop(instance);
     }
 
