@@ -66,7 +66,7 @@ const IDS: [&str; 4] = [
 ];
 
 const REQUESTS: [&str; 2] = ["1 hold 0 a", "1 stop 1800000000000 app-a-repartition app-b-repartition"];
-const CLAIMS: [&str; 2] = ["1 7 cold  a", "1 3735928559 2 1_0,2_11 billing-5"];
+const CLAIMS: [&str; 2] = ["1 7 cold 2  a", "1 3735928559 2 3 1_0,2_11 billing-5"];
 const END: &str = "from the oldest until now; log time 1800000000000";
 const LOCK: &str = "version = 1\n[sub-topology 0]\nreads = usage\n[store a]\ndefinition.b = c\n[repartition d]\nkey =";
 

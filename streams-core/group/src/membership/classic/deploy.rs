@@ -91,12 +91,10 @@ impl SharePlan {
         let mut all = BTreeSet::from_iter(instances(group));
         all.extend(claims.0.iter().map(|claim| claim.instance.as_str()));
         all.insert(instance);
-        let mut shares = (all.len() / 2).max(1);
-        let earlier = claims.of(instance);
-        if earlier.is_some_and(|claim| claim.tasks.len() < stateful.len() / shares) {
-            // That claim counted more instances. The rollout has stopped the next one, which has no claim yet.
-            shares = all.len().div_ceil(2);
-        }
+        // An instance that has stopped and has no claim yet is missing from `all`, but earlier claims counted it.
+        // The upper bound lets a rollout finish after a scale-down.
+        let counted = claims.0.iter().map(|claim| claim.shares).max().unwrap_or(0);
+        let shares = counted.min(all.len().div_ceil(2)).max(all.len() / 2).max(1);
 
         // If every share is claimed already, take over the one whose instance is most likely dead.
         let round = Some(claims.round());
@@ -107,6 +105,7 @@ impl SharePlan {
         let mut free = Vec::from_iter(stateful.iter().copied());
         free.retain(|task| others.iter().all(|claim| !claim.tasks.contains(task)));
 
+        let earlier = claims.of(instance);
         free.sort_by_key(|task| {
             let was_claimed = earlier.is_some_and(|claim| claim.tasks.contains(task));
             (task.subtopology, !was_claimed, !local.contains(task))

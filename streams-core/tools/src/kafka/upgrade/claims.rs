@@ -84,6 +84,7 @@ impl<'a> ClaimLog<'a> {
             version: self.deploy.version.checksum(),
             instance: plan.instance.clone(),
             tasks: plan.tasks.clone(),
+            shares: plan.shares,
             round,
         }
     }

@@ -13,6 +13,8 @@ pub struct ShareClaim {
     pub instance: String,
     /// The tasks that it warms up.
     pub tasks: BTreeSet<TaskId>,
+    /// The number of shares into which it divided the tasks.
+    pub shares: usize,
     /// The last round in which it confirmed that they are warm. `None` until they are.
     pub round: Option<u32>,
 }
@@ -24,18 +26,19 @@ impl ShareClaim {
         let round = self.round.map_or("cold".to_owned(), |round| round.to_string());
         let name = |task: &TaskId| format!("{}_{}", task.subtopology, task.partition);
         let tasks = Vec::from_iter(self.tasks.iter().map(name)).join(",");
-        format!("1 {} {round} {tasks} {}", self.version, self.instance)
+        format!("1 {} {round} {} {tasks} {}", self.version, self.shares, self.instance)
     }
 
     /// Returns `None` for any other text.
     #[must_use]
     pub fn decode(text: &str) -> Option<Self> {
-        let mut words = text.strip_prefix("1 ")?.splitn(4, ' ');
+        let mut words = text.strip_prefix("1 ")?.splitn(5, ' ');
         let version = words.next()?.parse().ok()?;
         let round = match words.next()? {
             "cold" => None,
             number => Some(number.parse().ok()?),
         };
+        let shares = words.next()?.parse().ok()?;
         let mut tasks = BTreeSet::new();
         for name in words.next()?.split_terminator(',') {
             tasks.insert(TaskId::parse(name)?);
@@ -44,6 +47,7 @@ impl ShareClaim {
             version,
             instance: words.next()?.to_owned(),
             tasks,
+            shares,
             round,
         })
     }

@@ -65,6 +65,7 @@ impl Rollout {
             version: 0,
             instance: plan.instance.clone(),
             tasks: plan.tasks.clone(),
+            shares: plan.shares,
             round,
         });
     }
@@ -163,6 +164,31 @@ fn a_restart_keeps_its_share_while_the_next_instance_is_down() {
 }
 
 #[test]
+fn the_second_instance_counts_the_third_while_it_is_down() {
+    for mut rollout in Rollout::all()
+        .into_iter()
+        .filter(|rollout| rollout.old >= 6 && rollout.old % 2 == 0)
+    {
+        rollout.replace_one();
+        rollout.old -= 2;
+        rollout.start(&format!("pod-{}", rollout.old + 1));
+        assert_eq!(rollout.new[1].shares, rollout.new[0].shares);
+        rollout.start(&format!("pod-{}", rollout.old));
+        rollout.assert_switches_at_half();
+    }
+}
+
+#[test]
+fn a_stalled_rollout_switches_after_a_scale_down() {
+    let mut rollout = Rollout::new(12, 12, 0);
+    rollout.replace_one();
+    rollout.new.clear();
+    rollout.old = 4;
+    rollout.finish();
+    assert_eq!(rollout.new.len(), 3);
+}
+
+#[test]
 fn a_dead_instance_loses_its_share() {
     for mut rollout in Rollout::all().into_iter().filter(|rollout| rollout.old >= 4) {
         rollout.replace_one();
@@ -233,14 +259,15 @@ fn only_a_progressing_warm_up_delays_the_rollout() {
 
 #[test]
 fn claim_format_is_pinned() {
-    const STORED: &str = "1 3735928559 2 1_0,2_11 billing-5";
+    const STORED: &str = "1 3735928559 2 3 1_0,2_11 billing-5";
     let claim = ShareClaim {
         version: 0xdead_beef,
         instance: "billing-5".to_owned(),
         tasks: [TaskId::new(1, 0), TaskId::new(2, 11)].into(),
+        shares: 3,
         round: Some(2),
     };
     assert_eq!(claim.encode(), STORED);
     assert_eq!(ShareClaim::decode(STORED), Some(claim));
-    assert_eq!(ShareClaim::decode("1 0 cold  "), Some(ShareClaim::default()));
+    assert_eq!(ShareClaim::decode("1 0 cold 0  "), Some(ShareClaim::default()));
 }

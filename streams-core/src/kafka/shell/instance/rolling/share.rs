@@ -117,6 +117,7 @@ impl<'a> Share<'a> {
             threads,
             target: self.target.clone(),
             deadline: Deadline::after_ms(PEERS_MS),
+            is_awaited: false,
         }
     }
 }
@@ -128,6 +129,8 @@ pub(super) struct Peers {
     threads: usize,
     target: GroupTarget,
     deadline: Deadline,
+    /// Whether this instance has delayed an assignment for them.
+    is_awaited: bool,
 }
 
 impl Rollout {
@@ -136,14 +139,18 @@ impl Rollout {
         let Some(mut peers) = lock(&self.peers).clone() else {
             return false;
         };
-        peers.target.request_timeout_ms = timeout_ms.max(1);
-        if !describe_classic_group(&peers.target).is_ok_and(|group| peers.claims.have_joined(&group, peers.threads)) {
-            if !peers.deadline.has_passed() {
-                return true;
+        if peers.deadline.has_passed() {
+            if peers.is_awaited {
+                tracing::warn!("assigning tasks without all warm instances; check that they are running");
             }
-            tracing::warn!("assigning tasks without all warm instances; check that they are running");
+            *lock(&self.peers) = None;
+            return false;
         }
-        *lock(&self.peers) = None;
-        false
+        peers.target.request_timeout_ms = timeout_ms.max(1);
+        let group = describe_classic_group(&peers.target);
+        let have_joined = group.is_ok_and(|group| peers.claims.have_joined(&group, peers.threads));
+        peers.is_awaited = true;
+        *lock(&self.peers) = (!have_joined).then_some(peers);
+        !have_joined
     }
 }
