@@ -61,7 +61,7 @@ fn rate(measurement: &Measurement) -> Option<f64> {
 }
 
 fn records_per_cpu(measurement: &Measurement) -> Option<f64> {
-    (measurement.cpu_us > 0.0).then(|| 1.0 / measurement.cpu_us)
+    Some(1.0 / measurement.cpu_us)
 }
 
 /// Prints the table, and writes it and the plot to `path` with the extensions `md` and `svg`.

@@ -4,7 +4,7 @@ use streams_tests::local::wait_error;
 use streams_tests::{broker, unique};
 
 use super::history::cumulative;
-use super::service::{Build, Service, assert_fails, count};
+use super::service::{Build, Service, assert_exits, assert_fails, count};
 use super::{finish, offsets_of, printed, reset_as_printed, send, set_by_hand, set_with_metadata, totals};
 use crate::permissions::strict_broker;
 
@@ -45,11 +45,7 @@ fn mirrored_offsets_without_state_stop_the_application() {
     let (old, new) = mirrored(cumulative);
     sync_input_offsets(&old, &new);
     assert_stops(&new);
-    let (exit_code, findings) = new.plain("doctor");
-    assert!(
-        exit_code == 1 && findings.contains("copied from another cluster"),
-        "{exit_code}: {findings}"
-    );
+    assert_exits(new.plain("doctor"), 1, "copied from another cluster");
     assert_fails(new.plain("reset --apply"), "is a copy");
     assert_fails(new.own("reprocess --as again"), "has replaced another topic");
     let offsets = offsets_of(&new);

@@ -172,8 +172,13 @@ impl Service {
 
 /// Asserts that a command has refused to run, with this cause.
 #[track_caller]
-pub(super) fn assert_fails((exit_code, output): (u8, String), cause: &str) {
-    assert!(exit_code == 2 && output.contains(cause), "{exit_code}: {output}");
+pub(super) fn assert_fails(result: (u8, String), cause: &str) {
+    assert_exits(result, 2, cause);
+}
+
+#[track_caller]
+pub(super) fn assert_exits((exit_code, output): (u8, String), expected: u8, text: &str) {
+    assert!(exit_code == expected && output.contains(text), "{exit_code}: {output}");
 }
 
 #[track_caller]

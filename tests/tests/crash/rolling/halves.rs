@@ -142,7 +142,7 @@ fn slow_six_instances_switch_at_half() {
         });
         println!("six instances, switching at half: the longest pause of a key was {pause:.1?}");
     });
-    // That wait would have paused processing for 10 s.
+    // A leader logs this after it has waited 10 s for an instance, during which nothing is processed.
     for pod in &set.pods {
         let log = pod.app.lines().join("\n");
         assert!(!log.contains("without all warm instances"), "{log}");
