@@ -56,10 +56,13 @@ enum Command {
         #[arg(long)]
         apply: bool,
     },
-    /// Removes one savepoint
+    /// Removes one savepoint. Dry run unless --apply is given
     Remove {
         /// The savepoint
         name: String,
+        /// Remove it
+        #[arg(long)]
+        apply: bool,
     },
     Restore(restore::Args),
 }
@@ -123,22 +126,31 @@ pub(crate) fn run(
             } else {
                 savepoints.prunable(keep.get())?
             };
-            let text = match (names.is_empty(), apply) {
-                (true, _) => "There is nothing to remove.".to_owned(),
-                (false, true) => format!("Removed: {}", names.join(" ")),
-                (false, false) => format!(
-                    "To be removed: {}\nNothing was changed. Run again with --apply.",
-                    names.join(" ")
-                ),
-            };
-            Report::of(&json!({ "applied": apply, "removed": names }), text, true)
+            removal(&names, *apply)
         }
-        Command::Remove { name } => {
-            savepoints.remove(name)?;
-            Report::of(&json!({ "removed": [name] }), format!("Removed {name}."), true)
+        Command::Remove { name, apply } => {
+            let name = name_or_newest(Some(name), &savepoints)?;
+            if *apply {
+                savepoints.remove(&name)?;
+            } else if !savepoints.names()?.contains(&name) {
+                return Err(SavepointError::NotFound(name).into());
+            }
+            removal(&[name], *apply)
         }
         Command::Restore(args) => restore::run(args, &savepoints, target, application, progress),
     }
+}
+
+fn removal(names: &[String], is_applied: bool) -> Result<Report, Failure> {
+    let listed = names.join(" ");
+    let text = if names.is_empty() {
+        "There is nothing to remove.".to_owned()
+    } else if is_applied {
+        format!("Removed: {listed}")
+    } else {
+        format!("To be removed: {listed}\nNothing was changed. Run again with --apply.")
+    };
+    Report::of(&json!({ "applied": is_applied, "removed": names }), text, true)
 }
 
 fn name_or_newest(name: Option<&str>, savepoints: &Savepoints) -> Result<String, SavepointError> {

@@ -128,7 +128,10 @@ fn a_lost_changelog_is_restored_despite_kills() {
     site.run("a");
     let replaced = site.spec.savepoints().list().unwrap().pop().unwrap();
     site.command(&format!("restore {} --replace", replaced.name), 2, "--accept-damage");
-    site.command(&format!("remove {}", replaced.name), 0, "Removed");
+    site.command("remove missing", 2, "missing");
+    site.command(&format!("remove {}", replaced.name), 0, "Nothing was changed");
+    assert_eq!(site.spec.savepoints().list().unwrap().len(), 2);
+    site.command(&format!("remove {}/ --apply", replaced.name), 0, "Removed");
     assert_eq!(
         Vec::from_iter(site.spec.savepoints().list().unwrap().into_iter().map(|it| it.name)),
         [name]

@@ -129,7 +129,7 @@ fn text(report: &RestoreReport) -> String {
     lines.extend(report.savepoint.left_out.iter().chain(&report.notes).cloned());
     if let Some(name) = &report.replaced {
         lines.push(format!(
-            "The replaced state is kept until you run `streams savepoint remove {name}`."
+            "The replaced state is kept until you run `streams savepoint remove {name} --apply`."
         ));
     }
     lines.push(match &report.precondition {
