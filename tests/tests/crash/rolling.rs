@@ -198,9 +198,7 @@ impl<'k> Service<'k> {
     }
 
     fn assert_refused(&self, instance: &str, version: &str, settings: &str, reason: &str) {
-        let mut refused = self.spawn(instance, version, settings);
-        let (exit, printed) = (refused.wait(LIMIT).unwrap(), refused.lines().join("\n"));
-        assert!(exit == Exit::Code(2) && printed.contains(reason), "{exit:?}: {printed}");
+        assert_exits(self.spawn(instance, version, settings), 2, reason);
     }
 
     /// Writes `rounds` records for each key.
@@ -313,6 +311,15 @@ fn ready(mut app: RunningApp) -> RunningApp {
     app
 }
 
+#[track_caller]
+fn assert_exits(mut app: RunningApp, code: i32, reason: &str) {
+    let (exit, printed) = (app.wait(LIMIT).unwrap(), app.lines().join("\n"));
+    assert!(
+        exit == Exit::Code(code) && printed.contains(reason),
+        "{exit:?}: {printed}"
+    );
+}
+
 fn stop(mut app: RunningApp) {
     assert_eq!(app.terminate(LIMIT).unwrap(), Exit::Code(0), "{:#?}", app.lines());
 }
@@ -379,7 +386,7 @@ fn slow_unsafe_changes_are_refused_while_the_old_version_keeps_running() {
         let old = service.start("a", "r");
         service.assert_refused("b", "rx", "", "the store `counts` was renamed to `totals`");
         service.assert_refused("b", "v", "", "the repartition topic `all-repartition` was removed");
-        service.assert_refused("b", "rm", "", ".missing are missing");
+        assert_exits(service.spawn("b", "rm", ""), 3, ".missing are missing");
         service.assert_refused(
             "b",
             "r",
