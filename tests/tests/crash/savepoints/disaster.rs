@@ -38,6 +38,19 @@ fn send_until(site: &Site<'_>, is_stopped: &AtomicBool) {
     }
 }
 
+/// Waits until every partition of the internal topics has lost its first record.
+fn wait_for_cleaning(site: &Site<'_>) {
+    for suffix in ["totals-changelog", "by-customer-repartition"] {
+        let topic = format!("{}-{suffix}", site.spec.id);
+        wait_until(&format!("the cleaning of {topic}"), LIMIT, || {
+            // The topic may not exist yet, and a purge can overtake the read.
+            let left = site.kafka.collect(&topic).unwrap_or_default();
+            Ok(!left.is_empty() && left.iter().all(|record| record.offset > 0))
+        })
+        .unwrap();
+    }
+}
+
 /// Returns the savepoints of three instances under load. One of them is killed while each is created.
 fn save_under_load(site: &Site<'_>, rng: &mut Seeded) -> Vec<String> {
     let start = |number: usize| {
@@ -53,6 +66,7 @@ fn save_under_load(site: &Site<'_>, rng: &mut Seeded) -> Vec<String> {
         let _stop = Stop(&is_stopped);
         scope.spawn(|| send_until(site, &is_stopped));
         let mut instances = [0, 1, 2].map(start);
+        wait_for_cleaning(site);
         for victim in 0..instances.len() {
             for instance in &mut instances {
                 instance
@@ -88,10 +102,6 @@ fn totals_are_exact_after_the_loss_of_the_cluster() {
     let mut mirror = Mirror::start(&old_cluster, &new_cluster, &[&usage]).unwrap();
     let names = save_under_load(&old, &mut rng);
     mirror.catch_up(&old_cluster, &new_cluster, 2 * LIMIT).unwrap();
-    for suffix in ["totals-changelog", "by-customer-repartition"] {
-        let left = old_cluster.collect(&format!("{}-{suffix}", old.spec.id)).unwrap();
-        assert!(left.iter().all(|record| record.offset > 0), "{suffix} was not cleaned");
-    }
     assert_ne!(
         old_cluster.topics().end_offsets(&usage).unwrap(),
         new_cluster.topics().end_offsets(&usage).unwrap()
