@@ -230,12 +230,12 @@ mod tests {
         };
         append("-1", "a");
         // 1908338681 is the checksum of the version `b`.
-        assert_eq!(append("share 0 1", "1 1908338681 cold 0_0 x"), "x");
-        assert_eq!(append("share 0 1", "1 1908338681 cold 0_0 y"), "x");
-        assert_eq!(append("share 0 3", "1 1908338681 cold 0_1 y"), "xy");
-        assert_eq!(append("share 0", "1 1908338681 1 0_0 x"), "yx");
+        assert_eq!(append("share 0 1", "1 1908338681 cold 2 0_0 x"), "x");
+        assert_eq!(append("share 0 1", "1 1908338681 cold 2 0_0 y"), "x");
+        assert_eq!(append("share 0 3", "1 1908338681 cold 2 0_1 y"), "xy");
+        assert_eq!(append("share 0", "1 1908338681 1 2 0_0 x"), "yx");
         assert_eq!(append("0", "b"), "yx");
-        assert_eq!(append("share 0", "1 1908338681 1 0_1 y"), "yx");
+        assert_eq!(append("share 0", "1 1908338681 1 2 0_1 y"), "yx");
         assert_eq!(append("5", "a"), "");
     }
 
