@@ -82,7 +82,8 @@ pub(crate) fn run(
     let location = args.location.as_ref();
     let location = location.ok_or_else(|| Failure::of("--location is missing; pass it, or set SAVEPOINT_LOCATION"))?;
     let storage = streams_snapshots::savepoint_storage(location).map_err(Failure::of)?;
-    let savepoints = Savepoints::new(storage, target.offline_config(application)?.application_id);
+    let application_id = target.offline_config(application)?.application_id;
+    let savepoints = Savepoints::new(storage, &application_id);
     let mut progress = progress_bars(console);
     match &args.command {
         Command::Create { retire, keep } => {
@@ -129,11 +130,11 @@ pub(crate) fn run(
             removal(&names, *apply)
         }
         Command::Remove { name, apply } => {
-            let name = name_or_newest(Some(name), &savepoints)?;
+            let name = plain_name(name);
             if *apply {
                 savepoints.remove(&name)?;
             } else if !savepoints.names()?.contains(&name) {
-                return Err(SavepointError::NotFound(name).into());
+                return Err(SavepointError::NotFound(format!("{name} of {application_id}")).into());
             }
             removal(&[name], *apply)
         }
@@ -153,10 +154,14 @@ fn removal(names: &[String], is_applied: bool) -> Result<Report, Failure> {
     Report::of(&json!({ "applied": is_applied, "removed": names }), text, true)
 }
 
+/// Removes the slash that a shell adds when it completes a directory's name.
+fn plain_name(name: &str) -> String {
+    name.trim_end_matches('/').to_owned()
+}
+
 fn name_or_newest(name: Option<&str>, savepoints: &Savepoints) -> Result<String, SavepointError> {
     match name {
-        // A shell completes a directory's name with a slash.
-        Some(name) => Ok(name.trim_end_matches('/').to_owned()),
+        Some(name) => Ok(plain_name(name)),
         None => Ok(savepoints.newest()?.name),
     }
 }

@@ -20,6 +20,16 @@ pub(crate) const PARTITIONS: i32 = 2;
 /// The longest wait for anything; a busy machine is slow.
 pub(crate) const LIMIT: Duration = Duration::from_secs(120);
 
+/// Waits for a process to exit with this code, and checks that it has printed the reason.
+#[track_caller]
+pub(crate) fn assert_exits(app: &mut RunningApp, code: i32, reason: &str) {
+    let (exit, printed) = (app.wait(LIMIT).unwrap(), app.lines().join("\n"));
+    assert!(
+        exit == Exit::Code(code) && printed.contains(reason),
+        "{exit:?}: {printed}"
+    );
+}
+
 /// What the application does with its input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {

@@ -28,7 +28,7 @@ use streams_testkit::{ChildApp, Collector, Exit, Kafka, NewRecord, RunningApp, i
 use streams_tests::{broker, classic_groups, unique};
 use tempfile::TempDir;
 
-use crate::application::LIMIT;
+use crate::application::{LIMIT, assert_exits};
 
 const APP: &str = "rolling::instance";
 const KEYS: usize = 30;
@@ -198,7 +198,7 @@ impl<'k> Service<'k> {
     }
 
     fn assert_refused(&self, instance: &str, version: &str, settings: &str, reason: &str) {
-        assert_exits(self.spawn(instance, version, settings), 2, reason);
+        assert_exits(&mut self.spawn(instance, version, settings), 2, reason);
     }
 
     /// Writes `rounds` records for each key.
@@ -311,15 +311,6 @@ fn ready(mut app: RunningApp) -> RunningApp {
     app
 }
 
-#[track_caller]
-fn assert_exits(mut app: RunningApp, code: i32, reason: &str) {
-    let (exit, printed) = (app.wait(LIMIT).unwrap(), app.lines().join("\n"));
-    assert!(
-        exit == Exit::Code(code) && printed.contains(reason),
-        "{exit:?}: {printed}"
-    );
-}
-
 fn stop(mut app: RunningApp) {
     assert_eq!(app.terminate(LIMIT).unwrap(), Exit::Code(0), "{:#?}", app.lines());
 }
@@ -386,7 +377,7 @@ fn slow_unsafe_changes_are_refused_while_the_old_version_keeps_running() {
         let old = service.start("a", "r");
         service.assert_refused("b", "rx", "", "the store `counts` was renamed to `totals`");
         service.assert_refused("b", "v", "", "the repartition topic `all-repartition` was removed");
-        assert_exits(service.spawn("b", "rm", ""), 3, ".missing are missing");
+        assert_exits(&mut service.spawn("b", "rm", ""), 3, ".missing are missing");
         service.assert_refused(
             "b",
             "r",

@@ -128,7 +128,9 @@ fn a_lost_changelog_is_restored_despite_kills() {
     site.run("a");
     let replaced = site.spec.savepoints().list().unwrap().pop().unwrap();
     site.command(&format!("restore {} --replace", replaced.name), 2, "--accept-damage");
-    site.command("remove missing", 2, "missing");
+    for command in ["remove missing", "remove missing --apply"] {
+        site.command(command, 2, &format!("no savepoint missing of {}", site.spec.id));
+    }
     site.command(&format!("remove {}", replaced.name), 0, "Nothing was changed");
     assert_eq!(site.spec.savepoints().list().unwrap().len(), 2);
     site.command(&format!("remove {}/ --apply", replaced.name), 0, "Removed");

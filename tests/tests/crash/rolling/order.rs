@@ -25,7 +25,11 @@ fn slow_two_instances_roll_over_to_log_time() {
         service.assert_refused("c", "r", "", "previously processing.order=log_time");
         let moved = format!("{LOG_TIME} log.time.cutover={}", cutover_ms + 3_600_000);
         // The topology is unchanged, so it is a start-up guard that stops this instance.
-        assert_exits(service.spawn("c", "rl", &moved), 1, "log.time.cutover cannot change");
+        assert_exits(
+            &mut service.spawn("c", "rl", &moved),
+            1,
+            "log.time.cutover cannot change",
+        );
         service.wait_for_output("rl", &[&a, &b]);
         running = vec![a, b];
     });

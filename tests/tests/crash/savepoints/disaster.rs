@@ -42,12 +42,18 @@ fn send_until(site: &Site<'_>, is_stopped: &AtomicBool) {
 fn wait_for_cleaning(site: &Site<'_>) {
     for suffix in ["totals-changelog", "by-customer-repartition"] {
         let topic = format!("{}-{suffix}", site.spec.id);
-        wait_until(&format!("the cleaning of {topic}"), LIMIT, || {
-            // The topic may not exist yet, and a purge can overtake the read.
-            let left = site.kafka.collect(&topic).unwrap_or_default();
-            Ok(!left.is_empty() && left.iter().all(|record| record.offset > 0))
-        })
-        .unwrap();
+        let mut last_error = None;
+        let waited = wait_until(&format!("the cleaning of {topic}"), LIMIT, || {
+            match site.kafka.collect(&topic) {
+                Ok(left) => Ok(!left.is_empty() && left.iter().all(|record| record.offset > 0)),
+                // The topic may not exist yet, and a purge can overtake the read.
+                Err(error) => {
+                    last_error = Some(error);
+                    Ok(false)
+                }
+            }
+        });
+        assert!(waited.is_ok(), "{waited:?}; the last failed read: {last_error:?}");
     }
 }
 

@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use streams_app::prelude::*;
 use streams_dsl::savepoint::{Progress, Restore, Save, Savepoints};
 use streams_dsl::{Optimization, ProcessingGuarantee, ProcessingOrder, TopologyConfig};
-use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, is_child_of_test, latest_by_key, wait_until};
+use streams_testkit::{ChildApp, Kafka, NewRecord, RunningApp, is_child_of_test, latest_by_key, wait_until};
 use streams_tests::unique;
 use tempfile::TempDir;
 
-use crate::application::LIMIT;
+use crate::application::{LIMIT, assert_exits};
 
 const CHILD: &str = "savepoints::site::child";
 pub(super) const APPEND_TIME: [(&str, &str); 1] = [("message.timestamp.type", "LogAppendTime")];
@@ -279,8 +279,7 @@ impl<'k> Site<'k> {
     #[track_caller]
     pub(super) fn assert_cannot_start(&self, reason: &str) {
         let mut instance = self.program("refused").start().unwrap();
-        let (exit, log) = (instance.wait(LIMIT).unwrap(), instance.lines().join("\n"));
-        assert!(exit == Exit::Code(1) && log.contains(reason), "{exit:?}: {log}");
+        assert_exits(&mut instance, 1, reason);
         self.stop(instance);
     }
 
