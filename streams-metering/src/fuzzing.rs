@@ -6,13 +6,14 @@ use streams_dsl::{DefaultSerde, Headers, Serde};
 
 use crate::event::Decoded;
 use crate::history::ImportMarker;
+use crate::issued::{Approval, figures};
 use crate::ledger::page::{Encoding, PageWriter, expand};
 use crate::ledger::{AccountRow, AccountRowSerde};
 use crate::meter::Reading;
 use crate::pipeline::wire::{Entry, Received, append, encode, transcode};
 use crate::pipeline::{key_of, measured};
 use crate::rating::Fact;
-use crate::{AccountCommand, CloudEvent, Message, Meter, Metering, Origin, Time, UsageEvent};
+use crate::{AccountCommand, CloudEvent, Message, Meter, Metering, Origin, Statement, Time, UsageEvent};
 
 /// The decoders of this crate.
 pub const TARGETS: &[Target] = &[
@@ -53,6 +54,11 @@ pub const TARGETS: &[Target] = &[
         check: page,
         seeds: || Vec::from_iter(page_seed()),
     },
+    Target {
+        name: "metering_statement",
+        check: issued,
+        seeds: || valid(&ISSUED, |seed| statement(seed).is_some() || approval(seed).is_some()),
+    },
 ];
 
 const EVENTS: [&str; 3] = [
@@ -73,6 +79,15 @@ const COMMANDS: [&str; 4] = [
     r#"{"customer":"acme","action":"grant","id":"trial","amount":"100","priority":1,"starts":"2026-01-01T00:00:00Z"}"#,
     r#"{"customer":"acme","action":"cancel","at":"2026-12-31T23:00:00Z"}"#,
     r#"{"metering_import":"finished/1","last_written":"2026-03-01T12:00:00.250Z","cutover":"2026-03-01T12:00:01.000Z"}"#,
+];
+
+const ISSUED: [&str; 2] = [
+    r#"{"id":"acme/2026-03-01/final","kind":"final","customer":"acme","subscription":"main","start":"2026-03-01T00:00:00Z",
+"end":"2026-04-01T00:00:00Z","currency":"USD","detail_pages":1,"total":"30.00","credits":"1.00","due":"29.00",
+"lines":[{"kind":"usage","meter":"tokens","group":{"model":"large"},"quantity":"1500","amount":"30.00","plan":"pro",
+"plan_version":1,"charge":0,"offsets":[{"partition":1,"first":7,"last":9}]}]}"#,
+    r#"{"customer":"acme","period":"acme/2026-03-01","subscription":"main","start":"2026-03-01T00:00:00Z",
+"until":"2026-04-02T00:00:00Z","statements":2,"total":"30.00","credits":"1.00"}"#,
 ];
 
 fn metering() -> Metering {
@@ -131,6 +146,25 @@ fn event(bytes: &[u8]) -> Result<(), String> {
 fn command(bytes: &[u8]) -> Option<AccountCommand> {
     let command = AccountCommand::parse(bytes).ok()?;
     command.check(&metering().meters).ok().map(|()| command)
+}
+
+/// Skips times after [`Time::MAX`], which the ledger never writes.
+fn statement(bytes: &[u8]) -> Option<Statement> {
+    let read: Statement = serde_json::from_slice(bytes).ok()?;
+    (read.start.max(read.end) <= Time::MAX).then_some(read)
+}
+
+fn approval(bytes: &[u8]) -> Option<Approval> {
+    let read: Approval = serde_json::from_slice(bytes).ok()?;
+    (read.start.max(read.until) <= Time::MAX).then_some(read)
+}
+
+fn issued(bytes: &[u8]) -> Result<(), String> {
+    read_back(approval(bytes), |read| approval(&serde_json::to_vec(read).ok()?))?;
+    let with_figures = |read: Statement| (figures(&read), read);
+    read_back(statement(bytes).map(with_figures), |(_, read)| {
+        statement(&serde_json::to_vec(read).ok()?).map(with_figures)
+    })
 }
 
 fn page(bytes: &[u8]) -> Result<(), String> {
