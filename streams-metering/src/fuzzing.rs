@@ -8,7 +8,7 @@ use crate::event::Decoded;
 use crate::history::ImportMarker;
 use crate::issued::{Approval, figures};
 use crate::ledger::page::{Encoding, PageWriter, expand};
-use crate::ledger::{AccountRow, AccountRowSerde};
+use crate::ledger::{AccountRow, AccountRowSerde, outcomes};
 use crate::meter::Reading;
 use crate::pipeline::wire::{Entry, Received, append, encode, transcode};
 use crate::pipeline::{key_of, measured};
@@ -59,6 +59,11 @@ pub const TARGETS: &[Target] = &[
         check: issued,
         seeds: || valid(&ISSUED, |seed| statement(seed).is_some() || approval(seed).is_some()),
     },
+    Target {
+        name: "metering_outcomes",
+        check: outcome_row,
+        seeds: || valid(&OUTCOMES, |seed| outcomes::decode(seed).is_ok()),
+    },
 ];
 
 const EVENTS: [&str; 3] = [
@@ -88,6 +93,13 @@ const ISSUED: [&str; 2] = [
 "plan_version":1,"charge":0,"offsets":[{"partition":1,"first":7,"last":9}]}]}"#,
     r#"{"customer":"acme","period":"acme/2026-03-01","subscription":"main","start":"2026-03-01T00:00:00Z",
 "until":"2026-04-02T00:00:00Z","statements":2,"total":"30.00","credits":"1.00"}"#,
+];
+
+/// A rejected command, one with the generation 7, and a preview that stands for several records.
+const OUTCOMES: [&[u8]; 3] = [
+    b"\x01\x03\x01\x07no plan\x02\x02\x04",
+    b"\x01\x01\x00\x02\x02\x04\x01\x0e",
+    b"\x01\x01\x00\x02\x02\x04\x01\x00\x01\x01\x01\x02\x01a digest\x02id\x03USD\x042.00\x043.50\x041.50\x010\x041.50",
 ];
 
 fn metering() -> Metering {
@@ -165,6 +177,17 @@ fn issued(bytes: &[u8]) -> Result<(), String> {
     read_back(statement(bytes).map(with_figures), |(_, read)| {
         statement(&serde_json::to_vec(read).ok()?).map(with_figures)
     })
+}
+
+fn outcome_row(bytes: &[u8]) -> Result<(), String> {
+    let Ok(records) = outcomes::decode(bytes) else {
+        return Ok(());
+    };
+    let again = outcomes::encode(&records).and_then(|row| outcomes::decode(&row));
+    law(
+        again.is_ok_and(|again| format!("{again:?}") == format!("{records:?}")),
+        "a row keeps its outcomes, generations and previews",
+    )
 }
 
 fn page(bytes: &[u8]) -> Result<(), String> {

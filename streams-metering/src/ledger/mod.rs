@@ -21,7 +21,7 @@ mod head;
 mod history;
 mod migration;
 mod notices;
-mod outcomes;
+pub(crate) mod outcomes;
 pub(crate) mod page;
 mod query;
 mod replay;

@@ -135,6 +135,37 @@ fn shorten(records: &mut Vec<CommandRecord>) {
     }
 }
 
+/// Returns the row of one id.
+pub(crate) fn encode(records: &[CommandRecord]) -> postcard::Result<Vec<u8>> {
+    let generations = Vec::from_iter(records.iter().map(|record| record.generation));
+    let extras = Vec::from_iter(records.iter().map(|record| &record.extra));
+    if extras.iter().any(|extra| **extra != Extra::default()) {
+        postcard::to_stdvec(&(records, generations, EXTRAS_VERSION, extras))
+    } else if generations.iter().any(|generation| *generation != 0) {
+        postcard::to_stdvec(&(records, generations))
+    } else {
+        postcard::to_stdvec(records)
+    }
+}
+
+/// Returns the records of a row.
+pub(crate) fn decode(row: &[u8]) -> postcard::Result<Vec<CommandRecord>> {
+    let (mut records, rest) = postcard::take_from_bytes::<Vec<CommandRecord>>(row)?;
+    if rest.is_empty() {
+        return Ok(records);
+    }
+    let (generations, rest) = postcard::take_from_bytes::<Vec<i64>>(rest)?;
+    for (record, generation) in records.iter_mut().zip(generations) {
+        record.generation = generation;
+    }
+    if let [EXTRAS_VERSION, extras @ ..] = rest {
+        for (record, extra) in records.iter_mut().zip(postcard::from_bytes::<Vec<Extra>>(extras)?) {
+            record.extra = extra;
+        }
+    }
+    Ok(records)
+}
+
 impl Book<'_> {
     fn outcomes_key(&self, id: &str) -> Vec<u8> {
         self.tables.key(Table::Outcomes, &[&digest::<12>([id])])
@@ -142,23 +173,10 @@ impl Book<'_> {
 
     /// Returns the last records with this id, newest first.
     pub(super) fn command_records(&mut self, id: &str) -> Fallible<Vec<CommandRecord>> {
-        let Some(row) = self.tables.get_bytes(&self.outcomes_key(id))? else {
-            return Ok(Vec::new());
-        };
-        let (mut records, rest) = postcard::take_from_bytes::<Vec<CommandRecord>>(&row)?;
-        if rest.is_empty() {
-            return Ok(records);
+        match self.tables.get_bytes(&self.outcomes_key(id))? {
+            Some(row) => Ok(decode(&row)?),
+            None => Ok(Vec::new()),
         }
-        let (generations, rest) = postcard::take_from_bytes::<Vec<i64>>(rest)?;
-        for (record, generation) in records.iter_mut().zip(generations) {
-            record.generation = generation;
-        }
-        if let [EXTRAS_VERSION, extras @ ..] = rest {
-            for (record, extra) in records.iter_mut().zip(postcard::from_bytes::<Vec<Extra>>(extras)?) {
-                record.extra = extra;
-            }
-        }
-        Ok(records)
     }
 
     /// Returns the report for a retry. That of a preview has the original's amounts.
@@ -205,15 +223,6 @@ impl Book<'_> {
         if records.len() > MAX_RECORDS {
             shorten(&mut records);
         }
-        let key = self.outcomes_key(id);
-        let generations = Vec::from_iter(records.iter().map(|record| record.generation));
-        let extras = Vec::from_iter(records.iter().map(|record| &record.extra));
-        if extras.iter().any(|extra| **extra != Extra::default()) {
-            self.tables.put(&key, &(&records, generations, EXTRAS_VERSION, extras))
-        } else if generations.iter().any(|generation| *generation != 0) {
-            self.tables.put(&key, &(&records, generations))
-        } else {
-            self.tables.put(&key, &records)
-        }
+        self.tables.put_bytes(&self.outcomes_key(id), Some(encode(&records)?))
     }
 }
