@@ -29,6 +29,9 @@
 //! The guide's chapter "Metering" describes them.
 #![forbid(unsafe_code)]
 
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub mod __private;
 #[cfg(feature = "kafka")]
 mod accounts;
 #[cfg(feature = "kafka")]
@@ -48,7 +51,7 @@ mod order;
 mod reconcile;
 #[cfg(feature = "kafka")]
 mod replay;
-#[cfg(feature = "kafka")]
+#[cfg(any(feature = "kafka", feature = "fuzzing"))]
 mod rows;
 #[cfg(feature = "kafka")]
 mod service;

@@ -86,6 +86,11 @@ pub const TARGETS: &[Target] = &[
         check: files::lock,
         seeds: files::lock_seeds,
     },
+    Target {
+        name: "last_restore",
+        check: files::last_restore,
+        seeds: files::last_restore_seeds,
+    },
 ];
 
 fn window_key(bytes: &[u8]) -> Result<(), String> {

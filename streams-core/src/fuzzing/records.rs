@@ -1,5 +1,6 @@
 //! Records that tools read: dead-letter records, redrive notes, event ids, drain requests, end offsets and lockfiles.
 
+use streams_core_engine::__private::{GENERATION_HEADER, place_in_generation};
 use streams_core_group::__private::ShareClaim;
 
 use super::{Target, law, read_back, valid};
@@ -16,6 +17,11 @@ pub(super) const TARGETS: &[Target] = &[
         name: "dead_letter",
         check: dead_letter,
         seeds: || valid(&[LETTER], |seed| letter(seed).is_some()),
+    },
+    Target {
+        name: "dead_letter_generation",
+        check: generation,
+        seeds: || valid(&GENERATIONS, |seed| letter_in_generation(seed).is_some()),
     },
     Target {
         name: "redriven_notes",
@@ -57,6 +63,7 @@ pub(super) const TARGETS: &[Target] = &[
 ];
 
 const LETTER: &str = "ProcessingException\nno such account\n\norders\n3\n17\ne-1\n7f";
+const GENERATIONS: [&str; 3] = ["0", "1800000000000", "-1"];
 const NOTES: &str = "orders-3@17-19,25\na-b-0@0\norders-3@18-24,30";
 const IDS: [&str; 4] = [
     "key\nann",
@@ -109,6 +116,28 @@ fn dead_letter(bytes: &[u8]) -> Result<(), String> {
     law(
         letter.headers.iter().all(|header| &*header.key == "own"),
         "the record keeps its own headers alone",
+    )
+}
+
+fn letter_in_generation(header: &[u8]) -> Option<FailedRecord> {
+    let mut letter = letter(LETTER.as_bytes())?;
+    letter.headers.add(GENERATION_HEADER, Some(header));
+    Some(letter)
+}
+
+/// The bytes are the header with the generation.
+fn generation(bytes: &[u8]) -> Result<(), String> {
+    let (Some(first), Some(later)) = (letter(LETTER.as_bytes()), letter_in_generation(bytes)) else {
+        return Err("a dead-letter record is readable with any generation header".to_owned());
+    };
+    let mut sent = Redriven::default();
+    sent.insert(&place_in_generation(&later), later.offset);
+    let notes: Vec<String> = sent.notes().collect();
+    let noted = redriven(notes.join("\n").as_bytes());
+    law(noted.holds_letter(&later), "a note identifies its record")?;
+    law(
+        noted.holds_letter(&first) == (first.origin() == later.origin()),
+        "a note does not cover the same offset in another generation",
     )
 }
 

@@ -3,6 +3,7 @@
 use super::law;
 use crate::directory::files::{holder, marked_format, marker_text};
 use crate::directory::identity::IdentityFile;
+use crate::directory::restored::LastRestore;
 
 pub(super) fn identity(bytes: &[u8]) -> Result<(), String> {
     let Some(file) = text(bytes).and_then(|text| IdentityFile::decode(text).ok()) else {
@@ -39,6 +40,21 @@ pub(super) fn lock(mut bytes: &[u8]) -> Result<(), String> {
 
 pub(super) fn lock_seeds() -> Vec<Vec<u8>> {
     vec![b"process 4711 on host-1\n".to_vec(), Vec::new()]
+}
+
+pub(super) fn last_restore(bytes: &[u8]) -> Result<(), String> {
+    let Ok(restore) = serde_json::from_slice::<LastRestore>(bytes) else {
+        return Ok(());
+    };
+    let written = serde_json::to_vec_pretty(&restore).map_err(|error| error.to_string())?;
+    let again = serde_json::from_slice(&written).ok();
+    law(again == Some(restore), "the last restore is read back unchanged")
+}
+
+pub(super) fn last_restore_seeds() -> Vec<Vec<u8>> {
+    let mut restore = LastRestore::new(9, 5);
+    restore.generations.insert("usage".to_owned(), [(0, 0), (3, 9)].into());
+    serde_json::to_vec(&restore).into_iter().collect()
 }
 
 fn text(bytes: &[u8]) -> Option<&str> {
