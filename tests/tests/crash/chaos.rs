@@ -15,6 +15,8 @@ mod disks;
 mod instances;
 #[path = "chaos/metering.rs"]
 mod metering;
+#[path = "chaos/operator.rs"]
+pub(crate) mod operator;
 #[path = "chaos/ordered.rs"]
 mod ordered;
 #[path = "chaos/schedule.rs"]
@@ -38,7 +40,7 @@ use instances::{APP, Instances, WasFull};
 use metering::Billing;
 use schedule::{INSTANCES, KINDS, Schedule};
 use timeline::Timeline;
-use world::{Met, brokers, network_of};
+use world::{Met, brokers};
 
 use crate::system::setting;
 
@@ -209,7 +211,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
     if round.uses_app() {
         metering::create_topics(&kafka);
     }
-    let mut instances = Instances::new(&timeline, &disks, &was_full, &network_of(&brokers), &clients);
+    let mut instances = Instances::new(&timeline, &disks, &was_full, &brokers, &clients);
     // From one to three.
     instances.start(0);
     instances.wait_running(0, 3);

@@ -85,13 +85,18 @@ impl Disks {
         std::fs::remove_file(self.filler(instance)).unwrap();
     }
 
-    /// The disk as processes outside of its namespace see it.
+    /// Returns an instance's state directory as processes outside of its namespace see it.
+    pub(crate) fn state_dir(&self, instance: usize) -> PathBuf {
+        let inside = state(&self.folder, instance);
+        match &self.keeper {
+            Some(keeper) => PathBuf::from(format!("/proc/{}/root{}", keeper.pid(), inside.display())),
+            None => inside,
+        }
+    }
+
     fn filler(&self, instance: usize) -> PathBuf {
-        let keeper = self.keeper.as_ref().map_or(0, RunningApp::pid);
-        PathBuf::from(format!(
-            "/proc/{keeper}/root{}/filler",
-            state(&self.folder, instance).display()
-        ))
+        assert!(self.are_small(), "filling this directory would fill the host's disk");
+        self.state_dir(instance).join("filler")
     }
 }
 

@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use streams_core::kafka::group::{GroupTarget, describe_group};
 use streams_core::membership::codec::describe::DescribedMember;
-use streams_testkit::{ChildApp, Exit, RunningApp, wait_until};
+use streams_testkit::{ChildApp, Exit, KafkaCluster, RunningApp, wait_until};
 
 use super::disks::Disks;
+use super::operator::Unmarked;
 use super::schedule::{Fault, INSTANCES, Step};
 use super::timeline::Timeline;
-use super::world::{LOGIN, Met, note};
+use super::world::{LOGIN, Met, network_of, note};
 
 /// The test function that is an instance.
 pub(crate) const APP: &str = "chaos::instance";
@@ -37,6 +38,9 @@ impl WasFull {
 /// Three instances of the applications.
 pub(crate) struct Instances<'a> {
     pub(crate) timeline: &'a Timeline,
+    disks: &'a Disks,
+    /// The brokers' own ports, which no network fault affects.
+    bootstrap: String,
     apps: Vec<ChildApp>,
     running: Vec<Option<RunningApp>>,
     pub(crate) was_full: &'a WasFull,
@@ -58,6 +62,8 @@ pub(crate) struct Counts {
     pub(crate) ends_by_disk: u32,
     /// Starts that `App` abandoned during the faults, because a broker or the disk was unavailable.
     pub(crate) failed_starts: u32,
+    /// Ends after Kafka had lost all markers of a transaction.
+    pub(crate) ends_by_lost_markers: u32,
     /// The tasks of the first killed instance that resumed from a standby's state.
     pub(crate) standbys: usize,
     /// Standbys that became active with their open state, in all.
@@ -68,16 +74,16 @@ impl<'a> Instances<'a> {
     /// Creates the instances without starting them. `clients` lists the applications that each one runs.
     pub(crate) fn new(
         timeline: &'a Timeline,
-        disks: &Disks,
+        disks: &'a Disks,
         was_full: &'a WasFull,
-        bootstrap: &str,
+        brokers: &KafkaCluster,
         clients: &str,
     ) -> Self {
         let app = |instance| {
             let app = ChildApp::this_test(APP)
                 .unwrap()
                 .env("CHAOS_CLIENTS", clients)
-                .env("KAFKA_BOOTSTRAP", bootstrap)
+                .env("KAFKA_BOOTSTRAP", network_of(brokers))
                 .env("CLIENT_ID", client_id(instance))
                 .env("EXTRA", format!("num.stream.threads=2,{LOGIN}"))
                 .env("PROTO", "streams")
@@ -87,6 +93,8 @@ impl<'a> Instances<'a> {
         };
         Self {
             timeline,
+            disks,
+            bootstrap: brokers.bootstrap().to_owned(),
             apps: (0..INSTANCES).map(app).collect(),
             running: (0..INSTANCES).map(|_| None).collect(),
             was_full,
@@ -144,7 +152,8 @@ impl<'a> Instances<'a> {
         self.counts.promoted += promoted.count();
     }
 
-    /// Restarts instances that a full disk has stopped or that a fault kept from starting. Any other unexpected exit is a failure.
+    /// Restarts instances that a full disk or the loss of all markers has stopped, or that a fault kept from starting. Any other
+    /// unexpected exit is a failure.
     pub(crate) fn look_after(&mut self) {
         for instance in 0..INSTANCES {
             let Some(running) = &mut self.running[instance] else {
@@ -166,6 +175,15 @@ impl<'a> Instances<'a> {
             self.timeline
                 .log(format!("instance {instance} could not start: {cause}"));
             self.counts.failed_starts += 1;
+            return;
+        }
+        if exit == Exit::Code(1)
+            && let Some(unmarked) = lines.iter().find_map(|line| Unmarked::parse(line))
+        {
+            self.timeline.log(format!("instance {instance} ended: {unmarked:?}"));
+            unmarked.abort(&self.bootstrap);
+            unmarked.delete_tasks(&self.disks.state_dir(instance));
+            self.counts.ends_by_lost_markers += 1;
             return;
         }
         let was_full = self.was_full.0[instance].swap(false, Ordering::Relaxed);

@@ -1,5 +1,6 @@
 //! An application whose transactions have offsets, their copy, a changelog, a repartition topic and an output.
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -56,7 +57,7 @@ fn app() {
     let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
     let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
     streams.start().unwrap();
-    let stops = std::path::PathBuf::from(std::env::var("STOP").unwrap());
+    let stops = PathBuf::from(std::env::var("STOP").unwrap());
     let findings = || {
         let (_, status) = prometheus::get(&server.address().to_string(), "/status.json");
         serde_json::from_str::<serde_json::Value>(&status).unwrap()["findings"].to_string()
@@ -196,8 +197,12 @@ impl Service {
     /// Lets the state catch up with its changelogs, and then restores it from them alone to process one more batch.
     pub(super) fn finish_on_an_empty_disk(&self, batches: usize) {
         self.stop_after(batches, &mut self.start(""));
-        std::fs::remove_dir_all(self.folder.path().join("state")).unwrap();
+        std::fs::remove_dir_all(self.state_dir()).unwrap();
         self.run_next_batch(batches);
+    }
+
+    pub(super) fn state_dir(&self) -> PathBuf {
+        self.folder.path().join("state")
     }
 
     /// Sends a batch, and pauses an instance before the commit of a transaction that has these parts.
