@@ -40,5 +40,6 @@ pub use crate::topology::history::{cumulative_input, cumulative_inputs, inputs_o
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,
 };
+pub use crate::topology::order::describe_order;
 pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};
 pub use crate::topology::order::timelines::declare_wall_clock_closing;

@@ -336,6 +336,28 @@ impl Topology {
     }
 }
 
+/// Returns the order plan as text, with which tests detect a change of it. It is empty in arrival order.
+#[must_use]
+pub fn describe_order(topology: &Topology, plan: &TopologyPlan) -> String {
+    let Some(order) = topology.order_plan(plan) else {
+        return String::new();
+    };
+    let parts: [&dyn std::fmt::Debug; 11] = [
+        &order.ordered_topics,
+        &order.packed_topics,
+        &order.cyclic_topics,
+        &order.lookup_stages,
+        &order.immediate_stores,
+        &order.subtopologies,
+        &order.holds,
+        &order.clock_holds,
+        &order.purged_stores,
+        &order.timelines,
+        &order.has_foreign_inputs,
+    ];
+    parts.map(|part| format!("{part:?}\n")).concat()
+}
+
 fn read_topics(node: &NodeDefinition, plan: &TopologyPlan) -> impl Iterator<Item = Arc<str>> {
     let topics = match &node.kind {
         NodeKind::Source { topics, .. } => topics.as_slice(),

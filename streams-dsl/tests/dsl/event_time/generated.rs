@@ -10,6 +10,7 @@ mod clock;
 mod coverage;
 mod joins;
 mod operator;
+mod plans;
 mod trace;
 mod windows;
 
@@ -29,9 +30,7 @@ const RARE: [u64; 7] = [329, 721, 1_855, 2_725, 4_227, 5_685, 5_692];
 
 #[test]
 fn every_unit_is_in_a_result_or_rightly_late() {
-    let range = std::env::var("TOPOLOGY_SEEDS").unwrap_or(format!("0..{SAMPLE}"));
-    let (from, to) = range.split_once("..").unwrap();
-    let (from, to): (u64, u64) = (from.parse().unwrap(), to.parse().unwrap());
+    let (from, to) = seeds();
     let (mut coverage, mut failures) = (Coverage::default(), 0);
     let rare = RARE.into_iter().filter(|_| (from, to) == (0, SAMPLE));
     for seed in (from..to).chain(rare) {
@@ -53,6 +52,13 @@ fn every_unit_is_in_a_result_or_rightly_late() {
         coverage.assert_complete();
     }
     assert_eq!(failures, 0, "failed cases");
+}
+
+/// Returns the first seed, and the one after the last.
+fn seeds() -> (u64, u64) {
+    let range = std::env::var("TOPOLOGY_SEEDS").unwrap_or(format!("0..{SAMPLE}"));
+    let (from, to) = range.split_once("..").unwrap();
+    (from.parse().unwrap(), to.parse().unwrap())
 }
 
 fn check(case: &Case, trace: &Trace) -> Verdict {

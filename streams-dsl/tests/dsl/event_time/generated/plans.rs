@@ -1,0 +1,39 @@
+//! The order plans and lockfiles of the generated topologies, as 0.1.4 derives them. Instances of different releases share a
+//! group during a rolling deploy, so they must agree on both.
+
+use streams_core::__private::describe_order;
+use streams_core::murmur3::hash128;
+use streams_core::topology::{InternalTopicDefaults, TopologyLock};
+use streams_dsl::prelude::*;
+
+use super::build;
+use super::case::Case;
+
+/// Each line of the file has the digest of this many seeds.
+const BLOCK: u64 = 100;
+
+#[test]
+fn plans_and_lockfiles_equal_the_released_ones() {
+    let (from, to) = super::seeds();
+    let released = Vec::from_iter(include_str!("plans.txt").lines());
+    for block in from / BLOCK..to.div_ceil(BLOCK).min(100) {
+        let seeds = block * BLOCK..(block + 1) * BLOCK;
+        let text = String::from_iter(seeds.clone().map(describe));
+        let line = format!("{seeds:?} {:032x}", u128::from_be_bytes(hash128(text.as_bytes())));
+        assert_eq!(line, released[block as usize]);
+    }
+}
+
+fn describe(seed: u64) -> String {
+    let topology = build::topology(&Case::generate(seed)).unwrap();
+    let mut text = TopologyLock::of(&topology).unwrap().to_text();
+    let event_time = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
+    let own_inputs = event_time.clone().windows_follow_own_inputs(true);
+    let log_time = event_time.clone().processing_order(ProcessingOrder::LogTime);
+    for config in [event_time, own_inputs, log_time] {
+        let topology = topology.clone().with_time_settings(&config);
+        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        text += &describe_order(&topology, &plan);
+    }
+    text
+}
