@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use streams_core::__private::{Delay, Timing, add_operator};
 use streams_core::processor::{
     NodeBuilder, NodeFactory, Processor, ProcessorNode, ProcessorSupplier, RecordContext, SinkTarget, TypedSink,
 };
@@ -106,8 +107,8 @@ impl TopologyBuilder {
         VOut: 'static,
     {
         let parents: Vec<&str> = parents.into_iter().collect();
-        self.topology.add_processor(name, &parents, factory(supplier));
-        self.topology.declare_delay(name, i64::MAX);
+        let timing = Timing::of_processor(Delay::Undeclared);
+        add_operator(&mut self.topology, name, &parents, factory(supplier), timing);
         self
     }
 

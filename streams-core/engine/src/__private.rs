@@ -6,7 +6,6 @@ pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::clocks::expiry_time_ms;
 pub use crate::processor::context::compact_rows;
 pub use crate::processor::context::progress::clock_lead_ms;
-pub use crate::processor::context::progress::held::{Buffer, Holder, await_other_tasks, held_from_ms, report_held};
 pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
 pub use crate::publish::savepoints::SavepointMetrics;
@@ -28,6 +27,7 @@ pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated
 pub use crate::runtime::startup::set_known_restores;
 pub use crate::stores::deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
 pub use crate::stores::final_windows::{ClosedWindows, expect_final_results, first_window_end_ms};
+pub use crate::stores::join_unmatched::first_unmatched_ms;
 pub use crate::stores::postponed::log_store_after;
 pub use crate::stores::session::take_only_session;
 pub use crate::stores::suppress::first_suppressed_key;
@@ -42,4 +42,5 @@ pub use crate::topology::matching::{
 };
 pub use crate::topology::order::describe_order;
 pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};
-pub use crate::topology::order::timelines::declare_wall_clock_closing;
+pub use crate::topology::timing::delays::Upstream;
+pub use crate::topology::timing::{Buffer, ClosingRule, Delay, Lookups, Timing, add_operator};

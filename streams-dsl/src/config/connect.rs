@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+use crate::graph::Delay;
+use crate::windows::millis;
+
 /// Which stores a processor uses, and its node's name; [`KStream::process_values`](crate::KStream::process_values) shows a
 /// processor with a store.
 ///
@@ -59,5 +62,10 @@ impl Connect {
     pub fn store(mut self, name: &str) -> Self {
         self.stores.push(name.to_owned());
         self
+    }
+
+    pub(crate) fn delay(&self) -> Delay {
+        self.max_delay
+            .map_or(Delay::Undeclared, |delay| Delay::UpTo(millis(delay)))
     }
 }

@@ -1,7 +1,6 @@
 //! The graph that a builder records: its steps in call order, before they become a topology.
 
 mod explicit_names;
-mod holders;
 mod joins;
 mod node;
 mod optimize;
@@ -16,12 +15,12 @@ use streams_state::StoreKind;
 
 use crate::names::Names;
 
-pub(crate) use holders::Upstream;
 pub(crate) use node::{
     Companion, FilterFactory, GlobalTable, GraphNode, Kind, LateOutlet, NodeFlags, NodeId, OneStoreJoin, Processor,
-    Repartition, RetryTier, Source, TableSource,
+    Repartition, RetryTier, Source, TableSource, WindowSizes,
 };
 pub(crate) use role::{Role, Suppression};
+pub(crate) use streams_core::__private::{Delay, Lookups, Timing};
 
 /// The recorded graph, shared by the builder and all handles.
 #[derive(Clone, Default)]

@@ -3,6 +3,7 @@
 use std::any::TypeId;
 use std::sync::Arc;
 
+use streams_core::__private::{Delay, Lookups, Timing};
 use streams_core::processor::{NodeFactory, SourceFactory};
 use streams_core::topology::{AutoOffsetReset, SinkTopic, StoreDefinition, TopicPattern};
 
@@ -72,14 +73,8 @@ pub(crate) enum Companion {
 pub(crate) struct NodeFlags {
     /// The node may change keys, so the repartitions downstream of it can be merged.
     pub(crate) key_changing: bool,
-    /// How far the timestamps that it forwards can be behind its event time; see `Topology::declare_delay`.
-    pub(crate) delay_ms: Option<i64>,
-    /// For a windowed aggregation: how far the timestamp of a result can be before the end of its window.
-    pub(crate) window_span_ms: Option<i64>,
-    /// For a windowed aggregation: the distance between the times at which its windows close, if that is constant.
-    pub(crate) window_step_ms: Option<i64>,
-    /// For windows that close by the wall clock: how far they stay behind it.
-    pub(crate) wall_lag_ms: Option<i64>,
+    /// Set for a windowed aggregation.
+    pub(crate) windows: Option<WindowSizes>,
     /// Set for a `suppress` whose results depend only on the last update of each key.
     pub(crate) suppression: Option<super::Suppression>,
     /// It is a table's `filter` or `map_values`.
@@ -88,14 +83,39 @@ pub(crate) struct NodeFlags {
     pub(crate) value_changing: bool,
     /// It runs a user's processor, which can have side outputs.
     pub(crate) is_processor: bool,
-    /// It receives the late or bad records of its parent, and not the results.
-    pub(crate) takes_dropped_records: bool,
     /// It joins several streams into one.
     pub(crate) merge: bool,
     /// The node accepts null keys (left joins), so upstream repartitions keep them (KIP-962).
     pub(crate) takes_null_keys: bool,
     /// The key and value types of a windowed aggregation, which forwards its late records to separate children.
     pub(crate) hands_late_on: Option<TypeId>,
+}
+
+/// The windows in the keys of an aggregation's results.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct WindowSizes {
+    /// How far the timestamp of a result can be before the end of its window.
+    pub(crate) span_ms: i64,
+    /// The distance between the times at which the windows close, or 1 if that varies.
+    pub(crate) step_ms: i64,
+}
+
+impl WindowSizes {
+    /// A session's result has the timestamp of its end.
+    pub(crate) const SESSIONS: WindowSizes = WindowSizes { span_ms: 0, step_ms: 1 };
+}
+
+impl GraphNode {
+    pub(super) fn processor(&self) -> Option<&Processor> {
+        match &self.kind {
+            Kind::Processor(processor) => Some(processor),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn delay(&self) -> Delay {
+        self.processor().map_or(Delay::None, |processor| processor.timing.delay)
+    }
 }
 
 #[derive(Clone)]
@@ -140,60 +160,34 @@ pub(crate) struct Processor {
     pub(crate) materialized: bool,
     /// Stores of others it uses.
     pub(crate) uses: Vec<Arc<str>>,
-    /// The keys of its times in the offset-commit metadata.
-    pub(crate) clocks: Vec<Arc<str>>,
+    pub(crate) timing: Timing,
 }
 
 impl Processor {
-    /// Creates a stateless processor.
+    /// Creates a processor that has no store and forwards immediately.
     pub(crate) fn stateless(factory: Arc<dyn NodeFactory>) -> Kind {
-        Kind::Processor(Processor {
-            factory,
-            store: None,
-            materialized: false,
-            uses: Vec::new(),
-            clocks: Vec::new(),
-        })
+        Self::using(factory, Vec::new(), Timing::immediate(Lookups::None))
     }
 
     /// Creates a processor that uses other nodes' stores.
-    pub(crate) fn using(factory: Arc<dyn NodeFactory>, uses: Vec<Arc<str>>) -> Kind {
+    pub(crate) fn using(factory: Arc<dyn NodeFactory>, uses: Vec<Arc<str>>, timing: Timing) -> Kind {
         Kind::Processor(Processor {
             factory,
             store: None,
             materialized: false,
             uses,
-            clocks: Vec::new(),
-        })
-    }
-
-    /// Creates a processor that uses other nodes' stores and keeps clocks under these keys.
-    pub(crate) fn timed(
-        factory: Arc<dyn NodeFactory>,
-        uses: Vec<Arc<str>>,
-        clocks: impl IntoIterator<Item = Arc<str>>,
-    ) -> Kind {
-        Kind::Processor(Processor {
-            factory,
-            store: None,
-            materialized: false,
-            uses,
-            clocks: clocks.into_iter().collect(),
+            timing,
         })
     }
 
     /// Creates a processor with its own store.
-    pub(crate) fn with_store(
-        factory: Arc<dyn NodeFactory>,
-        store: StoreDefinition,
-        clocks: impl IntoIterator<Item = Arc<str>>,
-    ) -> Kind {
+    pub(crate) fn with_store(factory: Arc<dyn NodeFactory>, store: StoreDefinition, timing: Timing) -> Kind {
         Kind::Processor(Processor {
             factory,
             store: Some(store),
             materialized: true,
             uses: Vec::new(),
-            clocks: clocks.into_iter().collect(),
+            timing,
         })
     }
 }

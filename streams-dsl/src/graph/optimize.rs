@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use streams_core::topology::AutoOffsetReset;
 
-use super::{Graph, Kind, NodeId, OneStoreJoin, Processor, Repartition};
+use super::{Graph, Kind, Lookups, NodeId, OneStoreJoin, Processor, Repartition, Timing};
 
 /// The graph in work.
 pub(super) struct Optimizer {
@@ -118,7 +118,8 @@ impl Optimizer {
             let [this, other] = join.windowed;
             if let Some(node) = self.graph.node_mut(merge) {
                 node.parents = vec![this];
-                node.kind = Processor::using(Arc::clone(&join.factory), vec![Arc::clone(&join.store)]);
+                let timing = Timing::immediate(Lookups::Partner);
+                node.kind = Processor::using(Arc::clone(&join.factory), vec![Arc::clone(&join.store)], timing);
             }
             if let Some(Kind::Processor(storing)) = self.graph.node_mut(this).map(|node| &mut node.kind) {
                 storing.factory = Arc::clone(&join.storing);

@@ -2,14 +2,12 @@
 //! when a task is built.
 
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::{Holder, report_held};
 use streams_core::processor::{AnyNode, NodeBuilder, NodeFactory};
 use streams_core::topology::TopologyError;
 
-use super::{Graph, GraphNode, Kind, NodeId, Processor, Upstream};
+use super::{Delay, Graph, GraphNode, Kind, NodeId};
 
 /// What a `suppress` waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,10 +19,6 @@ pub(crate) enum Suppression {
 /// A node's relations to other nodes.
 #[derive(Clone, Default)]
 pub(crate) struct Role {
-    /// Set for windows that close by the wall clock.
-    pub(crate) upstream: Upstream,
-    /// Set if such windows wait for this node.
-    holder: Option<Holder>,
     /// Whether the node has a store that no other node uses.
     pub(crate) has_private_store: bool,
     /// Set if the node's store is read only by a `suppress`.
@@ -62,24 +56,11 @@ impl NodeFactory for WithRole {
         builder
             .shared::<OnceCell<Role>>(&name)
             .get_or_init(|| self.role.clone());
-        let node = self.factory.build(builder)?;
-        if let Some(holder) = &self.role.holder {
-            report_held(builder, holder.clone());
-        }
-        Ok(node)
+        self.factory.build(builder)
     }
 
     fn makes_table(&self) -> bool {
         self.factory.makes_table()
-    }
-}
-
-impl GraphNode {
-    pub(super) fn processor(&self) -> Option<&Processor> {
-        match &self.kind {
-            Kind::Processor(processor) => Some(processor),
-            _ => None,
-        }
     }
 }
 
@@ -92,20 +73,14 @@ impl Graph {
     }
 
     pub(super) fn assign_roles(&mut self) {
-        let mut roles: BTreeMap<NodeId, Role> = BTreeMap::new();
+        let mut roles = Vec::new();
         for (at, node) in self.nodes.iter().enumerate() {
-            let id = NodeId(at);
-            if node.flags.wall_lag_ms.is_some() {
-                let upstream = self.upstream_of(id);
-                for (holding, holder) in &upstream.holders {
-                    roles.entry(*holding).or_default().holder = Some(holder.clone());
-                }
-                roles.entry(id).or_default().upstream = upstream;
-            }
             if self.has_private_store(node) {
-                let role = roles.entry(id).or_default();
-                role.has_private_store = true;
-                role.suppressed_by = self.suppressed_by(id);
+                let role = Role {
+                    has_private_store: true,
+                    suppressed_by: self.suppressed_by(NodeId(at)),
+                };
+                roles.push((NodeId(at), role));
             }
         }
         for (id, role) in roles {
@@ -129,7 +104,7 @@ impl Graph {
     /// Returns the `suppress` that is the only one to see a node's updates.
     fn suppressed_by(&self, id: NodeId) -> Option<SuppressedBy> {
         // `bad_records` must get a failure in between with its own record. The aggregation's own outlet is for late records.
-        let is_other_outlet = |node: &GraphNode| node.flags.takes_dropped_records && !node.parents.contains(&id);
+        let is_other_outlet = |node: &GraphNode| node.delay() == Delay::DroppedRecords && !node.parents.contains(&id);
         let may_skip = self.nodes.iter().any(is_other_outlet);
         let mut parent = id;
         loop {
@@ -153,7 +128,11 @@ impl Graph {
 
     /// Returns the child that receives a node's results, if there is exactly one.
     fn only_reader(&self, id: NodeId) -> Option<NodeId> {
-        let is_reader = |child: &NodeId| !self.node(*child).is_some_and(|node| node.flags.takes_dropped_records);
+        let is_reader = |child: &NodeId| {
+            !self
+                .node(*child)
+                .is_some_and(|node| node.delay() == Delay::DroppedRecords)
+        };
         let mut readers = self.children(id).filter(is_reader);
         readers.next().filter(|_| readers.next().is_none())
     }

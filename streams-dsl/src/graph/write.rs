@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use streams_core::__private::add_operator;
 use streams_core::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError};
 
 use super::optimize::Optimizer;
-use super::{Graph, GraphNode, Kind, NodeId, Repartition, TableSource};
+use super::{Graph, GraphNode, Kind, Lookups, NodeId, Repartition, Suppression, TableSource, Timing};
 
 impl Graph {
     /// Returns the topology, or all its problems. Works on a copy, so building twice gives the same result.
@@ -25,9 +26,6 @@ impl Graph {
         graph.assign_roles();
         let mut topology = Topology::new();
         topology.built_with(config);
-        if graph.nodes.iter().any(|node| node.flags.wall_lag_ms.is_some()) {
-            streams_core::__private::declare_wall_clock_closing(&mut topology);
-        }
         for store in std::mem::take(&mut graph.stores) {
             topology.add_store(store.by(&config));
         }
@@ -89,19 +87,14 @@ impl Graph {
                 }
             },
             Kind::Processor(processor) => {
-                topology.add_processor(name, &parents, Arc::clone(&processor.factory));
+                let factory = Arc::clone(&processor.factory);
+                add_operator(topology, name, &parents, factory, processor.timing.clone());
                 if let (Some(store), true) = (&processor.store, processor.materialized) {
                     topology.add_store(store.clone().by(&config));
                     topology.connect_store(name, &store.spec.name);
                 }
                 for store in &processor.uses {
                     topology.connect_store(name, store);
-                }
-                if let Some(delay_ms) = node.flags.delay_ms {
-                    topology.declare_delay(name, delay_ms);
-                }
-                for clock in &processor.clocks {
-                    topology.declare_operator_clock(name, clock);
                 }
             }
             Kind::Sink { topic, factory } => {
@@ -136,7 +129,8 @@ impl Graph {
         let (sink, to) = (Arc::clone(&repartition.sink), SinkTopic::Static(topic.clone()));
         match &repartition.filter {
             Some((name, make)) => {
-                topology.add_processor(name, parents, make(self.takes_null_keys_below(id)));
+                let filter = make(self.takes_null_keys_below(id));
+                add_operator(topology, name, parents, filter, Timing::immediate(Lookups::None));
                 topology.add_sink(&repartition.sink_name, &[name], to, sink);
             }
             None => {
@@ -147,10 +141,13 @@ impl Graph {
         topology.add_source(&node.name, vec![topic], reset, Arc::clone(&repartition.source));
     }
 
-    /// Declares that a node forwards timestamps up to `delay_ms` behind its event time; `i64::MAX` if there is no bound.
-    pub(crate) fn delay(&mut self, id: NodeId, delay_ms: i64) {
-        if let Some(node) = self.node_mut(id) {
-            node.flags.delay_ms = Some(delay_ms);
+    /// Returns the distance between the times at which the windows of a table close, or 1 if that varies.
+    pub(crate) fn window_step_ms(&self, id: NodeId) -> i64 {
+        let Some(node) = self.node(id) else { return 1 };
+        let keeps_windows = node.flags.is_row_function || node.flags.suppression == Some(Suppression::WindowClose);
+        match node.parents.first() {
+            Some(parent) if keeps_windows => self.window_step_ms(*parent),
+            _ => node.flags.windows.map_or(1, |windows| windows.step_ms),
         }
     }
 
@@ -158,8 +155,8 @@ impl Graph {
     pub(crate) fn window_span_ms(&self, id: NodeId) -> i64 {
         let (mut seen, mut pending, mut span_ms) = (vec![id], vec![id], 0);
         while let Some(node) = pending.pop().and_then(|id| self.node(id)) {
-            if let Some(own_ms) = node.flags.window_span_ms {
-                span_ms = own_ms.max(span_ms);
+            if let Some(windows) = node.flags.windows {
+                span_ms = windows.span_ms.max(span_ms);
                 continue;
             }
             pending.extend(node.parents.iter().filter(|parent| !seen.contains(parent)));
@@ -220,7 +217,8 @@ impl Graph {
 fn write_table(topology: &mut Topology, name: &str, table: &TableSource, config: TopologyConfig) {
     let topics = vec![SourceTopic::external(&table.topic)];
     topology.add_source(&table.source_name, topics, table.reset, Arc::clone(&table.source));
-    topology.add_processor(name, &[&table.source_name], Arc::clone(&table.factory));
+    let (factory, timing) = (Arc::clone(&table.factory), Timing::immediate(Lookups::None));
+    add_operator(topology, name, &[&table.source_name], factory, timing);
     if !table.materialized {
         return;
     }

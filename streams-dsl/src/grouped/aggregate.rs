@@ -18,7 +18,6 @@ use crate::config::Materialized;
 use crate::ktable::KTable;
 use crate::names::Step;
 use crate::node::ForwardChanges;
-use crate::stores::Shape;
 
 pub(super) const AGGREGATE: Names = Names {
     step: Step::Aggregate,
@@ -83,13 +82,9 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     {
         let serde = materialized.value.resolve(None);
         let value = Arc::clone(&self.value);
-        let added = self.add(
-            names,
-            &materialized,
-            Arc::clone(&serde),
-            (Shape::KeyValue, false),
-            |seed| factory(seed, value, Arc::new(row)),
-        );
+        let added = self.add(names, &materialized, Arc::clone(&serde), None, |seed| {
+            factory(seed, value, Arc::new(row))
+        });
         self.table(added, &materialized, serde)
     }
 }

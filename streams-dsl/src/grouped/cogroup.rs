@@ -15,7 +15,7 @@ use super::emission::Clocks;
 use super::store::{Added, Seed, typed_view};
 use super::windowed::{WindowKind, sizes};
 use crate::config::Materialized;
-use crate::graph::{Companion, Graph, NodeId, Processor};
+use crate::graph::{Companion, Graph, Lookups, NodeId, Processor, Timing, WindowSizes};
 use crate::ktable::{KTable, TableFlags, View};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
@@ -170,9 +170,11 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                     observed: format!("~{store}-{at}").into(),
                     emitted: None,
                 };
-                let keys = match shape {
-                    Shape::KeyValue => Vec::new(),
-                    Shape::Window { .. } | Shape::Session { .. } => clocks.keys(),
+                // Each input also reads the rows that the others write.
+                let timing = match shape {
+                    Shape::KeyValue => Timing::immediate(Lookups::Tables),
+                    Shape::Window { .. } => Timing::clocked(clocks.keys(), Lookups::Windows),
+                    Shape::Session { .. } => Timing::clocked(clocks.keys(), Lookups::Tables),
                 };
                 let seed = Seed {
                     store: store.as_str().into(),
@@ -181,8 +183,8 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                 };
                 let factory = input.factory(seed, how, &key);
                 let kind = match definition.take() {
-                    Some(definition) => Processor::with_store(factory, definition, keys),
-                    None => Processor::timed(factory, vec![store.as_str().into()], keys),
+                    Some(definition) => Processor::with_store(factory, definition, timing),
+                    None => Processor::using(factory, vec![store.as_str().into()], timing),
                 };
                 let name = graph.names.node(step, None);
                 nodes.push(graph.add(name, &[*parent], kind));
@@ -196,10 +198,9 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                 if let Kind::Windows(windows, _) = how.kind
                     && let Shape::Window { ends, .. } = shape
                 {
-                    added.flags.window_span_ms = Some(ends.longest_ms());
-                    added.flags.window_step_ms = windows.step_ms();
+                    added.flags.windows = Some(windows.sizes(ends));
                 } else if matches!(shape, Shape::Session { .. }) {
-                    added.flags.window_span_ms = Some(0);
+                    added.flags.windows = Some(WindowSizes::SESSIONS);
                 }
                 added.own_suffix = "-cogroup-merge";
                 let named = nodes.iter().enumerate();
@@ -319,7 +320,7 @@ impl<K: Clone + 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
         let (shape, ends, closing, too_short) = sizes(self.windows, false, materialized.retention);
         let how = How::of(init, &materialized, Kind::Windows(self.windows, shape.retention_ms()));
         let (added, key) = self.cogrouped.add(&materialized, shape, &how);
-        let view = typed_view::<WindowLayout<K>, A>(&added);
+        let view = typed_view::<WindowLayout<K>, A>(&added, Lookups::Windows);
         let key: SharedSerde<Windowed<K>> = Arc::new(streams_core::serde::TimeWindowed::with_ends(key, ends));
         let table = self.cogrouped.table(added, key, how.nulls, view);
         for problem in self.problem.iter().chain(&too_short) {
@@ -375,7 +376,7 @@ impl<K: Clone + 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
         let kind = Kind::Sessions(self.windows, shape.retention_ms(), merge);
         let how = How::of(init, materialized, kind);
         let (added, key) = self.cogrouped.add(materialized, shape, &how);
-        let view = typed_view::<SessionLayout<K>, A>(&added);
+        let view = typed_view::<SessionLayout<K>, A>(&added, Lookups::Tables);
         let key: SharedSerde<Windowed<K>> = Arc::new(streams_core::serde::SessionWindowed(key));
         let table = self.cogrouped.table(added, key, how.nulls, view);
         for problem in self.windows.problem().iter().chain(&too_short) {

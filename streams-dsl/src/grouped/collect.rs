@@ -18,7 +18,7 @@ use super::pair::PairSerde;
 use super::window_node::missed_windows;
 use super::{EmitStrategy, KGroupedStream, SessionWindowedKStream, TimeWindowedKStream};
 use crate::config::Materialized;
-use crate::graph::{Kind, LateOutlet, Processor};
+use crate::graph::{Kind, LateOutlet, Lookups, Processor, Timing};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::Step;
@@ -195,7 +195,11 @@ impl Collection {
             let name = graph.names.node(Step::ToStream, None);
             let mut uses = counts.view.stores.clone();
             uses.push(store_name);
-            let node = graph.add(name, &[counts.node], Processor::using(factory, uses));
+            let node = graph.add(
+                name,
+                &[counts.node],
+                Processor::using(factory, uses, Timing::immediate(Lookups::None)),
+            );
             graph.late_outlets.push(LateOutlet {
                 result: node,
                 input: grouped.stream.node,

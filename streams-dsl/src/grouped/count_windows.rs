@@ -14,7 +14,6 @@ use crate::config::Materialized;
 use crate::kstream::KStream;
 use crate::names::Step;
 use crate::serdes::Chosen;
-use crate::stores::Shape;
 
 const COUNT_WINDOW: Names = Names {
     step: Step::CountWindow,
@@ -138,9 +137,7 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
             }
             .factory(seed)
         };
-        let added = self
-            .grouped
-            .add(COUNT_WINDOW, &rows, row, (Shape::KeyValue, false), made);
+        let added = self.grouped.add(COUNT_WINDOW, &rows, row, None, made);
         KStream {
             builder: self.grouped.stream.builder.clone(),
             node: added.node,

@@ -16,7 +16,7 @@ use super::window_node::{AddItem, KeepFrom, WindowItems};
 use super::windowed::WindowKind;
 use super::{KGroupedStream, TimeWindowedKStream};
 use crate::config::Materialized;
-use crate::graph::{Kind, Processor};
+use crate::graph::{Kind, Lookups, Processor, Timing};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::Step;
@@ -63,7 +63,11 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
             let name = graph.names.node(Step::Distinct, None);
             let (parent, sources) = self.input(graph, &store);
             (
-                graph.add(name, &[parent], Processor::with_store(factory, definition, None)),
+                graph.add(
+                    name,
+                    &[parent],
+                    Processor::with_store(factory, definition, Timing::immediate(Lookups::None)),
+                ),
                 sources,
             )
         });

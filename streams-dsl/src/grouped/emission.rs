@@ -5,11 +5,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{await_other_tasks, clock_lead_ms, held_from_ms};
+use streams_core::__private::{Buffer, ClosingRule, Upstream, clock_lead_ms};
 use streams_core::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
 use streams_core::{Headers, ProcessResult};
 
-use crate::graph::{Graph, NodeId, Role, Upstream};
+use crate::graph::{Delay, Graph, Lookups, Timing, WindowSizes};
+use crate::stores::Shape;
 use crate::windows::{Closing, millis};
 
 /// When a windowed aggregation emits its results. Java counterpart: `EmitStrategy` (KIP-825).
@@ -27,6 +28,33 @@ pub enum EmitStrategy {
     /// Unlike in Java, a window is emitted as soon as it closes rather than once a second, and even if stream time
     /// jumps far beyond its retention.
     OnWindowClose,
+}
+
+/// The windows of an aggregation, and when it emits them.
+#[derive(Clone, Copy)]
+pub(super) struct Windowing {
+    pub(super) shape: Shape,
+    pub(super) sizes: WindowSizes,
+    pub(super) closing: Closing,
+    pub(super) emit: EmitStrategy,
+    pub(super) wall: Option<WallClock>,
+}
+
+impl Windowing {
+    pub(super) fn timing(&self, clocks: &Clocks) -> Timing {
+        let mut timing = Timing::clocked(clocks.keys(), Lookups::None);
+        if self.emit == EmitStrategy::OnWindowClose {
+            timing.delay = Delay::UpTo(self.closing.delay_ms(self.sizes.span_ms));
+            timing.buffer = Buffer::Timed {
+                clock: Arc::clone(&clocks.observed),
+                step_ms: self.sizes.step_ms,
+            };
+        }
+        if let Some(WallClock { lag_ms, .. }) = self.wall {
+            timing.closing = ClosingRule::WallClock { lag_ms };
+        }
+        timing
+    }
 }
 
 /// The times of a windowed aggregation in the offset-commit metadata.
@@ -170,13 +198,6 @@ impl WallClock {
         }
     }
 
-    /// Notes in the graph whether the windows of `node` close by the wall clock.
-    pub(super) fn declare(wall: Option<WallClock>, graph: &mut Graph, node: NodeId) {
-        if let Some(node) = graph.node_mut(node) {
-            node.flags.wall_lag_ms = wall.map(|wall| wall.lag_ms);
-        }
-    }
-
     /// Schedules the punctuation that closes the windows of `node`.
     pub(super) fn watch<N: EmitsClosed + 'static>(
         self,
@@ -184,10 +205,7 @@ impl WallClock {
         node: Rc<N>,
         clocks: Rc<OpenClocks>,
     ) {
-        let upstream = Role::of(builder).upstream;
-        if !upstream.holders.is_empty() {
-            await_other_tasks(builder.context());
-        }
+        let upstream = Upstream::watch(builder);
         builder.on_init(move |cx| {
             // The arrival time of the last record does not survive a restart, so the idle period starts again.
             clocks.last_record_ms.set(cx.now_ms());
@@ -226,11 +244,7 @@ impl WallClock {
 
     /// Returns the stream time for a wall-clock time. It makes no record late that the operators upstream hold, or still accept.
     fn stream_time_ms(self, cx: &TaskContext, wall_ms: i64, upstream: &Upstream, late_before_ms: i64) -> i64 {
-        let behind_ms = self.lag_ms.max(upstream.wall_lag_ms).saturating_add(upstream.delay_ms);
-        let mut complete_ms = wall_ms.saturating_sub(behind_ms);
-        for holder in upstream.holders.values() {
-            complete_ms = complete_ms.min(held_from_ms(cx, &holder.clock, late_before_ms));
-        }
+        let complete_ms = upstream.complete_ms(cx, wall_ms, self.lag_ms, late_before_ms);
         wall_ms
             .saturating_sub(self.lag_ms)
             .min(complete_ms.saturating_add(self.grace_ms))

@@ -9,13 +9,14 @@ use super::KGroupedStream;
 use super::adder::{Adder, NextRow};
 use super::aggregate::AGGREGATE;
 use super::count::{COUNT, one_more};
-use super::emission::{EmitStrategy, WallClock};
+use super::emission::{EmitStrategy, WallClock, Windowing};
 use super::reduce::REDUCE;
 use super::session_aggregate::{Functions, factory};
 use super::store::{Names, Seed, some_unless_null};
 use super::window_node::{Parts, WindowItems};
 use super::windowed::WindowsOf;
 use crate::config::Materialized;
+use crate::graph::WindowSizes;
 use crate::ktable::KTable;
 use crate::stores::Shape;
 use crate::windows::{SessionWindows, millis};
@@ -223,7 +224,6 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
         F: Adder<K, V, A>,
         M: Fn(&K, Option<A>, A) -> NextRow<A> + Send + Sync + 'static,
     {
-        let on_close = self.emit == EmitStrategy::OnWindowClose;
         let serde = materialized.value.resolve(None);
         let (shape, too_short) = shape(self.windows, materialized.retention);
         let builder = &self.grouped.stream.builder;
@@ -239,11 +239,17 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
             wall: self.wall,
             items,
         };
+        let windowing = Windowing {
+            shape,
+            sizes: WindowSizes::SESSIONS,
+            closing: self.windows.closing(),
+            emit: self.emit,
+            wall: self.wall,
+        };
         let make = |seed: Seed| factory::<K, V, A, F, M>(self.windows, seed, parts);
         let added = self
             .grouped
-            .add(names, &materialized, Arc::clone(&serde), (shape, on_close), make);
-        builder.with(|graph| WallClock::declare(self.wall, graph, added.node));
+            .add(names, &materialized, Arc::clone(&serde), Some(windowing), make);
         self.grouped
             .session_table(added, &materialized, serde, self.windows.closing())
     }

@@ -9,9 +9,9 @@ use streams_core::stores::{Layout, SessionLayout, TypedStore, WindowEnds, Window
 use streams_core::{Windowed, processor::NodeBuilder};
 
 use super::KGroupedStream;
-use super::emission::Clocks;
+use super::emission::{Clocks, EmitStrategy, Windowing};
 use crate::config::Materialized;
-use crate::graph::{Graph, NodeId, Processor, Shared};
+use crate::graph::{Graph, Lookups, NodeId, Processor, Shared, Timing};
 use crate::ktable::{KTable, RequestOld, StoreView, TableFlags, TableView, View};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
@@ -74,11 +74,13 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         names: Names,
         materialized: &Materialized<K, A>,
         value: SharedSerde<A>,
-        (shape, emits_on_close): (Shape, bool),
+        windowing: Option<Windowing>,
         factory: impl FnOnce(Seed) -> Arc<dyn NodeFactory>,
     ) -> Added {
         let flags = Arc::new(TableFlags::default());
         let key = self.store_key(materialized);
+        let shape = windowing.map_or(Shape::KeyValue, |windowing| windowing.shape);
+        let emits_on_close = windowing.is_some_and(|windowing| windowing.emit == EmitStrategy::OnWindowClose);
         self.stream.builder.with(|graph: &mut Graph| {
             if names.burns_if_unnamed && materialized.explicit && materialized.name.is_none() {
                 graph.names.burn();
@@ -92,9 +94,9 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
             let name = graph.names.node(names.step, None);
             let (parent, sources) = self.input(graph, &store);
             let clocks = Clocks::of(&store, emits_on_close);
-            let keys = match shape {
-                Shape::KeyValue => Vec::new(),
-                Shape::Window { .. } | Shape::Session { .. } => clocks.keys(),
+            let timing = match windowing {
+                Some(windowing) => windowing.timing(&clocks),
+                None => Timing::immediate(Lookups::None),
             };
             let seed = Seed {
                 store: store.as_str().into(),
@@ -102,13 +104,14 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
                 clocks,
             };
             let definition = StateStore::of(&store, key, value, shape, materialized).definition();
-            let node = graph.add(name, &[parent], Processor::with_store(factory(seed), definition, keys));
-            if let (Some(added), false) = (graph.node_mut(node), matches!(shape, Shape::KeyValue)) {
+            let node = graph.add(
+                name,
+                &[parent],
+                Processor::with_store(factory(seed), definition, timing),
+            );
+            if let (Some(added), Some(windowing)) = (graph.node_mut(node), windowing) {
                 added.flags.hands_late_on = Some(TypeId::of::<(K, V)>());
-            }
-            if emits_on_close {
-                // The table built from this node knows the windows.
-                graph.delay(node, i64::MAX);
+                added.flags.windows = Some(windowing.sizes);
             }
             if materialized.history.is_some() {
                 self.stream.offer_late(graph, (node, node), &sources);
@@ -153,22 +156,12 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         closing: Closing,
     ) -> KTable<Windowed<K>, A> {
         let key: SharedSerde<Windowed<K>> = Arc::new(TimeWindowed::with_ends(self.store_key(materialized), ends));
-        let view = typed_view::<WindowLayout<K>, A>(&added);
-        self.declare_windows(added.node, closing, ends.longest_ms());
+        let view = typed_view::<WindowLayout<K>, A>(&added, Lookups::Windows);
         let table = made(self.stream.builder.clone(), added, key, value, view);
         KTable {
             closing: Some(closing),
             ..table
         }
-    }
-
-    fn declare_windows(&self, node: NodeId, closing: Closing, span_ms: i64) {
-        self.stream.builder.with(|graph| {
-            if let Some(flags) = graph.node_mut(node).map(|node| &mut node.flags) {
-                flags.window_span_ms = Some(span_ms);
-                flags.delay_ms = flags.delay_ms.map(|_| closing.delay_ms(span_ms));
-            }
-        });
     }
 
     /// Creates the table of a session aggregation.
@@ -180,8 +173,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         closing: Closing,
     ) -> KTable<Windowed<K>, A> {
         let key: SharedSerde<Windowed<K>> = Arc::new(SessionWindowed(self.store_key(materialized)));
-        let view = typed_view::<SessionLayout<K>, A>(&added);
-        self.declare_windows(added.node, closing, 0);
+        let view = typed_view::<SessionLayout<K>, A>(&added, Lookups::Tables);
         let table = made(self.stream.builder.clone(), added, key, value, view);
         KTable {
             closing: Some(closing),
@@ -218,7 +210,7 @@ pub(super) fn made<KO, A>(
 }
 
 /// Returns a view of the rows of a store with this layout.
-pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added) -> View<L::Key, A> {
+pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added, lookups: Lookups) -> View<L::Key, A> {
     let store: Arc<str> = added.store.as_str().into();
     let name = Arc::clone(&store);
     let open = move |builder: &mut NodeBuilder<'_>| {
@@ -229,6 +221,7 @@ pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added) -> View<L::Key, A
     View {
         stored_by: vec![added.node],
         stores: vec![store],
+        lookups,
         open: Arc::new(open),
     }
 }

@@ -18,7 +18,7 @@ use super::aggregate::before_and_time;
 use super::count::one_more;
 use super::store::some_unless_null;
 use crate::config::Materialized;
-use crate::graph::{Companion, Graph, Kind, NodeId, Processor, Repartition, Shared};
+use crate::graph::{Companion, Graph, Kind, Lookups, NodeId, Processor, Repartition, Shared, Timing};
 use crate::ktable::{KTable, RequestOld, TableFlags, View};
 use crate::names::Step;
 use crate::node::ForwardChanges;
@@ -218,7 +218,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             let node = graph.add(
                 name,
                 &[source],
-                Processor::with_store(factory, store.definition(), None),
+                Processor::with_store(factory, store.definition(), Timing::immediate(Lookups::None)),
             );
             if let (true, Some(added)) = (is_new, graph.node_mut(node)) {
                 added.companions = vec![

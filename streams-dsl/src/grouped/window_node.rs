@@ -20,7 +20,7 @@ use super::aggregate::before_and_time;
 use super::emission::{CloseTimer, EmitsClosed, OpenClocks, WallClock};
 use super::store::Seed;
 use super::suppress_link;
-use crate::graph::{Kind, Processor};
+use crate::graph::{Kind, Processor, Timing};
 use crate::node;
 use crate::windows::Closing;
 
@@ -344,7 +344,8 @@ struct Missed<K>(Windowed<K>);
 
 /// Returns the child of a windowed aggregation that receives its late records.
 pub(super) fn missed_windows<K: 'static, V: 'static>() -> Kind {
-    Processor::stateless(node::factory::<Missed<K>, V, Windowed<K>, V, _>(Late))
+    let factory = node::factory::<Missed<K>, V, Windowed<K>, V, _>(Late);
+    Processor::using(factory, Vec::new(), Timing::of_dropped_records())
 }
 
 struct Late<K, V>(node::Parts<Windowed<K>, V>);

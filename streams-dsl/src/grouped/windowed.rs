@@ -6,6 +6,7 @@ use streams_core::stores::WindowEnds;
 
 use super::KGroupedStream;
 use super::emission::{EmitStrategy, WallClock};
+use crate::graph::WindowSizes;
 use crate::stores::Shape;
 use crate::windows::{
     CalendarWindows, Closing, Enumerable, SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, Zone, Zoned,
@@ -70,11 +71,14 @@ impl<K> WindowKind<K> {
         closing.lag_ms
     }
 
-    /// Returns the distance between the times at which windows close, if that is constant.
-    pub(super) fn step_ms(self) -> Option<i64> {
-        match self {
-            WindowKind::Time(windows) if windows.closing().calendar.is_none() => Some(windows.advance_ms()),
-            _ => None,
+    pub(super) fn sizes(self, ends: WindowEnds) -> WindowSizes {
+        let step_ms = match self {
+            WindowKind::Time(windows) if windows.closing().calendar.is_none() => windows.advance_ms(),
+            _ => 1,
+        };
+        WindowSizes {
+            span_ms: ends.longest_ms(),
+            step_ms,
         }
     }
 }

@@ -10,7 +10,7 @@ use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
 
 use super::adder::{Adder, TryAdd};
 use super::aggregate::AGGREGATE;
-use super::emission::{EmitStrategy, EmitsClosed, WallClock};
+use super::emission::{EmitsClosed, Windowing};
 use super::store::{Names, Seed, some_unless_null};
 use super::window_node::{Parts, WindowItems, WindowNode};
 use super::windowed::{TimeWindowedKStream, WindowKind};
@@ -78,17 +78,17 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
             wall: self.wall,
             items,
         };
-        let (windows, on_close) = (self.windows, self.emit == EmitStrategy::OnWindowClose);
-        let make = |seed: Seed| factory::<K, V, A, _>(windows, seed, parts);
+        let windowing = Windowing {
+            shape,
+            sizes: self.windows.sizes(ends),
+            closing,
+            emit: self.emit,
+            wall: self.wall,
+        };
+        let make = |seed: Seed| factory::<K, V, A, _>(self.windows, seed, parts);
         let added = self
             .grouped
-            .add(names, &materialized, Arc::clone(&serde), (shape, on_close), make);
-        self.grouped.stream.builder.with(|graph| {
-            WallClock::declare(self.wall, graph, added.node);
-            if let Some(node) = graph.node_mut(added.node) {
-                node.flags.window_step_ms = windows.step_ms();
-            }
-        });
+            .add(names, &materialized, Arc::clone(&serde), Some(windowing), make);
         self.grouped.windowed_table(added, &materialized, serde, ends, closing)
     }
 }

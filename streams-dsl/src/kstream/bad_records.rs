@@ -6,7 +6,7 @@ use streams_core::processor::{AnyNode, Downstream, NodeBuilder, TaskContext};
 use streams_core::{ProcessResult, Record};
 
 use super::KStream;
-use crate::graph::{Graph, Kind, NodeId, Processor};
+use crate::graph::{Graph, Kind, NodeId, Processor, Timing};
 use crate::names::Step;
 
 /// A topic name as stored in the graph.
@@ -65,12 +65,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 Ok(AnyNode::new::<K, V>(std::rc::Rc::new(GoodRecords)))
             };
             let name = graph.names.node(Step::BadRecords, None);
-            let node = graph.add(name, &[self.node], Processor::stateless(Arc::new(factory)));
-            graph.delay(node, i64::MAX);
+            let kind = Processor::using(Arc::new(factory), Vec::new(), Timing::of_dropped_records());
+            let node = graph.add(name, &[self.node], kind);
             if let Some(added) = graph.node_mut(node) {
                 // This node creates new keys and values, so a downstream repartition must not move above it.
                 added.flags.key_changing = true;
-                added.flags.takes_dropped_records = true;
             }
             node
         });

@@ -15,7 +15,7 @@ use streams_core::{ProcessResult, Record, Window};
 
 use super::{KStream, Keys};
 use crate::config::Materialized;
-use crate::graph::Processor;
+use crate::graph::{Lookups, Processor, Timing};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 use crate::windows::millis;
@@ -179,7 +179,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let clock = Arc::clone(&parts.clock);
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::DropDuplicates, None);
-            let kind = Processor::with_store(parts.factory::<K, V>(), definition, [clock]);
+            let kind = Processor::with_store(
+                parts.factory::<K, V>(),
+                definition,
+                Timing::clocked(vec![clock], Lookups::None),
+            );
             let node = graph.add(name, &[stream.node], kind);
             self.offer_late(graph, (node, node), &stream.sources);
             node

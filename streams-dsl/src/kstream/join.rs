@@ -11,7 +11,7 @@ use super::join_node::{Combine, CombineBytes, JoinType, Side, Storing, Waiting};
 use super::self_join::SelfJoin;
 use super::{KStream, Keys};
 use crate::config::StreamJoined;
-use crate::graph::{Graph, NodeId, OneStoreJoin, Processor};
+use crate::graph::{Graph, Lookups, NodeId, OneStoreJoin, Processor, Timing};
 use crate::names::Step;
 use crate::node::{PassThrough, factory};
 use crate::stores::{join_window_store, unmatched_store};
@@ -280,7 +280,7 @@ impl JoinNames {
 fn has_bounded_delay(graph: &Graph, id: NodeId) -> bool {
     let (mut seen, mut pending, mut longest_ms) = (BTreeSet::new(), vec![id], 0);
     while let Some(node) = pending.pop().and_then(|id| graph.node(id)) {
-        longest_ms = node.flags.delay_ms.unwrap_or(0).max(longest_ms);
+        longest_ms = node.delay().max_ms().max(longest_ms);
         pending.extend(node.parents.iter().filter(|parent| seen.insert(**parent)));
     }
     (1..i64::MAX).contains(&longest_ms)
@@ -316,7 +316,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
                 self.storing(JoinSide::Left, &self.value)
                     .factory(&this_store, &this_clock, &other_clock),
                 this_definition,
-                Some(Arc::clone(&this_clock)),
+                Timing::clocked(vec![Arc::clone(&this_clock)], Lookups::None),
             ),
         );
         let other_windowed = graph.add(
@@ -326,7 +326,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
                 self.storing(JoinSide::Right, &self.other_value)
                     .factory(&other_store, &other_clock, &this_clock),
                 other_definition,
-                Some(Arc::clone(&other_clock)),
+                Timing::clocked(vec![Arc::clone(&other_clock)], Lookups::None),
             ),
         );
         let mut uses = (vec![Arc::clone(&other_store)], vec![Arc::clone(&this_store)]);
@@ -340,16 +340,23 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
                 emit: self.emitter(&shared),
             }
         });
-        // A clock stays behind the delays upstream of each node that declares it. So a store keeps its rows for the results
-        // that are still buffered on the other side.
-        let clocks_of = |input: NodeId, searched_clock: &Arc<str>| {
-            let mut clocks = Vec::from_iter(waiting.iter().map(|waiting| Arc::clone(&waiting.clock)));
+        let timing_of = |input: NodeId, searched_clock: &Arc<str>| {
+            let mut timing = match &waiting {
+                Some(waiting) => {
+                    let due_ms = |side| self.windows.due_ms(side, 0);
+                    let delay_ms = due_ms(JoinSide::Left).max(due_ms(JoinSide::Right));
+                    Timing::buffering(Arc::clone(&waiting.clock), delay_ms, 1, Lookups::Partner)
+                }
+                None => Timing::immediate(Lookups::Partner),
+            };
+            // A clock stays behind the delays upstream of each node that declares it. So a store keeps its rows for the
+            // results that are still buffered on the other side.
             if has_bounded_delay(graph, input) {
-                clocks.push(Arc::clone(searched_clock));
+                timing.clocks.push(Arc::clone(searched_clock));
             }
-            clocks
+            timing
         };
-        let (left_clocks, right_clocks) = (clocks_of(left, &other_clock), clocks_of(right, &this_clock));
+        let (left_timing, right_timing) = (timing_of(left, &other_clock), timing_of(right, &this_clock));
         let this_side = Side {
             side: JoinSide::Left,
             windows: self.windows,
@@ -376,21 +383,13 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
         let this = graph.add(
             names.this,
             &[this_windowed],
-            Processor::timed(this_side.factory(), uses.0, left_clocks),
+            Processor::using(this_side.factory(), uses.0, left_timing),
         );
         let other = graph.add(
             names.other,
             &[other_windowed],
-            Processor::timed(other_side.factory(), uses.1, right_clocks),
+            Processor::using(other_side.factory(), uses.1, right_timing),
         );
-        if waiting.is_some() {
-            let delay_ms = self
-                .windows
-                .due_ms(JoinSide::Left, 0)
-                .max(self.windows.due_ms(JoinSide::Right, 0));
-            graph.delay(this, delay_ms);
-            graph.delay(other, delay_ms);
-        }
         let merge = factory::<K, V2, K, V2, _>(PassThrough);
         let merge = graph.add(names.merge, &[this, other], Processor::stateless(merge));
         let one_store = self.on_one_store(&this_store, &this_clock).map(|factory| OneStoreJoin {

@@ -11,7 +11,7 @@ use streams_core::{ProcessResult, Record};
 use super::join_table::join_row;
 use super::{KStream, Keys};
 use crate::config::Joined;
-use crate::graph::Processor;
+use crate::graph::{Lookups, Processor, Timing};
 use crate::ktable::{GlobalKTable, TableView};
 use crate::names::Step;
 
@@ -124,7 +124,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             }
             // Java uses this name for the inner join too.
             let name = graph.names.node(Step::LeftJoin, joined.name.as_deref());
-            let node = graph.add(name, &[self.node], Processor::using(factory, uses));
+            let node = graph.add(
+                name,
+                &[self.node],
+                Processor::using(factory, uses, Timing::immediate(Lookups::Tables)),
+            );
             if let Some(added) = graph.node_mut(node) {
                 (added.flags.value_changing, added.flags.takes_null_keys) = (true, is_left);
             }

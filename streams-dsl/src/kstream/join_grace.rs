@@ -110,14 +110,17 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> EventTimer for GraceJoin<K, V,
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
         self.let_go(cx, cx.observed(self.time).saturating_sub(self.grace_ms))?;
-        let first = self
-            .buffer
-            .range(cx, None, None, Direction::Forward)?
-            .next()
-            .transpose()?;
-        let time = first.as_ref().and_then(|(key, _)| key.get(1..)?.first_chunk());
-        self.due_ms.set(time.map_or(i64::MAX, |time| i64::from_be_bytes(*time)));
+        self.due_ms.set(self.first_held_ms(cx, 0)?.unwrap_or(i64::MAX));
         Ok(())
+    }
+
+    fn first_held_ms(&self, cx: &mut TaskContext, bound_ms: i64) -> ProcessResult<Option<i64>> {
+        let mut lower = vec![0];
+        lower.extend_from_slice(&bound_ms.max(0).to_be_bytes());
+        let mut rows = self.buffer.range(cx, Some(&lower), None, Direction::Forward)?;
+        let first = rows.next().transpose()?;
+        let time = first.as_ref().and_then(|(key, _)| key.get(1..)?.first_chunk());
+        Ok(time.map(|time| i64::from_be_bytes(*time)))
     }
 }
 

@@ -5,6 +5,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::first_unmatched_ms;
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
@@ -248,6 +249,13 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> EventTimer for JoinNode<K
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
         let Some(waiting) = &self.waiting else { return Ok(()) };
         self.emit_closed(cx, waiting, cx.observed(waiting.clock), Headers::empty())
+    }
+
+    fn first_held_ms(&self, cx: &mut TaskContext, bound_ms: i64) -> ProcessResult<Option<i64>> {
+        match &self.waiting {
+            Some(waiting) => first_unmatched_ms(&waiting.store, cx, bound_ms),
+            None => Ok(None),
+        }
     }
 }
 

@@ -14,7 +14,7 @@ use super::join_grace::{self, Grace};
 use super::table_key::TableKey;
 use super::{KStream, Keys};
 use crate::config::Joined;
-use crate::graph::Processor;
+use crate::graph::{Processor, Timing};
 use crate::ktable::{KTable, TableView};
 use crate::names::Step;
 use crate::windows::millis;
@@ -146,7 +146,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let value = joined.value.resolve(self.value.as_ref());
         let stream = self.for_join(joined.name.as_deref(), Arc::clone(&key), Arc::clone(&value));
         let (view, is_left) = (table.view.clone(), step == Step::LeftJoin);
-        let (stores, stored_by) = (view.stores.clone(), view.stored_by.clone());
+        let (stores, stored_by, lookups) = (view.stores.clone(), view.stored_by.clone(), view.lookups);
         let (key_serde, same_builder) = (Arc::clone(&key), self.builder.same_as(&table.builder));
         let history_ms = self.builder.with(|graph| graph.history_ms(&stored_by));
         let is_versioned = history_ms.is_some();
@@ -201,15 +201,13 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 let buffer = join_grace::buffer_name(&name);
                 let (store, clock) = (join_grace::buffer(&buffer, &key_serde), join_grace::clock(&buffer));
                 let factory = move |builder: &mut NodeBuilder<'_>| factory(builder, Some(&buffer));
-                Processor::with_store(Arc::new(factory), store, Some(clock)).using_too(stores)
+                let timing = Timing::buffering(clock, grace_ms, 1, lookups);
+                Processor::with_store(Arc::new(factory), store, timing).using_too(stores)
             } else {
                 let factory = move |builder: &mut NodeBuilder<'_>| factory(builder, None);
-                Processor::using(Arc::new(factory), stores)
+                Processor::using(Arc::new(factory), stores, Timing::immediate(lookups))
             };
             let node = graph.add(name, &[stream.node], kind);
-            if with_grace {
-                graph.delay(node, grace_ms);
-            }
             if let Some(added) = graph.node_mut(node) {
                 added.flags.takes_null_keys = is_left;
             }

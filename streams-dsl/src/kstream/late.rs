@@ -9,7 +9,7 @@ use streams_core::stores::VersionedStore;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::KStream;
-use crate::graph::{Graph, Kind, LateOutlet, NodeId, Processor, Shared};
+use crate::graph::{Graph, Kind, LateOutlet, NodeId, Processor, Shared, Timing};
 use crate::ktable::KTable;
 use crate::names::Step;
 use crate::node::{Parts, PassThrough};
@@ -150,7 +150,11 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                 _listener: listener,
             })))
         };
-        Processor::using(Arc::new(factory), self.view.stores.clone())
+        Processor::using(
+            Arc::new(factory),
+            self.view.stores.clone(),
+            Timing::of_dropped_records(),
+        )
     }
 }
 
@@ -158,21 +162,20 @@ impl<K: 'static, V: 'static> KTable<K, V> {
 pub(crate) fn add_late(graph: &mut Graph, parent: NodeId, kind: Kind) -> NodeId {
     let name = graph.names.node(Step::Late, None);
     let node = graph.add(name, &[parent], kind);
-    graph.delay(node, i64::MAX);
     if let Some(added) = graph.node_mut(node) {
         // This node creates new keys and values, so a downstream repartition must not move above it.
         added.flags.key_changing = true;
-        added.flags.takes_dropped_records = true;
     }
     node
 }
 
 /// Returns a node that forwards what its parent passes to its late children.
 fn late_records<K: 'static, V: 'static>() -> Kind {
-    Processor::stateless(Arc::new(|builder: &mut NodeBuilder<'_>| {
+    let factory = Arc::new(|builder: &mut NodeBuilder<'_>| {
         let (name, children) = (builder.name(), builder.children::<K, V>()?);
         Ok(AnyNode::new::<K, V>(Rc::new(PassThrough(Parts { name, children }))).taking_late_records())
-    }))
+    });
+    Processor::using(factory, Vec::new(), Timing::of_dropped_records())
 }
 
 /// Owns the listener of a table's store, and ignores the table's changes.

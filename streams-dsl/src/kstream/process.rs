@@ -52,8 +52,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let stores = connect.stores.iter().map(|store| store.as_str().into()).collect();
         let node = self.builder.with(|graph| {
             let name = graph.names.node_unless_given(Step::Process, connect.name.as_deref());
-            let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores));
-            graph.delay(node, connect.max_delay.map_or(i64::MAX, crate::windows::millis));
+            let timing = graph::Timing::of_processor(connect.delay());
+            let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.is_processor = true;
                 // A downstream repartition cannot move above this node, because its records have the types produced

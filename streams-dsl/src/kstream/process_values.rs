@@ -62,8 +62,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let name = graph
                 .names
                 .node_unless_given(Step::ProcessValues, connect.name.as_deref());
-            let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores));
-            graph.delay(node, connect.max_delay.map_or(i64::MAX, crate::windows::millis));
+            let timing = graph::Timing::of_processor(connect.delay());
+            let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.is_processor = true;
                 // This node creates new values, so a downstream repartition must not move above it (KAFKA-19668).

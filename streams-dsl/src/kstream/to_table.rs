@@ -6,7 +6,7 @@ use streams_core::serde::{DefaultSerde, OptionSerde};
 
 use super::{KStream, RepartitionParts};
 use crate::config::Materialized;
-use crate::graph::Processor;
+use crate::graph::{Lookups, Processor, Timing};
 use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
@@ -83,7 +83,7 @@ impl<K: 'static, V: Clone + 'static> UpdatesOf<K, V> for KStream<K, Option<V>> {
                 &materialized,
             )
             .definition();
-            let mut processor = Processor::with_store(factory, store, None);
+            let mut processor = Processor::with_store(factory, store, Timing::immediate(Lookups::None));
             if let crate::graph::Kind::Processor(processor) = &mut processor {
                 processor.materialized = materialized.name.is_some();
             }

@@ -14,7 +14,7 @@ use super::source::TableFlags;
 use super::view::{TableView, View};
 use super::{KTable, RequestOld};
 use crate::config::Materialized;
-use crate::graph::Processor;
+use crate::graph::{Lookups, Processor, Timing};
 use crate::names::Step;
 use crate::node::ForwardChanges;
 use crate::stores::{Shape, StateStore};
@@ -75,7 +75,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                         Shape::KeyValue,
                         materialized,
                     );
-                    Processor::with_store(factory, store.definition(), None)
+                    Processor::with_store(factory, store.definition(), Timing::immediate(Lookups::None))
                 }
             };
             let node = graph.add(name, &[self.node], kind);
@@ -126,6 +126,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         View {
             stored_by,
             stores,
+            lookups: self.view.lookups,
             open: Arc::new(open),
         }
     }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::NodeFactory;
 use streams_core::serde::DefaultSerde;
 
 use super::join_node::{Combine, JoinedView, side};
@@ -10,7 +9,7 @@ use super::source::TableFlags;
 use super::view::View;
 use super::{KTable, RequestOld, merge};
 use crate::config::Materialized;
-use crate::graph::{Companion, Processor};
+use crate::graph::{Companion, Lookups, Processor, Timing};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 use crate::windows::Closing;
@@ -201,12 +200,12 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                 graph.materialize(*stored_by);
             }
             let name = graph.names.node(Step::TableMerge, None);
-            let mut add_side = |step, parent, factory: Arc<dyn NodeFactory>, stores: &[Arc<str>]| {
-                let name = graph.names.node(step, None);
-                graph.add(name, &[parent], Processor::using(factory, stores.to_vec()))
-            };
-            let this = add_side(Step::TableJoinThis, self.node, this_side, &other.view.stores);
-            let that = add_side(Step::TableJoinOther, other_node, other_side, &self.view.stores);
+            let this = Processor::using(this_side, other.view.stores.clone(), other.view.reader_timing());
+            let this_name = graph.names.node(Step::TableJoinThis, None);
+            let this = graph.add(this_name, &[self.node], this);
+            let that = Processor::using(other_side, self.view.stores.clone(), self.view.reader_timing());
+            let that_name = graph.names.node(Step::TableJoinOther, None);
+            let that = graph.add(that_name, &[other_node], that);
             let kind = match &stored {
                 None => Processor::stateless(merge),
                 Some(store) => {
@@ -217,7 +216,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                         Shape::KeyValue,
                         &materialized,
                     );
-                    Processor::with_store(merge, store.definition(), None)
+                    Processor::with_store(merge, store.definition(), Timing::immediate(Lookups::None))
                 }
             };
             graph.copartitions.push(sources.clone());

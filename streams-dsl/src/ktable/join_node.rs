@@ -14,6 +14,7 @@ use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::source::TableFlags;
 use super::view::{TableView, View};
+use crate::graph::Lookups;
 
 /// Combines two rows with the same key. `None` means no result.
 pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> Option<V2> + Send + Sync;
@@ -114,6 +115,10 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> JoinedView<K, V, 
                 .cloned(),
         );
         let stored_by = union(&left.stored_by, &right.stored_by);
+        let lookups = match left.lookups {
+            Lookups::Tables => right.lookups,
+            other => other,
+        };
         let (left, right) = (left.clone(), right.clone());
         let open = move |builder: &mut NodeBuilder<'_>| {
             let view: Rc<dyn TableView<K, V2>> = Rc::new(JoinedView {
@@ -127,6 +132,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> JoinedView<K, V, 
         View {
             stored_by,
             stores,
+            lookups,
             open: Arc::new(open),
         }
     }

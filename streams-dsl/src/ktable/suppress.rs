@@ -14,7 +14,7 @@ use streams_core::{Change, ProcessResult, Record};
 use super::view::{TableView, View};
 use super::{KTable, RequestOld};
 use crate::config::{Suppressed, Until, WhenFull};
-use crate::graph::{Graph, Processor, Suppression};
+use crate::graph::{Graph, Lookups, Processor, Suppression, Timing};
 use crate::grouped::SuppressLink;
 use crate::names::Step;
 use crate::stores::suppress_buffer;
@@ -73,14 +73,16 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             let store: Arc<str> = store.into();
             let clock: Arc<str> = format!("~{store}").into();
             let definition = suppress_buffer(&store, &self.key, &self.value, suppressed.logging.clone());
-            let delay_ms = match parts.hold {
-                Hold::Window(_, closing) => closing.delay_ms(graph.window_span_ms(self.node)),
-                Hold::Limit(limit_ms) => limit_ms,
+            let (delay_ms, step_ms) = match parts.hold {
+                Hold::Window(_, closing) => (
+                    closing.delay_ms(graph.window_span_ms(self.node)),
+                    graph.window_step_ms(self.node),
+                ),
+                Hold::Limit(limit_ms) => (limit_ms, 1),
             };
             let factory = parts.factory::<V>(Arc::clone(&store), Arc::clone(&clock));
-            let kind = Processor::with_store(factory, definition, [clock]);
-            let node = graph.add(name, &[self.node], kind);
-            graph.delay(node, delay_ms);
+            let timing = Timing::buffering(clock, delay_ms, step_ms, Lookups::None);
+            let node = graph.add(name, &[self.node], Processor::with_store(factory, definition, timing));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.suppression = match suppressed.until {
                     Until::WindowCloses(_) => Some(Suppression::WindowClose),
@@ -129,6 +131,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         View {
             stored_by,
             stores,
+            lookups: self.view.lookups,
             open: Arc::new(open),
         }
     }

@@ -17,7 +17,7 @@ use super::source::TableFlags;
 use super::view::{TableView, View};
 use super::{KTable, RequestOld};
 use crate::config::{Connect, Materialized};
-use crate::graph::Processor;
+use crate::graph::{Lookups, Processor, Timing};
 use crate::names::Step;
 use crate::node::ForwardChanges;
 use crate::stores::{Shape, StateStore};
@@ -158,8 +158,9 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
         );
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::TransformValues, connect.name.as_deref());
+            let timing = Timing::immediate(Lookups::Unknown);
             let kind = match &stored {
-                None => Processor::using(factory, uses.clone()),
+                None => Processor::using(factory, uses.clone(), timing),
                 Some(store) => {
                     let store = StateStore::of(
                         store,
@@ -168,7 +169,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                         Shape::KeyValue,
                         &materialized,
                     );
-                    Processor::with_store(factory, store.definition(), None).using_too(uses.clone())
+                    Processor::with_store(factory, store.definition(), timing).using_too(uses.clone())
                 }
             };
             graph.add(name, &[self.node], kind)
@@ -326,6 +327,7 @@ fn transformed_view<K: 'static, V: Clone + 'static, V2: 'static, T: ValueTransfo
     View {
         stored_by,
         stores,
+        lookups: Lookups::Unknown,
         open: Arc::new(open),
     }
 }

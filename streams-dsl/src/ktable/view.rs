@@ -8,7 +8,7 @@ use streams_core::processor::{NodeBuilder, TaskContext};
 use streams_core::stores::{Layout, StoredBytes, TableStore, TypedStore};
 use streams_core::topology::TopologyError;
 
-use crate::graph::NodeId;
+use crate::graph::{Lookups, NodeId, Timing};
 
 /// A table's rows within one task.
 pub(crate) trait TableView<K, V> {
@@ -91,6 +91,8 @@ pub(crate) struct View<K, V> {
     /// The nodes that must be materialized for this view.
     pub(crate) stored_by: Vec<NodeId>,
     pub(crate) stores: Vec<Arc<str>>,
+    /// `Windows` if a row is read from time windows, and otherwise `Tables`. `Unknown` if it runs a user's transformer.
+    pub(crate) lookups: Lookups,
     pub(crate) open: Arc<Open<K, V>>,
 }
 
@@ -99,12 +101,18 @@ impl<K, V> Clone for View<K, V> {
         View {
             stored_by: self.stored_by.clone(),
             stores: self.stores.clone(),
+            lookups: self.lookups,
             open: Arc::clone(&self.open),
         }
     }
 }
 
 impl<K: 'static, V: 'static> View<K, V> {
+    /// Returns the timing of a node that only looks up rows in this view.
+    pub(crate) fn reader_timing(&self) -> Timing {
+        Timing::immediate(self.lookups)
+    }
+
     /// Returns the view of a table's store, versioned or not.
     pub(crate) fn of_store(stored_by: NodeId, store: &str) -> Self {
         let store: Arc<str> = store.into();
@@ -116,6 +124,7 @@ impl<K: 'static, V: 'static> View<K, V> {
         View {
             stored_by: vec![stored_by],
             stores: vec![store],
+            lookups: Lookups::Tables,
             open: Arc::new(open),
         }
     }

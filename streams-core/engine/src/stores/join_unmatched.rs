@@ -234,6 +234,24 @@ impl<K: 'static> UnmatchedStore<K> {
     }
 }
 
+/// Returns the earliest timestamp from `from_ms` on that a waiting record has.
+///
+/// # Errors
+/// Fails if rows cannot be read.
+pub fn first_unmatched_ms<K>(
+    store: &UnmatchedStore<K>,
+    cx: &mut TaskContext,
+    from_ms: i64,
+) -> ProcessResult<Option<i64>> {
+    let (rows, lower) = (&store.rows, from_ms.max(0).to_be_bytes());
+    let mut found = rows.range(cx, Bound::Included(&lower), Bound::Unbounded, Direction::Forward)?;
+    let Some((key, _)) = rows.state(cx, found.next_row())? else {
+        return Ok(None);
+    };
+    let key = TimestampedSideKey::decode(key).map_err(|error| rows.corrupted(cx, error))?;
+    Ok(Some(key.timestamp_ms))
+}
+
 impl<K: 'static> ManagedStore for UnmatchedStore<K> {
     fn flush(&self, _cx: &mut TaskContext) -> ProcessResult {
         Ok(())

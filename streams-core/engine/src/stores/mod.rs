@@ -11,7 +11,7 @@ pub(crate) mod final_windows;
 mod flush;
 mod global;
 mod immediate;
-mod join_unmatched;
+pub(crate) mod join_unmatched;
 mod join_window;
 pub(crate) mod key_check;
 mod layout;

@@ -20,6 +20,7 @@ use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
 use crate::partitioning::JoinChecks;
 use crate::processor::context::clocks::may_repeat;
+use crate::processor::context::progress::held::report_held;
 use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext};
 use crate::query::{Position, QueryRegistry};
 use crate::stores::{CacheBudget, Changelog, GlobalStores, StoreBuilder, TaskStores};
@@ -361,6 +362,7 @@ pub(super) fn make_nodes(
     let definitions: Vec<&NodeDefinition> = plan.nodes.iter().filter_map(|at| topology.nodes().get(*at)).collect();
     let mut made: BTreeMap<Arc<str>, AnyNode> = BTreeMap::new();
     let mut sources: Vec<Rc<dyn SourceNode>> = Vec::new();
+    cx.progress.holders.waits = topology.wall_clock_waits();
     for node in definitions.iter().rev() {
         let children = definitions.iter().filter(|child| child.parents.contains(&node.name));
         // Children run in wiring order, which is the order in which they were added.
@@ -381,6 +383,7 @@ pub(super) fn make_nodes(
             NodeKind::Source { factory, .. } => sources.push(factory.build(&mut builder).map_err(Error::from)?),
             NodeKind::Processor { factory } | NodeKind::Sink { factory, .. } => {
                 let mut any = factory.build(&mut builder).map_err(Error::from)?;
+                report_held(&mut builder);
                 any.reached = cx.meters.reached(&node.name);
                 made.insert(Arc::clone(&node.name), any);
             }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::model::OperatorClock;
 use super::{
     AutoOffsetReset, GlobalStoreDefinition, NodeDefinition, NodeKind, SinkTopic, SourceTopic, StoreDefinition,
     TopicPattern, Topology, TopologyError,
@@ -193,16 +192,6 @@ impl Topology {
             )));
         }
         self.repartition_topics.insert(name.into(), partitions);
-        self
-    }
-
-    /// Declares that a node keeps a clock under `key` in the offset-commit metadata (Java uses store names as keys), so
-    /// that validation can check the worst-case metadata size.
-    pub fn declare_operator_clock(&mut self, node: &str, key: &str) -> &mut Self {
-        self.operator_clocks.push(OperatorClock {
-            node: node.into(),
-            key: key.into(),
-        });
         self
     }
 

@@ -26,6 +26,7 @@ mod placement;
 mod plan;
 mod render;
 mod resolve;
+pub(crate) mod timing;
 mod topic_config;
 mod validate;
 mod wire;

@@ -272,11 +272,9 @@ pub struct Topology {
     pub(crate) copartition_groups: Vec<Vec<SourceTopic>>,
     /// Internal (repartition) topics by undecorated name, with their wanted partition count.
     pub(crate) repartition_topics: BTreeMap<Arc<str>, Option<i32>>,
-    /// Keys of operator clocks in the offset-commit metadata, with the node that owns each.
-    pub(crate) operator_clocks: Vec<OperatorClock>,
+    /// By node name.
+    pub(crate) timings: BTreeMap<Arc<str>, super::timing::Timing>,
     pub(crate) joins: super::joins::Joins,
-    /// See [`declare_delay`](Self::declare_delay).
-    pub(crate) delays: BTreeMap<Arc<str>, i64>,
     #[doc(hidden)]
     pub time: super::TimeSettings,
     pub(crate) history: super::history::History,
@@ -288,17 +286,9 @@ pub struct Topology {
     pub(crate) windows_follow_own_inputs: bool,
     /// `state.compact.rows`.
     pub(crate) compact_rows: bool,
-    pub(crate) closes_by_wall_clock: bool,
     pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,
     /// The options that its builder used. `None` for a manually built topology.
     pub(crate) config: Option<super::TopologyConfig>,
-}
-
-/// An operator clock that a node keeps in the offset-commit metadata.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct OperatorClock {
-    pub(crate) node: Arc<str>,
-    pub(crate) key: Arc<str>,
 }

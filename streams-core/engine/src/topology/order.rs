@@ -12,8 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use self::timelines::Timelines;
+use super::timing::delays::{Delays, Hold, Reference};
 use super::{
-    InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SubtopologyPlan, Topology, TopologyError, TopologyPlan,
+    InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyError,
+    TopologyPlan,
 };
 use crate::TaskId;
 use crate::config::{ProcessingOrder, StreamsConfig};
@@ -97,35 +99,6 @@ pub(crate) struct OrderPlan {
     pub(crate) has_foreign_inputs: bool,
 }
 
-/// The sum of the delays upstream of a node.
-#[derive(Clone, Copy, Debug, Default)]
-struct Hold {
-    declared_ms: i64,
-    is_unbounded: bool,
-}
-
-impl Hold {
-    fn after(self, delay_ms: i64) -> Self {
-        match delay_ms {
-            UNBOUNDED => Hold {
-                is_unbounded: true,
-                ..self
-            },
-            _ => Hold {
-                declared_ms: self.declared_ms.saturating_add(delay_ms),
-                ..self
-            },
-        }
-    }
-
-    fn max(self, other: Self) -> Self {
-        Hold {
-            declared_ms: self.declared_ms.max(other.declared_ms),
-            is_unbounded: self.is_unbounded || other.is_unbounded,
-        }
-    }
-}
-
 impl OrderPlan {
     pub(crate) fn hold_ms(&self, node: &str) -> i64 {
         let bounded = self.holds.get(node).filter(|hold| !hold.is_unbounded);
@@ -202,13 +175,6 @@ impl Topology {
         self
     }
 
-    /// Declares that a node can forward timestamps up to `delay_ms` behind its own event time, because it buffers records.
-    /// `i64::MAX` means that there is no bound. In event-time and log-time order, windows downstream close that much later.
-    pub fn declare_delay(&mut self, node: &str, delay_ms: i64) -> &mut Self {
-        self.delays.insert(node.into(), delay_ms);
-        self
-    }
-
     /// Returns a warning if results can depend on the speed of the application's tasks.
     #[must_use]
     #[doc(hidden)]
@@ -265,24 +231,16 @@ impl Topology {
         };
         order.packed_topics = order.ordered_topics.iter().filter(is_packed).cloned().collect();
         order.subtopologies = sorted(plan, &order.ordered_topics);
-        let mut topic_holds: BTreeMap<Arc<str>, Hold> = BTreeMap::new();
+        let cyclic = order.cyclic_topics.iter();
+        let cyclic = cyclic
+            .map(|topic| SourceTopic::internal(own_name(topic, plan)))
+            .collect();
+        let mut delays = Delays::new(self, Reference::SourceTime { cyclic: &cyclic });
         for node in self.in_order(plan, &order.subtopologies) {
-            let from_parents = node.parents.iter().map(|parent| {
-                let delay_ms = self.delays.get(parent).copied().unwrap_or(0);
-                order.holds.get(parent).copied().unwrap_or_default().after(delay_ms)
-            });
-            let from_topics = read_topics(node, plan).map(|topic| match order.cyclic_topics.contains(&topic) {
-                true => Hold::default().after(UNBOUNDED),
-                false => topic_holds.get(&topic).copied().unwrap_or_default(),
-            });
-            let hold = from_parents.chain(from_topics).fold(Hold::default(), Hold::max);
+            let hold = delays.hold(node);
             order.holds.insert(Arc::clone(&node.name), hold);
-            if let Some(topic) = written_topic(node, plan).filter(|topic| order.ordered_topics.contains(topic)) {
-                let known = topic_holds.entry(topic).or_default();
-                *known = hold.max(*known);
-            }
-            for clock in self.operator_clocks.iter().filter(|clock| clock.node == node.name) {
-                let known = order.clock_holds.entry(Arc::clone(&clock.key)).or_default();
+            for clock in &self.timing(node).clocks {
+                let known = order.clock_holds.entry(Arc::clone(clock)).or_default();
                 *known = hold.max(*known);
             }
         }

@@ -248,12 +248,10 @@ impl Topology {
 
     fn check_clocks(&self, findings: &mut Vec<TopologyError>) {
         let indices = self.node_indices();
-        for clock in self
-            .operator_clocks
-            .iter()
-            .filter(|clock| !indices.contains_key(&*clock.node))
-        {
-            findings.push(unknown(&clock.key, "node", &clock.node));
+        for (node, timing) in &self.timings {
+            if !indices.contains_key(&**node) {
+                findings.extend(timing.clocks.iter().map(|clock| unknown(clock, "node", node)));
+            }
         }
         for group in self.node_groups() {
             let characters = metadata_characters(self.clock_keys(&group.nodes).into_iter().chain([STANDING]));
@@ -271,18 +269,18 @@ impl Topology {
 
     /// Returns the sorted, distinct clock keys of these nodes.
     pub(crate) fn clock_keys(&self, nodes: &[usize]) -> BTreeSet<&str> {
-        let names: BTreeSet<&str> = nodes
-            .iter()
-            .filter_map(|node| self.nodes.get(*node))
-            .map(|node| &*node.name)
-            .collect();
-        let clocks = self.operator_clocks.iter().filter(|clock| names.contains(&*clock.node));
-        let stores = nodes
-            .iter()
-            .filter_map(|node| self.nodes.get(*node))
-            .flat_map(|node| &node.stores);
-        let of_stores = stores.filter_map(|store| self.stores.get(store)?.factory.clock_key());
-        clocks.map(|clock| &*clock.key).chain(of_stores).collect()
+        let mut keys = BTreeSet::new();
+        for node in nodes.iter().filter_map(|node| self.nodes.get(*node)) {
+            keys.extend(self.clocks_of(node));
+        }
+        keys
+    }
+
+    /// Returns the keys of a node's own clocks, and of those by which its stores expire rows.
+    pub(super) fn clocks_of<'t>(&'t self, node: &'t NodeDefinition) -> impl Iterator<Item = &'t str> {
+        let of_stores = node.stores.iter();
+        let of_stores = of_stores.filter_map(|store| self.stores.get(store)?.factory.clock_key());
+        self.timing(node).clocks.iter().map(|key| &**key).chain(of_stores)
     }
 }
 

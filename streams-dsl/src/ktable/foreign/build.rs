@@ -13,7 +13,7 @@ use super::send::{Extract, SendFactory};
 use super::wire::{Answer, AnswerSerde, Message, MessageSerde};
 use super::{foreign_table, receive};
 use crate::config::{KeyPartitioner, Materialized, TableJoined};
-use crate::graph::{Graph, Kind, NodeId, Processor, Repartition};
+use crate::graph::{Graph, Kind, Lookups, NodeId, Processor, Repartition, Timing};
 use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::{ForeignNames, Step};
 use crate::stores::{Shape, StateStore, Stores};
@@ -80,8 +80,8 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                 left_join,
                 topic: names.registration_topic.as_str().into(),
             };
-            let stores = self.view.stores.clone();
-            let resolve = graph.add(names.resolve, &[response], Processor::using(Arc::new(resolve), stores));
+            let resolve = Processor::using(Arc::new(resolve), self.view.stores.clone(), self.view.reader_timing());
+            let resolve = graph.add(names.resolve, &[response], resolve);
             let store = StateStore::of(
                 &store_name,
                 Arc::clone(&key),
@@ -90,7 +90,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                 &materialized,
             );
             let result = source_factory::<K, V2>(store_name.as_str().into(), Arc::clone(&key), Arc::clone(&flags));
-            let mut result = Processor::with_store(result, store.definition(), None);
+            let mut result = Processor::with_store(result, store.definition(), Timing::immediate(Lookups::None));
             if let (Kind::Processor(processor), None) = (&mut result, &materialized.name) {
                 processor.materialized = false;
             }
@@ -140,20 +140,20 @@ fn add_right_side<K: 'static, V, KO: 'static, VO: Clone + 'static>(
     let receive = graph.add(
         names.receive.clone(),
         &[registration],
-        Processor::with_store(receive, store, None),
+        Processor::with_store(receive, store, Timing::immediate(Lookups::None)),
     );
     let join = receive::responder(&topic, &left.key, &right.key, &right.view, left_join);
     let join = graph.add(
         names.join_foreign.clone(),
         &[receive],
-        Processor::using(join, right.view.stores.clone()),
+        Processor::using(join, right.view.stores.clone(), right.view.reader_timing()),
     );
     let notifier = foreign_table::notifier::<K, KO, VO>(&names.store, &topic, &left.key, &right.key);
     let uses = vec![names.store.as_str().into()];
     let notifier = graph.add(
         names.foreign_join.clone(),
         &[right_node],
-        Processor::using(notifier, uses),
+        Processor::using(notifier, uses, Timing::immediate(Lookups::Tables)),
     );
     [join, notifier]
 }

@@ -26,6 +26,15 @@ pub trait EventTimer {
     /// Fails if a downstream node fails.
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult;
 
+    /// Returns the earliest timestamp that the operator holds, or `None` if it is empty. `bound_ms` is a lower bound for it:
+    /// [`due_ms`](Self::due_ms) minus the operator's delay. Windows downstream do not close past it by the wall clock.
+    ///
+    /// # Errors
+    /// Fails if the operator's state cannot be read.
+    fn first_held_ms(&self, _cx: &mut TaskContext, bound_ms: i64) -> ProcessResult<Option<i64>> {
+        Ok(Some(bound_ms))
+    }
+
     /// Emits the first results that are due, and returns whether more are. The task can commit before it emits those.
     ///
     /// # Errors

@@ -282,7 +282,7 @@ impl StreamThreadCore {
             self.observe_writers(&with_readers, time_ms, started_ms);
         }
         // A bounded run gets no more input, and the wall clock closes windows only once no record waits.
-        let cannot_wait = self.settings.ends.is_some() || self.topology.closes_by_wall_clock;
+        let cannot_wait = self.settings.ends.is_some() || self.topology.closes_by_wall_clock();
         Watermarks {
             may_overtake: cannot_wait && writers.values().min() > highest.values().max(),
             highest_ms: highest,

@@ -28,7 +28,7 @@ impl Topology {
             else {
                 continue;
             };
-            if self.operator_clocks.iter().any(|clock| clock.node == node.name) {
+            if !self.timing(node).clocks.is_empty() {
                 return Err(TopologyError::Invalid(format!(
                     "processing.order={} cannot order the input of {}: it depends on {cause}, whose records \
                      return to the tasks that caused them. If two branches of one stream are joined or merged, call \

@@ -4,8 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_state::StoreKind;
-
 use super::{own_name, read_topics, written_topic};
 use crate::topology::{
     ChangelogKind, NodeDefinition, NodeKind, StoreDefinition, SubtopologyPlan, Topology, TopologyPlan,
@@ -27,15 +25,10 @@ impl Topology {
                 tables.extend(sources.flat_map(|source| read_topics(source, plan)));
             }
         }
-        // The two sides of a stream join share a key-value store, but neither is a table for the other.
-        let is_window = |name| {
-            let store = self.stores.get(name);
-            store.is_some_and(|store| matches!(store.spec.kind, StoreKind::Window { .. }))
-        };
         let mut lookups = Vec::new();
         for name in self.stores.keys() {
             let users = self.nodes.iter().filter(|node| node.stores.contains(name));
-            let users = users.filter(|node| !node.stores.iter().any(is_window));
+            let users = users.filter(|node| self.uses_tables(node));
             let mut users = users.filter_map(|node| upstream.get(&node.name));
             if let Some(writer) = users.next() {
                 lookups.extend(
@@ -73,7 +66,7 @@ impl Topology {
         let only_merges = |sub: &SubtopologyPlan| {
             let nodes = || sub.nodes.iter().filter_map(|at| self.nodes.get(*at));
             nodes().filter(|node| !node.stores.is_empty()).count() == 1
-                && !nodes().any(|node| self.delays.contains_key(&node.name))
+                && !nodes().any(|node| self.has_timers(node))
                 && sub.source_topics.len() == 1
                 && sub.repartition_sinks.is_empty()
         };
@@ -94,7 +87,7 @@ impl Topology {
         let mut feeding: BTreeSet<&Arc<str>> = BTreeSet::new();
         for node in self.nodes.iter().rev() {
             let is_sensitive = !node.stores.is_empty()
-                || self.delays.contains_key(&node.name)
+                || self.has_timers(node)
                 || written_topic(node, plan).is_some_and(needs_each_update);
             if is_sensitive || feeding.contains(&node.name) {
                 feeding.extend(&node.parents);

@@ -11,6 +11,7 @@ use streams_state::StoreKind;
 
 use super::{OrderPlan, read_topics, written_topic};
 use crate::codec::{CommitMetadata, TaskProgress};
+use crate::topology::timing::{Buffer, Lookups};
 use crate::topology::{NodeDefinition, Topology, TopologyPlan};
 
 /// Selects one of a task's source times.
@@ -111,11 +112,6 @@ struct Roles {
     deferred: Nodes,
 }
 
-/// Declares that some window of the topology closes by the wall clock.
-pub fn declare_wall_clock_closing(topology: &mut Topology) {
-    topology.closes_by_wall_clock = true;
-}
-
 impl Topology {
     pub(super) fn timelines(&self, plan: &TopologyPlan, order: &OrderPlan) -> Timelines {
         let flow = Flow::new(self, plan, order);
@@ -126,9 +122,11 @@ impl Topology {
                 flow.add(Timeline::Own(number), part, &roles, &mut timelines);
             }
         }
-        for clock in &self.operator_clocks {
-            let timeline = timelines.of_node(&clock.node);
-            timelines.clocks.insert(Arc::clone(&clock.key), timeline);
+        for (node, timing) in &self.timings {
+            let timeline = timelines.of_node(node);
+            for clock in &timing.clocks {
+                timelines.clocks.insert(Arc::clone(clock), timeline);
+            }
         }
         timelines
     }
@@ -174,27 +172,19 @@ impl<'t> Flow<'t> {
     }
 
     fn has_clock(&self, node: &NodeDefinition) -> bool {
-        self.topology
-            .operator_clocks
-            .iter()
-            .any(|clock| clock.node == node.name)
-    }
-
-    /// Returns whether a node buffers records or is a processor, and so can have timers.
-    fn has_delay(&self, node: &NodeDefinition) -> bool {
-        self.topology.delays.contains_key(&node.name)
+        !self.topology.timing(node).clocks.is_empty()
     }
 
     fn is_processor(&self, node: &NodeDefinition) -> bool {
-        self.has_delay(node) && !self.has_clock(node)
+        self.topology.timing(node).buffer == Buffer::Unknown
     }
 
     fn roles(&self) -> Roles {
         let operators = self.select(|node| self.has_clock(node));
-        let delaying = self.select(|node| self.has_delay(node));
+        let delaying = self.select(|node| self.topology.has_timers(node));
         let is_ordered = |topic: Arc<str>| self.order.ordered_topics.contains(&topic);
         let sinks = self.select(|node| written_topic(node, self.plan).is_some_and(is_ordered));
-        let order_sensitive = &sinks | &self.select(|node| self.has_delay(node) || !node.stores.is_empty());
+        let order_sensitive = &sinks | &self.select(|node| self.topology.has_timers(node) || !node.stores.is_empty());
         let mut roles = Roles::default();
         loop {
             let mut followers = &operators | &(&roles.deferred & &order_sensitive);
@@ -223,21 +213,14 @@ impl<'t> Flow<'t> {
     fn store_edges(&self, roles: &Roles) -> Vec<Edge> {
         let operators = self.select(|node| self.has_clock(node));
         let mut edges = Vec::new();
-        for (name, store) in &self.topology.stores {
+        for name in self.topology.stores.keys() {
             let users = self.select(|node| node.stores.contains(name));
             let Some(owner) = self.owner_of(name) else { continue };
-            let is_join = matches!(
-                store.spec.kind,
-                StoreKind::Window {
-                    retain_duplicates: true,
-                    ..
-                }
-            );
+            let is_partner = |user: &&NodeDefinition| self.topology.timing(user).lookups == Lookups::Partner;
+            let is_join = self.definitions(&users).iter().any(is_partner);
             if is_join || roles.deferred.contains(&owner) {
                 edges.extend(users.iter().map(|user| Edge { from: owner, to: *user }));
-            } else if matches!(store.spec.kind, StoreKind::Window { .. } | StoreKind::Session { .. })
-                && operators.contains(&owner)
-            {
+            } else if operators.contains(&owner) {
                 edges.extend(
                     users
                         .intersection(&operators)
@@ -327,7 +310,7 @@ impl<'t> Flow<'t> {
         if self.is_processor(reader) {
             return 0;
         }
-        let own_delay_ms = self.topology.delays.get(&reader.name).copied().unwrap_or(0);
+        let own_delay_ms = self.topology.timing(reader).delay.max_ms();
         let age_ms = self.order.declared_hold_ms(&reader.name).saturating_add(own_delay_ms);
         history_retention_ms.saturating_sub(age_ms).max(0)
     }

@@ -4,43 +4,17 @@
 //! `i64::MAX` minus the time, because entries are merged by their maximum. So 0 means that nothing is held.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_state::Direction;
-
 use crate::codec::CommitMetadata;
-use crate::error::{Error, ProcessResult};
+use crate::error::ProcessResult;
 use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
+use crate::topology::timing::delays::{Holder, Upstream};
 
 const PREFIX: &str = "held";
 /// A task commits its entries this long after its start, even without input. They may be missing, or stem from another task.
 const FIRST_REPORT_MS: i64 = 100;
-
-/// An operator that buffers records.
-#[derive(Clone, Debug)]
-pub struct Holder {
-    /// The key of its clock, which is `~` and the name of its store.
-    pub clock: Arc<str>,
-    /// How far a result can be behind the time at which it is due.
-    pub delay_ms: i64,
-    /// The distance between the times at which results can be due.
-    pub step_ms: i64,
-    /// Where it keeps the records.
-    pub buffer: Buffer,
-}
-
-/// The kind of a [`Holder`]'s store. The timers of joins know only a lower bound for their records.
-#[derive(Clone, Copy, Debug)]
-pub enum Buffer {
-    /// Windows or suppressed updates.
-    Rows,
-    /// The records in the grace period of a table join.
-    JoinGrace,
-    /// The unmatched records of a stream join.
-    Unmatched,
-}
 
 /// The event times of the records that an operator holds in one task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,6 +65,8 @@ fn mirrored(number: i64) -> i64 {
 pub(crate) struct Holders {
     timers: Vec<(OperatorTime, Rc<dyn EventTimer>)>,
     own: Vec<Rc<OwnHolder>>,
+    /// What the windows that close by the wall clock wait for, by node name.
+    pub(crate) waits: BTreeMap<Arc<str>, Upstream>,
     /// As of the drained time. `None` if no operator waits for other tasks.
     pub(crate) others: Option<HeldTimes>,
 }
@@ -115,39 +91,24 @@ impl OwnHolder {
         let Some(due_ms) = self.timer.due_ms(cx)?.filter(|due_ms| *due_ms < i64::MAX) else {
             return Ok(i64::MAX);
         };
-        let from_ms = due_ms.saturating_sub(delay_ms);
-        let first_ms = match self.holder.buffer {
-            Buffer::Rows => Some(from_ms),
-            Buffer::JoinGrace => self.first_stored_ms(cx, &[0], from_ms)?,
-            Buffer::Unmatched => self.first_stored_ms(cx, &[], from_ms)?,
+        let Some(first_ms) = self.timer.first_held_ms(cx, due_ms.saturating_sub(delay_ms))? else {
+            return Ok(i64::MAX);
         };
-        let Some(first_ms) = first_ms else { return Ok(i64::MAX) };
         // Earlier windows that are empty but open can still receive records.
         let open_ms = cx.observed(self.clock).saturating_sub(delay_ms).saturating_add(1);
         let steps = first_ms.saturating_sub(open_ms).max(0) / step_ms.max(1);
         Ok(first_ms - steps * step_ms.max(1))
     }
-
-    /// Returns the first time from `from_ms` on in a store whose keys start with `prefix` and a time.
-    fn first_stored_ms(&self, cx: &mut TaskContext, prefix: &[u8], from_ms: i64) -> ProcessResult<Option<i64>> {
-        let (task, store) = (cx.task(), self.holder.clock.trim_start_matches('~'));
-        let Some(id) = cx.state.store_id(store) else {
-            return Err(Error::bug(format!("store {store} is not in the task's state")));
-        };
-        let from = [prefix, &from_ms.max(0).to_be_bytes()].concat();
-        let rows = cx
-            .state
-            .range(id, Bound::Included(&from), Bound::Unbounded, Direction::Forward);
-        let mut rows = rows.map_err(|source| Error::state(task, source))?;
-        let first = rows.next_row().map_err(|source| Error::state(task, source))?;
-        let time = first.and_then(|(key, _)| key.strip_prefix(prefix)?.first_chunk().copied());
-        Ok(time.map(i64::from_be_bytes))
-    }
 }
 
-/// Makes the task track and commit what an operator holds. Call it after the operator's node has been built.
-pub fn report_held(builder: &mut NodeBuilder<'_>, holder: Holder) {
+/// Makes the task track and commit what a node holds, if a window waits for it. Call it after the node has been built.
+pub(crate) fn report_held(builder: &mut NodeBuilder<'_>) {
+    let name = builder.name();
     let cx = builder.context();
+    let mut waits = cx.progress.holders.waits.values();
+    let Some(holder) = waits.find_map(|upstream| upstream.holders.get(&name)).cloned() else {
+        return;
+    };
     let clock = cx.operator_time(&holder.clock);
     let entry = cx.operator_time(&format!("{PREFIX}{}", holder.clock));
     let Holders { timers, own, .. } = &mut cx.progress.holders;
@@ -174,9 +135,29 @@ pub fn report_held(builder: &mut NodeBuilder<'_>, holder: Holder) {
     });
 }
 
-/// Makes progress polls read what the tasks upstream hold.
-pub fn await_other_tasks(cx: &mut TaskContext) {
-    cx.progress.holders.others.get_or_insert_default();
+impl Upstream {
+    /// Returns what the window that is being built waits for, and makes progress polls read what other tasks hold.
+    pub fn watch(builder: &mut NodeBuilder<'_>) -> Self {
+        let name = builder.name();
+        let holders = &mut builder.context().progress.holders;
+        let upstream = holders.waits.get(&name).cloned().unwrap_or_default();
+        if !upstream.holders.is_empty() {
+            holders.others.get_or_insert_default();
+        }
+        upstream
+    }
+
+    /// Returns the event time before which the operators upstream neither hold nor accept a record. The window stays `lag_ms`
+    /// behind `wall_ms`, and already drops the records before `late_before_ms`.
+    #[must_use]
+    pub fn complete_ms(&self, cx: &TaskContext, wall_ms: i64, lag_ms: i64, late_before_ms: i64) -> i64 {
+        let behind_ms = lag_ms.max(self.wall_lag_ms).saturating_add(self.delay_ms);
+        let mut complete_ms = wall_ms.saturating_sub(behind_ms);
+        for holder in self.holders.values() {
+            complete_ms = complete_ms.min(held_from_ms(cx, &holder.clock, late_before_ms));
+        }
+        complete_ms
+    }
 }
 
 /// Returns the earliest timestamp that the operator with this clock key held back, in this task or upstream, when the input was
@@ -184,7 +165,7 @@ pub fn await_other_tasks(cx: &mut TaskContext) {
 ///
 /// In arrival order, a task that holds only records before `late_before_ms` does not count. A quiet partition can hold such records
 /// indefinitely, and waiting would not save them.
-pub fn held_from_ms(cx: &TaskContext, clock: &str, late_before_ms: i64) -> i64 {
+fn held_from_ms(cx: &TaskContext, clock: &str, late_before_ms: i64) -> i64 {
     let Holders { own, others, .. } = &cx.progress.holders;
     let own = own.iter().find(|own| *own.holder.clock == *clock);
     let own = own.map(|own| HeldSpan::new(cx.observed(own.entry), cx.observed(own.clock)));

@@ -1,0 +1,224 @@
+//! What each node declares about time. Holds, timelines, lookup stages and the waits of wall-clock windows are derived from it.
+
+pub(crate) mod delays;
+
+use std::sync::Arc;
+
+use streams_state::StoreKind;
+
+use super::{NodeDefinition, Topology, UNBOUNDED};
+use crate::processor::NodeFactory;
+
+/// How a node treats time. It has no default, so that a new operator cannot be added without one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Timing {
+    /// How far the timestamps of its results can be behind its input.
+    pub delay: Delay,
+    /// What ends its windows or waiting times.
+    pub closing: ClosingRule,
+    /// The keys of its clocks in the offset metadata.
+    pub clocks: Vec<Arc<str>>,
+    /// How it uses the stores of other nodes.
+    pub lookups: Lookups,
+    /// The records that it holds back.
+    pub buffer: Buffer,
+}
+
+/// How far the timestamps that a node forwards can be behind those that it receives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Delay {
+    /// It forwards a record's results while it processes that record, and has no timers.
+    None,
+    /// It forwards from timers or later records, at most this many milliseconds behind. `i64::MAX` means without a bound.
+    UpTo(i64),
+    /// It runs a user's processor that has not declared a delay.
+    Undeclared,
+    /// It forwards the records that its parent drops. They can have any timestamp, and the parent's buffer does not hold them.
+    DroppedRecords,
+}
+
+/// What advances the clock that ends a node's windows or waiting times.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClosingRule {
+    /// No record can be too late for the node.
+    Never,
+    /// Its records and the watermark.
+    EventTime,
+    /// Also the wall clock.
+    WallClock {
+        /// How far the node's clock stays behind the wall clock.
+        lag_ms: i64,
+    },
+}
+
+/// How a node uses the stores of other nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lookups {
+    /// It uses only the stores of its own operator.
+    None,
+    /// It reads the rows of tables. At equal source times, their updates are processed before its input.
+    Tables,
+    /// It reads the rows of time windows, whose updates get no such precedence.
+    Windows,
+    /// It searches the records of the other side of a stream join. Both sides follow one timeline.
+    Partner,
+    /// It runs a user's code, which can read or write any connected store.
+    Unknown,
+}
+
+/// The records that a node holds back.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Buffer {
+    /// It holds none.
+    None,
+    /// It holds records until they are due. The [`EventTimer`](crate::processor::EventTimer) of `clock` reports the earliest.
+    Timed {
+        /// The key of the clock.
+        clock: Arc<str>,
+        /// The distance between the times at which records can be due, or 1 if that varies.
+        step_ms: i64,
+    },
+    /// It can forward any record at any time, and does not report which.
+    Unknown,
+}
+
+impl Timing {
+    /// Describes a node that has no clock and holds no record back.
+    #[must_use]
+    pub const fn immediate(lookups: Lookups) -> Self {
+        Timing {
+            delay: Delay::None,
+            closing: ClosingRule::Never,
+            clocks: Vec::new(),
+            lookups,
+            buffer: Buffer::None,
+        }
+    }
+
+    /// Describes a node that holds no record back, but compares timestamps with these clocks.
+    #[must_use]
+    pub fn clocked(clocks: Vec<Arc<str>>, lookups: Lookups) -> Self {
+        Timing {
+            closing: ClosingRule::EventTime,
+            clocks,
+            ..Timing::immediate(lookups)
+        }
+    }
+
+    /// Describes a node that holds records for up to `delay_ms` by one clock.
+    #[must_use]
+    pub fn buffering(clock: Arc<str>, delay_ms: i64, step_ms: i64, lookups: Lookups) -> Self {
+        Timing {
+            delay: Delay::UpTo(delay_ms),
+            closing: ClosingRule::EventTime,
+            clocks: vec![Arc::clone(&clock)],
+            lookups,
+            buffer: Buffer::Timed { clock, step_ms },
+        }
+    }
+
+    /// Describes a user's processor.
+    #[must_use]
+    pub fn of_processor(delay: Delay) -> Self {
+        Timing {
+            delay,
+            buffer: Buffer::Unknown,
+            ..Timing::immediate(Lookups::Unknown)
+        }
+    }
+
+    /// Describes a node that forwards its parent's late or bad records.
+    #[must_use]
+    pub fn of_dropped_records() -> Self {
+        Timing {
+            delay: Delay::DroppedRecords,
+            buffer: Buffer::Unknown,
+            ..Timing::immediate(Lookups::None)
+        }
+    }
+}
+
+impl Delay {
+    /// Returns the delay in milliseconds, or `i64::MAX` if it has no known bound.
+    #[must_use]
+    pub fn max_ms(self) -> i64 {
+        match self {
+            Delay::None => 0,
+            Delay::UpTo(delay_ms) => delay_ms,
+            Delay::Undeclared | Delay::DroppedRecords => UNBOUNDED,
+        }
+    }
+}
+
+/// Adds a node that processes the records of `parents`, with its timing.
+pub fn add_operator(
+    topology: &mut Topology,
+    name: &str,
+    parents: &[&str],
+    factory: Arc<dyn NodeFactory>,
+    timing: Timing,
+) {
+    topology.add_processor(name, parents, factory);
+    topology.timings.insert(name.into(), timing);
+}
+
+impl Topology {
+    /// Declares that a node can forward timestamps up to `delay_ms` behind its own event time, because it buffers records.
+    /// `i64::MAX` means that there is no bound. In event-time and log-time order, windows downstream close that much later.
+    pub fn declare_delay(&mut self, node: &str, delay_ms: i64) -> &mut Self {
+        let timing = self.timing_mut(node);
+        timing.delay = Delay::UpTo(delay_ms);
+        if timing.clocks.is_empty() {
+            timing.buffer = Buffer::Unknown;
+        }
+        self
+    }
+
+    /// Declares that a node keeps a clock under `key` in the offset-commit metadata (Java uses store names as keys), so
+    /// that validation can check the worst-case metadata size.
+    pub fn declare_operator_clock(&mut self, node: &str, key: &str) -> &mut Self {
+        let timing = self.timing_mut(node);
+        timing.clocks.push(key.into());
+        if timing.closing == ClosingRule::Never {
+            timing.closing = ClosingRule::EventTime;
+        }
+        if timing.buffer == Buffer::Unknown {
+            timing.buffer = Buffer::None;
+        }
+        self
+    }
+
+    fn timing_mut(&mut self, node: &str) -> &mut Timing {
+        self.timings.entry(node.into()).or_insert_with(|| UNDECLARED.clone())
+    }
+
+    pub(crate) fn timing(&self, node: &NodeDefinition) -> &Timing {
+        self.timings.get(&node.name).unwrap_or(&UNDECLARED)
+    }
+
+    /// Returns whether a node can forward records from a timer.
+    pub(super) fn has_timers(&self, node: &NodeDefinition) -> bool {
+        self.timing(node).delay != Delay::None
+    }
+
+    /// Returns whether a node's stores count as tables, which it writes or looks up.
+    pub(super) fn uses_tables(&self, node: &NodeDefinition) -> bool {
+        match self.timing(node).lookups {
+            Lookups::None | Lookups::Tables => true,
+            Lookups::Windows | Lookups::Partner => false,
+            // A user's code cannot declare its lookups, and the released order of ties must not change.
+            Lookups::Unknown => {
+                let mut specs = node.stores.iter().filter_map(|store| self.store_spec(store));
+                !specs.any(|spec| matches!(spec.kind, StoreKind::Window { .. }))
+            }
+        }
+    }
+
+    pub(crate) fn closes_by_wall_clock(&self) -> bool {
+        let mut timings = self.timings.values();
+        timings.any(|timing| matches!(timing.closing, ClosingRule::WallClock { .. }))
+    }
+}
+
+/// The timing of sources and sinks, and of the nodes of [`Topology::add_processor`].
+static UNDECLARED: Timing = Timing::immediate(Lookups::Unknown);

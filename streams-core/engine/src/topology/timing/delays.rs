@@ -1,0 +1,209 @@
+//! Sums the declared delays upstream of each node.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::{Buffer, ClosingRule, Delay};
+use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, UNBOUNDED};
+
+/// The sum of the delays upstream of a node, on its slowest path.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Hold {
+    /// The sum of the delays that have a bound.
+    pub(crate) declared_ms: i64,
+    pub(crate) is_unbounded: bool,
+}
+
+impl Hold {
+    fn after(self, delay_ms: i64) -> Self {
+        match delay_ms {
+            UNBOUNDED => Hold {
+                is_unbounded: true,
+                ..self
+            },
+            _ => Hold {
+                declared_ms: self.declared_ms.saturating_add(delay_ms),
+                ..self
+            },
+        }
+    }
+
+    pub(crate) fn max(self, other: Self) -> Self {
+        Hold {
+            declared_ms: self.declared_ms.max(other.declared_ms),
+            is_unbounded: self.is_unbounded || other.is_unbounded,
+        }
+    }
+}
+
+/// An operator that buffers records upstream of a window that closes by the wall clock.
+#[derive(Clone, Debug)]
+pub(crate) struct Holder {
+    pub(crate) clock: Arc<str>,
+    /// How far a result can be behind the time at which it is due.
+    pub(crate) delay_ms: i64,
+    /// The distance between the times at which results can be due.
+    pub(crate) step_ms: i64,
+}
+
+/// What a window waits for before the wall clock closes it.
+#[derive(Clone, Debug, Default)]
+pub struct Upstream {
+    /// The sum of the bounded delays on the slowest path.
+    pub(crate) delay_ms: i64,
+    /// How far behind the wall clock an upstream window can close.
+    pub(crate) wall_lag_ms: i64,
+    /// By node name.
+    pub(crate) holders: BTreeMap<Arc<str>, Holder>,
+}
+
+/// The clock that delays are measured against.
+#[derive(Clone, Copy)]
+pub(crate) enum Reference<'a> {
+    /// Source time, which passes only through ordered repartition topics.
+    SourceTime {
+        /// The repartition topics that are not ordered.
+        cyclic: &'a BTreeSet<SourceTopic>,
+    },
+    /// The wall clock, for which a delay counts across every topic.
+    WallClock,
+}
+
+/// Follows the records upstream, and remembers the sums.
+pub(crate) struct Delays<'t> {
+    topology: &'t Topology,
+    reference: Reference<'t>,
+    known: BTreeMap<&'t str, Hold>,
+}
+
+impl<'t> Delays<'t> {
+    pub(crate) fn new(topology: &'t Topology, reference: Reference<'t>) -> Self {
+        Delays {
+            topology,
+            reference,
+            known: BTreeMap::new(),
+        }
+    }
+
+    /// Returns how far the timestamps of a node's input can be behind the reference.
+    pub(crate) fn hold(&mut self, node: &'t NodeDefinition) -> Hold {
+        if let Some(hold) = self.known.get(&*node.name) {
+            return *hold;
+        }
+        // A cycle ends here.
+        self.known.insert(&node.name, Hold::default());
+        let mut hold = Hold {
+            declared_ms: 0,
+            is_unbounded: self.reads_cycle(node),
+        };
+        for feeder in self.feeders(node) {
+            let delay_ms = self.topology.timing(feeder).delay.max_ms();
+            hold = hold.max(self.hold(feeder).after(delay_ms));
+        }
+        self.known.insert(&node.name, hold);
+        hold
+    }
+
+    /// Returns the nodes whose records can reach `node`, by name.
+    pub(crate) fn ancestors(&self, node: &'t NodeDefinition) -> BTreeMap<&'t str, &'t NodeDefinition> {
+        let (mut seen, mut pending) = (BTreeMap::new(), vec![node]);
+        while let Some(next) = pending.pop() {
+            for feeder in self.feeders(next) {
+                if seen.insert(&*feeder.name, feeder).is_none() {
+                    pending.push(feeder);
+                }
+            }
+        }
+        seen
+    }
+
+    /// Returns the nodes whose output a node receives, directly or through a topic.
+    fn feeders(&self, node: &NodeDefinition) -> Vec<&'t NodeDefinition> {
+        // The hold of dropped records has no bound in any case. A wall-clock window need not wait for their parent.
+        let skips_parents =
+            matches!(self.reference, Reference::WallClock) && self.topology.timing(node).delay == Delay::DroppedRecords;
+        let mut feeders = Vec::new();
+        for other in &self.topology.nodes {
+            if !node.parents.contains(&other.name) && !self.is_linked_by_topic(other, node) {
+                continue;
+            }
+            if skips_parents {
+                feeders.extend(self.feeders(other));
+            } else {
+                feeders.push(other);
+            }
+        }
+        feeders
+    }
+
+    fn is_linked_by_topic(&self, sink: &NodeDefinition, source: &NodeDefinition) -> bool {
+        let NodeKind::Source { topics, pattern, .. } = &source.kind else {
+            return false;
+        };
+        let NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            ..
+        } = &sink.kind
+        else {
+            return false;
+        };
+        match (self.reference, pattern) {
+            (Reference::SourceTime { cyclic }, _) => {
+                topic.internal && topics.contains(topic) && !cyclic.contains(topic)
+            }
+            (Reference::WallClock, Some(pattern)) => !topic.internal && pattern.matches(&topic.name),
+            (Reference::WallClock, None) => topics.contains(topic),
+        }
+    }
+
+    fn reads_cycle(&self, node: &NodeDefinition) -> bool {
+        match (self.reference, &node.kind) {
+            (Reference::SourceTime { cyclic }, NodeKind::Source { topics, .. }) => {
+                topics.iter().any(|topic| cyclic.contains(topic))
+            }
+            _ => false,
+        }
+    }
+}
+
+impl Topology {
+    /// Returns what each window that closes by the wall clock waits for, by node name.
+    pub(crate) fn wall_clock_waits(&self) -> BTreeMap<Arc<str>, Upstream> {
+        let mut waits = BTreeMap::new();
+        for node in &self.nodes {
+            if matches!(self.timing(node).closing, ClosingRule::WallClock { .. }) {
+                waits.insert(Arc::clone(&node.name), self.upstream_of(node));
+            }
+        }
+        waits
+    }
+
+    fn upstream_of(&self, window: &NodeDefinition) -> Upstream {
+        let mut delays = Delays::new(self, Reference::WallClock);
+        let mut upstream = Upstream {
+            delay_ms: delays.hold(window).declared_ms,
+            ..Upstream::default()
+        };
+        for node in delays.ancestors(window).into_values() {
+            let timing = self.timing(node);
+            let Buffer::Timed { clock, step_ms } = &timing.buffer else {
+                continue;
+            };
+            let delay_ms = timing.delay.max_ms();
+            // Operators on a cycle would wait for each other.
+            if !(1..UNBOUNDED).contains(&delay_ms) || delays.ancestors(node).contains_key(&*window.name) {
+                continue;
+            }
+            if let ClosingRule::WallClock { lag_ms } = timing.closing {
+                upstream.wall_lag_ms = upstream.wall_lag_ms.max(lag_ms);
+            }
+            let holder = Holder {
+                clock: Arc::clone(clock),
+                delay_ms,
+                step_ms: *step_ms,
+            };
+            upstream.holders.insert(Arc::clone(&node.name), holder);
+        }
+        upstream
+    }
+}
