@@ -9,6 +9,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::__private::MetadataKey;
 use streams_core::query::{ComputedValues, StoreSerdes};
 use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
@@ -265,7 +266,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 options,
                 logs_headers: self.logs_headers,
                 clock_key: (!self.of_operation && !matches!(shape, Shape::KeyValue))
-                    .then(|| format!("~{}", self.name).into()),
+                    .then(|| MetadataKey::Clock.with(&self.name).into()),
                 shape,
                 computed: self.computed,
                 definitions: self.definitions,

@@ -1,6 +1,7 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
 pub use crate::codec::commit_metadata::history::HistoryMark;
+pub use crate::codec::commit_metadata::keys::MetadataKey;
 pub use crate::codec::commit_metadata::kind::MetadataKind;
 pub use crate::codec::commit_metadata::marks::KeptMarks;
 pub use crate::codec::commit_metadata::restored::{MOVED, RestoreMarks, UNFINISHED_RESTORE};

@@ -5,6 +5,7 @@ mod input;
 
 use std::sync::Arc;
 
+use streams_core::__private::MetadataKey;
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{SessionLayout, WindowLayout};
 use streams_core::{BoxError, Windowed};
@@ -167,7 +168,7 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
             let mut nodes = Vec::new();
             for (at, (input, (parent, _))) in inputs.iter().zip(&parents).enumerate() {
                 let clocks = Clocks {
-                    observed: format!("~{store}-{at}").into(),
+                    observed: MetadataKey::Clock.with(&format!("{store}-{at}")).into(),
                     emitted: None,
                 };
                 // Each input also reads the rows that the others write.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{Buffer, ClosingRule, Upstream, clock_lead_ms};
+use streams_core::__private::{Buffer, ClosingRule, MetadataKey, Upstream, clock_lead_ms};
 use streams_core::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
 use streams_core::{Headers, ProcessResult};
 
@@ -69,8 +69,8 @@ pub(super) struct Clocks {
 impl Clocks {
     pub(super) fn of(store: &str, emits_on_close: bool) -> Self {
         Clocks {
-            observed: format!("~{store}").into(),
-            emitted: emits_on_close.then(|| store.into()),
+            observed: MetadataKey::Clock.with(store).into(),
+            emitted: emits_on_close.then(|| MetadataKey::Emitted.with(store).into()),
         }
     }
 

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::__private::MetadataKey;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
 };
@@ -160,7 +161,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let stream = self.for_join(Some(&store), key, value);
         let parts = Ids {
             store: store.as_str().into(),
-            clock: format!("~{store}").into(),
+            clock: MetadataKey::Clock.with(&store).into(),
             serde: materialized.key.clone().unwrap_or_else(I::shared),
             within,
             id: Arc::new(id),

@@ -4,6 +4,7 @@ use std::any::Any;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use streams_core::__private::MetadataKey;
 use streams_core::codec::JoinSide;
 use streams_core::serde::{DefaultSerde, SharedSerde};
 
@@ -302,8 +303,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
         let names = JoinNames::draw(graph, self.join_type, joined.name.as_deref(), joined.store.as_deref());
         let [this_store, other_store, shared] =
             [&names.this_store, &names.other_store, &names.shared_store].map(|name| Arc::<str>::from(name.as_str()));
-        // The `~` prefix separates this library's commit metadata entries from Java's.
-        let clock = |store: &str| -> Arc<str> { format!("~{store}").into() };
+        let clock = |store: &str| -> Arc<str> { MetadataKey::Clock.with(store).into() };
         let (this_clock, other_clock, shared_clock) = (clock(&this_store), clock(&other_store), clock(&shared));
         let settings = (joined.logging.clone(), joined.in_memory);
         let retention_ms = self.windows.retention_ms();

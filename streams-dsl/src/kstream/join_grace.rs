@@ -6,6 +6,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::MetadataKey;
 use streams_core::codec::{BufferedValue, RecordContext as BufferedContext};
 use streams_core::processor::{AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext};
 use streams_core::serde::SharedSerde;
@@ -45,7 +46,7 @@ fn record_key(row: &[u8]) -> Option<&[u8]> {
 
 /// Returns the metadata key of the highest buffered event time. The `~` prefix separates it from Java's entries.
 pub(super) fn clock(buffer: &str) -> Arc<str> {
-    format!("~{buffer}").into()
+    MetadataKey::Clock.with(buffer).into()
 }
 
 impl<K: 'static, V: 'static> Grace<K, V> {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Suppressor, first_suppressed_key};
+use streams_core::__private::{MetadataKey, Suppressor, first_suppressed_key};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::EventTimer;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
@@ -71,7 +71,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                 }
             };
             let store: Arc<str> = store.into();
-            let clock: Arc<str> = format!("~{store}").into();
+            let clock: Arc<str> = MetadataKey::Clock.with(&store).into();
             let definition = suppress_buffer(&store, &self.key, &self.value, suppressed.logging.clone());
             let (delay_ms, step_ms) = match parts.hold {
                 Hold::Window(_, closing) => (

@@ -16,6 +16,7 @@ mod final_costs;
 mod final_windows;
 mod late;
 mod late_steps;
+mod metadata_keys;
 mod new_operator;
 mod optional_keys;
 mod orders;

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use streams_core::__private::MetadataKey;
 use streams_core::__private::restore_marks;
 use streams_dsl::{BoxError, TaskContext, partition_for_key};
 
@@ -16,7 +17,7 @@ use crate::output::split_id;
 use crate::{Statement, Time};
 
 /// A clock of the ledger's tasks. It is below [`compared_mark`] while the task is behind the topic.
-pub const COMPARED: &str = "~compared";
+pub const COMPARED: &str = MetadataKey::MeteringCompared.text();
 
 /// How long a task waits for the input of customers that only the topic of statements has, because a mirror may be late.
 const UNKNOWN_CUSTOMERS_MS: i64 = crate::schedule::DAY_MS;

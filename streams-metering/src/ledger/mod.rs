@@ -41,6 +41,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::__private::MetadataKey;
 use streams_dsl::prelude::*;
 use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
@@ -160,7 +161,7 @@ fn usage_clock(cx: &mut Context<'_>, time_ms: i64) -> Time {
     if cx.processing_order() != ProcessingOrder::Arrival {
         return Time::MAX;
     }
-    let clock = cx.operator_time("~usage");
+    let clock = cx.operator_time(MetadataKey::MeteringUsage.text());
     Time(cx.advance_clock(clock, time_ms))
 }
 

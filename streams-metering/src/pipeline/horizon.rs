@@ -1,5 +1,6 @@
 //! Remembers that the horizon was shorter, because the ids of that time still expire early.
 
+use streams_core::__private::MetadataKey;
 use streams_dsl::{ProcessResult, TaskContext, TtlStore};
 
 use super::dedupe::Seen;
@@ -9,14 +10,14 @@ use crate::Time;
 const AHEAD_MS: i64 = 86_400_000;
 
 /// Reads a number from the task's committed clocks. Those only grow, so it is the difference of two.
-fn get(cx: &mut TaskContext, name: &str) -> i64 {
-    let [up, down] = ['+', '-'].map(|sign| cx.operator_time(&format!("~{name}{sign}")));
+fn get(cx: &mut TaskContext, name: MetadataKey) -> i64 {
+    let [up, down] = ["+", "-"].map(|sign| cx.operator_time(&name.with(sign)));
     cx.observed(up).max(0) - cx.observed(down).max(0)
 }
 
-fn set(cx: &mut TaskContext, name: &str, value: i64) {
+fn set(cx: &mut TaskContext, name: MetadataKey, value: i64) {
     let change = value - get(cx, name);
-    let clock = cx.operator_time(&format!("~{name}{}", if change < 0 { '-' } else { '+' }));
+    let clock = cx.operator_time(&name.with(if change < 0 { "-" } else { "+" }));
     if change != 0 {
         cx.advance_clock(clock, cx.observed(clock).max(0) + change.abs());
     }
@@ -29,7 +30,11 @@ pub(super) struct Horizon {
     shorter: (Time, i64),
 }
 
-const NAMES: [&str; 3] = ["horizon", "shorter", "grown"];
+pub(super) const NAMES: [MetadataKey; 3] = [
+    MetadataKey::MeteringHorizon,
+    MetadataKey::MeteringShorterHorizon,
+    MetadataKey::MeteringHorizonGrown,
+];
 
 impl Horizon {
     /// Makes the task's commits keep the clocks.

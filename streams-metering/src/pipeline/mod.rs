@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
 
+use streams_core::__private::{MetadataKey, ReservedKey};
 use streams_dsl::prelude::*;
 use streams_dsl::{Problem, TaskContext};
 
@@ -208,6 +209,7 @@ impl Metering {
         self.readers = Arc::default();
         let (readers, settings) = (Arc::clone(&self.readers), Arc::new(self));
         builder.attach(Arc::new(Pipeline::new::<E>(&settings)));
+        reserve_keys(builder);
         for problem in problems::ALL {
             builder.add_problem(problem);
         }
@@ -299,6 +301,31 @@ impl Metering {
             Meter::warnings(&self.meters).for_each(|warning| tracing::warn!("{warning}"));
         });
     }
+}
+
+/// Declares the entries that the steps keep in the offset metadata, so that a store's clock cannot share one unnoticed.
+fn reserve_keys(builder: &StreamsBuilder) {
+    let reserve = |step: &str, key: String, only_in: Option<ProcessingOrder>| {
+        let node = format!("metering-{step}");
+        builder.attach(Arc::new(ReservedKey { node, key, only_in }));
+    };
+    for name in horizon::NAMES {
+        // No store's name has a `+`.
+        reserve("dedupe", name.with("-"), None);
+    }
+    for key in [
+        MetadataKey::MeteringCompared,
+        MetadataKey::MeteringHorizonSet,
+        MetadataKey::MeteringGraceSet,
+        MetadataKey::MeteringRuleSet,
+    ] {
+        reserve("ledger", key.with(""), None);
+    }
+    reserve(
+        "ledger",
+        MetadataKey::MeteringUsage.with(""),
+        Some(ProcessingOrder::Arrival),
+    );
 }
 
 /// Names a processor that does not hold back the watermark.

@@ -1,5 +1,6 @@
 //! Records when a setting last changed that a replay would apply to all input.
 
+use streams_core::__private::MetadataKey;
 use streams_core::codec::CommitMetadata;
 use streams_dsl::TaskContext;
 
@@ -28,9 +29,9 @@ impl Setting {
     /// Returns the name of its entry in the metadata of the ledger's offsets.
     fn clock(self) -> &'static str {
         match self {
-            Setting::Horizon => "~set-horizon",
-            Setting::Grace => "~set-grace",
-            Setting::Rule => "~set-rule",
+            Setting::Horizon => MetadataKey::MeteringHorizonSet.text(),
+            Setting::Grace => MetadataKey::MeteringGraceSet.text(),
+            Setting::Rule => MetadataKey::MeteringRuleSet.text(),
         }
     }
 
@@ -41,7 +42,8 @@ impl Setting {
         let mut time_ms = (entry(self.clock()) >> DIGEST_BITS) * 1_000;
         if let Setting::Horizon = self {
             // Earlier releases have recorded only when it grew.
-            time_ms = time_ms.max(entry("~grown+") - entry("~grown-"));
+            let grown = MetadataKey::MeteringHorizonGrown;
+            time_ms = time_ms.max(entry(&grown.with("+")) - entry(&grown.with("-")));
         }
         (time_ms > 0).then_some(Time(time_ms))
     }

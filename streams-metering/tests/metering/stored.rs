@@ -266,3 +266,29 @@ fn a_cut_inside_migrated_usage_applies_at_its_end() {
     );
     assert_eq!(service.statements().pop().unwrap().end, Time(time("02-15").0 + 1));
 }
+
+#[test]
+fn a_window_named_like_a_metering_entry_is_reported() {
+    use streams_dsl::prelude::*;
+    let collisions = |store: &str, order: ProcessingOrder| {
+        let builder = StreamsBuilder::new();
+        let metering = Metering::new().meter(Meter::count("calls"));
+        let metered = metering.attach::<CloudEvent>(&builder, "usage", "accounts").unwrap();
+        let days = metered.statements.group_by_key().windowed_by(TimeWindows::of(DAY));
+        // The merge puts the window into the ledger's task.
+        let counts = days.count(store).to_stream().map_values(|_, _| ());
+        let joined = metered.statements.map_values(|_, _| ());
+        counts
+            .map(|key, _| (key.key.clone(), ()))
+            .merge(&joined)
+            .for_each(|_, _| {});
+        let config = StreamsConfig::new("app", "").processing_order(order);
+        let topology = builder.build().unwrap().with_time_settings(&config);
+        let plan = topology.plan("app", &Default::default()).unwrap();
+        streams_core::__private::key_collisions(&topology, &plan).len()
+    };
+    assert_eq!(collisions("usage", ProcessingOrder::Arrival), 1);
+    assert_eq!(collisions("usage", ProcessingOrder::LogTime), 0);
+    assert_eq!(collisions("set-grace", ProcessingOrder::LogTime), 1);
+    assert_eq!(collisions("days", ProcessingOrder::Arrival), 0);
+}

@@ -3,12 +3,14 @@
 //! Source: `TopicPartitionMetadata` and `ProcessorMetadata` for the bytes; `offset.metadata.max.bytes` of the broker
 //! for the limit.
 
+use streams_core_record::__private::MetadataKey;
+
 /// The most characters of base64 that a broker accepts with one offset by default.
 pub(crate) const MAX_METADATA_CHARACTERS: usize = 4096;
 
 /// The clock that counts epochs which advanced no offset. Without it, a lost response would leave it unknown whether
 /// such an epoch was committed, and its punctuations would run again although their output is written.
-pub(crate) const STANDING: &str = "standing";
+pub(crate) const STANDING: &str = MetadataKey::Standing.text();
 
 /// Version byte and partition time.
 const FIXED_BYTES: usize = 1 + 8;

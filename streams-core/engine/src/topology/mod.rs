@@ -7,6 +7,7 @@
 mod attachments;
 mod build;
 mod clock_size;
+pub(crate) mod collisions;
 mod copartition;
 mod describe;
 mod described;

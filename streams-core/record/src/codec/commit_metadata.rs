@@ -2,6 +2,7 @@
 //! named operator times, in base64.
 
 pub(crate) mod history;
+pub(crate) mod keys;
 pub(crate) mod kind;
 pub(crate) mod marks;
 pub mod reports;

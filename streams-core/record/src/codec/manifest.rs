@@ -22,6 +22,7 @@
 use std::sync::Arc;
 
 use super::CommitMetadata;
+use super::commit_metadata::keys::MetadataKey;
 use super::io::{CodecError, Reader, invalid, put_field, put_length, put_varlong};
 use crate::TopicPartition;
 use crate::fetch::FetchedRecord;
@@ -32,7 +33,7 @@ const TOPIC_IDS_VERSION: u8 = 1;
 const NO_POSITION: i64 = -1;
 const KEY: &str = "manifest ";
 /// The entries of [`CommitMarks`] in the offset metadata.
-pub(super) const MARKS: [&str; 2] = ["commit:", "checked:"];
+pub(super) const MARKS: [&str; 2] = [MetadataKey::Commit.text(), MetadataKey::Checked.text()];
 
 /// What a transaction has read and written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::CommitMetadata;
+use super::commit_metadata::keys::MetadataKey;
 use super::io::{CodecError, Reader, invalid, put_varlong};
 use crate::TopicPartition;
 
@@ -21,11 +22,11 @@ const WHAT: &str = "copy of a committed offset";
 const VERSION: u8 = 1;
 const DELTA: &str = ":delta";
 /// An entry of the committed metadata. Its value identifies the topic that has a copy of the offset.
-pub(super) const COPIED: &str = "copy:";
+pub(super) const COPIED: &str = MetadataKey::Copied.text();
 /// An entry of the copy. A store's name follows, and the value is the number of changelog records in the transaction.
-const ROWS: &str = "rows:";
+const ROWS: &str = MetadataKey::ChangelogRows.text();
 /// An entry of the copy. Its value identifies the topic that the offset refers to.
-const INPUT: &str = "input:";
+const INPUT: &str = MetadataKey::InputTopic.text();
 
 /// Returns the part of a topic id that is stored.
 #[must_use]

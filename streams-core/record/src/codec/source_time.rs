@@ -1,6 +1,7 @@
 //! The byte formats of event-time and log-time order: a header on repartition records, and entries in the offset metadata.
 
 use super::CommitMetadata;
+use super::commit_metadata::keys::MetadataKey;
 use super::pack::Address;
 use crate::TaskId;
 
@@ -10,9 +11,9 @@ const VERSION: u8 = 1;
 /// The prefix of the metadata entries. No store name contains it.
 const PREFIX: char = '@';
 /// The entry of `log.time.cutover`. It belongs to the whole application, so it has no prefix.
-const CUTOVER: &str = "cutover:";
+const CUTOVER: &str = MetadataKey::Cutover.text();
 /// The entry with the indexes of a cursor's two addresses, if either is in a pack.
-const INDEXES: &str = "@index";
+const INDEXES: &str = MetadataKey::CursorIndexes.text();
 
 /// The position of a repartition record in event-time order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -128,12 +129,12 @@ impl CommitMetadata {
             out_of_order,
         } = progress;
         let entries = [
-            ("@time", time_ms),
-            ("@rank", rank),
-            ("@next", watermark_ms),
-            ("@due", timer_ms),
-            ("@top", highest_ms),
-            ("@unordered", out_of_order),
+            (MetadataKey::SourceTime.text(), time_ms),
+            (MetadataKey::Rank.text(), rank),
+            (MetadataKey::Watermark.text(), watermark_ms),
+            (MetadataKey::NextTimer.text(), timer_ms),
+            (MetadataKey::Highest.text(), highest_ms),
+            (MetadataKey::OutOfOrder.text(), out_of_order),
         ];
         self.entries.extend(entries.map(|(name, value)| (name.into(), value)));
     }
@@ -142,12 +143,12 @@ impl CommitMetadata {
     #[must_use]
     pub fn progress(&self) -> Option<TaskProgress> {
         Some(TaskProgress {
-            time_ms: self.entry("@time")?,
-            rank: self.entry("@rank")?,
-            watermark_ms: self.entry("@next")?,
-            timer_ms: self.entry("@due")?,
-            highest_ms: self.entry("@top")?,
-            out_of_order: self.entry("@unordered")?,
+            time_ms: self.entry(MetadataKey::SourceTime.text())?,
+            rank: self.entry(MetadataKey::Rank.text())?,
+            watermark_ms: self.entry(MetadataKey::Watermark.text())?,
+            timer_ms: self.entry(MetadataKey::NextTimer.text())?,
+            highest_ms: self.entry(MetadataKey::Highest.text())?,
+            out_of_order: self.entry(MetadataKey::OutOfOrder.text())?,
         })
     }
 
@@ -160,10 +161,10 @@ impl CommitMetadata {
         } = cursor;
         let ahead = (read_to - offset).max(0);
         let entries = [
-            ("@ahead", ahead),
-            ("@key", time.time_ms),
-            ("@writer", pack(time.writer)),
-            ("@last", last - offset),
+            (MetadataKey::ProcessedAhead.text(), ahead),
+            (MetadataKey::CursorTime.text(), time.time_ms),
+            (MetadataKey::CursorWriter.text(), pack(time.writer)),
+            (MetadataKey::CursorOffset.text(), last - offset),
         ];
         self.entries.extend(entries.map(|(name, value)| (name.into(), value)));
     }
@@ -171,12 +172,15 @@ impl CommitMetadata {
     /// Returns the cursor of the partition whose committed offset is `offset`.
     #[must_use]
     pub fn cursor(&self, offset: i64) -> Option<Cursor> {
-        let (time_ms, writer) = (self.entry("@key")?, unpack(self.entry("@writer")?));
+        let (time_ms, writer) = (
+            self.entry(MetadataKey::CursorTime.text())?,
+            unpack(self.entry(MetadataKey::CursorWriter.text())?),
+        );
         Some(Cursor {
-            read_to: offset.saturating_add(self.entry("@ahead")?),
+            read_to: offset.saturating_add(self.entry(MetadataKey::ProcessedAhead.text())?),
             key: (
                 SourceTime { time_ms, writer },
-                offset.saturating_add(self.entry("@last")?),
+                offset.saturating_add(self.entry(MetadataKey::CursorOffset.text())?),
             ),
         })
     }
@@ -210,7 +214,10 @@ impl CommitMetadata {
     /// Adds the pending records of the partition whose committed offset is `offset`.
     #[doc(hidden)]
     pub fn set_pending(&mut self, pending: Pending, offset: i64) {
-        self.set_if_they_fit(&[("@read", pending.read_to - offset), ("@held", pending.time_ms)]);
+        self.set_if_they_fit(&[
+            (MetadataKey::ReadAhead.text(), pending.read_to - offset),
+            (MetadataKey::FirstPending.text(), pending.time_ms),
+        ]);
     }
 
     /// Returns the pending records of the partition whose committed offset is `offset`.
@@ -218,15 +225,22 @@ impl CommitMetadata {
     #[must_use]
     pub fn pending(&self, offset: i64) -> Option<Pending> {
         Some(Pending {
-            read_to: offset.saturating_add(self.entry("@read")?),
-            time_ms: self.entry("@held")?,
+            read_to: offset.saturating_add(self.entry(MetadataKey::ReadAhead.text())?),
+            time_ms: self.entry(MetadataKey::FirstPending.text())?,
         })
     }
 
     /// Adds when the records below the committed offset had been written.
     #[doc(hidden)]
     pub fn set_written(&mut self, written: Written) {
-        self.set_if_they_fit(&[(if written.is_history { "@history" } else { "@written" }, written.by_ms)]);
+        self.set_if_they_fit(&[(
+            if written.is_history {
+                MetadataKey::HistoryWrittenBy.text()
+            } else {
+                MetadataKey::WrittenBy.text()
+            },
+            written.by_ms,
+        )]);
     }
 
     /// Returns when the records below the committed offset had been written.
@@ -234,7 +248,7 @@ impl CommitMetadata {
     #[must_use]
     pub fn written(&self) -> Option<Written> {
         let of = |name, is_history| self.entry(name).map(|by_ms| Written { by_ms, is_history });
-        of("@history", true).or_else(|| of("@written", false))
+        of(MetadataKey::HistoryWrittenBy.text(), true).or_else(|| of(MetadataKey::WrittenBy.text(), false))
     }
 
     /// Marks the offset as committed in log-time order, with the instant from which that order applies.
@@ -252,21 +266,24 @@ impl CommitMetadata {
 
     /// Adds the size of the partition's reorder buffer, for tools.
     pub fn set_buffered_bytes(&mut self, bytes: usize) {
-        self.entries
-            .insert("@bytes".into(), i64::try_from(bytes).unwrap_or(i64::MAX));
+        self.entries.insert(
+            MetadataKey::BufferedBytes.text().into(),
+            i64::try_from(bytes).unwrap_or(i64::MAX),
+        );
     }
 
     /// Returns the size of the partition's reorder buffer at the commit, or `None` if it has none.
     #[must_use]
     pub fn buffered_bytes(&self) -> Option<i64> {
-        self.entry("@bytes")
+        self.entry(MetadataKey::BufferedBytes.text())
     }
 
     /// Returns whether records at or above the committed offset have been processed. Only an application that orders by event
     /// time can continue from such an offset.
     #[must_use]
     pub fn is_processed_ahead(&self) -> bool {
-        self.entry("@ahead").is_some_and(|offsets| offsets > 0)
+        self.entry(MetadataKey::ProcessedAhead.text())
+            .is_some_and(|offsets| offsets > 0)
     }
 
     /// Returns the metadata without progress and cursor, which belong to one task and partition.
@@ -280,10 +297,10 @@ impl CommitMetadata {
 /// Adds the progress of the whole task, for an input whose [progress](CommitMetadata::progress) is that of its own timeline.
 pub fn set_task_progress(metadata: &mut CommitMetadata, progress: TaskProgress) {
     let entries = [
-        ("@@time", progress.time_ms),
-        ("@@next", progress.watermark_ms),
-        ("@@due", progress.timer_ms),
-        ("@@top", progress.highest_ms),
+        (MetadataKey::TaskSourceTime.text(), progress.time_ms),
+        (MetadataKey::TaskWatermark.text(), progress.watermark_ms),
+        (MetadataKey::TaskNextTimer.text(), progress.timer_ms),
+        (MetadataKey::TaskHighest.text(), progress.highest_ms),
     ];
     metadata
         .entries
@@ -294,14 +311,14 @@ pub fn set_task_progress(metadata: &mut CommitMetadata, progress: TaskProgress) 
 #[must_use]
 pub fn task_progress(metadata: &CommitMetadata) -> Option<TaskProgress> {
     let own = metadata.progress()?;
-    let Some(time_ms) = metadata.entry("@@time") else {
+    let Some(time_ms) = metadata.entry(MetadataKey::TaskSourceTime.text()) else {
         return Some(own);
     };
     Some(TaskProgress {
         time_ms,
-        watermark_ms: metadata.entry("@@next")?,
-        timer_ms: metadata.entry("@@due")?,
-        highest_ms: metadata.entry("@@top")?,
+        watermark_ms: metadata.entry(MetadataKey::TaskWatermark.text())?,
+        timer_ms: metadata.entry(MetadataKey::TaskNextTimer.text())?,
+        highest_ms: metadata.entry(MetadataKey::TaskHighest.text())?,
         ..own
     })
 }

@@ -7,6 +7,8 @@ use std::sync::Arc;
 use streams_core_engine::__private::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 use streams_core_record::__private::RestoreMarks;
 
+use streams_core_record::__private::MetadataKey;
+
 use crate::codec::CommitMetadata;
 use crate::codec::reports::{DEDUPLICATES_FROM, LATE_BEFORE};
 use crate::dead_letters::FailedRecord;
@@ -183,7 +185,7 @@ impl RedriveCheck {
                     if !step.is_empty() && !bypassed.contains(step) && is_in_reach(key, step) {
                         return Some(RedriveRisk::Late(step.to_owned()));
                     }
-                } else if let Some(clock) = key.strip_prefix('~').filter(|clock| !clock.contains('/'))
+                } else if let Some(clock) = MetadataKey::Clock.suffix_of(key).filter(|clock| !clock.contains('/'))
                     && !has_cutoffs
                     && is_in_reach(key, clock)
                 {

@@ -7,6 +7,8 @@ use streams_core_record::murmur2::murmur2;
 
 use super::group::cluster_metadata;
 use super::upgrade::{Clients, UpgradeError};
+use streams_core_record::__private::MetadataKey;
+
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{short_id, topic_name};
@@ -14,8 +16,8 @@ use crate::config::StreamsConfig;
 use crate::topology::is_repartition_name;
 use crate::upgrade::GroupOffset;
 
-/// The start of the name of a mark that ties an offset to its topic; see `commit_metadata/marks.rs`.
-pub const TOPIC_MARK: &str = "topic:";
+/// The start of the name of a mark that ties an offset to its topic.
+pub const TOPIC_MARK: &str = MetadataKey::Topic.text();
 
 /// Returns the start of the name that the marks of a topic have in a cluster.
 #[must_use]

@@ -6,6 +6,7 @@
 
 use std::rc::Rc;
 
+use streams_core::__private::MetadataKey;
 use streams_core::__private::expiry_time_ms;
 use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
 use streams_core::stores::{Direction, KeyValueStore, PendingWindows, Rows, SessionLayout, SessionStore};
@@ -75,7 +76,9 @@ impl<K: Clone + 'static, V: 'static> ClosedSessions<K, V> {
     pub(super) fn open(builder: &mut NodeBuilder<'_>, values: &str, counts: &str) -> Result<Self, TopologyError> {
         let rows = SessionRows::<K, V>::open(builder, values, counts)?;
         let emitted = builder.context().operator_time(counts);
-        let deleted = builder.context().operator_time(&format!("deleted~{counts}"));
+        let deleted = builder
+            .context()
+            .operator_time(&MetadataKey::DeletedSessions.with(counts));
         rows.counts.keep_from(move |cx| Some(cx.observed(deleted)));
         let undeleted = Rc::new(PendingWindows::new(Rc::clone(&rows.counts)));
         let loaded = Rc::clone(&undeleted);

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKey;
+
 use super::TaskContext;
 use crate::codec::reports::{LATE_BEFORE, is_drop_key, problem_keys};
 use crate::topology::Timeline;
@@ -158,7 +160,7 @@ impl TaskContext {
         let Some(operator) = self.clocks.operators.get(clock.0) else {
             return;
         };
-        let key = format!("{prefix}{}", operator.key.trim_start_matches('~'));
+        let key = format!("{prefix}{}", operator.key.trim_start_matches(MetadataKey::Clock.text()));
         let at = Box::new(at);
         self.clocks.cutoffs.push(Cutoff { key, clock, at });
     }
@@ -166,8 +168,10 @@ impl TaskContext {
     /// Returns the entries of a commit: the operator clocks that have seen a record, and their cutoffs.
     pub(crate) fn operator_times(&self) -> impl Iterator<Item = (&str, i64)> {
         let clocks = self.clocks.operators.iter().filter(|clock| clock.time_ms >= 0);
-        let has_cutoffs =
-            self.handlers().dead_letter_topic.is_some() && clocks.clone().any(|clock| clock.key.starts_with('~'));
+        let has_cutoffs = self.handlers().dead_letter_topic.is_some()
+            && clocks
+                .clone()
+                .any(|clock| clock.key.starts_with(MetadataKey::Clock.text()));
         let cutoffs = self.clocks.cutoffs.iter().filter_map(|cutoff| {
             let clock = self.clocks.operators.get(cutoff.clock.0)?;
             (clock.time_ms >= 0).then(|| (&*cutoff.key, (cutoff.at)(clock.time_ms).max(0)))

@@ -2,8 +2,9 @@
 //! record of an input.
 
 use super::CommitMetadata;
+use super::keys::MetadataKey;
 
-const HISTORY: &str = "history:";
+const HISTORY: &str = MetadataKey::History.text();
 
 /// Where the records of an input are, from which the state was computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

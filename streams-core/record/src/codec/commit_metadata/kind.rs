@@ -4,11 +4,19 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 
 use super::CommitMetadata;
+use super::keys::MetadataKey;
 
 /// The base64 of version 2 and the first two bytes of a partition time: any before the year 10000, or the unknown one.
 const HEADERS: [&str; 2] = ["AgAA", "Av//"];
 /// The starts of entry names that identify the metadata without its header.
-const NAMES: [&[u8]; 6] = [b"@time", b"@next", b"commit:", b"copy:", b"log:", b"topic:"];
+const NAMES: [MetadataKey; 6] = [
+    MetadataKey::SourceTime,
+    MetadataKey::Watermark,
+    MetadataKey::Commit,
+    MetadataKey::Copied,
+    MetadataKey::Changelog,
+    MetadataKey::Topic,
+];
 
 /// The kind of a committed offset's metadata.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +53,7 @@ fn has_own_entry(text: &str) -> bool {
         let Ok(bytes) = STANDARD.decode(part) else { continue };
         for start in 0..3 {
             if let Some([0, 0, 0, _, name @ ..]) = bytes.get(start..)
-                && NAMES.iter().any(|own| name.starts_with(own))
+                && NAMES.iter().any(|own| name.starts_with(own.text().as_bytes()))
             {
                 return true;
             }

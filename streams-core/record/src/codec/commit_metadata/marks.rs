@@ -1,25 +1,14 @@
 //! Entries of the offset metadata that start-up guards use. They are ordinary named entries: Java keeps them, and a reader
 //! that does not know them ignores them. No operator clock has a colon in its name.
-//!
-//! | name | value | meaning |
-//! |---|---|---|
-//! | `log:<id>:<store>` | offset | the store's changelog partition has this topic id and ends at this offset or later |
-//! | `log:` | 0 | `streams reset` or `streams upgrade` has accounted for every store |
-//! | `purge:<store>`, `purge-time:<store>` | offset, time | no window below this changelog offset starts after this time |
-//! | `purge:`, `purge-time:`, `purge-time:@` | offset, time, time | see [`KeptMarks`] |
-//! | `copy:` | topic id | the offset has a [copy](crate::codec::offset_copy) in that topic |
-//! | `commit:`, `checked:` | offsets in the copy | see [`CommitMarks`](crate::codec::manifest::CommitMarks) |
-//! | `retired:<application.id>` | 0 | `streams reshard` has moved the application to that id |
-//! | `sink:<id>` | offset | an external sink has written the records below this offset |
-//! | `topic:<hash>:<id>` | offset | that offset belongs to the topic with this id; the hash is of `<cluster id>:<topic>` |
 
 use super::CommitMetadata;
+use super::keys::MetadataKey;
 
-const LOG: &str = "log:";
-const RETIRED: &str = "retired:";
-const SINK: &str = "sink:";
-const TOPIC: &str = "topic:";
-const PURGE: [&str; 2] = ["purge:", "purge-time:"];
+const LOG: &str = MetadataKey::Changelog.text();
+const RETIRED: &str = MetadataKey::Retired.text();
+const SINK: &str = MetadataKey::Sink.text();
+const TOPIC: &str = MetadataKey::Topic.text();
+const PURGE: [&str; 2] = [MetadataKey::PurgeOffset.text(), MetadataKey::PurgeTime.text()];
 
 /// When the records of a repartition partition were processed, by the wall clock in ms since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +23,11 @@ pub struct KeptMarks {
 
 impl KeptMarks {
     /// No store has these names, and earlier releases remove them with the other purge marks.
-    const NAMES: [&str; 3] = ["purge:", "purge-time:", "purge-time:@"];
+    const NAMES: [&str; 3] = [
+        MetadataKey::PurgeOffset.text(),
+        MetadataKey::PurgeTime.text(),
+        "purge-time:@",
+    ];
 
     /// Reads the marks, if the metadata has them.
     #[must_use]

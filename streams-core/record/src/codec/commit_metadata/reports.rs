@@ -6,21 +6,22 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::CommitMetadata;
+use super::keys::MetadataKey;
 use crate::TaskId;
 
 /// `<task>/<reason>` follows. The value is the number of records that the task has dropped.
-const DROPPED: &str = "~drop/";
+const DROPPED: &str = MetadataKey::Dropped.text();
 /// `<task>/<reason>` follows. The value is the wall clock of the last drop.
-const DROPPED_AT: &str = "~drop-at/";
+const DROPPED_AT: &str = MetadataKey::DroppedAt.text();
 /// `<task>/<name>` follows. The value is the number of cases of an application's problem.
-const PROBLEM: &str = "~problem/";
+const PROBLEM: &str = MetadataKey::Problem.text();
 /// `<task>/<name>` follows. The value is the wall clock of the last case. A watched problem has no such entry.
-const PROBLEM_AT: &str = "~problem-at/";
+const PROBLEM_AT: &str = MetadataKey::ProblemAt.text();
 /// A store's name follows. Records with an event time below the value are late for its operator. Without a name, the entry
 /// indicates that the task commits its cutoffs.
-pub const LATE_BEFORE: &str = "~late/";
+pub const LATE_BEFORE: &str = MetadataKey::LateBefore.text();
 /// Like [`LATE_BEFORE`], for an operator that also discards duplicates.
-pub const DEDUPLICATES_FROM: &str = "~dedupe/";
+pub const DEDUPLICATES_FROM: &str = MetadataKey::DeduplicatesFrom.text();
 
 /// Returns the keys of a task's drop count and of its last drop's time.
 pub fn drop_keys(task: TaskId, reason: &str) -> [String; 2] {

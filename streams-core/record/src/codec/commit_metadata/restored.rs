@@ -11,15 +11,16 @@
 //! Earlier releases take the last two for the mark of `streams reshard`, so they do not start either.
 
 use super::CommitMetadata;
+use super::keys::MetadataKey;
 
 /// The successor of an application that is being restored. No application id has these characters.
 pub const UNFINISHED_RESTORE: &str = "<unfinished restore>";
 /// The successor of an application that `streams savepoint create --retire` has retired.
 pub const MOVED: &str = "<moved>";
 
-const RESTORED: &str = "restored:";
-const RESTORED_FROM: &str = "restored-from:";
-const GENERATION: &str = "generation:";
+const RESTORED: &str = MetadataKey::Restored.text();
+const RESTORED_FROM: &str = MetadataKey::RestoredFrom.text();
+const GENERATION: &str = MetadataKey::Generation.text();
 
 /// The last restore of an application. Times are in milliseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

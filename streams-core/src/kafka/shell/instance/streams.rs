@@ -153,7 +153,13 @@ impl KafkaStreams {
         };
         let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
         let of_outputs = crate::__private::unordered_output_warning(&topology);
-        for warning in topology.order_warning(&plan).into_iter().chain(of_outputs) {
+        let collisions = crate::__private::key_collisions(&topology, &plan);
+        for warning in topology
+            .order_warning(&plan)
+            .into_iter()
+            .chain(of_outputs)
+            .chain(collisions)
+        {
             tracing::warn!("{warning}");
         }
         let handlers = ErrorHandlers::of(&config);

@@ -7,12 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKey;
+
 use crate::codec::CommitMetadata;
 use crate::error::ProcessResult;
 use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
 use crate::topology::timing::delays::{Holder, Upstream};
 
-const PREFIX: &str = "held";
+const PREFIX: &str = MetadataKey::Held.text();
 /// A task commits its entries this long after its start, even without input. They may be missing, or stem from another task.
 const FIRST_REPORT_MS: i64 = 100;
 
