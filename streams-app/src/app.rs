@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use clap::CommandFactory as _;
 use streams_dsl::{
-    BoxError, DriverOptions, OnError, ProcessingOrder, Properties, StreamsConfig, Topology, TopologyTestDriver,
+    BoxError, DriverOptions, Edition, OnError, ProcessingOrder, Properties, StreamsConfig, Topology, TopologyTestDriver,
 };
 
 use crate::args::{self, AppArgs, Command};
@@ -19,7 +19,7 @@ use crate::topology::{IntoTopology, Program};
 ///
 /// | Part | Default | Change it with |
 /// |---|---|---|
-/// | settings | exactly-once, `event_time` order, state in `NAME-state` | [`defaults`](Self::defaults) |
+/// | settings | exactly-once, `event_time` order, state in `NAME-state` | [`edition`](Self::edition), [`defaults`](Self::defaults) |
 /// | flags | [`AppArgs`] | [`args`](Self::args) |
 /// | logging | text or JSON on standard error | your own `tracing` subscriber, installed first |
 /// | bad records | stop the application | [`dead_letters`](Self::dead_letters), `before_start` |
@@ -61,6 +61,17 @@ impl App {
             #[cfg(feature = "kafka")]
             service: crate::service::Hooks::default(),
         }
+    }
+
+    /// Selects an edition: the defaults and rules with which no record disappears. Every new application should call it.
+    ///
+    /// ```
+    /// # use streams_app::prelude::*;
+    /// # let topology = StreamsBuilder::new().build();
+    /// let app = App::new("billing", topology).edition(Edition::V2027);
+    /// ```
+    pub fn edition(self, edition: Edition) -> Self {
+        self.defaults(|config| config.edition(edition))
     }
 
     /// Adds `--version`. Pass `env!("CARGO_PKG_VERSION")`.

@@ -37,6 +37,7 @@ pub use crate::task::lineage::restore_marks;
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
 pub use crate::test_driver::broker::repair::MemoryRepair;
 pub use crate::topology::collisions::{ReservedKey, key_collisions};
+pub use crate::topology::edition::edition_warning;
 pub use crate::topology::history::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{MetadataKey, Suppressor, first_suppressed_key};
+use streams_core::__private::{ClosingRule, MetadataKey, Suppressor, first_suppressed_key};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::EventTimer;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
@@ -81,7 +81,10 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                 Hold::Limit(limit_ms) => (limit_ms, 1),
             };
             let factory = parts.factory::<V>(Arc::clone(&store), Arc::clone(&clock));
-            let timing = Timing::buffering(clock, delay_ms, step_ms, Lookups::None);
+            let timing = Timing {
+                closing: ClosingRule::Never,
+                ..Timing::buffering(clock, delay_ms, step_ms, Lookups::None)
+            };
             let node = graph.add(name, &[self.node], Processor::with_store(factory, definition, timing));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.suppression = match suppressed.until {

@@ -9,6 +9,7 @@
 
 mod beyond;
 mod common;
+mod edition;
 mod event_time;
 mod glob_imports;
 mod golden_topologies;

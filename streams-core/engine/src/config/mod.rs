@@ -3,6 +3,7 @@
 mod client_keys;
 mod clients;
 mod docs;
+mod edition;
 mod ids;
 mod librdkafka;
 mod nearest;
@@ -25,6 +26,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 pub use docs::render_documentation;
+pub use edition::Edition;
 pub use ids::ClientIds;
 pub use oauthbearer::{OAuthBearerToken, OAuthBearerTokenCallback};
 pub use properties::{Properties, env_properties};
@@ -37,6 +39,7 @@ use crate::topology::TopologyConfig;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
 use crate::trace::{Tracer, Tracing};
 use clients::Scope;
+use edition::ExplicitKeys;
 use settings::Setting;
 
 /// The client crate's record of an instance's clients. It is not a setting, so comparisons ignore it.
@@ -77,6 +80,9 @@ macro_rules! settings {
         #[non_exhaustive]
         pub struct StreamsConfig {
             $($(#[$doc])* #[doc = ""] #[doc = concat!("Java key: `", $key, "`.")] pub $name: $type,)*
+            /// Private, because setting it changes other fields.
+            edition: Option<Edition>,
+            explicit: ExplicitKeys,
             clients: BTreeMap<(Scope, String), String>,
             notes: Vec<ConfigWarning>,
             topic_configs: BTreeMap<String, String>,
@@ -92,6 +98,8 @@ macro_rules! settings {
             pub fn new(application_id: impl Into<String>, bootstrap_servers: impl Into<String>) -> Self {
                 let mut config = StreamsConfig {
                     $($name: $default,)*
+                    edition: None,
+                    explicit: ExplicitKeys::default(),
                     clients: BTreeMap::new(),
                     notes: Vec::new(),
                     topic_configs: BTreeMap::new(),
@@ -109,6 +117,7 @@ macro_rules! settings {
             #[must_use]
             pub fn $name(mut self, $($input)*) -> Self {
                 self.$name = $value;
+                self.explicit.0.insert($key);
                 self
             })*
         }
@@ -120,7 +129,14 @@ macro_rules! settings {
                 config.$name = <$type as Setting>::from_text(text)?;
                 Ok(())
             },
-        }),*];
+        },)* Field {
+            key: "edition",
+            get: |config| config.edition.to_text(),
+            set: |config, text| {
+                config.set_edition(Setting::from_text(text)?);
+                Ok(())
+            },
+        }];
     };
 }
 
@@ -134,7 +150,8 @@ settings! {
     /// The processing guarantee. Default exactly-once; Java's is at-least-once.
     "processing.guarantee" processing_guarantee: ProcessingGuarantee = ProcessingGuarantee::ExactlyOnceV2,
         (value: ProcessingGuarantee) => value;
-    /// The order in which tasks process records. Default `arrival`, as in Java. Not in Java.
+    /// The order in which tasks process records. Default `event_time` under an [`Edition`], and otherwise `arrival`.
+    /// Not in Java.
     "processing.order" processing_order: ProcessingOrder = ProcessingOrder::Arrival, (value: ProcessingOrder) => value;
     /// Under `log_time`, records that were written before this instant are ordered by their event time. Default: the instant that
     /// the application has stored, if any. Not in Java.
@@ -146,10 +163,11 @@ settings! {
     /// How far an event time may be in the future, in milliseconds. Default: unlimited under `arrival`, otherwise 5 minutes.
     /// Not in Java.
     "max.time.ahead.ms" max_time_ahead_ms: Option<i64> = None, (value: i64) => Some(value);
-    /// Under `event_time` and `log_time`, whether a Kafka record of a repartition topic holds many records. Default: only in the
-    /// topics of `streams-metering`. Not in Java.
+    /// Under `event_time` and `log_time`, whether a Kafka record of a repartition topic holds many records. Default: true under an
+    /// [`Edition`], and otherwise only in the topics of `streams-metering`. Not in Java.
     "repartition.packing" repartition_packing: Option<bool> = None, (value: bool) => Some(value);
-    /// Under `event_time`, whether a window is closed only by the inputs whose records flow into it. Default false. Not in Java.
+    /// Under `event_time`, whether a window is closed only by the inputs whose records flow into it. Default: only under
+    /// an [`Edition`]. Not in Java.
     "windows.follow.own.inputs" windows_follow_own_inputs: bool = false, (value: bool) => value;
     /// The group protocol that assigns tasks. Default `auto`; Java's is `classic`.
     "group.protocol" group_protocol: GroupProtocol = GroupProtocol::Auto, (value: GroupProtocol) => value;
@@ -166,8 +184,8 @@ settings! {
     "allow.lost.stores" allow_lost_stores: Option<String> = None, (value: impl Into<String>) => Some(value.into());
     /// The directory for local state. Default `/tmp/kafka-streams`, which causes a warning.
     "state.dir" state_dir: PathBuf = PathBuf::from("/tmp/kafka-streams"), (value: impl Into<PathBuf>) => value.into();
-    /// Whether TTL stores and metering write their rows in smaller formats, which 0.1.3 and earlier cannot read. Default false.
-    /// Not in Java.
+    /// Whether TTL stores and metering write their rows in smaller formats, which 0.1.3 and earlier cannot read. Default: only
+    /// under an [`Edition`]. Not in Java.
     "state.compact.rows" compact_rows: bool = false, (value: bool) => value;
     /// The limit on all memory that the library manages, in bytes. Default 60 % of the cgroup limit, or else 25 % of
     /// host memory. Not in Java.
@@ -236,8 +254,8 @@ settings! {
     "dsl.store.suppliers.class" dsl_store: DslStore = DslStore::RocksDb, (value: DslStore) => value;
     /// The data that DSL stores keep with each value; see [`TopologyConfig::of`]. Default: the event time.
     "dsl.store.format" dsl_store_format: DslStoreFormat = DslStoreFormat::Default, (value: DslStoreFormat) => value;
-    /// Whether to stop instead of writing a record that is already older than its topic's `retention.ms`. Default false,
-    /// which writes it with a warning. Not in Java.
+    /// Whether to stop instead of writing a record that is already older than its topic's `retention.ms`. Default: only under
+    /// an [`Edition`]. Otherwise the record is written with a warning. Not in Java.
     "stop.on.expired.output" stop_on_expired_output: bool = false, (value: bool) => value;
     /// Whether a changed topology takes over when half of the instances have it, instead of at the first one. Default false.
     /// Not in Java.

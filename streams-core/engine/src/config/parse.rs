@@ -151,6 +151,7 @@ impl StreamsConfig {
             return self.put(new, value);
         }
         if let Some(field) = FIELDS.iter().find(|field| field.key == key) {
+            self.explicit.0.insert(field.key);
             return match (field.set)(self, value) {
                 Err(problem) if LENIENT.contains(&key) => {
                     self.note(key, format!("ignored: {problem}"));

@@ -6,6 +6,7 @@ use std::time::Duration;
 use jiff::fmt::temporal::{SpanParser, SpanPrinter};
 use jiff::{SpanRelativeTo, Timestamp};
 
+use super::Edition;
 use crate::metrics::RecordingLevel;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
 
@@ -206,6 +207,7 @@ macro_rules! named {
 }
 
 named! {
+    Edition: [("2027", Edition::V2027)];
     RecordingLevel: [
         ("INFO", RecordingLevel::Info),
         ("DEBUG", RecordingLevel::Debug),

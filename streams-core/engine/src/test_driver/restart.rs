@@ -153,6 +153,7 @@ impl TopologyTestDriver {
     pub fn restart_with(&mut self, mut topology: Topology) -> ProcessResult {
         topology.time = self.process.topology.time;
         topology.windows_follow_own_inputs |= self.process.topology.windows_follow_own_inputs;
+        topology.edition = topology.edition.or(self.process.topology.edition);
         self.process.topology = Arc::new(topology);
         self.restart()
     }

@@ -11,6 +11,7 @@ pub(crate) mod collisions;
 mod copartition;
 mod describe;
 mod described;
+pub(crate) mod edition;
 mod error;
 mod groups;
 mod growth;

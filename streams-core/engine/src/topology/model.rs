@@ -282,6 +282,7 @@ pub struct Topology {
     pub(crate) partial_results: std::collections::BTreeSet<String>,
     /// The nodes that give their records new keys.
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
+    pub(crate) edition: Option<crate::config::Edition>,
     pub(crate) packing: super::order::Packing,
     pub(crate) windows_follow_own_inputs: bool,
     /// `state.compact.rows`.

@@ -156,8 +156,8 @@ impl OrderPlan {
 
 impl Topology {
     /// Returns the topology with the time settings of `config`: `processing.order`, `log.time.cutover`, `max.input.delay.ms`,
-    /// `max.time.ahead.ms`, `windows.follow.own.inputs`, and also `repartition.packing` and `state.compact.rows`. Use it for the
-    /// test driver and the simulator. `KafkaStreams` always applies its own configuration.
+    /// `max.time.ahead.ms`, `windows.follow.own.inputs`, and also `edition`, `repartition.packing` and `state.compact.rows`. Use it
+    /// for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
     #[must_use]
     pub fn with_time_settings(mut self, config: &StreamsConfig) -> Self {
         self.time = TimeSettings::of(config);
@@ -165,6 +165,7 @@ impl Topology {
         self.packing.setting = config.repartition_packing;
         self.windows_follow_own_inputs = config.windows_follow_own_inputs;
         self.compact_rows = config.compact_rows;
+        self.edition = config.selected_edition();
         self
     }
 

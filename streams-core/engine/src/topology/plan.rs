@@ -164,6 +164,7 @@ impl Topology {
         };
         let mut plan = planner.plan();
         self.apply_order(&mut plan, defaults)?;
+        self.check_edition(&plan)?;
         TopologyError::all(
             plan.internal_topics()
                 .iter()

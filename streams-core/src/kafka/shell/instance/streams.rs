@@ -1,5 +1,6 @@
 //! The handle that starts, monitors and closes an instance. Java: `KafkaStreams`.
 
+use crate::__private::{edition_warning, key_collisions, unordered_output_warning};
 use crate::snapshots::SnapshotStore;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -108,10 +109,10 @@ impl Inner {
 ///
 /// ```no_run
 /// # use streams_core::topology::Topology;
-/// # use streams_core::config::StreamsConfig;
+/// # use streams_core::config::{Edition, StreamsConfig};
 /// # use streams_core::kafka::KafkaStreams;
 /// # fn run(topology: Topology) -> Result<(), Box<streams_core::Error>> {
-/// let config = StreamsConfig::new("billing", "localhost:9092").state_dir("/var/lib/billing");
+/// let config = StreamsConfig::new("billing", "localhost:9092").edition(Edition::V2027).state_dir("/var/lib/billing");
 /// let streams = KafkaStreams::new(topology, config)?;
 /// streams.start()?;
 /// // …
@@ -152,14 +153,11 @@ impl KafkaStreams {
             (Err(error), _) => return Err(Error::from(error).into()),
         };
         let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
-        let of_outputs = crate::__private::unordered_output_warning(&topology);
-        let collisions = crate::__private::key_collisions(&topology, &plan);
-        for warning in topology
-            .order_warning(&plan)
-            .into_iter()
-            .chain(of_outputs)
-            .chain(collisions)
-        {
+        let mut warnings = key_collisions(&topology, &plan);
+        warnings.extend(topology.order_warning(&plan));
+        warnings.extend(unordered_output_warning(&topology));
+        warnings.extend(edition_warning(&topology, &plan, &config));
+        for warning in warnings {
             tracing::warn!("{warning}");
         }
         let handlers = ErrorHandlers::of(&config);

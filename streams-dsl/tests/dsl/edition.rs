@@ -1,0 +1,82 @@
+//! The edition, on the test driver: its defaults, its dropped records and its rules.
+
+mod selection;
+
+use streams_dsl::prelude::*;
+
+use crate::common::built;
+
+/// A midnight in UTC. The times of the tests count from it.
+const T: i64 = 20_834 * 86_400_000;
+const MINUTE_MS: i64 = 60_000;
+
+type Stream = KStream<String, i64>;
+type Sums = KTable<Windowed<String>, i64>;
+
+/// Returns the settings of `App`.
+fn released() -> StreamsConfig {
+    StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime)
+}
+
+fn edition() -> StreamsConfig {
+    StreamsConfig::new("app", "").edition(Edition::V2027)
+}
+
+/// Returns the time of day `hour:minute`. Hours from 24 on are on the following days.
+fn time(hour: i64, minute: i64) -> i64 {
+    T + (hour * 60 + minute) * MINUTE_MS
+}
+
+/// Starts a topology with a record cache, three days after `T`. Each of `in`, `other` and `prices` has `partitions`.
+fn try_start(
+    config: &StreamsConfig,
+    partitions: i32,
+    build: impl FnOnce(&StreamsBuilder),
+) -> Result<TopologyTestDriver, BoxError> {
+    let mut options = DriverOptions::of(config);
+    options.now_ms = time(72, 0);
+    options.settings.cache_bytes = 1 << 20;
+    for topic in ["in", "other", "prices"] {
+        options.partitions.insert(topic.to_owned(), partitions);
+    }
+    Ok(TopologyTestDriver::new(
+        &built(build).with_time_settings(config),
+        options,
+    )?)
+}
+
+fn start(config: &StreamsConfig, build: impl FnOnce(&StreamsBuilder)) -> TopologyTestDriver {
+    try_start(config, 1, build).unwrap()
+}
+
+/// Returns a key for each of two partitions.
+fn keys_of_two_partitions() -> [&'static str; 2] {
+    let is_in = |key: &str, partition| streams_core::murmur2::partition_for_key(key.as_bytes(), 2) == partition;
+    let keys = ["acme", "zeta", "ann", "bob", "cy", "di"];
+    [0, 1].map(|partition| keys.into_iter().find(|key| is_in(key, partition)).unwrap())
+}
+
+fn hours(stream: &Stream, grace_hours: u32) -> TimeWindowedKStream<String, i64> {
+    let windows = TimeWindows::of(HOUR).grace(grace_hours * HOUR);
+    stream.group_by_key().windowed_by(windows)
+}
+
+fn final_sums(windows: TimeWindowedKStream<String, i64>, name: &str) -> Sums {
+    let windows = windows.emit_strategy(EmitStrategy::OnWindowClose);
+    windows.reduce(|_, units, sum| sum + units, name)
+}
+
+/// Returns the results under their plain keys.
+fn units(sums: &Sums) -> Stream {
+    let results = sums.to_stream().flat_map_values(|_, sum| *sum);
+    results.select_key(|window, _| window.key.clone())
+}
+
+/// Returns the values of `out` other than 0, which only advance time.
+fn results(driver: &TopologyTestDriver) -> Vec<i64> {
+    let records = crate::common::longs(driver, "out").into_iter();
+    records
+        .filter_map(|(_, value, _)| value)
+        .filter(|sum| *sum != 0)
+        .collect()
+}
