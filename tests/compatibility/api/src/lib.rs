@@ -2,7 +2,8 @@
 //!
 //! Each module has the items that its feature set adds. `paths` imports every item by every public path. `signatures`
 //! calls every function, builds or reads every struct, matches every enum and implements every trait. The modules at the top
-//! level are those of the first release, and each later release has a module that is named after its commit.
+//! level are those of the first release, and `latest` has those of the latest one. `earlier` has the checks of the releases
+//! in between that `latest` lacks.
 //!
 //! If this crate stops compiling, restore the old API. Do not edit the generated files.
 #![allow(unused, deprecated, opaque_hidden_inferred_bound, clippy::all)]
@@ -29,7 +30,7 @@ mod all_features {
 }
 
 #[rustfmt::skip]
-mod cc7ad39a {
+mod latest {
     mod no_features {
         mod paths;
         mod signatures;
@@ -49,28 +50,7 @@ mod cc7ad39a {
 }
 
 #[rustfmt::skip]
-mod c7a3ad34 {
-    mod no_features {
-        mod paths;
-        mod signatures;
-    }
-
-    #[cfg(feature = "default")]
-    mod default_features {
-        mod paths;
-        mod signatures;
-    }
-
-    #[cfg(feature = "all")]
-    mod all_features {
-        mod paths;
-        mod signatures;
-    }
-}
-
-#[rustfmt::skip]
-#[path = "92ef3085"]
-mod commit_92ef3085 {
+mod earlier {
     mod no_features {
         mod paths;
         mod signatures;

@@ -1,4 +1,4 @@
-// @generated from the rustdoc JSON of commit c7a3ad34 (docs/compatibility.md). Do not edit.
+// @generated from the rustdoc JSON of commit bd0ac24a (docs/compatibility.md). Do not edit.
 const _: () = { use streams_app::http::{fuzzing}; };
 const _: () = { use streams_app::http::fuzzing::{TARGETS}; };
 const _: () = { use streams_core::{fuzzing}; };
@@ -19,5 +19,5 @@ const _: () = { use streams_state::conformance::{Failure, HISTORY_MS, TaskUnderT
     key_value_store, session_store, tested_specs, versioned_store, window_store}; };
 const _: () = { use streams_state::fuzzing::{TARGETS, Target, law}; };
 const _: () = { use streams_testkit::{simulate}; };
-const _: () = { use streams_testkit::simulate::{Compare, FaultCounts, InputRecord, Logs, Phases, START_MS, Simulation,
-    SimulationFailure, SimulationReport, UserFaults, simulate}; };
+const _: () = { use streams_testkit::simulate::{Compare, FaultCounts, InputRecord, Logs, Phases, Recovery, START_MS,
+    Simulation, SimulationFailure, SimulationReport, UserFaults, simulate}; };

@@ -1,10 +1,10 @@
-// @generated from the rustdoc JSON of commit 92ef3085 (docs/compatibility.md). Do not edit.
+// @generated from the rustdoc JSON of commit bd0ac24a (docs/compatibility.md). Do not edit.
 const _: () = { use streams_app::{Companion, http}; };
 const _: () = { use streams_app::dsl::{Applications, AsyncMapper, ControlHandle, KafkaStreams, LagInfo, LogLevelSetter,
     Operator, Reprocess, ReprocessPreview, ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State,
     StateListener, StateRestoreListener, StorePosition, StoredRow, StoredStore, StoredTask,
     StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler, inspect, migrate, redrive,
-    reset, reshard, restore_offsets, upgrade}; };
+    reset, reshard, restore_offsets, savepoint, upgrade}; };
 const _: () = { use streams_app::dsl::inspect::{AbortTarget, Aborted, ApplicationSummary, Audit, AuditReport,
     AuditedTopics, BlockingProducer, Card, DoctorOptions, DroppedRecords, Effect, Examination, Explainer, Facts,
     Finding, GroupReport, Holder, IdCount, IdField, InputRecord, InputWatermark, InspectError, Inspector, LagReport,
@@ -17,6 +17,8 @@ const _: () = { use streams_app::dsl::reset::{MovedOffset, OwnTopics, Reset, Res
 const _: () = { use streams_app::dsl::reshard::{Counts, Obstacle, Reshard, ReshardBlocker, ReshardError, ReshardReport,
     ReshardedStore}; };
 const _: () = { use streams_app::dsl::restore_offsets::{RestoreError, RestoreOffsets}; };
+const _: () = { use streams_app::dsl::savepoint::{Progress, Restore, RestoreReport, Save, SavepointError, SavepointInfo,
+    SavepointKind, SavepointStorage, Savepoints}; };
 const _: () = { use streams_app::dsl::upgrade::{Admission, Clients, Disagreement, DrainWatch, Event, Fate, Obstacle,
     Outcome, Preview, RollingDeploy, TopicAction, TopicFate, Upgrade, UpgradeBlocker, UpgradeError}; };
 const _: () = { use streams_app::http::{AskError, HealthSource, HostInfo, PrometheusOptions, PrometheusRecorder,
@@ -31,7 +33,7 @@ const _: () = { use streams_core::kafka::{Applications, AsyncMapper, Condition, 
     RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener, StorePosition,
     StreamThreadExceptionResponse, SuspendReason, ThreadFailure, ThreadMetadata, ThreadOverview,
     UncaughtExceptionHandler, admin, consumer, defaults, errors, group, inspect, migrate, producer, properties, redrive,
-    reset, reshard, restore_offsets, security, upgrade}; };
+    reset, reshard, restore_offsets, savepoint, security, upgrade}; };
 const _: () = { use streams_core::kafka::admin::{AdminClient, Isolation, ListedOffset, OffsetSpec, PartitionReplicas,
     TopicConfig, TopicDescription, TopicOperation, TopicSpec, actual_setting, own_settings}; };
 const _: () = { use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer, CommittedOffset,
@@ -62,6 +64,8 @@ const _: () = { use streams_core::kafka::reset::{MovedOffset, OwnTopics, Reset, 
 const _: () = { use streams_core::kafka::reshard::{Counts, Obstacle, Reshard, ReshardBlocker, ReshardError,
     ReshardReport, ReshardedStore}; };
 const _: () = { use streams_core::kafka::restore_offsets::{RestoreError, RestoreOffsets}; };
+const _: () = { use streams_core::kafka::savepoint::{Progress, Restore, RestoreReport, Save, SavepointError,
+    SavepointInfo, SavepointKind, SavepointStorage, Savepoints}; };
 const _: () = { use streams_core::kafka::security::{Security, SecuritySettingError}; };
 const _: () = { use streams_core::kafka::upgrade::{Admission, Clients, Disagreement, DrainWatch, Event, Fate, Obstacle,
     Outcome, Preview, RollingDeploy, TopicAction, TopicFate, Upgrade, UpgradeBlocker, UpgradeError}; };
@@ -69,7 +73,7 @@ const _: () = { use streams_dsl::{Applications, AsyncMapper, ControlHandle, Kafk
     Operator, Reprocess, ReprocessPreview, ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State,
     StateListener, StateRestoreListener, StorePosition, StoredRow, StoredStore, StoredTask,
     StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler, inspect, migrate, redrive,
-    reset, reshard, restore_offsets, upgrade}; };
+    reset, reshard, restore_offsets, savepoint, upgrade}; };
 const _: () = { use streams_dsl::inspect::{AbortTarget, Aborted, ApplicationSummary, Audit, AuditReport, AuditedTopics,
     BlockingProducer, Card, DoctorOptions, DroppedRecords, Effect, Examination, Explainer, Facts, Finding, GroupReport,
     Holder, IdCount, IdField, InputRecord, InputWatermark, InspectError, Inspector, LagReport, LogEnds, LogRecord,
@@ -82,11 +86,14 @@ const _: () = { use streams_dsl::reset::{MovedOffset, OwnTopics, Reset, ResetErr
 const _: () = { use streams_dsl::reshard::{Counts, Obstacle, Reshard, ReshardBlocker, ReshardError, ReshardReport,
     ReshardedStore}; };
 const _: () = { use streams_dsl::restore_offsets::{RestoreError, RestoreOffsets}; };
+const _: () = { use streams_dsl::savepoint::{Progress, Restore, RestoreReport, Save, SavepointError, SavepointInfo,
+    SavepointKind, SavepointStorage, Savepoints}; };
 const _: () = { use streams_dsl::upgrade::{Admission, Clients, Disagreement, DrainWatch, Event, Fate, Obstacle, Outcome,
     Preview, RollingDeploy, TopicAction, TopicFate, Upgrade, UpgradeBlocker, UpgradeError}; };
 const _: () = { use streams_outbox::{ProviderMapper, Relay, RelayConfig, RelayWorker}; };
 const _: () = { use streams_outbox::relay::{EVENT_ID_HEADER, Relay, RelayConfig, RelayWorker}; };
 const _: () = { use streams_state::{StoredRow, StoredStore, StoredTask}; };
-const _: () = { use streams_testkit::{BOOTSTRAP_VARIABLE, Backlog, ChildApp, Collector, Exit, Following, Isolation,
-    Kafka, KafkaCluster, KafkaOptions, KillLoop, KillReport, Link, Listener, NewRecord, Profile, Proxy, Record,
-    RunningApp, Topics, Transaction, freeze, is_child_of_test, latest_by_key, thaw, wait_until}; };
+const _: () = { use streams_testkit::{Aging, BOOTSTRAP_VARIABLE, Backlog, ChildApp, Collector, Exit, Following,
+    Isolation, Kafka, KafkaCluster, KafkaOptions, KillLoop, KillReport, Link, Listener, Mirror, NewRecord, OldMarkers,
+    Profile, Proxy, Record, RunningApp, Topics, Transaction, freeze, is_child_of_test, latest_by_key, thaw, wait_until};
+    };
