@@ -16,11 +16,11 @@ struct Release {
     patch: u32,
     /// The directories of `tests/examples` that are built against it. The second, if any, is a service that runs an `App`.
     examples: &'static [&'static str],
-    /// The commands with which that service writes its fixtures.
-    writers: &'static [&'static str],
+    /// The examples and commands that write its fixtures.
+    writers: &'static [(&'static str, &'static str)],
 }
 
-const RELEASES: [Release; 4] = [
+const RELEASES: [Release; 5] = [
     Release {
         commit: "3f79804",
         patch: 999,
@@ -31,19 +31,32 @@ const RELEASES: [Release; 4] = [
         commit: "cc7ad39a",
         patch: 998,
         examples: &["release", "release-metering"],
-        writers: &["write-fixtures"],
+        writers: &[("release-metering", "write-fixtures")],
     },
     Release {
         commit: "c7a3ad34",
         patch: 997,
         examples: &["release", "release-billing"],
-        writers: &["write-fixtures"],
+        writers: &[("release-billing", "write-fixtures")],
     },
     Release {
         commit: "92ef3085",
         patch: 996,
         examples: &["release", "release-billing"],
-        writers: &["write-import", "write-fixtures"],
+        writers: &[
+            ("release-billing", "write-import"),
+            ("release-billing", "write-fixtures"),
+        ],
+    },
+    Release {
+        commit: "bd0ac24a",
+        patch: 995,
+        examples: &["release", "release-billing", "release-operators"],
+        writers: &[
+            ("release-operators", "write-fixtures"),
+            ("release-billing", "write-import"),
+            ("release-billing", "write-recovery"),
+        ],
     },
 ];
 
@@ -62,7 +75,8 @@ fn named(args: &[String]) -> Result<Release> {
     release.with_context(|| format!("name one released commit: {commits}"))
 }
 
-/// `cargo xtask release-api COMMIT`: rewrites the code that uses a release's API.
+/// `cargo xtask release-api COMMIT`: pins a release's API in place of the last pin, and keeps the checks that only
+/// earlier releases have.
 pub(crate) fn write_api(args: &[String]) -> Result<ExitCode> {
     let release = named(args)?;
     setup::ensure(setup::Needs::Cpp)?;
@@ -92,8 +106,8 @@ pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
         .arg("write-interface")
         .args([&directory, &service, &fixtures])
         .args(earlier))?;
-    for writer in release.writers {
-        run(Command::new(&service).arg(writer).arg(&directory))?;
+    for (example, command) in release.writers {
+        run(Command::new(program(example)).arg(command).arg(&directory))?;
     }
     let openapi = source(&release)?.join("streams-billing/src/api/openapi.json");
     if openapi.exists() {
@@ -139,7 +153,7 @@ fn build(release: &Release) -> Result<PathBuf> {
         .args(["--manifest-path", &manifest.display().to_string()])
         .args(["--target-dir", &target.display().to_string()])
         .env("CARGO_INCREMENTAL", "0");
-    // `release-billing` includes modules from this directory.
+    // Other examples include modules from this directory.
     let shared = "tests/examples/release-metering";
     copy_files(&cargo::root().join(shared), &source.join(shared))?;
     for example in release.examples {

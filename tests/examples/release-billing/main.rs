@@ -1,8 +1,10 @@
-//! The billing service that `cargo xtask` builds against the commits c7a3ad34 and 92ef3085 (docs/compatibility.md).
+//! The billing service that `cargo xtask` builds against c7a3ad34 and the later releases (docs/compatibility.md).
 //!
 //! - `release-billing write-fixtures DIRECTORY` writes the files that the compatibility tests read. It times out if the
 //!   tasks happen to leave no pack unprocessed; run it again then.
 //! - `release-billing write-import DIRECTORY` writes the fixture of an import.
+//! - `release-billing write-recovery DIRECTORY` writes the first fixture with compact rows and a savepoint, and then the
+//!   fixture of a reconciled restore.
 //! - With any other arguments, it runs as an `App`.
 //!
 //! It must use only the API of c7a3ad34.
@@ -12,6 +14,7 @@
 mod fixtures;
 mod imported;
 mod log_time;
+mod recovery;
 #[path = "../release-metering/service.rs"]
 mod service;
 
@@ -23,22 +26,22 @@ use streams_testkit::ChildApp;
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     match &args[..] {
-        [command, directory] if command == "write-fixtures" => {
-            let fixture = fixtures::Fixture {
-                name: "billing",
-                program: log_time::with_cutover(ChildApp::new(std::env::current_exe().unwrap())),
-                input: log_time::input(fixtures::CUSTOMERS),
-                is_ready: |service| {
-                    Ok(log_time::has_waiting_correction(service)? && log_time::has_waiting_packs(service)?)
-                },
-                finish: log_time::finish,
-            };
-            fixture.write(Path::new(directory));
-        }
+        [command, directory] if command == "write-fixtures" => fixture().write(Path::new(directory)),
+        [command, directory] if command == "write-recovery" => recovery::write(fixture(), Path::new(directory)),
         [command, directory] if command == "write-import" => {
             imported::write(ChildApp::new(std::env::current_exe().unwrap()), Path::new(directory));
         }
         _ => return log_time::app().run(),
     }
     ExitCode::SUCCESS
+}
+
+fn fixture() -> fixtures::Fixture {
+    fixtures::Fixture {
+        name: "billing",
+        program: log_time::with_cutover(ChildApp::new(std::env::current_exe().unwrap())),
+        input: log_time::input(fixtures::CUSTOMERS),
+        is_ready: |service| Ok(log_time::has_waiting_correction(service)? && log_time::has_waiting_packs(service)?),
+        finish: log_time::finish,
+    }
 }

@@ -6,7 +6,9 @@ use std::process::Command;
 use rdkafka::consumer::Consumer as _;
 use streams_testkit::{ChildApp, Exit, Kafka, RunningApp, Transaction, wait_until};
 
-use crate::service::{FIXTURE_ID, Input, LIMIT, MARCH, Outputs, REPARTITION_TOPICS, Service, broker_options, time_ms};
+use crate::service::{
+    FIXTURE_ID, Input, LIMIT, MARCH, Outputs, PARTITIONS, REPARTITION_TOPICS, Service, broker_options, time_ms,
+};
 
 pub(crate) const CUSTOMERS: i64 = 6;
 
@@ -47,7 +49,9 @@ pub(crate) fn archive(kafka: &mut Kafka, work: &Path, entries: &[&str], file: &P
     kafka.stop().unwrap();
     std::fs::create_dir_all(file.parent().unwrap()).unwrap();
     let mut tar = Command::new("tar");
-    tar.args(["--owner=0", "--group=0", "--sparse", "--exclude=LOG*", "-czf"]);
+    // RocksDB's logs, and the partitions of deleted topics.
+    tar.args(["--exclude=LOG*", "--exclude=*-delete"]);
+    tar.args(["--owner=0", "--group=0", "--sparse", "-czf"]);
     tar.arg(file).arg("-C").arg(work).args(entries);
     assert!(tar.status().unwrap().success());
     kafka.restart().unwrap();
@@ -62,7 +66,7 @@ pub(crate) fn write_outputs(outputs: &Outputs, file: &Path) {
 
 /// Returns whether the service can read a record before it is killed. Each input stops at another time, so records wait in
 /// both repartition topics. The earliest is in February's grace period.
-fn is_before_kill(input: &Input) -> bool {
+pub(crate) fn is_before_kill(input: &Input) -> bool {
     let end_ms = match (input.topic, input.partition) {
         ("accounts", 0) => time_ms(MARCH, 31),
         ("accounts", _) => time_ms(MARCH + 1, 0),
@@ -72,7 +76,7 @@ fn is_before_kill(input: &Input) -> bool {
     input.time_ms < end_ms
 }
 
-fn kill_in_march(kafka: &Kafka, fixture: &Fixture, state_dir: &Path) {
+pub(crate) fn kill_in_march(kafka: &Kafka, fixture: &Fixture, state_dir: &Path) {
     let (service, input) = (Service { kafka, id: FIXTURE_ID }, &fixture.input);
     service.create_topics();
     // A partition with an open transaction is not idle, so it holds the watermark back.
@@ -113,10 +117,34 @@ fn kill_in_march(kafka: &Kafka, fixture: &Fixture, state_dir: &Path) {
         assert!(has_cursor, "{name} has no processed record above its offsets");
     }
     // Otherwise every test would wait for the killed member's session to expire.
+    wait_for_empty_group(&service);
+}
+
+pub(crate) fn wait_for_empty_group(service: &Service<'_>) {
     let consumer = service.consumer();
     let is_empty = || {
         let groups = consumer.fetch_group_list(Some(service.id), LIMIT).unwrap();
         Ok(groups.groups().iter().all(|group| group.members().is_empty()))
     };
     wait_until("the group to be empty", LIMIT, is_empty).unwrap();
+}
+
+/// Runs a command of the program, which must succeed, and returns its output.
+#[allow(dead_code, reason = "the fixture of 0.1.1 needs no command")]
+pub(crate) fn run_command(service: &Service<'_>, program: &ChildApp, state_dir: &Path, words: &str) -> String {
+    let mut command = service.start(program.clone().args(words.split(' ')), state_dir);
+    assert!(
+        command.wait(LIMIT).unwrap().is_success(),
+        "{words}: {:#?}",
+        command.lines()
+    );
+    command.lines().join("\n")
+}
+
+/// Replaces a topic by an empty one, as if it had been lost.
+#[allow(dead_code, reason = "the fixture of 0.1.1 loses no topic")]
+pub(crate) fn recreate_topic(service: &Service<'_>, name: &str) {
+    let topic = service.topic(name);
+    service.kafka.topics().delete(&topic).unwrap();
+    service.kafka.create_topic(&topic, PARTITIONS, &[]).unwrap();
 }

@@ -64,6 +64,7 @@ pub(crate) fn app() -> App {
 pub(crate) fn broker_options() -> KafkaOptions {
     KafkaOptions::own_broker()
         .setting("offsets.retention.minutes", i32::MAX.to_string())
+        .setting("log.initial.task.delay.ms", "86400000")
         .setting("log.cleaner.backoff.ms", "86400000")
         // A state directory that is older than this would be restored from the changelogs.
         .setting("log.cleaner.delete.retention.ms", (36_500 * DAY_MS).to_string())

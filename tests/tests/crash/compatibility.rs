@@ -14,6 +14,10 @@ mod import;
 pub(crate) mod log_time;
 #[path = "compatibility/metering.rs"]
 mod metering;
+#[path = "../../examples/release-operators/program.rs"]
+mod operators;
+#[path = "compatibility/restored.rs"]
+mod restored;
 #[path = "compatibility/resume.rs"]
 mod resume;
 #[path = "../../examples/release-metering/service.rs"]

@@ -13,14 +13,17 @@ use streams_dsl::{KafkaStreams, ProcessingGuarantee, ProcessingOrder, StreamsBui
 use streams_http::{PrometheusRecorder, StateServer};
 use streams_tests::project_file;
 
+/// The directories of the releases after the first.
+const RELEASES: [&str; 4] = ["cc7ad39a", "c7a3ad34", "92ef3085", "bd0ac24a"];
+
 fn fixture(file: &str) -> String {
     std::fs::read_to_string(project_file(&format!("tests/compatibility/fixtures/{file}"))).unwrap()
 }
 
 /// Asserts that `exists` holds for every line of the first release's list and of the later ones' additions.
 fn assert_kept(file: &str, exists: impl Fn(&str) -> bool) {
-    let lists = ["", "cc7ad39a/", "c7a3ad34/", "92ef3085/"].map(|release| fixture(&format!("{release}{file}")));
-    assert_all_exist(&lists.concat(), exists);
+    let additions = RELEASES.map(|release| fixture(&format!("{release}/{file}")));
+    assert_all_exist(&(fixture(file) + &additions.concat()), exists);
 }
 
 fn assert_all_exist(released: &str, exists: impl Fn(&str) -> bool) {
@@ -43,7 +46,7 @@ fn released_commands_and_flags_exist() {
 #[test]
 fn released_flags_and_defaults_of_app_and_billing_exist() {
     let current = interface::app_flags(Path::new(env!("CARGO_BIN_EXE_tutorial")));
-    let released = ["cc7ad39a", "c7a3ad34", "92ef3085"].map(|release| fixture(&format!("{release}/app-flags.txt")));
+    let released = RELEASES.map(|release| fixture(&format!("{release}/app-flags.txt")));
     assert_all_exist(&released.concat(), |line| current.contains(line));
 
     let app = streams_app::App::new("billing", StreamsBuilder::new().build());
@@ -175,8 +178,9 @@ fn released_http_routes_exist() {
 fn released_billing_routes_keep_their_parameters_and_fields() {
     let current = std::fs::read_to_string(project_file("streams-billing/src/api/openapi.json")).unwrap();
     let current = openapi_facts(&current.parse().unwrap());
-    for file in ["c7a3ad34/openapi.json", "92ef3085/openapi.json"] {
-        let released = openapi_facts(&fixture(file).parse().unwrap());
+    // 0.1.1 has no billing service.
+    for release in &RELEASES[1..] {
+        let released = openapi_facts(&fixture(&format!("{release}/openapi.json")).parse().unwrap());
         assert_all_exist(&released.join("\n"), |fact| current.iter().any(|it| it == fact));
     }
 }

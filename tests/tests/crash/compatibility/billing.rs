@@ -2,11 +2,11 @@
 //! emit what that release emits.
 
 use std::net::{SocketAddr, TcpListener};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args as _, CommandFactory as _, FromArgMatches as _};
-use streams_app::{AppArgs, Extension as _};
+use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy::CopyReader;
@@ -43,6 +43,7 @@ const REQUESTS: [&str; 9] = [
 enum Release {
     V0_1_2,
     V0_1_3,
+    V0_1_4,
 }
 
 impl Release {
@@ -50,6 +51,7 @@ impl Release {
         match self {
             Release::V0_1_2 => format!("c7a3ad34/{name}"),
             Release::V0_1_3 => format!("92ef3085/{name}"),
+            Release::V0_1_4 => format!("bd0ac24a/{name}"),
         }
     }
 }
@@ -115,14 +117,14 @@ fn assert_has_cutover(service: &Service<'_>) {
     }
 }
 
-/// Asserts that the stored broker has each format that 0.1.2 added. Otherwise the tests could pass without reading it.
+/// Asserts that the stored broker has the formats that 0.1.2 added. Otherwise the tests could pass without reading it.
 fn assert_has_formats_of_0_1_2(service: &Service<'_>) {
     let records = |name: &str| service.kafka.collect(&service.topic(name)).unwrap();
     let accounts = records("metering-accounts-changelog");
-    let has_format_2 = |account: &Record| account.value.as_ref().is_some_and(|row| row[0] == 2);
+    // Version 3 has the same fields.
+    let has_format_2 = |account: &Record| account.value.as_ref().is_some_and(|row| matches!(row[0], 2 | 3));
     assert!(!accounts.is_empty() && accounts.iter().all(has_format_2), "format 2");
     assert!(!records("metering-ledger-changelog").is_empty(), "the ledger");
-    assert!(log_time::has_waiting_packs(service).unwrap(), "packs");
 
     let has_packed_ids = |record: &Record| record.header("__streams.rows") == Some(&[1]) && record.value.is_some();
     assert!(
@@ -161,8 +163,77 @@ fn assert_has_formats_of_0_1_3(service: &Service<'_>) {
     }
 }
 
-/// Starts the stored broker and the current code with this state directory. Returns the number of restored records.
-fn continue_from_fixture(release: Release, state_dir: &str) -> u64 {
+fn assert_has_formats_of_0_1_4(service: &Service<'_>) {
+    let records = |name: &str| service.kafka.collect(&service.topic(name)).unwrap();
+    let has_value = |name: &str, start: &[u8]| {
+        records(name)
+            .into_iter()
+            .filter_map(|it| it.value)
+            .any(|it| it.starts_with(start))
+    };
+    assert!(
+        has_value("metering-accounts-changelog", &[3]),
+        "account rows of version 3"
+    );
+    assert!(has_value("metering-ledger-changelog", &[0, 127]), "compact pages");
+    let has_topic_ids = |record: &Record| record.header("topics").is_some_and(|ids| ids[0] == 1);
+    assert!(records("committed-offsets").iter().any(has_topic_ids), "topic ids");
+    assert!(!records("savepoints").is_empty(), "the newest savepoint");
+    assert_has_entries(service, "accounts", &["history:"]);
+    let of_ledger = [
+        "purge:",
+        "purge-time:",
+        "purge-time:@",
+        "~compared",
+        "~set-horizon",
+        "~set-grace",
+        "~set-rule",
+    ];
+    assert_has_entries(service, "metering-by-customer-repartition", &of_ledger);
+}
+
+/// Asserts that the metadata of each of a topic's committed offsets has these entries.
+#[track_caller]
+pub(super) fn assert_has_entries(service: &Service<'_>, topic: &str, names: &[&str]) {
+    for (_, metadata) in service.committed(topic) {
+        for name in names {
+            assert!(
+                metadata.entries.contains_key(*name),
+                "{topic} lacks {name}: {metadata:?}"
+            );
+        }
+    }
+}
+
+/// Replaces an application's state by the newest savepoint of an unpacked fixture, with the current code.
+pub(super) fn restore_savepoint(app: App, service: &Service<'_>, stored: &TempDir) {
+    let app = app.args(AppArgs::default());
+    let mut config = app.config().unwrap();
+    service.kafka.bootstrap().clone_into(&mut config.bootstrap_servers);
+    let location = stored.path().join("savepoints").display().to_string();
+    let arguments = ["savepoint", "--location", &location, "restore", "--replace", "--apply"];
+    let printed = streams_cli::ask(arguments, Some((&config, app.topology().unwrap())));
+    assert_eq!(printed.exit_code, 0, "{printed:?}");
+}
+
+/// The source of the state with which the current code starts.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Start {
+    Disk,
+    Changelogs,
+    Savepoint,
+}
+
+impl Start {
+    pub(super) fn state_dir(self, stored: &TempDir) -> PathBuf {
+        stored
+            .path()
+            .join(if self == Start::Changelogs { "empty" } else { "state" })
+    }
+}
+
+/// Starts the stored broker and the current code. Returns the number of restored records.
+fn continue_from_fixture(release: Release, start: Start) -> u64 {
     let stored = unpack_file(&release.file("billing.tar.gz"));
     let kafka = start_stored_broker(&stored);
     let service = Service {
@@ -170,12 +241,22 @@ fn continue_from_fixture(release: Release, state_dir: &str) -> u64 {
         id: FIXTURE_ID,
     };
     assert_has_formats_of_0_1_2(&service);
+    if release < Release::V0_1_4 {
+        assert!(log_time::has_waiting_packs(&service).unwrap(), "packs");
+    }
     if release >= Release::V0_1_3 {
         assert_has_formats_of_0_1_3(&service);
     }
 
-    let (program, address) = current_program();
-    let mut app = service.start(program, &stored.path().join(state_dir));
+    let (mut program, address) = current_program();
+    if release >= Release::V0_1_4 {
+        assert_has_formats_of_0_1_4(&service);
+        program = program.env("STREAMS_STATE_COMPACT_ROWS", "true");
+    }
+    if start == Start::Savepoint {
+        restore_savepoint(log_time::app(), &service, &stored);
+    }
+    let mut app = service.start(program, &start.state_dir(&stored));
     log_time::wait_for_timers(&service, &mut app);
     for request in REQUESTS {
         let (head, body) = get(&address, request);
@@ -194,22 +275,72 @@ fn continue_from_fixture(release: Release, state_dir: &str) -> u64 {
 
 #[test]
 fn continues_with_the_disk() {
-    assert_eq!(continue_from_fixture(Release::V0_1_2, "state"), 0, "restored records");
+    assert_eq!(
+        continue_from_fixture(Release::V0_1_2, Start::Disk),
+        0,
+        "restored records"
+    );
 }
 
 #[test]
 fn continues_without_the_disk() {
-    assert!(continue_from_fixture(Release::V0_1_2, "empty") > 0);
+    assert!(continue_from_fixture(Release::V0_1_2, Start::Changelogs) > 0);
 }
 
 #[test]
 fn continues_manifests_and_outcomes_with_the_disk() {
-    assert_eq!(continue_from_fixture(Release::V0_1_3, "state"), 0, "restored records");
+    assert_eq!(
+        continue_from_fixture(Release::V0_1_3, Start::Disk),
+        0,
+        "restored records"
+    );
 }
 
 #[test]
 fn continues_manifests_and_outcomes_without_the_disk() {
-    assert!(continue_from_fixture(Release::V0_1_3, "empty") > 0);
+    assert!(continue_from_fixture(Release::V0_1_3, Start::Changelogs) > 0);
+}
+
+#[test]
+fn continues_compact_rows_with_the_disk() {
+    assert_eq!(
+        continue_from_fixture(Release::V0_1_4, Start::Disk),
+        0,
+        "restored records"
+    );
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn continues_compact_rows_without_the_disk() {
+    assert!(continue_from_fixture(Release::V0_1_4, Start::Changelogs) > 0);
+}
+
+#[test]
+fn continues_compact_rows_from_a_savepoint() {
+    assert!(continue_from_fixture(Release::V0_1_4, Start::Savepoint) > 0);
+}
+
+/// Without the approval, the service would stop at a statement that lacks a lost event.
+#[test]
+fn continues_a_reconciled_restore() {
+    let stored = unpack_file("bd0ac24a/reconciled.tar.gz");
+    let kafka = &start_stored_broker(&stored);
+    let service = Service { kafka, id: FIXTURE_ID };
+    assert_has_entries(&service, "usage", &["restored:", "restored-from:", "generation:"]);
+    let commands = kafka.collect(&service.topic("accounts")).unwrap();
+    assert!(
+        commands.iter().any(|it| it.header("metering-reconciled").is_some()),
+        "an approval"
+    );
+
+    let mut app = service.start(current_program().0, &stored.path().join("state"));
+    let expected = released_outputs("bd0ac24a/reconciled-outputs.txt");
+    assert_extends(&log_time::finish(&service, &mut app), &expected);
+    assert!(
+        restored_records(&mut app) > 0,
+        "the state from before the restore was used"
+    );
 }
 
 /// Kills the release while it works through a backlog, and compares the current code's output with an uninterrupted run.

@@ -1,4 +1,6 @@
-//! The current code recognizes and bills the history that commit 92ef3085 has imported.
+//! The current code recognizes and bills the history that a release has imported.
+
+use streams_testkit::Record;
 
 use super::billing::{current_program, run_command, start_stored_broker};
 use super::metering::{assert_extends, released_outputs};
@@ -7,7 +9,16 @@ use super::{log_time, unpack_file};
 
 #[test]
 fn a_released_import_is_recognized_and_billed() {
-    let stored = unpack_file("92ef3085/import.tar.gz");
+    repeat_and_bill("92ef3085", 0);
+}
+
+#[test]
+fn a_released_import_with_markers_is_recognized_and_billed() {
+    repeat_and_bill("bd0ac24a", 2);
+}
+
+fn repeat_and_bill(commit: &str, markers: usize) {
+    let stored = unpack_file(&format!("{commit}/import.tar.gz"));
     let (kafka, state_dir) = (start_stored_broker(&stored), stored.path().join("state"));
     let service = Service {
         kafka: &kafka,
@@ -15,9 +26,11 @@ fn a_released_import_is_recognized_and_billed() {
     };
     let read = |name| std::fs::read_to_string(stored.path().join(name)).unwrap();
     let input = || ["usage", "accounts"].map(|name| kafka.collect(&service.topic(name)).unwrap());
-    let lines = read("history.jsonl").lines().count();
-    assert_eq!(input().concat().len(), lines);
-    let [usage, commands] = input();
+    let records = read("history.jsonl").lines().count() + markers;
+    assert_eq!(input().concat().len(), records);
+    let [usage, mut commands] = input();
+    let is_marker = |it: &mut Record| it.key.as_deref() == Some(b"metering-import");
+    assert_eq!(commands.extract_if(.., is_marker).count(), markers);
     assert!(
         usage
             .iter()
@@ -32,7 +45,7 @@ fn a_released_import_is_recognized_and_billed() {
 
     let (program, _) = current_program();
     let mut app = service.start(program, &state_dir);
-    let expected = released_outputs("92ef3085/import-outputs.txt");
+    let expected = released_outputs(&format!("{commit}/import-outputs.txt"));
     assert_extends(&log_time::finish(&service, &mut app), &expected);
-    assert_eq!(input().concat().len(), lines);
+    assert_eq!(input().concat().len(), records);
 }

@@ -1,5 +1,5 @@
-//! Each release is killed under load, and the current code takes over its group, topics and state. The last two
-//! releases also share a group with it.
+//! Each release is killed under load, and the current code takes over its group, topics and state. The releases
+//! from 0.1.2 on also share a group with it.
 
 use std::path::{Path, PathBuf};
 
@@ -89,6 +89,24 @@ fn from_92ef3085_with_a_corrected_rule() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_bd0ac24a_in_arrival_order() {
+    upgrade(Release("bd0ac24a", None), &["streams"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_bd0ac24a_in_event_time_order() {
+    upgrade(Release("bd0ac24a", Some("event_time")), &["classic"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_bd0ac24a_with_billing() {
+    super::billing::upgrade_under_load(&program("release-billing-bd0ac24a"));
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
 fn c7a3ad34_shares_a_group_under_either_leader() {
     // This release cannot warm up, so no task moves to it until the other member leaves.
     share_a_group(Release("c7a3ad34", None), 1);
@@ -98,6 +116,12 @@ fn c7a3ad34_shares_a_group_under_either_leader() {
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn release_92ef3085_shares_a_group_under_either_leader() {
     share_a_group(Release("92ef3085", None), 2);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn bd0ac24a_shares_a_group_under_either_leader() {
+    share_a_group(Release("bd0ac24a", None), 2);
 }
 
 /// The oldest member leads the group: first the current code, then the release. `owners` is the number of members that have
