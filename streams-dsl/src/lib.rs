@@ -126,6 +126,7 @@ pub use streams_core::config::{Edition, ProcessingOrder, Properties};
 pub use streams_core::config::{
     GroupProtocol, OAuthBearerToken, OffsetReset, OnError, ProcessingGuarantee, StreamsConfig, env_properties,
 };
+pub use streams_core::dead_letters::DropDetails;
 #[cfg(feature = "kafka")]
 #[doc(hidden)]
 pub use streams_core::kafka::Operator;

@@ -3,7 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, RowBytes, lose};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::serde::Serde;
 use streams_core::stores::FlushListener;
 use streams_core::{Change, ProcessResult, Record};
 
@@ -51,6 +53,19 @@ impl<K, V> FlushListener<K, V> for ForwardChanges<K, V> {
     }
 }
 
+/// Drops a record for an operator that has its serdes, and so can keep one that has no bytes yet.
+#[cold]
+pub(crate) fn lose_record<K: 'static, V: 'static>(
+    cx: &mut TaskContext,
+    loss: Loss<'_>,
+    key: &dyn Serde<K>,
+    value: &dyn Serde<V>,
+    record: Record<'_, K, V>,
+) -> ProcessResult {
+    let serialize = |topic: &str| RowBytes::of(topic, key, record.key, value, Some(record.value));
+    lose(cx, loss.or_serialized(&serialize))
+}
+
 /// Returns `node` behind a guard that drops and counts the records after `latest_ms`, whose windows would overflow.
 pub(crate) fn without_overflow<K: 'static, V: 'static, N: Downstream<K, V> + 'static>(
     builder: &mut NodeBuilder<'_>,
@@ -58,10 +73,12 @@ pub(crate) fn without_overflow<K: 'static, V: 'static, N: Downstream<K, V> + 'st
     node: Rc<N>,
 ) -> AnyNode {
     builder.context().limit_stream_time(latest_ms);
-    AnyNode::new::<K, V>(Rc::new(OverflowGuard { latest_ms, node }))
+    let name = builder.name();
+    AnyNode::new::<K, V>(Rc::new(OverflowGuard { name, latest_ms, node }))
 }
 
 struct OverflowGuard<N> {
+    name: Arc<str>,
     latest_ms: i64,
     node: Rc<N>,
 }
@@ -69,8 +86,7 @@ struct OverflowGuard<N> {
 impl<K, V, N: Downstream<K, V>> Downstream<K, V> for OverflowGuard<N> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if record.timestamp_ms > self.latest_ms {
-            cx.drop_record(DropReason::InvalidTimestamp);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::InvalidTimestamp));
         }
         self.node.process(cx, record)
     }

@@ -1,11 +1,14 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
+pub use crate::dead_letters::details::{DETAIL_HEADERS, dropped_records_topic};
 pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use crate::dead_letters::redriven::RedrivenRuns;
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::clocks::expiry_time_ms;
 pub use crate::processor::context::compact_rows;
 pub use crate::processor::context::progress::clock_lead_ms;
+pub use crate::processor::dropped::loss::{Counter, Loss, keeps_dropped_records, lose};
+pub use crate::processor::dropped::released::{RowBytes, forward_released};
 pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
 pub use crate::publish::savepoints::SavepointMetrics;
@@ -27,11 +30,13 @@ pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated
 pub use crate::runtime::startup::set_known_restores;
 pub use crate::stores::deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
 pub use crate::stores::final_windows::{ClosedWindows, expect_final_results, first_window_end_ms};
+pub use crate::stores::flush::row_bytes;
 pub use crate::stores::join_unmatched::first_unmatched_ms;
 pub use crate::stores::postponed::log_store_after;
 pub use crate::stores::session::take_only_session;
 pub use crate::stores::suppress::first_suppressed_key;
 pub use crate::stores::undo::without_backup;
+pub use crate::stores::versioned::take_expired_updates;
 pub use crate::stores::window_rows::values_between;
 pub use crate::task::lineage::restore_marks;
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};

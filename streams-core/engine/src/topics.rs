@@ -46,6 +46,10 @@ impl Topics {
         }
     }
 
+    pub(crate) fn application_id(&self) -> &str {
+        self.prefix.strip_suffix('-').unwrap_or_default()
+    }
+
     /// Notes a topic's partition count.
     pub fn set_partitions(&mut self, topic: &str, count: i32) {
         self.partitions.insert(topic.into(), count);

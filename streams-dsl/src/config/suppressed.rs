@@ -21,7 +21,7 @@ pub struct Suppressed<K> {
 /// How long an update is buffered.
 pub(crate) enum Until<K> {
     /// Until its window closes. The function returns a key's window end.
-    WindowCloses(fn(&K) -> i64),
+    WindowCloses(fn(&K) -> streams_core::Window),
     /// For this long after its event time.
     TimeLimit(Duration),
 }
@@ -40,7 +40,7 @@ impl<K> Suppressed<Windowed<K>> {
     /// exceeding a limit is a failure.
     #[must_use]
     pub fn until_window_closes() -> Self {
-        Self::of(Until::WindowCloses(|key: &Windowed<K>| key.window.end_ms))
+        Self::of(Until::WindowCloses(|key: &Windowed<K>| key.window))
     }
 }
 

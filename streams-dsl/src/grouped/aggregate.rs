@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::without_backup;
+use streams_core::__private::{Loss, lose, take_expired_updates, without_backup};
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
 };
@@ -110,6 +110,11 @@ where
             value: Arc::clone(&value),
             row: Arc::clone(&row),
         };
+        if let TableStore::Versioned(store) = &node.store
+            && !node.late.is_empty()
+        {
+            take_expired_updates(store);
+        }
         Ok(AnyNode::new::<K, V>(Rc::new(node)))
     })
 }
@@ -129,8 +134,7 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.value.is_null(record.value) {
-            cx.drop_record(DropReason::NullValue);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullValue));
         }
         if let Some(add) = self.row.borrowing()
             && let TableStore::Plain(store) = &self.store
@@ -149,10 +153,7 @@ where
             Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match update {
-            Update::NullKey => {
-                cx.drop_record(DropReason::NullKey);
-                Ok(())
-            }
+            Update::NullKey => lose(cx, Loss::new(&self.name, DropReason::NullKey)),
             Update::Skipped if cx.counters.dropped_for(DropReason::Expired) > expired => self.late.forward(cx, record),
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, _) => self

@@ -7,6 +7,7 @@ mod sessions;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{RowBytes, forward_released, keeps_dropped_records};
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
@@ -128,14 +129,15 @@ fn late_of<K: 'static, V: 'static, R>(
 }
 
 /// The store of the values, before it is added to the graph.
-struct Collection {
+struct Collection<V> {
     store: ValueStore,
     definition: StoreDefinition,
+    value: SharedSerde<V>,
 }
 
-impl Collection {
+impl<V: 'static> Collection<V> {
     /// Also returns the settings for the store of the counts.
-    fn new<K: 'static, V: 'static>(
+    fn new<K: 'static>(
         grouped: &KGroupedStream<K, V>,
         materialized: Materialized<K, V>,
         arrangement: Arrangement,
@@ -148,13 +150,14 @@ impl Collection {
         let placement = pair.placement();
         let key: SharedSerde<RowKey<K>> = Arc::new(pair);
         let value = materialized.value.resolve(Some(&grouped.value));
-        let rows = materialized.companion(&name, key, value, arrangement.shape());
+        let rows = materialized.companion(&name, key, Arc::clone(&value), arrangement.shape());
         let collection = Collection {
             store: ValueStore {
                 name: name.into(),
                 arrangement,
             },
             definition: rows.placed(placement).definition(),
+            value,
         };
         let counts = Materialized {
             name: materialized.name,
@@ -169,13 +172,18 @@ impl Collection {
     }
 
     /// Adds the store, and the node that calls `finish` for each final count.
-    fn read_after<K: Clone + 'static, V: 'static, R: 'static>(
+    fn read_after<K: Clone + 'static, R: 'static>(
         self,
         grouped: &KGroupedStream<K, V>,
         counts: &KTable<Windowed<K>, i64>,
         finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
     ) -> KStream<Windowed<K>, R> {
-        let Collection { store, definition } = self;
+        let Collection {
+            store,
+            definition,
+            value,
+        } = self;
+        let key = Arc::clone(&counts.key);
         let (store_name, finish) = (Arc::clone(&store.name), Arc::new(finish));
         let counts_store = counts.view.stores.first().cloned().unwrap_or_default();
         let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
@@ -184,6 +192,9 @@ impl Collection {
                 children: builder.children::<Windowed<K>, R>()?,
                 read: store.reader::<K, V>(builder, &counts_store)?,
                 finish: Arc::clone(&finish),
+                store: Arc::clone(&store.name),
+                key: Arc::clone(&key),
+                value: Arc::clone(&value),
             };
             Ok(AnyNode::new::<Windowed<K>, Change<i64>>(Rc::new(node)))
         });
@@ -225,6 +236,9 @@ struct Collect<K: 'static, V, R, F> {
     children: Children<Windowed<K>, R>,
     read: ReadValues<K, V>,
     finish: Arc<F>,
+    store: Arc<str>,
+    key: SharedSerde<Windowed<K>>,
+    value: SharedSerde<V>,
 }
 
 impl<K: Clone + 'static, V: 'static, R, F> Downstream<Windowed<K>, Change<i64>> for Collect<K, V, R, F>
@@ -232,6 +246,31 @@ where
     F: Fn(&Windowed<K>, WindowValues<'_, V>) -> R,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
+        // Without an edition, a failed window has one dead letter, with its count.
+        if !keeps_dropped_records(cx) {
+            return self.finish(cx, record);
+        }
+        let values = |cx: &mut TaskContext| self.serialize_values(cx, record.key).unwrap_or_default();
+        forward_released(cx, &self.store, |cx| self.finish(cx, record), values)
+    }
+}
+
+impl<K: Clone + 'static, V: 'static, R, F> Collect<K, V, R, F>
+where
+    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> R,
+{
+    /// Returns each value of a window, because its result need not have a serde.
+    fn serialize_values(&self, cx: &mut TaskContext, key: &Windowed<K>) -> Option<Vec<RowBytes>> {
+        let (topic, mut rows) = (cx.topics().internal(&format!("{}-changelog", self.store)), Vec::new());
+        for value in (self.read)(cx, key).ok()? {
+            let mut row = RowBytes::of(&topic, &*self.key, key, &*self.value, Some(&value.ok()?))?;
+            row.window = Some(key.window);
+            rows.push(row);
+        }
+        Some(rows)
+    }
+
+    fn finish(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
         let mut outcome = Ok(());
         let values = WindowValues {
             rows: (self.read)(cx, record.key)?,

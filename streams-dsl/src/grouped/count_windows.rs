@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, RowBytes, forward_released, keeps_dropped_records, lose};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
@@ -135,7 +136,7 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
                 nulls,
                 add: Arc::new(add),
             }
-            .factory(seed)
+            .factory(seed, self.grouped.store_key(&rows))
         };
         let added = self.grouped.add(COUNT_WINDOW, &rows, row, None, made);
         KStream {
@@ -158,13 +159,14 @@ struct Fill<V, A, F> {
 }
 
 impl<V: 'static, A: 'static, F> Fill<V, A, F> {
-    fn factory<K: 'static>(self, seed: Seed) -> Arc<dyn NodeFactory>
+    fn factory<K: 'static>(self, seed: Seed, key: SharedSerde<K>) -> Arc<dyn NodeFactory>
     where
         F: Fn(&K, &V, Option<A>) -> Result<A, BoxError> + Send + Sync + 'static,
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let node = CountWindow {
                 name: builder.name(),
+                key: Arc::clone(&key),
                 children: builder.children::<K, A>()?,
                 store: builder.store::<KeyValueStore<K, Part<Option<A>>>>(&seed.store)?,
                 size: self.size,
@@ -179,6 +181,7 @@ impl<V: 'static, A: 'static, F> Fill<V, A, F> {
 
 struct CountWindow<K: 'static, V, A: 'static, F> {
     name: Arc<str>,
+    key: SharedSerde<K>,
     children: Children<K, A>,
     /// The record count and aggregate of each key's open window.
     store: Rc<KeyValueStore<K, Part<Option<A>>>>,
@@ -194,8 +197,7 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.input.is_null(record.value) {
-            cx.drop_record(DropReason::NullValue);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullValue));
         }
         let mut full = None;
         let update = self.store.update(cx, record.key, record, |cx, before| {
@@ -216,15 +218,24 @@ where
             Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match (update, full) {
-            (Update::NullKey, _) => {
-                cx.drop_record(DropReason::NullKey);
-                Ok(())
-            }
+            (Update::NullKey, _) => lose(cx, Loss::new(&self.name, DropReason::NullKey)),
             // Emit the result now, even if the cache defers the write.
-            (Update::Changed(..) | Update::Deferred, Some((aggregate, time_ms))) => self
-                .children
-                .forward(cx, record.with_value(&aggregate).with_timestamp(time_ms)),
+            (Update::Changed(..) | Update::Deferred, Some((aggregate, time_ms))) => {
+                self.emit(cx, record.with_value(&aggregate).with_timestamp(time_ms))
+            }
             (Update::Changed(..) | Update::Deferred | Update::Skipped, _) => Ok(()),
         }
+    }
+}
+
+impl<K: 'static, V, A: 'static, F> CountWindow<K, V, A, F> {
+    fn emit(&self, cx: &mut TaskContext, result: Record<'_, K, A>) -> ProcessResult {
+        // Without an edition, a dead letter has the window's last input record.
+        if !keeps_dropped_records(cx) {
+            return self.children.forward(cx, result);
+        }
+        let bytes =
+            |_: &mut TaskContext| RowBytes::of(&self.name, &*self.key, result.key, &*self.nulls, Some(result.value));
+        forward_released(cx, self.store.name(), |cx| self.children.forward(cx, result), bytes)
     }
 }

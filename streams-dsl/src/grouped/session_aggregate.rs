@@ -62,7 +62,7 @@ where
     M: Fn(&K, Option<A>, A) -> NextRow<A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        if self.node.drops_null(cx, record) {
+        if self.node.drops_null(cx, record)? {
             return Ok(());
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);

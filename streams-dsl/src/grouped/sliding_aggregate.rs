@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::Loss;
 use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::{Direction, PendingWindows, ValueAndTimestamp, WindowLayout};
 use streams_core::{Headers, ProcessResult, Record, Window};
@@ -49,8 +50,8 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.node.parts.key.is_null(record.key) || self.node.parts.value.is_null(record.value) {
-            cx.drop_record(DropReason::null(self.node.parts.key.is_null(record.key)));
-            return Ok(());
+            let reason = DropReason::null(self.node.parts.key.is_null(record.key));
+            return self.node.lose(cx, Loss::new(&self.node.name, reason), record);
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let last_end = record.timestamp_ms.saturating_add(self.windows.difference_ms());

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::processor::{Downstream, DropReason, TaskContext};
 use streams_core::serde::{Part, PartOfKey, PartOfValue, Parts, PartsList, SharedSerde};
 use streams_core::{ProcessResult, Record};
@@ -246,8 +247,7 @@ struct Salt<K, V> {
 impl<K: Clone + 'static, V> Downstream<K, V> for Salt<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.key.is_null(record.key) {
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return lose(cx, Loss::new(&self.node.name, DropReason::NullKey));
         }
         // A record from a punctuation has offset -1.
         let number = cx.record_context().offset.rem_euclid(self.parts);

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{cache_values, window_end_ms, without_backup};
+use streams_core::__private::{Loss, cache_values, forward_released, row_bytes, window_end_ms, without_backup};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext, catch_user,
@@ -152,15 +152,20 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         node::without_overflow(builder, latest_ms, node)
     }
 
-    /// Drops and counts a record whose key is null, or whose value must not be. Returns whether it did.
-    pub(super) fn drops_null(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> bool {
+    /// Drops a record whose key is null, or whose value must not be. Returns whether it did.
+    pub(super) fn drops_null(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<bool> {
         let Parts { key, value, items, .. } = &*self.parts;
         let is_null_key = key.is_null(record.key);
         if is_null_key || matches!(items, Some(items) if !items.takes_nulls() && value.is_null(record.value)) {
-            cx.drop_record(DropReason::null(is_null_key));
-            return true;
+            self.lose(cx, Loss::new(&self.name, DropReason::null(is_null_key)), record)?;
+            return Ok(true);
         }
-        false
+        Ok(false)
+    }
+
+    #[cold]
+    pub(super) fn lose(&self, cx: &mut TaskContext, loss: Loss<'_>, record: Record<'_, K, V>) -> ProcessResult {
+        node::lose_record(cx, loss, &*self.parts.key, &*self.parts.value, record)
     }
 
     /// Stores the record's item, if the operator has items, and returns whether the record counts in `window`.
@@ -176,9 +181,10 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         }
     }
 
-    /// Drops a record that is late for `window`: counts it and forwards it to the `late` streams.
+    /// Drops a record that is late for `window`: the `late` streams receive it, if there are any.
     pub(super) fn miss(&self, cx: &mut TaskContext, window: Window, record: Record<'_, K, V>) -> ProcessResult {
-        cx.drop_record(DropReason::Late);
+        let loss = Loss::new(&self.name, DropReason::Late).in_window(window);
+        self.lose(cx, loss.unless_kept(!self.late.is_empty()), record)?;
         if self.late.is_empty() {
             return Ok(());
         }
@@ -197,7 +203,9 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         while let Some((key, row)) = next(cx)? {
             let change = Change::new(Some(row.value), None);
             let record = Record::new(&key, &change, row.timestamp_ms).with_headers(headers);
-            cx.for_released(|cx| self.children.forward(cx, record))?;
+            let forward = |cx: &mut TaskContext| cx.for_released(|cx| self.children.forward(cx, record));
+            let bytes = |_: &mut TaskContext| row_bytes(&self.store, &key, change.new.as_ref());
+            forward_released(cx, self.store.name(), forward, bytes)?;
             emitted += 1;
         }
         Ok(emitted)

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use streams_core::__private::{ClosedWindows, expect_final_results, first_window_end_ms};
+use streams_core::__private::{ClosedWindows, Counter, Loss, expect_final_results, first_window_end_ms};
 use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::stores::WindowLayout;
 use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
@@ -174,7 +174,7 @@ where
     F: Adder<K, V, A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        if self.node.drops_null(cx, record) {
+        if self.node.drops_null(cx, record)? {
             return Ok(());
         }
         // Stream time moves first: a record can close windows that it does not belong to.
@@ -196,8 +196,7 @@ where
             self.node.add_to(cx, window, record, None)
         })?;
         if !has_window {
-            // It is before the start of an unlimited window.
-            cx.count_loss(DropReason::InvalidTimestamp);
+            self.drop_early(cx, record)?;
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
     }
@@ -208,6 +207,12 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerabl
         if self.first_end_ms.get() > Some(window.end_ms) {
             self.first_end_ms.set(Some(window.end_ms));
         }
+    }
+
+    /// Drops a record that is before the start of an unlimited window.
+    fn drop_early(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        let loss = Loss::new(&self.node.name, DropReason::InvalidTimestamp);
+        self.node.lose(cx, loss.counted(Counter::ByReason), record)
     }
 
     /// Adds a record to its overlapping windows, unless `add` fails for one of them.
@@ -227,7 +232,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerabl
             Ok(())
         })?;
         if closed.is_empty() && open.is_empty() {
-            cx.count_loss(DropReason::InvalidTimestamp);
+            self.drop_early(cx, record)?;
         }
         let mut rows = Vec::with_capacity(open.len());
         for window in &open {

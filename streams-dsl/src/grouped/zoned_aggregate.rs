@@ -51,7 +51,7 @@ where
     F: Adder<K, V, A>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        if self.node.drops_null(cx, record) {
+        if self.node.drops_null(cx, record)? {
             return Ok(());
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::MetadataKey;
+use streams_core::__private::{Loss, MetadataKey};
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
 };
@@ -158,7 +158,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         });
         let key = self.key.clone().unwrap_or_else(K::shared);
         let value = self.value.clone().unwrap_or_else(V::shared);
-        let stream = self.for_join(Some(&store), key, value);
+        let stream = self.for_join(Some(&store), Arc::clone(&key), Arc::clone(&value));
         let parts = Ids {
             store: store.as_str().into(),
             clock: MetadataKey::Clock.with(&store).into(),
@@ -181,7 +181,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::DropDuplicates, None);
             let kind = Processor::with_store(
-                parts.factory::<K, V>(),
+                parts.factory(key, value),
                 definition,
                 Timing::clocked(vec![clock], Lookups::None),
             );
@@ -203,7 +203,7 @@ struct Ids<I, F> {
 }
 
 impl<I: 'static, F> Ids<I, F> {
-    fn factory<K: 'static, V: 'static>(self) -> Arc<dyn NodeFactory>
+    fn factory<K: 'static, V: 'static>(self, key: SharedSerde<K>, value: SharedSerde<V>) -> Arc<dyn NodeFactory>
     where
         F: Fn(&K, &V) -> I + Send + Sync + 'static,
     {
@@ -216,6 +216,8 @@ impl<I: 'static, F> Ids<I, F> {
                 name: builder.name(),
                 children: builder.children::<K, V>()?,
                 late: builder.late_children::<K, V>()?,
+                key: Arc::clone(&key),
+                value: Arc::clone(&value),
                 store_name: Arc::clone(&self.store),
                 changelog: builder
                     .context()
@@ -237,6 +239,8 @@ struct DropDuplicates<K, V, I: 'static, F> {
     name: Arc<str>,
     children: Children<K, V>,
     late: Children<K, V>,
+    key: SharedSerde<K>,
+    value: SharedSerde<V>,
     store_name: Arc<str>,
     /// The topic name that the store passes to the id's serde.
     changelog: String,
@@ -250,15 +254,14 @@ struct DropDuplicates<K, V, I: 'static, F> {
     id: Arc<F>,
 }
 
-impl<K, V, I: 'static, F: Fn(&K, &V) -> I> Downstream<K, V> for DropDuplicates<K, V, I, F> {
+impl<K: 'static, V: 'static, I: 'static, F: Fn(&K, &V) -> I> Downstream<K, V> for DropDuplicates<K, V, I, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let Some(id) = cx.call_user(&self.name, || (self.id)(record.key, record.value))? else {
             return Ok(());
         };
         // A null id does not advance stream time.
         if self.serde.is_null(&id) {
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return self.lose(cx, Loss::new(&self.name, DropReason::NullKey), record);
         }
         let mut bytes = self.id_bytes.take();
         bytes.clear();
@@ -268,7 +271,11 @@ impl<K, V, I: 'static, F: Fn(&K, &V) -> I> Downstream<K, V> for DropDuplicates<K
     }
 }
 
-impl<K, V, I: 'static, F> DropDuplicates<K, V, I, F> {
+impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
+    fn lose(&self, cx: &mut TaskContext, loss: Loss<'_>, record: Record<'_, K, V>) -> ProcessResult {
+        crate::node::lose_record(cx, loss, &*self.key, &*self.value, record)
+    }
+
     fn deduplicate(
         &self,
         cx: &mut TaskContext,
@@ -281,7 +288,8 @@ impl<K, V, I: 'static, F> DropDuplicates<K, V, I, F> {
         let _ = catch_user(|| self.serde.serialize(&self.changelog, id, bytes));
         if !cx.bypasses_deduplication(&self.store_name, bytes) {
             if is_late {
-                cx.drop_record(DropReason::Late);
+                let loss = Loss::new(&self.name, DropReason::Late);
+                self.lose(cx, loss.unless_kept(!self.late.is_empty()), record)?;
                 return self.late.forward(cx, record);
             }
             let (from_ms, to_ms) = self.within.around(time_ms);

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
@@ -153,15 +154,13 @@ struct GlobalJoin<K, V, KG, VG, V2> {
 impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, KG, VG, V2> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.value.is_null(record.value) {
-            cx.drop_record(DropReason::NullValue);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullValue));
         }
         let selected = cx.call_user(&self.name, || (self.select)(record.key, record.value))?;
         let Some(selected) = selected else { return Ok(()) };
         let null_key = self.selected.is_null(&selected);
         if null_key && !self.is_left {
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullKey));
         }
         let join = |row: Option<&VG>| {
             self.meter.joined(row.is_some() || null_key);

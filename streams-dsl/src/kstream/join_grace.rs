@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::MetadataKey;
+use streams_core::__private::{MetadataKey, RowBytes, forward_released};
 use streams_core::codec::{BufferedValue, RecordContext as BufferedContext};
 use streams_core::processor::{AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext};
 use streams_core::serde::SharedSerde;
@@ -222,7 +222,8 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
             timestamp_ms,
             headers: &headers,
         };
-        let joined = self.join.process(cx, record);
+        let bytes = |_: &mut TaskContext| RowBytes::of(&self.name, &*self.key, key, &*self.value, Some(value));
+        let joined = forward_released(cx, self.buffer.name(), |cx| self.join.process(cx, record), bytes);
         if joined.is_ok() {
             cx.exchange_record_context(outer);
         }

@@ -2,10 +2,11 @@
 //!
 //! Java counterpart: `KStreamJoinWindow`, `KStreamKStreamJoin` and its sides.
 
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::first_unmatched_ms;
+use streams_core::__private::{Counter, Loss, RowBytes, first_unmatched_ms, forward_released};
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
@@ -14,6 +15,7 @@ use streams_core::serde::SharedSerde;
 use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore};
 use streams_core::{BoxError, Headers, ProcessResult, Record};
 
+use crate::node::lose_record;
 use crate::windows::JoinWindows;
 
 /// The type of a stream-stream join, which decides whose unmatched records are emitted.
@@ -40,6 +42,10 @@ pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> O
 /// Computes the result for an unmatched record from its side and serialized value.
 pub(super) type CombineBytes<K, V2> = dyn Fn(&K, JoinSide, &[u8]) -> Result<Option<V2>, BoxError> + Send + Sync;
 
+/// Whether a side's current record has no result. Its two nodes share this under the key of the other side's clock.
+#[derive(Default)]
+pub(super) struct HasNoResult(pub(super) Cell<bool>);
+
 /// The parameters of the node that stores one side's records.
 pub(super) struct Storing<K, V> {
     pub(super) side: JoinSide,
@@ -63,6 +69,8 @@ impl<K: 'static, V: 'static> Storing<K, V> {
                 JoinSide::Right => windows.close_times(time_ms).right_ms,
             });
             let node = Rc::new(StoreAfter {
+                name: builder.name(),
+                has_no_result: builder.shared(&other_clock),
                 children: builder.children::<K, V>()?,
                 late: builder.late_children::<K, V>()?,
                 store,
@@ -76,6 +84,8 @@ impl<K: 'static, V: 'static> Storing<K, V> {
 }
 
 struct StoreAfter<K, V> {
+    name: Arc<str>,
+    has_no_result: Rc<HasNoResult>,
     children: Children<K, V>,
     late: Children<K, V>,
     store: Rc<JoinWindowStore<K, V>>,
@@ -86,6 +96,7 @@ struct StoreAfter<K, V> {
 impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.children.forward(cx, record)?;
+        let has_no_result = self.has_no_result.0.take();
         let expired = cx.counters.dropped_for(DropReason::Expired);
         self.store.put(cx, record)?;
         let (
@@ -105,9 +116,12 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
         if !is_late || key.is_null(record.key) || value.is_null(record.value) {
             return Ok(());
         }
-        if cx.counters.dropped_for(DropReason::Expired) == expired {
-            cx.count_loss(DropReason::Late);
-        }
+        let counter = match cx.counters.dropped_for(DropReason::Expired) == expired {
+            true => Counter::ByReason,
+            false => Counter::None,
+        };
+        let loss = Loss::new(&self.name, DropReason::Late).unless_kept(!has_no_result || !self.late.is_empty());
+        lose_record(cx, loss.counted(counter), &**key, &**value, record)?;
         self.late.forward(cx, record)
     }
 }
@@ -159,6 +173,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
                 }),
             };
             let node = Rc::new(JoinNode {
+                has_no_result: builder.shared(&self.other_clock),
                 name: builder.name(),
                 children: builder.children::<K, V2>()?,
                 side: self.side,
@@ -188,6 +203,7 @@ struct OpenWaiting<K, V2> {
 }
 
 struct JoinNode<K, V, VO, V2> {
+    has_no_result: Rc<HasNoResult>,
     name: Arc<str>,
     children: Children<K, V2>,
     side: JoinSide,
@@ -212,8 +228,8 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
             return self.emit_unstored(cx, record);
         }
         if null_key || null_value {
-            cx.drop_record(DropReason::null(null_key));
-            return Ok(());
+            let loss = Loss::new(&self.name, DropReason::null(null_key));
+            return lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         if let (Some(waiting), Some(time)) = (&self.waiting, stream_time) {
             // Only a record that is not late can close windows.
@@ -224,6 +240,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
         let Some(matched) = self.join(cx, record)? else {
             return Ok(());
         };
+        self.has_no_result.0.set(!matched && !self.keeps);
         match (&self.waiting, stream_time) {
             (Some(waiting), Some(time)) if self.keeps && !matched => self.keep(cx, waiting, time, record),
             _ => Ok(()),
@@ -340,12 +357,18 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         headers: &Headers,
     ) -> ProcessResult {
         for value in &unmatched.values {
-            cx.for_released(|cx| {
+            let emit = |cx: &mut TaskContext| {
                 let joined = cx.try_user(&self.name, || (waiting.emit)(&unmatched.key, unmatched.side, value))?;
                 let Some(Some(joined)) = joined else { return Ok(()) };
                 let record = Record::new(&unmatched.key, &joined, unmatched.timestamp_ms);
                 self.children.forward(cx, record.with_headers(headers))
-            })?;
+            };
+            let bytes = |_: &mut TaskContext| {
+                let mut row = RowBytes::of(waiting.store.topic(), &*self.key, &unmatched.key, &*self.value, None)?;
+                row.value = Some(value.clone());
+                Some(row)
+            };
+            forward_released(cx, &self.name, |cx| cx.for_released(emit), bytes)?;
         }
         Ok(())
     }

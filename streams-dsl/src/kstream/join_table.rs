@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Counter, Loss};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
@@ -17,6 +18,7 @@ use crate::config::Joined;
 use crate::graph::{Processor, Timing};
 use crate::ktable::{KTable, TableView};
 use crate::names::Step;
+use crate::node::lose_record;
 use crate::windows::millis;
 
 /// Combines a record with its matching row, if any. A `None` result emits nothing.
@@ -246,8 +248,8 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let null_key = self.key.is_null(record.key);
         if self.value.is_null(record.value) || (null_key && !self.is_left) {
-            cx.drop_record(DropReason::null(null_key));
-            return Ok(());
+            let loss = Loss::new(&self.name, DropReason::null(null_key));
+            return lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         let is_miss = Cell::new(false);
         let join = |row: Option<&VT>| {
@@ -268,7 +270,9 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         if let (Some(store), true) = (&self.history, is_miss.get())
             && cx.is_before_history(store, record.timestamp_ms)?
         {
-            cx.count_loss(DropReason::Late);
+            // A left join has a result for the record.
+            let loss = Loss::new(&self.name, DropReason::Late).unless_kept(self.is_left || !self.late.is_empty());
+            lose_record(cx, loss.counted(Counter::ByReason), &*self.key, &*self.value, record)?;
             self.late.forward(cx, record)?;
         }
         match cx.try_user(&self.name, || joined)? {

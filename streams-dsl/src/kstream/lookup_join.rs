@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::calls::{Answers, Lookups};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext};
 use streams_core::serde::DefaultSerde;
@@ -146,7 +147,7 @@ where
             let row = answer.and_then(Option::as_ref);
             match cx.call_user(&self.name, || (self.join)(record.key, record.value, row))? {
                 Some(Some(joined)) => self.children.forward(cx, record.with_value(&joined))?,
-                Some(None) if answer.is_none() => cx.drop_record(DropReason::NullKey),
+                Some(None) if answer.is_none() => lose(cx, Loss::new(&self.name, DropReason::NullKey))?,
                 _ => {}
             }
             Ok(())

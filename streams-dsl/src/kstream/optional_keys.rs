@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::processor::{Downstream, DropReason, TaskContext};
 use streams_core::{ProcessResult, Record};
 
@@ -64,10 +65,7 @@ impl<K, V> Downstream<Option<K>, V> for DropNullKeys<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Option<K>, V>) -> ProcessResult {
         match record.key {
             Some(key) => self.0.children.forward(cx, record.with_key(key)),
-            None => {
-                cx.drop_record(DropReason::NullKey);
-                Ok(())
-            }
+            None => lose(cx, Loss::new(&self.0.name, DropReason::NullKey)),
         }
     }
 }

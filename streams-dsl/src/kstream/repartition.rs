@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use streams_core::__private::{Counter, Loss, lose};
 use streams_core::processor::{
-    Downstream, NodeFactory, SinkPartitioner, SinkTarget, TaskContext, Timestamps, TypedSink, TypedSource,
+    Downstream, DropReason, NodeFactory, SinkPartitioner, SinkTarget, TaskContext, Timestamps, TypedSink, TypedSource,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::SourceTopic;
@@ -164,8 +165,8 @@ struct NullKeyFilter<K, V> {
 impl<K: 'static, V> Downstream<K, V> for NullKeyFilter<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if !self.nulls_pass && self.key.is_null(record.key) {
-            cx.leave_unpartitioned();
-            return Ok(());
+            let loss = Loss::new(&self.parts.name, DropReason::NullKey);
+            return lose(cx, loss.counted(Counter::Unpartitioned));
         }
         self.parts.children.forward(cx, record)
     }

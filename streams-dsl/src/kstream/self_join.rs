@@ -5,13 +5,14 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::codec::JoinSide;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::JoinWindowStore;
 use streams_core::{ProcessResult, Record};
 
-use super::join_node::{Combine, JoinType};
+use super::join_node::{Combine, HasNoResult, JoinType};
 use crate::windows::JoinWindows;
 
 /// The parameters of the node.
@@ -34,6 +35,7 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoin<K, V, V2> {
             store.start(builder.context(), &self.clock);
             Ok(AnyNode::new::<K, V>(Rc::new(SelfJoinNode {
                 name: builder.name(),
+                has_no_result: builder.shared(&self.clock),
                 children: builder.children::<K, V2>()?,
                 windows: self.windows,
                 key: Arc::clone(&self.key),
@@ -47,6 +49,7 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoin<K, V, V2> {
 }
 
 struct SelfJoinNode<K, V, V2> {
+    has_no_result: Rc<HasNoResult>,
     name: Arc<str>,
     children: Children<K, V2>,
     windows: JoinWindows,
@@ -61,8 +64,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let (null_key, null_value) = (self.key.is_null(record.key), self.value.is_null(record.value));
         if null_value || null_key && !self.join_type.keeps_left() {
-            cx.drop_record(DropReason::null(null_key));
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::null(null_key)));
         }
         if null_key {
             self.emit_unstored(cx, record, JoinSide::Left)?;
@@ -70,8 +72,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
                 return self.emit_unstored(cx, record, JoinSide::Right);
             }
             // The right side of a left join drops it.
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullKey).unless_kept(true));
         }
         let meets_itself = self.windows.hold_equal_times() && self.store.sees(cx, record.timestamp_ms);
         let (from_ms, to_ms) = self.windows.match_range(JoinSide::Left, record.timestamp_ms);
@@ -84,6 +85,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
         if is_alone && self.join_type.keeps_left() {
             self.emit_unstored(cx, record, JoinSide::Left)?;
         }
+        let has_result = !is_alone || self.join_type.keeps_left();
         // A second pass reproduces the output order of a two-store join: the record acts as the right side, and matches
         // itself at its position in time order.
         let (from_ms, to_ms) = self.windows.match_range(JoinSide::Right, record.timestamp_ms);
@@ -96,6 +98,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             is_alone = false;
             self.emit(cx, record, time, Some(&partner), Some(record.value))?;
         }
+        self.has_no_result.0.set(is_alone && !has_result);
         if to_itself {
             self.emit(cx, record, record.timestamp_ms, Some(record.value), Some(record.value))?;
         }

@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
+use streams_core::__private::{Counter, Loss, lose};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{BoxError, Change, ProcessResult, Record, SerdeError};
@@ -132,7 +133,10 @@ where
         }
         if !record.value.is_latest {
             // Groups use only the latest versions (KIP-914). Java does not count the skipped updates.
-            cx.count_loss(DropReason::Outdated);
+            lose(
+                cx,
+                Loss::new(&self.name, DropReason::Outdated).counted(Counter::ByReason),
+            )?;
             return Ok(());
         }
         let groups = cx.try_user(&self.name, || {
@@ -156,7 +160,7 @@ where
             return Ok(());
         };
         if let Some(reason) = ungrouped {
-            cx.count_loss(reason);
+            lose(cx, Loss::new(&self.name, reason).counted(Counter::ByReason))?;
         }
         let mut send = |key: &K2, new, old| {
             let is_latest = record.value.is_latest;

@@ -6,6 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
 };
@@ -80,8 +81,10 @@ impl<K: 'static, V, VO, V2> Downstream<K, Change<V>> for Side<K, V, VO, V2> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         // The join ignores out-of-order updates of a versioned table (KIP-914).
         if self.key.is_null(record.key) || !record.value.is_latest {
-            cx.drop_record(DropReason::null_or_outdated(self.key.is_null(record.key)));
-            return Ok(());
+            return lose(
+                cx,
+                Loss::new(&self.name, DropReason::null_or_outdated(self.key.is_null(record.key))),
+            );
         }
         let joined = RefCell::new(Ok(None));
         self.partner

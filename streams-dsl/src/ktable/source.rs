@@ -4,6 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use streams_core::__private::{Loss, lose};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{TableStore, Update};
@@ -37,13 +38,13 @@ pub(crate) fn source_factory<K: 'static, V: Clone + 'static>(
 ) -> Arc<dyn NodeFactory> {
     Arc::new(TableFactory(move |builder: &mut NodeBuilder<'_>| {
         let children = Rc::new(builder.children::<K, Change<V>>()?);
-        let key = Arc::clone(&key);
+        let (name, key) = (builder.name(), Arc::clone(&key));
         if !builder.store_names().contains(&store) {
-            return Ok(AnyNode::new(Rc::new(PassingTable { key, children })));
+            return Ok(AnyNode::new(Rc::new(PassingTable { name, key, children })));
         }
         let store = builder.table_store::<K, V>(&store)?;
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), flags.sends_old());
-        Ok(AnyNode::new(Rc::new(StoredTable { store, children })))
+        Ok(AnyNode::new(Rc::new(StoredTable { name, store, children })))
     }))
 }
 
@@ -61,6 +62,7 @@ impl<F: NodeFactory> NodeFactory for TableFactory<F> {
 
 /// A table whose rows are never looked up.
 struct PassingTable<K, V> {
+    name: Arc<str>,
     key: SharedSerde<K>,
     children: Rc<Children<K, Change<V>>>,
 }
@@ -68,8 +70,7 @@ struct PassingTable<K, V> {
 impl<K: 'static, V: Clone> Downstream<K, Option<V>> for PassingTable<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Option<V>>) -> ProcessResult {
         if self.key.is_null(record.key) {
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullKey));
         }
         let change = Change::new(record.value.clone(), None);
         self.children.forward(cx, record.with_value(&change))
@@ -77,6 +78,7 @@ impl<K: 'static, V: Clone> Downstream<K, Option<V>> for PassingTable<K, V> {
 }
 
 struct StoredTable<K: 'static, V> {
+    name: Arc<str>,
     store: TableStore<K, V>,
     children: Rc<Children<K, Change<V>>>,
 }
@@ -84,10 +86,7 @@ struct StoredTable<K: 'static, V> {
 impl<K: 'static, V: Clone + 'static> Downstream<K, Option<V>> for StoredTable<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Option<V>>) -> ProcessResult {
         match self.store.put(cx, record.key, record.value.clone(), record)? {
-            Update::NullKey => {
-                cx.drop_record(DropReason::NullKey);
-                Ok(())
-            }
+            Update::NullKey => lose(cx, Loss::new(&self.name, DropReason::NullKey)),
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, timestamp_ms) => self
                 .children

@@ -3,13 +3,15 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{ClosingRule, MetadataKey, Suppressor, first_suppressed_key};
+use streams_core::__private::{
+    ClosingRule, Loss, MetadataKey, RowBytes, Suppressor, first_suppressed_key, forward_released, lose,
+};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::EventTimer;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Released, StoredBytes, SuppressBuffer};
-use streams_core::{Change, ProcessResult, Record};
+use streams_core::{Change, ProcessResult, Record, Window};
 
 use super::view::{TableView, View};
 use super::{KTable, RequestOld};
@@ -80,7 +82,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                 ),
                 Hold::Limit(limit_ms) => (limit_ms, 1),
             };
-            let factory = parts.factory::<V>(Arc::clone(&store), Arc::clone(&clock));
+            let factory = parts.factory(Arc::clone(&store), Arc::clone(&clock), Arc::clone(&self.value));
             let timing = Timing {
                 closing: ClosingRule::Never,
                 ..Timing::buffering(clock, delay_ms, step_ms, Lookups::None)
@@ -142,8 +144,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
 
 /// How long updates are buffered.
 enum Hold<K> {
-    /// Until the window with this end closes. Tombstones are not emitted.
-    Window(fn(&K) -> i64, Closing),
+    /// Until the window in the key closes. Tombstones are not emitted.
+    Window(fn(&K) -> Window, Closing),
     /// For this many milliseconds.
     Limit(i64),
 }
@@ -175,7 +177,7 @@ impl<K> Hold<K> {
 
     fn time_ms(&self, key: &K, timestamp_ms: i64) -> i64 {
         match self {
-            Hold::Window(end, _) => end(key),
+            Hold::Window(window_of, _) => window_of(key).end_ms,
             Hold::Limit(_) => timestamp_ms,
         }
     }
@@ -198,7 +200,12 @@ struct Parts<K> {
 }
 
 impl<K: 'static> Parts<K> {
-    fn factory<V: 'static>(self, store: Arc<str>, clock: Arc<str>) -> Arc<dyn streams_core::processor::NodeFactory> {
+    fn factory<V: 'static>(
+        self,
+        store: Arc<str>,
+        clock: Arc<str>,
+        value: SharedSerde<V>,
+    ) -> Arc<dyn streams_core::processor::NodeFactory> {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
             let loaded = Rc::clone(&buffer);
@@ -210,7 +217,9 @@ impl<K: 'static> Parts<K> {
                 meter: builder.meter(),
                 children: builder.children::<K, Change<V>>()?,
                 buffer,
+                store: Arc::clone(&store),
                 key: Arc::clone(&self.key),
+                value: Arc::clone(&value),
                 clock: builder.context().operator_time(&clock),
                 hold: self.hold.clone(),
                 max_records: self.max_records,
@@ -233,7 +242,9 @@ struct Suppress<K, V> {
     meter: Rc<NodeMeter>,
     children: Children<K, Change<V>>,
     buffer: Rc<SuppressBuffer<K, V>>,
+    store: Arc<str>,
     key: SharedSerde<K>,
+    value: SharedSerde<V>,
     clock: OperatorTime,
     hold: Hold<K>,
     max_records: usize,
@@ -244,8 +255,7 @@ struct Suppress<K, V> {
 impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         if self.key.is_null(record.key) {
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullKey));
         }
         // A store that defers its updates calls `observe` and `release` itself, at each update.
         let is_deferred = self.link.rows().is_some();
@@ -351,10 +361,20 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
         }
         let (time, headers) = (context.timestamp_ms, context.headers.clone());
         self.meter.let_go();
-        cx.at_place(context, |cx| {
-            let record = Record::new(&key, &change, time).with_headers(&headers);
-            self.children.forward(cx, record)
+        let record = Record::new(&key, &change, time).with_headers(&headers);
+        let forward = |cx: &mut TaskContext| cx.at_place(context, |cx| self.children.forward(cx, record));
+        forward_released(cx, &self.store, forward, |cx| {
+            self.row_bytes(cx, &key, change.new.as_ref())
         })
+    }
+
+    fn row_bytes(&self, cx: &TaskContext, key: &K, value: Option<&V>) -> Option<RowBytes> {
+        let topic = cx.topics().internal(&format!("{}-changelog", self.store));
+        let mut row = RowBytes::of(&topic, &*self.key, key, &*self.value, value)?;
+        if let Hold::Window(window_of, _) = self.hold {
+            row.window = Some(window_of(key));
+        }
+        Some(row)
     }
 }
 

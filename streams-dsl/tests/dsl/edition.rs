@@ -1,8 +1,11 @@
 //! The edition, on the test driver: its defaults, its dropped records and its rules.
 
+mod drops;
+mod released_rows;
 mod selection;
 
 use streams_dsl::prelude::*;
+use streams_dsl::{DropReason, OnError};
 
 use crate::common::built;
 
@@ -20,6 +23,14 @@ fn released() -> StreamsConfig {
 
 fn edition() -> StreamsConfig {
     StreamsConfig::new("app", "").edition(Edition::V2027)
+}
+
+/// Adds what `App::dead_letters` sets.
+fn with_dead_letters(config: StreamsConfig) -> StreamsConfig {
+    config
+        .errors_dead_letter_queue_topic_name("dead")
+        .deserialization_exception_handler(OnError::Continue)
+        .processing_exception_handler(OnError::Continue)
 }
 
 /// Returns the time of day `hour:minute`. Hours from 24 on are on the following days.
@@ -79,4 +90,24 @@ fn results(driver: &TopologyTestDriver) -> Vec<i64> {
         .filter_map(|(_, value, _)| value)
         .filter(|sum| *sum != 0)
         .collect()
+}
+
+/// Returns the records of the dead-letter topic, or else of the application's own.
+fn dropped(driver: &TopologyTestDriver) -> Vec<FailedRecord> {
+    let mut records = driver.read_all("dead");
+    records.extend(driver.read_all("app-dropped-records"));
+    let parse = |record: streams_core::test_driver::LogRecord| {
+        FailedRecord::of(record.key, record.value, record.timestamp_ms, &record.headers).unwrap()
+    };
+    records.into_iter().map(parse).collect()
+}
+
+/// Returns the reason and the units of each dropped record.
+fn dropped_units(driver: &TopologyTestDriver) -> Vec<(DropReason, i64)> {
+    let mut units = Vec::new();
+    for record in dropped(driver) {
+        let reason = record.details().unwrap().reason.unwrap();
+        units.push((reason, i64::from_be_bytes(record.value.unwrap().try_into().unwrap())));
+    }
+    units
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{FIELDS, StreamsConfig};
+use crate::dead_letters::details::dropped_records_topic;
 
 /// A fixed set of defaults and rules. Select the newest one in a new application.
 ///
@@ -66,6 +67,14 @@ impl StreamsConfig {
     #[must_use]
     pub fn selected_edition(&self) -> Option<Edition> {
         self.edition
+    }
+
+    /// Returns the topic of failed and dropped records: `errors.dead.letter.queue.topic.name`, or else under an edition
+    /// `<application.id>-dropped-records`.
+    #[must_use]
+    pub fn effective_dead_letter_topic(&self) -> Option<String> {
+        let own = self.edition.map(|_| dropped_records_topic(&self.application_id));
+        self.errors_dead_letter_queue_topic_name.clone().or(own)
     }
 
     /// Replaces the defaults of the previous edition. A field that differs from its default was assigned directly, and stays.

@@ -1,5 +1,6 @@
 //! Adjusts a dead-letter record so that its topic accepts it.
 
+use super::details::DETAIL_HEADERS;
 use super::generation::{GENERATION_HEADER, RESTORE_HEADER};
 use super::{ORIGINAL_TIMESTAMP_HEADER, TRUNCATED_HEADER, is_added};
 use crate::codec::record_size::batch_bytes_of;
@@ -12,6 +13,9 @@ const SHORT_MESSAGE_BYTES: usize = 256;
 impl DeadLetter {
     /// Sets the dead letter's timestamp to the current time, and keeps its event time in a header.
     pub(crate) fn restamp(&mut self, now_ms: i64) {
+        if self.timestamp_ms == now_ms {
+            return;
+        }
         let original = std::mem::replace(&mut self.timestamp_ms, now_ms).to_string();
         self.headers.add(ORIGINAL_TIMESTAMP_HEADER, Some(original.as_bytes()));
     }
@@ -29,7 +33,9 @@ impl DeadLetter {
         self.headers.add(TRUNCATED_HEADER, Some(original.as_bytes()));
         if self.bytes_with(None, None) > max_bytes {
             let kept = |header: &&Header| {
-                is_added(&header.key) || [TRUNCATED_HEADER, GENERATION_HEADER, RESTORE_HEADER].contains(&&*header.key)
+                is_added(&header.key)
+                    || DETAIL_HEADERS.contains(&&*header.key)
+                    || [TRUNCATED_HEADER, GENERATION_HEADER, RESTORE_HEADER].contains(&&*header.key)
             };
             self.headers = pairs(self.headers.iter().filter(kept)).collect();
         }

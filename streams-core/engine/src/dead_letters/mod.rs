@@ -4,12 +4,14 @@
 
 #[doc(hidden)]
 pub mod deduplication;
+pub(crate) mod details;
 mod filter;
 mod fit;
 pub(crate) mod generation;
 pub(crate) mod redriven;
 mod sort;
 
+pub use details::DropDetails;
 pub use filter::LetterFilter;
 pub use redriven::{REDRIVEN_HEADER, Redriven};
 pub use sort::{RedriveDecision, RedrivePlanner};
@@ -63,13 +65,14 @@ pub struct FailedRecord {
     /// The application's id for the event, if any
     /// ([`ErrorHandlers::event_id`](crate::processor::ErrorHandlers::event_id)).
     pub event_id: Option<String>,
-    /// The key's bytes; `None` for a null, a failure without source bytes, or a [truncated](TRUNCATED_HEADER) record.
+    /// The key's bytes; `None` for a null, a failure without bytes, or a [truncated](TRUNCATED_HEADER) record. They can be those
+    /// of a [released row](DropDetails::released_by).
     pub key: Option<Vec<u8>>,
     /// The value's bytes; `None` in the same cases as the key.
     pub value: Option<Vec<u8>>,
     /// Event time, milliseconds since the Unix epoch.
     pub timestamp_ms: i64,
-    /// The record's own headers.
+    /// The record's own headers, and those that [`details`](Self::details) reads.
     pub headers: Headers,
 }
 

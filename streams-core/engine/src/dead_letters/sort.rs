@@ -17,7 +17,7 @@ pub enum RedriveDecision {
     },
     /// The record was already redriven, in an earlier run or through another dead-letter record.
     Sent,
-    /// The filter excludes it.
+    /// The filter excludes it, or it is a [drop](FailedRecord::is_drop) that was not asked for.
     LeftOut,
     /// There is no record to send: the failure was in a punctuation, or in a cached, buffered or closed-window result.
     NoRecord,
@@ -43,13 +43,13 @@ impl<'f> RedrivePlanner<'f> {
 
     /// Decides on the next dead-letter record. If it is to be sent, it counts as sent from then on.
     pub fn sort(&mut self, letter: &FailedRecord) -> RedriveDecision {
-        if letter.offset < 0 || (letter.key.is_none() && letter.value.is_none()) {
+        if !letter.has_input_bytes() {
             return RedriveDecision::NoRecord;
         }
         if self.sent.holds_letter(letter) {
             return RedriveDecision::Sent;
         }
-        if !self.filter.takes(letter) {
+        if !self.filter.takes(letter) || (letter.is_drop() && !self.filter.redrives_drops) {
             return RedriveDecision::LeftOut;
         }
         let Some(count) = self.topics.get(&*letter.place.topic).copied() else {

@@ -10,6 +10,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::dropped::DropReason;
+use super::dropped::loss::Loss;
+use super::dropped::released::Origin;
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
 use super::{PunctuationType, PunctuatorId, TaskContext};
 use crate::error::{BoxError, Error, ProcessResult};
@@ -102,6 +105,8 @@ pub struct ProcessorContext<'a, KOut, VOut> {
     me: &'a std::rc::Weak<dyn Punctuated>,
     /// The error of a failed child. It is stored outside the processor's call, so that a panic cannot lose it.
     failure: &'a mut Option<Box<Error>>,
+    /// A forwarded record with an earlier timestamp comes from the processor's buffer, and not from the current input.
+    buffered_before_ms: i64,
 }
 
 struct NodeParts {
@@ -110,6 +115,7 @@ struct NodeParts {
     side_children: Vec<(&'static str, AnyNode)>,
     store_names: Vec<Arc<str>>,
     stores: TaskStores,
+    may_buffer: bool,
 }
 
 /// A fatal failure of a child node. The thread stops even if the processor ignores this error.
@@ -139,7 +145,21 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
             node: self.node,
             me: self.me,
             failure: self.failure,
+            buffered_before_ms: self.buffered_before_ms,
         }
+    }
+
+    #[inline]
+    fn send(&mut self, timestamp_ms: i64, forward: impl FnOnce(&mut TaskContext) -> ProcessResult) -> ProcessResult {
+        if timestamp_ms < self.buffered_before_ms {
+            return self.cx.with_origin(Origin::Unknown, forward);
+        }
+        forward(self.cx)
+    }
+
+    /// Like [`TaskContext::drop_record`], and names this processor in the dropped record.
+    pub fn drop_record(&mut self, reason: DropReason) {
+        self.cx.lose_or_stop(Loss::new(&self.node.name, reason));
     }
 
     /// Forwards a record to all children and returns when they are done.
@@ -147,10 +167,12 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     /// # Errors
     /// Fails if a child fails fatally. Propagate the error with `?`.
     pub fn forward(&mut self, record: Record<'_, KOut, VOut>) -> Result<(), ForwardFailed> {
-        self.children.forward(self.cx, record).map_err(|error| {
-            self.failure.get_or_insert(error);
-            ForwardFailed
-        })
+        let children = self.children;
+        self.send(record.timestamp_ms, |cx| children.forward(cx, record))
+            .map_err(|error| {
+                self.failure.get_or_insert(error);
+                ForwardFailed
+            })
     }
 
     /// Forwards a record to the named child only and returns when it is done. Java: `forward(record, childName)`.
@@ -165,7 +187,8 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
                 name: child.to_owned(),
             }));
         };
-        let forwarded = self.children.forward_to(index, self.cx, record);
+        let children = self.children;
+        let forwarded = self.send(record.timestamp_ms, |cx| children.forward_to(index, cx, record));
         Ok(forwarded.map_err(|error| {
             self.failure.get_or_insert(error);
             ForwardFailed
@@ -299,8 +322,10 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         P: Processor<KIn, VIn, KOut, VOut>,
     {
         let children = builder.children::<KOut, VOut>()?;
+        let name = builder.name();
         let parts = NodeParts {
-            name: builder.name(),
+            may_buffer: builder.context().drops.rules.buffering.contains(&name),
+            name,
             children: builder.child_names(),
             side_children: builder.side_children(),
             store_names: builder.store_names().to_vec(),
@@ -334,6 +359,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
             node: &self.parts,
             me: &self.me,
             failure,
+            buffered_before_ms: i64::MIN,
         }
     }
 
@@ -382,8 +408,12 @@ where
     P: Processor<KIn, VIn, KOut, VOut>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, KIn, VIn>) -> ProcessResult {
-        self.node
-            .call(cx, |processor, context| processor.process(context, record))
+        self.node.call(cx, |processor, context| {
+            if self.node.parts.may_buffer {
+                context.buffered_before_ms = record.timestamp_ms;
+            }
+            processor.process(context, record)
+        })
     }
 }
 

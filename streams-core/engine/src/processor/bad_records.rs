@@ -3,6 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::dropped::loss::{Counter, Failure};
+use super::dropped::released::{RowBytes, forward_released};
 use super::{Children, DeadLetter, RecordContext, TaskContext};
 use crate::Record;
 use crate::error::ProcessResult;
@@ -48,9 +50,10 @@ impl TaskContext {
         self.bad_records.are_reported = true;
     }
 
-    /// Like [`note_bad_record`](Self::note_bad_record), if nothing else is to be said of the record.
-    pub(crate) fn note_reported_record(&mut self, class: &str, message: &dyn std::fmt::Display) -> bool {
-        self.bad_records.are_reported && self.note_bad_record(class, &message.to_string())
+    /// Passes the current record to the streams of bad records without counting it, if the topology reports them itself. Returns
+    /// whether it did.
+    pub(crate) fn report_bad_record(&mut self, failure: Failure<'_>) -> ProcessResult<bool> {
+        Ok(self.bad_records.are_reported && self.divert_bad_record(failure, Counter::None)?)
     }
 
     /// Returns whether a failure can be skipped, by a handler or as a bad record.
@@ -58,24 +61,19 @@ impl TaskContext {
         self.handlers().processing.may_resume() || !self.bad_records.outlets.is_empty()
     }
 
-    /// Marks the current record as bad if a stream accepts it, in which case the failure is handled. `class` is the
-    /// exception's class in Java.
-    pub(crate) fn note_bad_record(&mut self, class: &str, message: &str) -> bool {
-        if self.bad_records.forwarding {
-            return false;
+    /// Returns the numbers of the streams that accept the current record if it fails.
+    pub(super) fn bad_record_outlets(&self) -> Vec<usize> {
+        let mut outlets = Vec::new();
+        for (at, outlet) in self.bad_records.outlets.iter().enumerate() {
+            if !self.bad_records.forwarding && outlet.topics.contains(&self.current.topic) {
+                outlets.push(at);
+            }
         }
-        let topic = Arc::clone(&self.current.topic);
-        let takes: Vec<usize> = (0..)
-            .zip(&self.bad_records.outlets)
-            .filter(|(_, outlet)| outlet.topics.contains(&topic))
-            .map(|(at, _)| at)
-            .collect();
-        for at in &takes {
-            let letter = self.default_dead_letter(Arc::clone(&topic), class, message);
-            let place = self.current.without_raw();
-            self.bad_records.waiting.push((*at, place, letter));
-        }
-        !takes.is_empty()
+        outlets
+    }
+
+    pub(super) fn queue_bad_record(&mut self, outlet: usize, place: RecordContext, letter: DeadLetter) {
+        self.bad_records.waiting.push((outlet, place, letter));
     }
 
     /// Runs `work` with failures going only to the handlers. The work results from bad records and would otherwise loop
@@ -103,7 +101,15 @@ impl TaskContext {
             };
             let children = Rc::clone(&outlet.children);
             let record = Record::new(&letter.key, &letter.value, letter.timestamp_ms).with_headers(&letter.headers);
-            self.without_bad_records(|cx| cx.at_place(place, |cx| children.forward(cx, record)))?;
+            let row = |_: &mut Self| {
+                Some(RowBytes {
+                    key: letter.key.clone(),
+                    value: letter.value.clone(),
+                    window: None,
+                })
+            };
+            let forward = |cx: &mut Self| cx.at_place(place, |cx| children.forward(cx, record));
+            self.without_bad_records(|cx| forward_released(cx, "bad_records", forward, row))?;
         }
         Ok(())
     }

@@ -77,7 +77,7 @@ pub struct TaskContext {
     /// The error for a row that is in the store but that its changelog rejects. User code must not continue past it.
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
-    pub(super) drops: DropLog,
+    pub(crate) drops: DropLog,
     problems: problems::Problems,
     /// The task's counters.
     pub counters: TaskCounters,

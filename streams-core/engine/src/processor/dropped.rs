@@ -1,11 +1,15 @@
-//! Dropped records. Each is counted by reason, logged, and added to the totals that the task commits.
+//! Dropped records. Each is counted by reason, logged, and added to the totals that the task commits. [`loss`] also writes it.
 
 mod deduplication;
 mod history;
+pub(crate) mod loss;
+pub(crate) mod released;
 
 use std::fmt;
 use std::sync::Arc;
 
+use self::loss::{Counter, DropRules, Loss, keeps_dropped_records, lose};
+use self::released::{Origin, Unwritten};
 use super::{OperatorTime, TaskContext};
 use crate::TaskId;
 use crate::codec::reports::drop_keys;
@@ -118,9 +122,14 @@ struct UnloggedDrops {
     remedy: Option<&'static str>,
 }
 
-/// The drops that have not been logged yet.
+/// A task's state for dropped records.
 #[derive(Debug)]
-pub(super) struct DropLog {
+pub(crate) struct DropLog {
+    pub(crate) rules: DropRules,
+    origin: Origin,
+    /// The drops that wait for the bytes of a released row.
+    unwritten: Vec<Unwritten>,
+    /// Those that have not been logged yet.
     reasons: [UnloggedDrops; DropReason::ALL.len()],
     /// Records dropped before repartition topics, which `dropped-records-total` does not count.
     unpartitioned: UnloggedDrops,
@@ -140,6 +149,9 @@ impl Default for DropLog {
             remedy: None,
         };
         DropLog {
+            rules: DropRules::default(),
+            origin: Origin::default(),
+            unwritten: Vec::new(),
             reasons: std::array::from_fn(|_| none.clone()),
             unpartitioned: none,
             waits: false,
@@ -187,24 +199,41 @@ impl UnloggedDrops {
 impl TaskContext {
     /// Counts the current record in `dropped-records-total`. The first drop for each reason is logged immediately, and
     /// later ones as a count once a minute.
+    ///
+    /// Under an [`Edition`](crate::config::Edition), the record is also written to the topic of dropped records, unless it is
+    /// [outdated](DropReason::Outdated). If that is not possible, the thread stops after the current record.
     pub fn drop_record(&mut self, reason: DropReason) {
-        self.counters.count_dropped(reason);
-        self.note_dropped(Some(reason));
+        self.lose_or_stop(Loss::anonymous(reason));
     }
 
     /// Like [`drop_record`](Self::drop_record), for a record that Java's operator loses without counting it. It is left
     /// out of [`TaskCounters::dropped_records`](super::TaskCounters::dropped_records), which stays comparable with
     /// Java's total.
     pub fn count_loss(&mut self, reason: DropReason) {
-        self.counters.count_reason(reason);
-        self.note_dropped(Some(reason));
+        self.lose_or_stop(Loss::anonymous(reason).counted(Counter::ByReason));
     }
 
-    /// Counts the current record as dropped before a repartition topic because its key is null. Java does not count
+    /// Like [`drop_record`](Self::drop_record), for a record with a null key before a repartition topic. Java does not count
     /// these, so they have a separate counter, `unpartitioned-records-total`.
     pub fn leave_unpartitioned(&mut self) {
-        self.counters.unpartitioned_records += 1;
-        self.note_dropped(None);
+        self.lose_or_stop(Loss::anonymous(DropReason::NullKey).counted(Counter::Unpartitioned));
+    }
+
+    /// Drops a record for a caller that cannot return an error.
+    pub(crate) fn lose_or_stop(&mut self, loss: Loss<'_>) {
+        if let Err(error) = lose(self, loss) {
+            self.stop_after_record(error);
+        }
+    }
+
+    fn count(&mut self, counter: Counter, reason: DropReason) {
+        match counter {
+            Counter::Dropped => self.counters.count_dropped(reason),
+            Counter::ByReason => self.counters.count_reason(reason),
+            Counter::Unpartitioned => self.counters.unpartitioned_records += 1,
+            Counter::None => return,
+        }
+        self.note_dropped((counter != Counter::Unpartitioned).then_some(reason));
     }
 
     /// Counts offsets that the task's input had lost before they were read.
@@ -219,8 +248,12 @@ impl TaskContext {
 
     fn note_dropped(&mut self, reason: Option<DropReason>) {
         let name = reason.map_or(UNPARTITIONED, DropReason::name);
+        let is_written = keeps_dropped_records(self) && reason != Some(DropReason::Outdated);
         let untold = self.drops.of(reason);
         untold.records += 1;
+        if is_written {
+            untold.remedy = Some("`streams dlq list` shows those that no result or stream of the topology has");
+        }
         if reason == Some(DropReason::Late) && self.source.plan.as_ref().is_some_and(|plan| plan.has_foreign_inputs) {
             untold.remedy =
                 Some("if a table or another input has closed their windows, set windows.follow.own.inputs=true");

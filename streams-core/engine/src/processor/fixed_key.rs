@@ -159,6 +159,11 @@ impl<K, VOut> DerefMut for FixedKeyContext<'_, K, VOut> {
 }
 
 impl<K, VOut> FixedKeyContext<'_, K, VOut> {
+    /// Like [`TaskContext::drop_record`], and names this processor in the dropped record.
+    pub fn drop_record(&mut self, reason: super::DropReason) {
+        self.0.drop_record(reason);
+    }
+
     /// Forwards a record to all children and returns when they are done.
     ///
     /// # Errors

@@ -7,7 +7,6 @@ use super::TaskContext;
 use super::failure_log::log;
 use super::user::ask_handler;
 use crate::config::{OnError, StreamsConfig};
-use crate::error::ProcessResult;
 use crate::serde::SerdeError;
 use crate::{Headers, TaskId};
 
@@ -51,7 +50,8 @@ pub struct DeadLetter {
 pub struct HandlerResponse<D = Decision> {
     /// Whether to continue.
     pub decision: D,
-    /// Custom dead-letter records. `None` sends the default one if `errors.dead.letter.queue.topic.name` is set.
+    /// Custom dead-letter records. `None` sends the default one if there is a dead-letter topic. Under an
+    /// [`Edition`](crate::config::Edition), so does an empty list, and any list for a record without source bytes.
     pub dead_letters: Option<Vec<DeadLetter>>,
 }
 
@@ -277,7 +277,7 @@ impl ErrorHandlers {
             handlers.production = Arc::new(LogAndContinue);
         }
         handlers.log_record_content = config.log_record_content;
-        handlers.dead_letter_topic = config.errors_dead_letter_queue_topic_name.as_deref().map(Arc::from);
+        handlers.dead_letter_topic = config.effective_dead_letter_topic().map(Arc::from);
         handlers
     }
 }
@@ -309,43 +309,6 @@ impl ErrorHandlers {
 }
 
 impl TaskContext {
-    /// Writes the dead letters of a handler's response to the output buffer, and so to the transaction.
-    pub(crate) fn send_dead_letters<D>(
-        &mut self,
-        answer: &HandlerResponse<D>,
-        class: &str,
-        message: &str,
-    ) -> ProcessResult {
-        let own;
-        let letters: &[DeadLetter] = match &answer.dead_letters {
-            Some(letters) => letters,
-            None => match self.handlers().dead_letter_topic.clone() {
-                None => return Ok(()),
-                Some(topic) => {
-                    own = [self.default_dead_letter(topic, class, message)];
-                    &own
-                }
-            },
-        };
-        if self.task() == TaskId::GLOBAL && !letters.is_empty() {
-            let place = &self.current;
-            tracing::warn!(
-                topic = &*place.topic,
-                partition = place.partition,
-                offset = place.offset,
-                "no dead letter is written for a global store's record, because every instance reads it; the record \
-                 remains in its topic"
-            );
-            return Ok(());
-        }
-        for letter in letters {
-            self.emit_dead_letter(letter)?;
-            self.counters.produced_records += 1;
-            self.note_dead_letter(&letter.topic);
-        }
-        Ok(())
-    }
-
     pub(super) fn default_dead_letter(&self, topic: Arc<str>, class: &str, message: &str) -> DeadLetter {
         let context = self.error_context(None);
         let mut headers = context.headers;

@@ -5,7 +5,7 @@ mod bad_records;
 pub(crate) mod context;
 mod counters;
 mod delayed;
-mod dropped;
+pub(crate) mod dropped;
 mod failure_log;
 mod fixed_key;
 mod handlers;

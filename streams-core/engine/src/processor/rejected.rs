@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use super::dropped::loss::Failure;
 use super::too_large::{TOO_LARGE, TooLarge};
 use super::user::ask_handler;
 use super::{Decision, DropReason, ErrorStage, HandlerResponse, ProductionDecision, TaskContext};
@@ -154,13 +155,19 @@ impl TaskContext {
             ProductionDecision::Fail | ProductionDecision::Retry => Decision::Fail,
         };
         let (class, reason) = rejected.class_and_reason();
-        self.send_dead_letters(&HandlerResponse::from(decision), class, &rejected.to_string())?;
+        let sink = self.drops.rules.sink_of(topic);
+        let failure = Failure {
+            node: sink.as_deref(),
+            reason,
+            class,
+            message: &rejected.to_string(),
+        };
+        self.follow_handler(failure, &HandlerResponse::from(decision))?;
         if decision == Decision::Fail {
             let note = "to skip such records, set a production handler that continues \
                         (production.exception.handler=LogAndContinueExceptionHandler)";
             return Err(rejected.error(&place, note));
         }
-        self.drop_record(reason);
         Ok(())
     }
 }

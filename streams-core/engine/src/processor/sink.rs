@@ -4,6 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::dropped::loss::{Failure, Loss, lose};
+use super::dropped::released::RowBytes;
 use super::node::{AnyNode, Downstream, NodeBuilder, NodeFactory};
 use super::user::{ask_handler, guard_serde};
 use super::{Decision, DropReason, ErrorStage, OutputTopic, RecordContext, TaskContext};
@@ -290,8 +292,11 @@ impl<K: 'static, V: 'static> Sink<K, V> {
             Partitions::Default => cx.emit_on(output, by_key, timestamp_ms, key, value, headers()),
             Partitions::One(partition) => cx.emit_on(output, partition, timestamp_ms, key, value, headers()),
             Partitions::Each(partitions) if partitions.is_empty() => {
-                cx.drop_record(DropReason::NoPartition);
-                Ok(())
+                let serialize = |_: &str| RowBytes::of(topic, &*self.key, record.key, &*self.value, Some(record.value));
+                lose(
+                    cx,
+                    Loss::new(&self.name, DropReason::NoPartition).or_serialized(&serialize),
+                )
             }
             Partitions::Each(partitions) => partitions
                 .into_iter()
@@ -346,12 +351,15 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         let context = cx.error_context(Some(&self.name));
         let ask = || handlers.production.handle_serialization(&context, topic, &source);
         let response = ask_handler(ask, Decision::Fail.into());
-        cx.send_dead_letters(&response, "SerializationException", &source.to_string())?;
+        let failure = Failure {
+            node: Some(&self.name),
+            reason: DropReason::Unwritable,
+            class: "SerializationException",
+            message: &source.to_string(),
+        };
+        cx.follow_handler(failure, &response)?;
         match response.decision {
-            Decision::Resume => {
-                cx.drop_record(DropReason::Unwritable);
-                Ok(())
-            }
+            Decision::Resume => Ok(()),
             Decision::Fail => Err(self.serialize_error(cx, topic, what, source)),
         }
     }

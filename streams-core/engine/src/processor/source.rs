@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::dropped::loss::{Counter, Failure, Loss, lose};
 use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
@@ -205,8 +206,8 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
                 Some(time) => Ok(Some(time)),
                 None => Err(invalid(&self.name, raw.topic_partition, raw.record)),
             },
-            Timestamps::SkipInvalid => Ok(usable(cx, valid)),
-            Timestamps::PartitionTimeOnInvalid => Ok(usable(cx, valid.or(Some(partition_time_ms)))),
+            Timestamps::SkipInvalid => usable(cx, &self.name, valid),
+            Timestamps::PartitionTimeOnInvalid => usable(cx, &self.name, valid.or(Some(partition_time_ms))),
             Timestamps::WallClock => Ok(Some(times.now_ms)),
             Timestamps::Extracted(extractor) => {
                 let Some((key, value)) = self.read(cx, raw)? else {
@@ -219,7 +220,7 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
                 let Some(time) = cx.try_user(&self.name, extract)? else {
                     return Ok(None);
                 };
-                let Some(time) = usable(cx, Some(time)) else {
+                let Some(time) = usable(cx, &self.name, Some(time))? else {
                     return Ok(None);
                 };
                 let known_ms = valid.unwrap_or(times.now_ms);
@@ -322,36 +323,39 @@ impl<K: 'static, V: 'static> Source<K, V> {
             return Err(stop);
         }
         let source = named(what, error);
-        if cx.note_reported_record("DeserializationException", &source) {
+        let message = source.to_string();
+        let failure = Failure {
+            node: Some(&self.name),
+            reason: DropReason::Unreadable,
+            class: "DeserializationException",
+            message: &message,
+        };
+        if cx.report_bad_record(failure)? {
             return Ok(());
         }
         cx.note_failure(ErrorStage::Deserialization, Some(&self.name), &source);
-        if cx.note_bad_record("DeserializationException", &source.to_string()) {
-            cx.drop_record(DropReason::Unreadable);
+        if cx.divert_bad_record(failure, Counter::Dropped)? {
             return Ok(());
         }
         let handlers = Arc::clone(cx.handlers());
         let context = cx.error_context(Some(&self.name));
         let ask = || handlers.deserialization.handle(&context, what, &source);
         let response = ask_handler(ask, Decision::Fail.into());
-        cx.send_dead_letters(&response, "DeserializationException", &source.to_string())?;
+        cx.follow_handler(failure, &response)?;
         match response.decision {
-            Decision::Resume => {
-                cx.drop_record(DropReason::Unreadable);
-                Ok(())
-            }
+            Decision::Resume => Ok(()),
             Decision::Fail => Err(unreadable(raw.topic_partition, raw.record.offset, what, source)),
         }
     }
 }
 
 /// Returns the event time if it is valid. A record without a valid one is dropped.
-fn usable(cx: &mut TaskContext, time_ms: Option<i64>) -> Option<i64> {
+fn usable(cx: &mut TaskContext, node: &str, time_ms: Option<i64>) -> ProcessResult<Option<i64>> {
     let usable = time_ms.filter(|time_ms| *time_ms >= 0);
     if usable.is_none() {
-        cx.drop_record(DropReason::InvalidTimestamp);
+        lose(cx, Loss::new(node, DropReason::InvalidTimestamp))?;
     }
-    usable
+    Ok(usable)
 }
 
 pub(super) fn place_of(at: &TopicPartition, offset: i64) -> FailurePlace {

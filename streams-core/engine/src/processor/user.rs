@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use super::dropped::loss::{Counter, Failure};
 use super::{Decision, DropReason, ErrorStage, TaskContext};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
 use crate::serde::{Serde, SerdeError};
@@ -56,28 +57,31 @@ impl TaskContext {
         if Error::is_of_a_store(&*error) || crate::external::has_report() {
             return Err(self.failed_for_good(node, &error));
         }
-        if self.note_reported_record("ProcessingException", &error) {
+        let message = error.to_string();
+        let failure = Failure {
+            node: Some(node),
+            reason: DropReason::Failed,
+            class: "ProcessingException",
+            message: &message,
+        };
+        if self.report_bad_record(failure)? {
             return Ok(());
         }
         self.note_failure(ErrorStage::Processing, Some(node), &error);
-        if self.note_bad_record("ProcessingException", &error.to_string()) {
-            self.drop_record(DropReason::Failed);
+        if self.divert_bad_record(failure, Counter::Dropped)? {
             return Ok(());
         }
         let handlers = std::sync::Arc::clone(self.handlers());
         let context = self.error_context(Some(node));
         let response = ask_handler(|| handlers.processing.handle(&context, &*error), Decision::Fail.into());
-        self.send_dead_letters(&response, "ProcessingException", &error.to_string())?;
+        self.follow_handler(failure, &response)?;
         match response.decision {
-            Decision::Resume => {
-                self.drop_record(DropReason::Failed);
-                Ok(())
-            }
+            Decision::Resume => Ok(()),
             Decision::Fail => Err(Box::new(Error::Processing {
                 node: node.to_owned(),
                 task: self.task(),
                 place: self.place(),
-                message: error.to_string(),
+                message,
             })),
         }
     }

@@ -8,6 +8,7 @@ use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
 use crate::processor::context::clocks::may_repeat;
+use crate::processor::dropped::released::{RowBytes, forward_released, serialized};
 use crate::processor::{RecordContext, TaskContext, catch_user};
 use crate::{Change, Headers, Record};
 
@@ -28,6 +29,17 @@ impl<'a, V> From<&'a Held<V>> for Row<'a, V> {
             Held::Absent | Held::Out => Row::Absent,
         }
     }
+}
+
+/// Serializes a row as `store` does, without its timestamp. Returns `None` if a serde fails.
+#[cold]
+pub fn row_bytes<L: Layout, V: 'static>(store: &TypedStore<L, V>, key: &L::Key, value: Option<&V>) -> Option<RowBytes> {
+    let (topic, mut bytes) = (&store.base.topic, Vec::new());
+    Some(RowBytes {
+        key: store.layout.encode(topic, key, &mut bytes).ok()?.then_some(bytes),
+        value: serialized(topic, &*store.value_serde, value).ok()?,
+        window: store.layout.window_of(key),
+    })
 }
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
@@ -166,7 +178,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             timestamp_ms: time.unwrap_or(timestamp_ms),
             headers: &headers,
         };
-        listener.flushed(cx, record)?;
+        let row = |_: &mut TaskContext| row_bytes(self, &typed_key, change.new.as_ref());
+        forward_released(cx, &self.base.name, |cx| listener.flushed(cx, record), row)?;
         Ok(change
             .new
             .map_or(Held::Absent, |value| Held::Value(value, time.unwrap_or(timestamp_ms))))

@@ -17,6 +17,7 @@ use crate::Record;
 use crate::codec::WindowKey;
 use crate::error::ProcessResult;
 use crate::metrics::meters::{OpenIterator, StoreOp};
+use crate::processor::dropped::loss::{Loss, lose};
 use crate::processor::{DropReason, OperatorTime, TaskContext};
 use crate::serde::SharedSerde;
 
@@ -138,8 +139,11 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             cx.observe(clock, record.timestamp_ms);
         }
         if self.is_too_late(cx, record.timestamp_ms) {
-            cx.drop_record(DropReason::Expired);
-            return Ok(());
+            // The record has been joined, and the join reports it if that gave no result.
+            return lose(
+                cx,
+                Loss::new(&self.rows.base.name, DropReason::Expired).unless_kept(true),
+            );
         }
         let started = self.rows.base.meter.start();
         let written = self.write(cx, &key, record.timestamp_ms, &value);

@@ -64,6 +64,11 @@ pub trait Layout: 'static {
         false
     }
 
+    /// Returns the window in a key, if the store has windows or sessions.
+    fn window_of(&self, _key: &Self::Key) -> Option<Window> {
+        None
+    }
+
     /// Returns the bytes that follow the identity in the changelog key.
     fn changelog_suffix(&self) -> &'static [u8] {
         &[]
@@ -202,6 +207,10 @@ pub(super) fn state_split(bytes: &[u8]) -> (&[u8], i64) {
 impl<K: 'static> Layout for WindowLayout<K> {
     type Key = Windowed<K>;
 
+    fn window_of(&self, key: &Windowed<K>) -> Option<Window> {
+        Some(key.window)
+    }
+
     fn encode(&self, topic: &str, key: &Windowed<K>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         self.encode_parts(topic, &key.key, key.window.start_ms, out)
     }
@@ -264,6 +273,10 @@ impl<K: 'static> SessionLayout<K> {
 
 impl<K: 'static> Layout for SessionLayout<K> {
     type Key = Windowed<K>;
+
+    fn window_of(&self, key: &Windowed<K>) -> Option<Window> {
+        Some(key.window)
+    }
 
     fn encode(&self, topic: &str, key: &Windowed<K>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         let present = self.serde.serialize_guarded(topic, &key.key, out)?;

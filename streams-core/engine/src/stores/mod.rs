@@ -8,7 +8,7 @@ mod changelog;
 mod decode;
 pub(crate) mod deferred;
 pub(crate) mod final_windows;
-mod flush;
+pub(crate) mod flush;
 mod global;
 mod immediate;
 pub(crate) mod join_unmatched;
@@ -38,7 +38,7 @@ mod timers;
 mod ttl;
 mod typed;
 pub(crate) mod undo;
-mod versioned;
+pub(crate) mod versioned;
 mod window;
 pub(crate) mod window_rows;
 

@@ -1,6 +1,8 @@
 //! A typed versioned store: each key's values with their validity intervals (KIP-889). Never cached, as in Java.
 
 use crate::processor::GuardedSerde;
+use crate::processor::dropped::loss::Loss;
+use crate::processor::dropped::released::RowBytes;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -49,6 +51,8 @@ pub struct VersionedStore<K, V> {
     value_buffer: RefCell<Vec<u8>>,
     /// Weak, because the nodes downstream of a listener may use this store.
     on_expired: RefCell<Vec<Weak<dyn Downstream<K, Option<V>>>>>,
+    /// Whether a stream of the topology receives the updates that are older than the history.
+    has_late_stream: Cell<bool>,
 }
 
 impl<K: 'static, V: 'static> VersionedStore<K, V> {
@@ -62,6 +66,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             send_old: Cell::new(false),
             value_buffer: RefCell::default(),
             on_expired: RefCell::default(),
+            has_late_stream: Cell::new(false),
         }
     }
 
@@ -79,6 +84,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     /// Passes the updates that [`put`](Self::put) and [`update`](Self::update) reject as older than the history to `listener`,
     /// for as long as the caller keeps it alive.
     pub fn on_expired(&self, listener: &Rc<dyn Downstream<K, Option<V>>>) {
+        take_expired_updates(self);
         self.on_expired.borrow_mut().push(Rc::downgrade(listener));
     }
 
@@ -215,7 +221,15 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         };
         let put = put.map_err(|source| Error::state(task, source))?;
         if put == VersionPut::Expired {
-            cx.drop_record(DropReason::Expired);
+            let row = |_: &str| {
+                Some(RowBytes {
+                    key: Some(key.to_vec()),
+                    value: bytes.map(<[u8]>::to_vec),
+                    window: None,
+                })
+            };
+            let loss = Loss::new(&self.base.name, DropReason::Expired).or_serialized(&row);
+            cx.lose_or_stop(loss.unless_kept(self.has_late_stream.get()));
         } else if let Some(changelog) = &self.base.changelog {
             changelog.log(cx, key, bytes, known_ms, &headers)?;
         }
@@ -359,6 +373,11 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             to_ms: row.to_ms,
         })
     }
+}
+
+/// Declares that a stream receives the updates which `store` rejects, so that they are not written as dropped records.
+pub fn take_expired_updates<K, V>(store: &VersionedStore<K, V>) {
+    store.has_late_stream.set(true);
 }
 
 impl<K: 'static, V: 'static> ManagedStore for VersionedStore<K, V> {

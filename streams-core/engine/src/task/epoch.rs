@@ -2,6 +2,8 @@
 
 use streams_state::{EpochMetadata, StoreMetadata, TaskState};
 
+use streams_core_record::__private::MetadataKey;
+
 use super::Task;
 use super::order::Reported;
 use super::purge::WindowTimes;
@@ -40,7 +42,7 @@ pub(crate) enum Applied {
 }
 
 /// The metadata entry that is unique to a claim. Java keeps entries that it does not know.
-const CLAIM: &str = "claim";
+const CLAIM: &str = MetadataKey::Claim.text();
 
 /// A task's contribution to a commit.
 #[derive(Clone, Debug, Default)]

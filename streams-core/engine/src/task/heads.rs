@@ -86,7 +86,8 @@ impl Task {
                 // Brokers would reject a dead letter with the event time.
                 cx.current
                     .move_to_record(topic_partition, generation, batch, index, written_ms);
-                cx.reject_future_record(event_ms)?;
+                let source = cx.drops.rules.source_of(&topic_partition.topic);
+                cx.reject_future_record(source.as_deref(), event_ms)?;
             }
         }
         if let Some(event_ms) = time_ms.filter(|_| cx.screens_input) {

@@ -21,6 +21,7 @@ use crate::metrics::meters::{Direction, TaskMeters};
 use crate::partitioning::JoinChecks;
 use crate::processor::context::clocks::may_repeat;
 use crate::processor::context::progress::held::report_held;
+use crate::processor::dropped::loss::DropRules;
 use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext};
 use crate::query::{Position, QueryRegistry};
 use crate::stores::{CacheBudget, Changelog, GlobalStores, StoreBuilder, TaskStores};
@@ -362,6 +363,7 @@ pub(super) fn make_nodes(
     let definitions: Vec<&NodeDefinition> = plan.nodes.iter().filter_map(|at| topology.nodes().get(*at)).collect();
     let mut made: BTreeMap<Arc<str>, AnyNode> = BTreeMap::new();
     let mut sources: Vec<Rc<dyn SourceNode>> = Vec::new();
+    cx.drops.rules = DropRules::of(topology, cx.topics(), cx.task());
     cx.progress.holders.waits = topology.wall_clock_waits();
     for node in definitions.iter().rev() {
         let children = definitions.iter().filter(|child| child.parents.contains(&node.name));

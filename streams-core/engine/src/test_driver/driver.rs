@@ -10,6 +10,7 @@ use super::log::LogRecord;
 use super::restart::{Crashes, ProcessSeed};
 use super::shell::MemoryShell;
 use crate::config::{ProcessingOrder, StreamsConfig};
+use crate::dead_letters::details::dropped_records_topic;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{Fetched, PartitionBatch};
 use crate::metrics::ProblemCount;
@@ -119,7 +120,11 @@ impl TopologyTestDriver {
     ///
     /// # Errors
     /// Fails if the topology cannot be run.
-    pub fn new(topology: &Topology, options: DriverOptions) -> ProcessResult<Self> {
+    pub fn new(topology: &Topology, mut options: DriverOptions) -> ProcessResult<Self> {
+        if topology.edition.is_some() && options.handlers.dead_letter_topic.is_none() {
+            let topic = dropped_records_topic(&options.application_id);
+            Arc::make_mut(&mut options.handlers).dead_letter_topic = Some(topic.into());
+        }
         let mut topology = topology.with_topics(options.partitions.keys().map(String::as_str));
         // No producer is slow here, and a clock that was not set is no reference for the future. A log time is one.
         topology.time.max_input_delay_ms = -1;

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use streams_core_record::__private::MetadataKey;
+
 use super::{NodeDefinition, STANDING, SubtopologyPlan, Topology, TopologyPlan};
 use crate::config::ProcessingOrder;
 
@@ -47,7 +49,10 @@ pub fn key_collisions(topology: &Topology, plan: &TopologyPlan) -> Vec<String> {
 
 /// Returns the keys that are in use without being declared as clocks, each with its user.
 fn reserved_keys<'t>(topology: &'t Topology, sub: &SubtopologyPlan) -> BTreeMap<&'t str, &'t str> {
-    let mut keys = BTreeMap::from([(STANDING, "the count of commits")]);
+    let mut keys = BTreeMap::from([
+        (STANDING, "the count of commits"),
+        (MetadataKey::Claim.text(), "the claims of at-most-once"),
+    ]);
     for reserved in topology.attachments::<ReservedKey>() {
         let mut nodes = sub.nodes.iter().filter_map(|at| topology.nodes.get(*at));
         if nodes.any(|node| *node.name == reserved.node)

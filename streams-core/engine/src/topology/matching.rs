@@ -3,6 +3,7 @@
 use super::{NodeKind, Topology, TopologyError, TopologyPlan, is_repartition_name};
 use crate::codec::offset_copy;
 use crate::config::StreamsConfig;
+use crate::dead_letters::details::dropped_records_topic;
 
 /// Returns the patterns that have no topics.
 pub fn unmatched_patterns(topology: &Topology) -> Vec<&str> {
@@ -38,6 +39,7 @@ pub fn is_reserved(topology: &Topology, config: &StreamsConfig, topic: &str) -> 
         || is_repartition_name(id, topic)
         || topic == offset_copy::topic_name(id)
         || topic == savepoints_topic(id)
+        || topic == dropped_records_topic(id)
         || topic.starts_with("__")
         || config.errors_dead_letter_queue_topic_name.as_deref() == Some(topic)
         || topology.outputs().contains(topic)
@@ -132,6 +134,7 @@ mod tests {
             "app-s-changelog",
             "app-committed-offsets",
             "app-topology-history",
+            "app-dropped-records",
             "__consumer_offsets",
             "dead",
             "out",

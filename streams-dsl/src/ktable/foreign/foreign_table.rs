@@ -5,6 +5,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::codec::{combined_key_prefix, split_combined_key};
 use streams_core::murmur3::hash128;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
@@ -77,8 +78,13 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
     fn process(&self, cx: &mut TaskContext, record: Record<'_, KO, Change<VO>>) -> ProcessResult {
         let change = record.value;
         if self.foreign_key.is_null(record.key) || !change.is_latest {
-            cx.drop_record(DropReason::null_or_outdated(self.foreign_key.is_null(record.key)));
-            return Ok(());
+            return lose(
+                cx,
+                Loss::new(
+                    &self.name,
+                    DropReason::null_or_outdated(self.foreign_key.is_null(record.key)),
+                ),
+            );
         }
         if change.new.is_none() && change.old.is_none() {
             // No subscriber has seen a row, so none needs a tombstone. (Java repeats its tombstones here.)

@@ -6,6 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::codec::{Instruction, combined_key};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
@@ -60,8 +61,7 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
                 // In a left join, a row without a foreign key gets a response but is not stored.
                 return self.children.forward(cx, record);
             }
-            cx.drop_record(DropReason::NullKey);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::NullKey));
         };
         if is_probe(record.headers) {
             return self.children.forward(cx, record);

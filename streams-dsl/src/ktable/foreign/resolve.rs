@@ -6,6 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
 use streams_core::processor::{
@@ -258,8 +259,7 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Down
                 },
             };
         if is_replaced {
-            cx.drop_record(DropReason::Outdated);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::Outdated));
         }
         self.children.forward(cx, record.with_value(&None))
     }

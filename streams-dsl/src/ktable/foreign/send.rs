@@ -5,6 +5,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::{Loss, lose};
 use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
 use streams_core::processor::{AnyNode, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
@@ -130,8 +131,7 @@ impl<K: 'static, V: 'static, KO: 'static> Downstream<K, Change<V>> for Sender<K,
         let change = record.value;
         if !change.is_latest {
             // An out-of-order update of a versioned table (KIP-914).
-            cx.drop_record(DropReason::Outdated);
-            return Ok(());
+            return lose(cx, Loss::new(&self.name, DropReason::Outdated));
         }
         if change.new.is_none() && change.old.is_none() {
             return Ok(());
@@ -145,7 +145,7 @@ impl<K: 'static, V: 'static, KO: 'static> Downstream<K, Change<V>> for Sender<K,
             .any(|(_, instruction)| *instruction != Instruction::DeleteKeyAndPropagate);
         if !self.left_join && change.new.is_some() && !subscribes {
             // The new row has no foreign key, so it has no result.
-            cx.drop_record(DropReason::NullKey);
+            lose(cx, Loss::new(&self.name, DropReason::NullKey))?;
         }
         self.subscriber.recent.sent(&primary_key, hash, change.old.is_none());
         let may_delete = !self.left_join || hash.is_none();

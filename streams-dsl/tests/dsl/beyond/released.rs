@@ -28,21 +28,18 @@ fn check<K: 'static, V: 'static>(results: impl FnOnce(&StreamsBuilder, &KStream<
             .pipe(&mut driver, key, 1, time_ms)
             .unwrap();
     }
-    for (id, has_bytes) in [("<in-0@2#1>", false), ("<in-0@2#2>", false), ("<in-0@2>", true)] {
+    for (id, key) in [("<in-0@2#1>", b'a'), ("<in-0@2#2>", b'b'), ("<in-0@2>", b'c')] {
         let letter = driver.read_record("dead").unwrap();
         let message = letter.headers.last("__streams.errors.message").unwrap();
         let message = String::from_utf8_lossy(message.value.as_deref().unwrap());
         assert!(message.contains(id), "{id}: {message}");
-        assert_eq!(
-            (letter.key.is_some(), letter.value.is_some()),
-            (has_bytes, has_bytes),
-            "{id}"
-        );
+        assert_eq!(letter.key.unwrap()[0], key, "{id}");
+        assert_eq!(letter.value, Some(1_i64.to_be_bytes().to_vec()), "{id}");
     }
 }
 
 #[test]
-fn closed_windows_get_their_own_ids_and_no_source_bytes() {
+fn closed_windows_get_their_own_ids_and_bytes() {
     check(|_, input| {
         let windows = input.group_by_key().windowed_by(TimeWindows::of(SECOND));
         windows
@@ -67,7 +64,7 @@ fn closed_windows_get_their_own_ids_and_no_source_bytes() {
 }
 
 #[test]
-fn unmatched_records_get_their_own_ids_and_no_source_bytes() {
+fn unmatched_records_get_their_own_ids_and_bytes() {
     check(|builder, input| {
         let other = builder.stream::<String, i64>("other");
         input.left_join_with(

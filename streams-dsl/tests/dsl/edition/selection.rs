@@ -1,7 +1,6 @@
 //! What selecting the edition changes, and the warning without it.
 
 use streams_core::__private::edition_warning;
-use streams_dsl::OnError;
 
 use super::*;
 use crate::common::pipe;
@@ -14,9 +13,13 @@ fn sums_by_project(b: &StreamsBuilder) {
 /// Writes 600 records to each of two partitions, a minute apart, and then closes their windows.
 fn backlog(driver: &mut TopologyTestDriver, from_hour: i64) {
     let write = |driver: &mut TopologyTestDriver| {
-        for key in keys_of_two_partitions() {
+        for (at, key) in keys_of_two_partitions().into_iter().enumerate() {
             for minute in 0..600 {
                 pipe(driver, "in", key, 1, time(from_hour, minute));
+                // The second partition has more records, and so advances more slowly.
+                for _ in 0..3 * at {
+                    pipe(driver, "in", key, 0, time(from_hour, minute));
+                }
             }
             pipe(driver, "in", key, 0, time(from_hour + 11, 0));
         }

@@ -168,7 +168,7 @@ impl TaskContext {
     /// Returns the entries of a commit: the operator clocks that have seen a record, and their cutoffs.
     pub(crate) fn operator_times(&self) -> impl Iterator<Item = (&str, i64)> {
         let clocks = self.clocks.operators.iter().filter(|clock| clock.time_ms >= 0);
-        let has_cutoffs = self.handlers().dead_letter_topic.is_some()
+        let has_cutoffs = self.dead_letter_topic().is_some()
             && clocks
                 .clone()
                 .any(|clock| clock.key.starts_with(MetadataKey::Clock.text()));

@@ -281,6 +281,11 @@ impl TaskContext {
         rejected.map_or(Ok(true), |rejected| self.handle_rejected(&rejected).map(|()| false))
     }
 
+    /// Stops the thread after the current record, whatever user code does in the meantime.
+    pub(crate) fn stop_after_record(&mut self, error: Box<Error>) {
+        self.unlogged.get_or_insert(error);
+    }
+
     /// Fails if a row could not be written to its changelog, or an expired record must stop the thread.
     pub(crate) fn unlogged(&mut self) -> ProcessResult {
         self.unlogged.take().map_or(Ok(()), Err)

@@ -9,6 +9,7 @@ use crate::codec::SourceTime;
 use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionBatch;
+use crate::processor::dropped::loss::{Counter, Failure};
 use crate::processor::{Decision, DropReason, HandlerResponse, RecordContext};
 use crate::topology::{OrderPlan, Timeline, UNBOUNDED};
 
@@ -334,21 +335,25 @@ impl TaskContext {
 
     /// Sends the current record to the bad-record stream or else the dead-letter topic, and counts it as dropped.
     #[cold]
-    pub(crate) fn reject_future_record(&mut self, event_ms: i64) -> ProcessResult {
-        const CLASS: &str = "InvalidTimestampException";
+    pub(crate) fn reject_future_record(&mut self, source: Option<&str>, event_ms: i64) -> ProcessResult {
         let message = format!(
             "the event time {event_ms} is more than max.time.ahead.ms ({}) after {}, the wall clock or the record's Kafka \
              timestamp; correct the sender's clock, or raise max.time.ahead.ms",
             self.source.max_time_ahead_ms, self.current.timestamp_ms
         );
-        if self.note_reported_record(CLASS, &message) {
+        let failure = Failure {
+            node: source,
+            reason: DropReason::InvalidTimestamp,
+            class: "InvalidTimestampException",
+            message: &message,
+        };
+        if self.report_bad_record(failure)? {
             return Ok(());
         }
         self.note_failure(crate::processor::ErrorStage::Deserialization, None, &message);
-        if !self.note_bad_record(CLASS, &message) {
-            self.send_dead_letters(&HandlerResponse::from(Decision::Resume), CLASS, &message)?;
+        if self.divert_bad_record(failure, Counter::Dropped)? {
+            return Ok(());
         }
-        self.drop_record(DropReason::InvalidTimestamp);
-        Ok(())
+        self.follow_handler(failure, &HandlerResponse::from(Decision::Resume))
     }
 }

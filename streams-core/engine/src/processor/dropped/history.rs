@@ -33,7 +33,7 @@ impl TaskContext {
     /// Moves a versioned store's committed cutoff after a version was written; see
     /// [`add_late_cutoff`](Self::add_late_cutoff).
     pub fn note_version(&mut self, store: &str, from_ms: i64) {
-        if self.handlers().dead_letter_topic.is_some()
+        if self.dead_letter_topic().is_some()
             && let Some((_, history_ms)) = self.history_of(store)
         {
             let cutoff = self.operator_time(&format!("{LATE_BEFORE}{store}"));

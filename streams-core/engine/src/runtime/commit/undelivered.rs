@@ -6,6 +6,8 @@ use crate::runtime::AbortReason;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::step::Step;
 
+pub(super) const NOT_KEPT: &str = " (it cannot be skipped, because it was rejected too late to be kept as a dropped record; filter it out before the sink)";
+
 impl StreamThreadCore {
     /// Passes an undelivered record to the production handler.
     ///
@@ -42,11 +44,19 @@ impl StreamThreadCore {
     /// Fails unless the handler returns `Resume`.
     pub fn may_drop(&self, topic_partition: &crate::TopicPartition, code: &str, message: &str) -> ProcessResult {
         match self.production_decision(&topic_partition.topic, code, message, false) {
+            ProductionDecision::Resume if self.must_keep_records() => {
+                Err(not_produced(topic_partition, code, format!("{message}{NOT_KEPT}")))
+            }
             ProductionDecision::Resume => Ok(()),
             ProductionDecision::Fail | ProductionDecision::Retry => {
                 Err(not_produced(topic_partition, code, message.to_owned()))
             }
         }
+    }
+
+    /// Returns whether no record may be skipped after its task has written it, when it can no longer become a dropped record.
+    pub(super) fn must_keep_records(&self) -> bool {
+        self.topology.edition.is_some() && !self.claims()
     }
 
     /// Returns the production handler's decision on a record that could not be sent. The handler is not called if the

@@ -35,6 +35,8 @@ keys! {
     DeletedSessions = "deleted~",
     /// The number of commits that advanced no offset.
     Standing = "standing",
+    /// Under at-most-once, the number of the claim that committed the offset.
+    Claim = "claim",
 
     // Event-time and log-time order.
     /// The source time of the last record or timer.
@@ -167,7 +169,7 @@ mod tests {
 
     #[test]
     fn released_keys_keep_their_text() {
-        let released = " ~ held deleted~ standing @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
+        let released = " ~ held deleted~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: rows: input: ~usage ~compared ~horizon ~shorter ~grown \

@@ -215,7 +215,7 @@ impl KafkaStreams {
     /// Replaces the configured error handlers. Call it before [`start`](Self::start). If `handlers` has no dead-letter
     /// topic, `errors.dead.letter.queue.topic.name` still applies.
     pub fn set_error_handlers(&self, mut handlers: ErrorHandlers) {
-        let configured = self.inner.config.errors_dead_letter_queue_topic_name.as_deref();
+        let configured = self.inner.config.effective_dead_letter_topic();
         handlers.dead_letter_topic = handlers.dead_letter_topic.or_else(|| configured.map(Arc::from));
         handlers.log_record_content |= self.inner.config.log_record_content;
         let mut all = lock(&self.inner.handlers);

@@ -151,6 +151,9 @@ impl StreamThreadCore {
             let retriable = failed.retriable && !(self.claims() && is_unknown_topic(&failed.code));
             let decision = self.production_decision(topic, &failed.code, &failed.message, retriable);
             match decision {
+                ProductionDecision::Resume if !failed.changelog && self.must_keep_records() => {
+                    return Err(undelivered_error(failed, super::super::undelivered::NOT_KEPT));
+                }
                 ProductionDecision::Resume if !failed.changelog => {}
                 // At-most-once never sends twice: the records are lost, and the store is reset to its changelog.
                 ProductionDecision::Resume | ProductionDecision::Retry if self.claims() => again |= failed.changelog,

@@ -1,0 +1,98 @@
+//! The headers that say where and why a record was dropped. They follow those of KIP-1034, and are a stored format.
+
+use super::FailedRecord;
+use crate::processor::DropReason;
+use crate::{Headers, Window};
+
+/// The exception of a record that was dropped without a failure, such as a late one.
+pub(crate) const DROPPED_CLASS: &str = "DroppedRecord";
+
+const OPERATOR: &str = "__streams.errors.operator";
+/// The reason's name.
+const REASON: &str = "__streams.errors.reason";
+/// `START..END`, in decimal milliseconds since the Unix epoch.
+const WINDOW: &str = "__streams.errors.window";
+const RELEASED_BY: &str = "__streams.errors.released.by";
+
+/// The headers of [`DropDetails`].
+pub const DETAIL_HEADERS: [&str; 4] = [OPERATOR, REASON, WINDOW, RELEASED_BY];
+
+/// Returns the topic in which an application with an edition keeps its dropped records, unless it has a dead-letter topic.
+#[must_use]
+pub fn dropped_records_topic(application_id: &str) -> String {
+    format!("{application_id}-dropped-records")
+}
+
+/// Where and why a record went missing from a result. See [`FailedRecord::details`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DropDetails {
+    /// The node that dropped the record, or the versioned store that rejected it.
+    pub operator: Option<String>,
+    /// The reason; `None` if a later release has written one that this release does not know.
+    pub reason: Option<DropReason>,
+    /// The window that the record missed, or else the window whose result it is.
+    pub window: Option<Window>,
+    /// The store or node that released the record, if its key and value are not those of an input record. The record's
+    /// position is then that of the input which caused the release, and it cannot be redriven.
+    pub released_by: Option<String>,
+}
+
+impl DropDetails {
+    /// Replaces these headers, which a redriven record may already have.
+    pub(crate) fn write(&self, headers: &mut Headers) {
+        let window = self
+            .window
+            .map(|window| format!("{}..{}", window.start_ms, window.end_ms));
+        let values = [
+            self.operator.as_deref(),
+            self.reason.map(DropReason::name),
+            window.as_deref(),
+            self.released_by.as_deref(),
+        ];
+        for (name, value) in DETAIL_HEADERS.into_iter().zip(values) {
+            headers.remove(name);
+            if let Some(value) = value {
+                headers.add(name, Some(value.as_bytes()));
+            }
+        }
+    }
+}
+
+impl FailedRecord {
+    /// Returns the operator, reason and window. They are written under an [`Edition`](crate::config::Edition), and for the results
+    /// of windows and buffers.
+    #[must_use]
+    pub fn details(&self) -> Option<DropDetails> {
+        let text = |name: &str| {
+            let value = self.headers.last(name)?.value.as_deref()?;
+            Some(String::from_utf8_lossy(value).into_owned())
+        };
+        let name = text(REASON)?;
+        Some(DropDetails {
+            operator: text(OPERATOR),
+            reason: DropReason::ALL.into_iter().find(|reason| reason.name() == name),
+            window: text(WINDOW).as_deref().and_then(parse_window),
+            released_by: text(RELEASED_BY),
+        })
+    }
+
+    /// Returns whether an operator dropped the record although nothing failed, for example because it was late.
+    #[must_use]
+    pub fn is_drop(&self) -> bool {
+        self.exception == DROPPED_CLASS
+    }
+
+    /// Returns whether the key and value are those of a record in the topic of [`place`](Self::place).
+    pub(super) fn has_input_bytes(&self) -> bool {
+        self.offset >= 0 && (self.key.is_some() || self.value.is_some()) && self.headers.last(RELEASED_BY).is_none()
+    }
+}
+
+fn parse_window(text: &str) -> Option<Window> {
+    let (start, end) = text.split_once("..")?;
+    Some(Window {
+        start_ms: start.parse().ok()?,
+        end_ms: end.parse().ok()?,
+    })
+}

@@ -1,0 +1,396 @@
+//! The one way by which a record goes missing from a result: it is counted, and written in the same transaction.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::DropReason;
+use super::released::{Origin, RowBytes, Unwritten};
+use crate::dead_letters::DropDetails;
+use crate::dead_letters::details::{DROPPED_CLASS, dropped_records_topic};
+use crate::error::{Error, ProcessResult};
+use crate::processor::{DeadLetter, Decision, HandlerResponse, TaskContext};
+use crate::topics::Topics;
+use crate::topology::{NodeKind, SinkTopic, Topology};
+use crate::{TaskId, Window};
+
+/// A record that an operator does not pass on.
+#[derive(Clone, Copy)]
+pub struct Loss<'a> {
+    node: Option<&'a str>,
+    reason: DropReason,
+    window: Option<Window>,
+    counter: Counter,
+    destination: Destination<'a>,
+    /// Serializes the record for a topic, if neither the input nor a store has its bytes.
+    serialize: Option<&'a dyn Fn(&str) -> Option<RowBytes>>,
+}
+
+/// How a [`Loss`] is counted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Counter {
+    /// By its reason, and in the total that is comparable with Java's.
+    Dropped,
+    /// Only by its reason, because Java does not count it.
+    ByReason,
+    /// In `unpartitioned-records-total`.
+    Unpartitioned,
+    /// Not again, or by the topology itself.
+    None,
+}
+
+/// Where the record of a [`Loss`] goes.
+#[derive(Clone, Copy)]
+enum Destination<'a> {
+    /// Nowhere, because a result or a stream of late records has it.
+    Elsewhere,
+    /// To the topic of dropped records, under an edition.
+    DroppedRecords,
+    /// To the dead-letter topic, if there is one.
+    DeadLetters(Failure<'a>),
+    /// To the streams of `bad_records`.
+    BadRecords(Failure<'a>),
+}
+
+/// An error that a record has caused.
+#[derive(Clone, Copy)]
+pub(crate) struct Failure<'a> {
+    pub(crate) node: Option<&'a str>,
+    pub(crate) reason: DropReason,
+    /// The exception's class in Java.
+    pub(crate) class: &'a str,
+    pub(crate) message: &'a str,
+}
+
+impl<'a> Loss<'a> {
+    /// Describes the current record, which `node` drops.
+    #[must_use]
+    pub fn new(node: &'a str, reason: DropReason) -> Self {
+        Loss {
+            node: Some(node),
+            ..Loss::anonymous(reason)
+        }
+    }
+
+    pub(super) fn anonymous(reason: DropReason) -> Self {
+        Loss {
+            node: None,
+            reason,
+            window: None,
+            counter: Counter::Dropped,
+            // A newer version of the row is in the result.
+            destination: match reason {
+                DropReason::Outdated => Destination::Elsewhere,
+                _ => Destination::DroppedRecords,
+            },
+            serialize: None,
+        }
+    }
+
+    fn of(failure: Failure<'a>, destination: Destination<'a>) -> Self {
+        Loss {
+            node: failure.node,
+            destination,
+            ..Loss::anonymous(failure.reason)
+        }
+    }
+
+    /// Names the window that the record has missed.
+    #[must_use]
+    pub fn in_window(mut self, window: Window) -> Self {
+        self.window = Some(window);
+        self
+    }
+
+    /// Replaces [`Counter::Dropped`].
+    #[must_use]
+    pub fn counted(mut self, counter: Counter) -> Self {
+        self.counter = counter;
+        self
+    }
+
+    /// Only counts the record if `is_kept`: a result or a stream of late records has it.
+    #[must_use]
+    pub fn unless_kept(mut self, is_kept: bool) -> Self {
+        if is_kept {
+            self.destination = Destination::Elsewhere;
+        }
+        self
+    }
+
+    /// Supplies the bytes of a record that has none, such as one from a processor's timer. `serialize` is passed a topic.
+    #[must_use]
+    pub fn or_serialized(mut self, serialize: &'a dyn Fn(&str) -> Option<RowBytes>) -> Self {
+        self.serialize = Some(serialize);
+        self
+    }
+}
+
+/// What an edition adds to a task's handling of dropped records.
+#[derive(Debug, Default)]
+pub(crate) struct DropRules {
+    /// The application's own topic. `None` without an edition.
+    own_topic: Option<Arc<str>>,
+    /// The source of each input topic.
+    sources: BTreeMap<Arc<str>, Arc<str>>,
+    /// The first sink of each output topic.
+    sinks: BTreeMap<Arc<str>, Arc<str>>,
+    /// The processors that can forward an earlier record while they process another.
+    pub(crate) buffering: BTreeSet<Arc<str>>,
+}
+
+impl DropRules {
+    pub(crate) fn of(topology: &Topology, topics: &Topics, task: TaskId) -> Self {
+        let mut rules = DropRules::default();
+        // Every instance reads the input of a global store, and none writes for it.
+        if topology.edition.is_none() || task == TaskId::GLOBAL {
+            return rules;
+        }
+        rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
+        for node in topology.nodes() {
+            if let NodeKind::Sink {
+                topic: SinkTopic::Static(topic),
+                ..
+            } = &node.kind
+            {
+                let topic = topic.full_name(topics.application_id());
+                rules.sinks.entry(topic).or_insert_with(|| Arc::clone(&node.name));
+            }
+            if let NodeKind::Source { topics: read, .. } = &node.kind {
+                for topic in read {
+                    let topic = topic.full_name(topics.application_id());
+                    rules.sources.insert(topic, Arc::clone(&node.name));
+                }
+            }
+            if !node.stores.is_empty() && topology.timing(node).delay.max_ms() > 0 {
+                rules.buffering.insert(Arc::clone(&node.name));
+            }
+        }
+        rules
+    }
+
+    pub(crate) fn source_of(&self, topic: &str) -> Option<Arc<str>> {
+        self.sources.get(topic).cloned()
+    }
+
+    pub(crate) fn sink_of(&self, topic: &str) -> Option<Arc<str>> {
+        self.sinks.get(topic).cloned()
+    }
+}
+
+/// Returns whether the task writes every dropped record, as it does under an edition.
+#[must_use]
+pub fn keeps_dropped_records(cx: &TaskContext) -> bool {
+    cx.drops.rules.own_topic.is_some()
+}
+
+/// Counts a record that goes missing from a result, and writes it unless it is kept elsewhere.
+///
+/// # Errors
+/// Under an edition, fails if the record has no bytes, or if its topic does not accept it.
+#[cold]
+pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
+    let topic = cx.dead_letter_topic();
+    match (loss.destination, topic) {
+        (Destination::DroppedRecords, Some(topic)) if keeps_dropped_records(cx) => {
+            let letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss));
+            cx.write_loss(&loss, letter, Target::Dropped)?;
+        }
+        (Destination::DeadLetters(failure), Some(topic)) if cx.accepts_dead_letters() => {
+            cx.note_dead_letter(&topic);
+            let letter = cx.default_dead_letter(topic, failure.class, failure.message);
+            cx.write_loss(&loss, letter, Target::Failed)?;
+        }
+        (Destination::BadRecords(failure), _) => {
+            for outlet in cx.bad_record_outlets() {
+                let letter = cx.default_dead_letter(Arc::clone(&cx.current.topic), failure.class, failure.message);
+                cx.write_loss(&loss, letter, Target::BadRecords(outlet))?;
+            }
+        }
+        _ => {}
+    }
+    cx.count(loss.counter, loss.reason);
+    Ok(())
+}
+
+/// Where a dead letter goes.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Target {
+    /// To its topic, for a record that was dropped without a failure.
+    Dropped,
+    /// To its topic, for a failure.
+    Failed,
+    /// To the stream with this number.
+    BadRecords(usize),
+}
+
+fn describe(loss: &Loss<'_>) -> String {
+    let cause = match (loss.reason, loss.window) {
+        (DropReason::Late, Some(_)) => "its window is closed",
+        (DropReason::Late, None) => "it is older than the grace period or the table's history",
+        (DropReason::Expired, _) => "it is older than the store's history",
+        (DropReason::NullKey, _) => "its key is null",
+        (DropReason::NullValue, _) => "its value is null",
+        (DropReason::InvalidTimestamp, _) => "it has no usable event time",
+        (DropReason::NoPartition, _) => "the partitioner chose no partition",
+        (reason, _) => reason.name(),
+    };
+    let node = loss.node.unwrap_or("a processor");
+    format!("{}: {node} dropped the record, because {cause}", loss.reason)
+}
+
+impl TaskContext {
+    /// Returns the topic of failed and dropped records.
+    pub(crate) fn dead_letter_topic(&self) -> Option<Arc<str>> {
+        let topic = self.handlers().dead_letter_topic.as_ref();
+        topic.or(self.drops.rules.own_topic.as_ref()).cloned()
+    }
+
+    /// Passes the current record to the streams of `bad_records`, and returns whether there are any.
+    pub(crate) fn divert_bad_record(&mut self, failure: Failure<'_>, counter: Counter) -> ProcessResult<bool> {
+        if self.bad_record_outlets().is_empty() {
+            return Ok(false);
+        }
+        let loss = Loss::of(failure, Destination::BadRecords(failure));
+        lose(self, loss.counted(counter)).map(|()| true)
+    }
+
+    /// Writes the dead letters of a handler's response, and drops the current record if the handler continues.
+    pub(crate) fn follow_handler(&mut self, failure: Failure<'_>, response: &HandlerResponse) -> ProcessResult {
+        let stops = response.decision == Decision::Fail;
+        let own_letters = match (&response.dead_letters, self.dead_letter_topic()) {
+            (Some(letters), _) => Some(letters.clone()),
+            (None, Some(topic)) if stops => Some(vec![self.default_dead_letter(topic, failure.class, failure.message)]),
+            (None, _) => None,
+        };
+        let mut destination = Destination::DeadLetters(failure);
+        if let Some(letters) = own_letters {
+            if !letters.is_empty() && self.accepts_dead_letters() {
+                for letter in &letters {
+                    self.emit_dead_letter(letter)?;
+                    self.counters.produced_records += 1;
+                    self.note_dead_letter(&letter.topic);
+                }
+            }
+            // The handler's letters can have the record only if it was passed the bytes.
+            let have_record = !letters.is_empty() && self.has_input_bytes();
+            if have_record || !keeps_dropped_records(self) {
+                destination = Destination::Elsewhere;
+            }
+        }
+        if stops {
+            return Ok(());
+        }
+        lose(self, Loss::of(failure, destination))
+    }
+
+    fn accepts_dead_letters(&self) -> bool {
+        if self.task() != TaskId::GLOBAL {
+            return true;
+        }
+        let place = &self.current;
+        tracing::warn!(
+            topic = &*place.topic,
+            partition = place.partition,
+            offset = place.offset,
+            "no dead letter is written for a global store's record, because every instance reads it; the record \
+             remains in its topic"
+        );
+        false
+    }
+
+    fn has_input_bytes(&self) -> bool {
+        self.drops.origin == Origin::Input && self.current.raw.is_some()
+    }
+
+    /// Writes a dead letter with the record's bytes as they were last serialized, now or when the release of its row ends.
+    fn write_loss(&mut self, loss: &Loss<'_>, letter: DeadLetter, target: Target) -> ProcessResult {
+        let unwritten = Unwritten {
+            letter,
+            target,
+            place: self.current.without_raw(),
+            details: DropDetails {
+                operator: loss.node.map(str::to_owned),
+                reason: Some(loss.reason),
+                window: loss.window,
+                released_by: None,
+            },
+        };
+        if self.has_input_bytes() {
+            return self.send_loss(unwritten);
+        }
+        if self.drops.origin == Origin::Released {
+            self.drops.unwritten.push(unwritten);
+            return Ok(());
+        }
+        let row = loss.serialize.and_then(|serialize| serialize(&unwritten.letter.topic));
+        let rows = Vec::from_iter(row);
+        self.send_with_rows(unwritten, loss.node.unwrap_or_default(), &rows)
+    }
+
+    /// Sends one dead letter for each row. Without rows, it fails under an edition, and otherwise sends one without content.
+    pub(super) fn send_with_rows(
+        &mut self,
+        unwritten: Unwritten,
+        released_by: &str,
+        rows: &[RowBytes],
+    ) -> ProcessResult {
+        // A released program may take the bytes of a bad record for those of its input.
+        if matches!(unwritten.target, Target::BadRecords(_)) && !keeps_dropped_records(self) {
+            return self.send_loss(unwritten);
+        }
+        if rows.is_empty() {
+            return match keeps_dropped_records(self) {
+                true => Err(self.no_bytes(&unwritten)),
+                false => self.send_loss(unwritten),
+            };
+        }
+        for row in rows {
+            let mut copy = unwritten.clone();
+            (copy.letter.key, copy.letter.value) = (row.key.clone(), row.value.clone());
+            copy.details.window = copy.details.window.or(row.window);
+            copy.details.released_by = Some(released_by.to_owned());
+            self.send_loss(copy)?;
+        }
+        Ok(())
+    }
+
+    fn no_bytes(&self, unwritten: &Unwritten) -> Box<Error> {
+        let [_, message, ..] = crate::processor::DEAD_LETTER_HEADERS;
+        let cause = unwritten.letter.headers.last(message);
+        let cause = String::from_utf8_lossy(cause.and_then(|it| it.value.as_deref()).unwrap_or_default());
+        Box::new(Error::Processing {
+            node: unwritten.details.operator.clone().unwrap_or_default(),
+            task: self.task(),
+            place: self.place(),
+            message: format!(
+                "{cause}; the record cannot be skipped, because it has no serialized form to keep in {}. Handle the case in \
+                 your code, or call `repartition()` between the processor that forwards it and this step",
+                unwritten.letter.topic
+            ),
+        })
+    }
+
+    fn send_loss(&mut self, unwritten: Unwritten) -> ProcessResult {
+        let Unwritten {
+            mut letter,
+            target,
+            place,
+            details,
+        } = unwritten;
+        let is_bad_record = matches!(target, Target::BadRecords(_));
+        if details.released_by.is_some() || (keeps_dropped_records(self) && !is_bad_record) {
+            details.write(&mut letter.headers);
+        }
+        if let Target::BadRecords(outlet) = target {
+            self.queue_bad_record(outlet, place, letter);
+            return Ok(());
+        }
+        // Brokers count retention from the timestamp, and a late record's is old.
+        if matches!(target, Target::Dropped) || self.drops.rules.own_topic.as_ref() == Some(&letter.topic) {
+            letter.restamp(self.now_ms);
+        }
+        self.emit_dead_letter(&letter)?;
+        self.counters.produced_records += 1;
+        Ok(())
+    }
+}

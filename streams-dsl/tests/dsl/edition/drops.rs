@@ -1,0 +1,264 @@
+//! Records that go missing from a result are written in the same transaction, and no others are.
+
+use std::sync::Arc;
+
+use streams_core::dead_letters::{LetterFilter, RedriveDecision, RedrivePlanner, Redriven};
+use streams_core::processor::{Decision, ErrorContext, HandlerResponse, ProcessingHandler};
+
+use super::*;
+use crate::common::pipe;
+
+fn hourly(b: &StreamsBuilder) {
+    units(&final_sums(hours(&b.stream("in"), 0), "sums")).to("out");
+}
+
+/// Sends 7 units on time, and 100 after their hour has closed.
+fn send_late(driver: &mut TopologyTestDriver) {
+    pipe(driver, "in", "acme", 7, time(10, 10));
+    pipe(driver, "in", "acme", 0, time(11, 10));
+    pipe(driver, "in", "acme", 100, time(10, 30));
+}
+
+/// This is the fixture of the format.
+#[test]
+fn a_late_record_keeps_its_format() {
+    let mut driver = start(&edition(), hourly);
+    send_late(&mut driver);
+    assert_eq!(results(&driver), [7]);
+    let [record] = &driver.read_all("app-dropped-records")[..] else {
+        panic!("not one record")
+    };
+    assert_eq!(record.key.as_deref(), Some(&b"acme"[..]));
+    assert_eq!(record.value.as_deref(), Some(&100_i64.to_be_bytes()[..]));
+    assert_eq!(record.timestamp_ms, driver.now_ms());
+    let mut text = String::new();
+    for header in &record.headers {
+        let value = String::from_utf8_lossy(header.value.as_deref().unwrap());
+        text += &format!("{}: {value}\n", header.key);
+    }
+    expect_test::expect![[r#"
+        __streams.errors.exception: DroppedRecord
+        __streams.errors.message: late: KSTREAM-REDUCE-0000000001 dropped the record, because its window is closed
+        __streams.errors.stacktrace: in-0 at offset 2
+        __streams.errors.topic: in
+        __streams.errors.partition: 0
+        __streams.errors.offset: 2
+        __streams.errors.operator: KSTREAM-REDUCE-0000000001
+        __streams.errors.reason: late
+        __streams.errors.window: 1800093600000..1800097200000
+        __streams.errors.timestamp: 1800095400000
+    "#]]
+    .assert_eq(&text);
+    let failed = &dropped(&driver)[0];
+    assert_eq!(failed.timestamp_ms, time(10, 30));
+    let window = failed.details().unwrap().window;
+    assert_eq!(window, Some(Window::new(time(10, 0), time(11, 0))));
+}
+
+#[test]
+fn drops_go_to_the_dead_letter_topic_only_under_the_edition() {
+    for (config, expected) in [(edition(), vec![(DropReason::Late, 100)]), (released(), vec![])] {
+        let mut driver = start(&with_dead_letters(config), hourly);
+        send_late(&mut driver);
+        assert_eq!((dropped_units(&driver), driver.dropped_records()), (expected, 1));
+        assert_eq!(driver.read_all("app-dropped-records"), []);
+    }
+}
+
+#[test]
+fn a_crash_neither_loses_nor_repeats_a_drop() {
+    for records in 1..=3 {
+        let mut driver = start(&edition(), hourly);
+        driver.crash_after(records);
+        let send = |driver: &mut TopologyTestDriver| {
+            send_late(driver);
+            Ok(())
+        };
+        driver.with_backlog(send).unwrap();
+        assert_eq!(driver.crashes(), 1);
+        assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
+    }
+}
+
+#[test]
+fn a_redrive_skips_drops_unless_asked() {
+    let mut driver = start(&edition(), hourly);
+    send_late(&mut driver);
+    let decide = |filter: LetterFilter| {
+        let mut planner = RedrivePlanner::new(&filter, Redriven::default(), [("in".to_owned(), 1)].into());
+        planner.sort(&dropped(&driver)[0])
+    };
+    assert_eq!(decide(LetterFilter::default()), RedriveDecision::LeftOut);
+    let asked = decide(LetterFilter::default().redrive_drops());
+    assert_eq!(asked, RedriveDecision::Send { partition: 0 });
+}
+
+type Build = fn(&StreamsBuilder, &Stream);
+
+/// Sends 7 units at 20:00 to both inputs, and then 100 of 10:00 to `in`. Returns what was dropped.
+fn drops_of(build: Build) -> Vec<(DropReason, i64)> {
+    let mut driver = start(&edition(), |b| {
+        b.stream::<String, i64>("prices").for_each(|_, _| {});
+        build(b, &b.stream("in"));
+    });
+    if driver
+        .plan()
+        .subtopologies
+        .iter()
+        .any(|sub| sub.source_topics.contains_key("other"))
+    {
+        pipe(&mut driver, "other", "acme", 7, time(20, 0));
+    }
+    pipe(&mut driver, "in", "acme", 7, time(20, 0));
+    pipe(&mut driver, "in", "acme", 100, time(10, 0));
+    dropped_units(&driver)
+}
+
+fn versions(b: &StreamsBuilder) -> KTable<String, i64> {
+    b.table_with(
+        "other",
+        Consumed::default(),
+        Materialized::named("versions").versioned(HOUR),
+    )
+}
+
+fn without_key(stream: &Stream) -> KStream<Option<String>, i64> {
+    stream.select_key(|key, units| (*units < 100).then(|| key.clone()))
+}
+
+#[test]
+fn every_operator_writes_what_it_drops() {
+    let cases: [(DropReason, Build); 13] = [
+        (DropReason::Late, |_, s| {
+            drop(
+                s.group_by_key()
+                    .windowed_by(SessionWindows::of(MINUTE))
+                    .count("sessions"),
+            );
+        }),
+        (DropReason::Late, |_, s| {
+            drop(
+                s.group_by_key()
+                    .windowed_by(SlidingWindows::of(MINUTE))
+                    .count("sliding"),
+            );
+        }),
+        (DropReason::Late, |_, s| drop(s.drop_duplicates(MINUTE, "seen"))),
+        (DropReason::Late, |b, s| {
+            drop(s.join(
+                &b.stream::<String, i64>("other"),
+                |_, a, b| a + b,
+                JoinWindows::of(MINUTE),
+            ));
+        }),
+        (DropReason::Late, |b, s| {
+            drop(s.join_table(&versions(b), |_, a, b| a * b))
+        }),
+        (DropReason::Expired, |_, s| {
+            let rows = s.map_values(|_, units| Some(*units));
+            drop(rows.to_table(Materialized::<String, i64>::named("rows").versioned(HOUR)));
+        }),
+        (DropReason::NullKey, |_, s| {
+            drop(without_key(s).group_by_key().count("counts"))
+        }),
+        (DropReason::NullKey, |_, s| drop(without_key(s).drop_null_keys())),
+        (DropReason::NullValue, |_, s| {
+            let values = s.map_values(|_, units| (*units < 100).then_some(*units));
+            drop(values.group_by_key().count("counts"));
+        }),
+        (DropReason::NullValue, |b, s| {
+            let values = s.map_values(|_, units| (*units < 100).then_some(*units));
+            drop(values.join_table(&b.table::<String, i64>("other"), |_, _, price| *price));
+        }),
+        (DropReason::InvalidTimestamp, |_, s| {
+            let windows = UnlimitedWindows::from_ms(time(15, 0));
+            drop(s.group_by_key().windowed_by(windows).count("counts"));
+        }),
+        (DropReason::NoPartition, |_, s| {
+            let choose =
+                |_: &str, _: &String, units: &i64, _| Partitions::Each(Vec::from_iter((*units < 100).then_some(0)));
+            s.to_with("out", Produced::default().partitioned_by(choose));
+        }),
+        (DropReason::Failed, |_, s| drop(s.process_values(|| DropLarge))),
+    ];
+    for (at, (reason, build)) in cases.into_iter().enumerate() {
+        assert_eq!(drops_of(build), [(reason, 100)], "case {at}");
+    }
+}
+
+struct DropLarge;
+
+impl FixedKeyProcessor<String, i64, i64> for DropLarge {
+    fn process(
+        &mut self,
+        cx: &mut FixedKeyContext<'_, String, i64>,
+        record: FixedKeyRecord<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        if *record.value() >= 100 {
+            cx.drop_record(DropReason::Failed);
+        }
+        Ok(())
+    }
+}
+
+#[test]
+fn what_a_result_or_a_late_stream_has_is_no_drop() {
+    let cases: [Build; 9] = [
+        |_, s| drop(s.filter(|_, units| *units < 100).to("out")),
+        |_, s| drop(s.drop_duplicates(DAY, "seen")),
+        |b, s| drop(s.join_table(&b.table::<String, i64>("other").filter(|_, _| false), |_, a, b| a * b)),
+        |b, s| drop(s.left_join_table(&versions(b), |_, units, _| *units)),
+        |b, s| drop(s.left_join(&b.stream::<String, i64>("other"), |_, a, _| *a, JoinWindows::of(MINUTE))),
+        |_, s| {
+            let windows = hours(s, 0);
+            windows.late(&windows.count("counts")).to("late");
+        },
+        |_, s| drop(s.late(&s.drop_duplicates(MINUTE, "seen")).to("late")),
+        |_, s| {
+            let rows = s.map_values(|_, units| Some(*units));
+            rows.to_table(Materialized::<String, i64>::named("rows").versioned(HOUR))
+                .late()
+                .to("late");
+        },
+        // An outdated update.
+        |_, s| {
+            let rows = s.map_values(|_, units| Some(*units));
+            let table = rows.to_table(Materialized::<String, i64>::named("rows").versioned(DAY));
+            drop(table.group_by(|key, units| (key.clone(), *units)).count("counts"));
+        },
+    ];
+    for (at, build) in cases.into_iter().enumerate() {
+        assert_eq!(drops_of(build), [], "case {at}");
+    }
+}
+
+#[test]
+fn a_record_from_the_future_is_kept_without_a_dead_letter_topic() {
+    let mut driver = start(&edition(), hourly);
+    pipe(&mut driver, "in", "acme", 100, time(99, 0));
+    assert_eq!(dropped_units(&driver), [(DropReason::InvalidTimestamp, 100)]);
+}
+
+#[test]
+fn a_handler_cannot_discard_a_record() {
+    struct Silent;
+    impl ProcessingHandler for Silent {
+        fn handle(&self, _: &ErrorContext, _: &(dyn std::error::Error + Send + Sync + 'static)) -> HandlerResponse {
+            HandlerResponse {
+                decision: Decision::Resume,
+                dead_letters: Some(Vec::new()),
+            }
+        }
+    }
+    let mut options = DriverOptions::default();
+    Arc::make_mut(&mut options.handlers).processing = Arc::new(Silent);
+    let topology = built(|b| {
+        let failing = b
+            .stream::<String, i64>("in")
+            .try_map_values(|_, _| Err::<i64, _>(BoxError::from("no price")));
+        failing.to("out");
+    });
+    let mut driver = TopologyTestDriver::new(&topology.with_time_settings(&edition()), options).unwrap();
+    pipe(&mut driver, "in", "acme", 12, 0);
+    assert_eq!(dropped_units(&driver), [(DropReason::Failed, 12)]);
+}
