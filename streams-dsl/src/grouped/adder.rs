@@ -26,7 +26,7 @@ impl<K, V, A, F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static> Add
     }
 }
 
-/// The adder of a `try_aggregate`.
+/// The adder of a `try_aggregate` or `try_reduce`.
 pub(super) struct Fallible<K, V, A>(Box<TryAdd<K, V, A>>);
 
 impl<K, V, A: 'static> Fallible<K, V, A> {
@@ -39,6 +39,22 @@ impl<K, V, A: 'static> Fallible<K, V, A> {
             let next = match row {
                 Some(row) => add(key, value, row)?,
                 None => add(key, value, &init())?,
+            };
+            Ok(some_unless_null(&*nulls, next))
+        }))
+    }
+}
+
+impl<K, V: Clone + 'static> Fallible<K, V, V> {
+    /// Creates an adder that takes the first value as the row.
+    pub(super) fn reducing(
+        combine: impl Fn(&K, &V, &V) -> Result<V, BoxError> + Send + Sync + 'static,
+        nulls: SharedSerde<V>,
+    ) -> Self {
+        Fallible(Box::new(move |key, value, row| {
+            let next = match row {
+                Some(row) => combine(key, value, row)?,
+                None => value.clone(),
             };
             Ok(some_unless_null(&*nulls, next))
         }))

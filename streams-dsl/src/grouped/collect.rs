@@ -11,7 +11,7 @@ use streams_core::__private::{RowBytes, forward_released, keeps_dropped_records}
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
-use streams_core::{Change, ProcessResult, Record, Windowed};
+use streams_core::{BoxError, Change, ProcessResult, Record, Windowed};
 
 use self::rows::{Arrangement, ReadValues, RowKey, ValueStore, Values};
 use super::count::{COUNT, one_more};
@@ -78,6 +78,17 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
         finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, V>>,
     ) -> KStream<Windowed<K>, R> {
+        self.try_collect(move |window, values| Ok(finish(window, values)), materialized)
+    }
+
+    /// Collects like [`collect`](Self::collect), with a closure that can fail. An error goes to the processing handler. If that
+    /// skips it, the window has no result.
+    #[must_use]
+    pub fn try_collect<R: 'static>(
+        &self,
+        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError> + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, V>>,
+    ) -> KStream<Windowed<K>, R> {
         let (values, counts) = Collection::new(&self.grouped, materialized.into(), Arrangement::of(self.windows));
         let finals = self.clone().emit_strategy(EmitStrategy::OnWindowClose);
         let counts = finals.aggregate_items(COUNT, counts, Some(Arc::new(values.store.clone())), one_more::<K, V>);
@@ -100,6 +111,17 @@ impl<K: Clone + 'static, V: Clone + 'static> SessionWindowedKStream<K, V> {
     pub fn collect<R: 'static>(
         &self,
         finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, V>>,
+    ) -> KStream<Windowed<K>, R> {
+        self.try_collect(move |window, values| Ok(finish(window, values)), materialized)
+    }
+
+    /// Collects like [`collect`](Self::collect), with a closure that can fail. An error goes to the processing handler. If that
+    /// skips it, the window has no result.
+    #[must_use]
+    pub fn try_collect<R: 'static>(
+        &self,
+        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError> + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, V>>,
     ) -> KStream<Windowed<K>, R> {
         let (values, counts) = Collection::new(&self.grouped, materialized.into(), Arrangement::Sessions);
@@ -176,7 +198,7 @@ impl<V: 'static> Collection<V> {
         self,
         grouped: &KGroupedStream<K, V>,
         counts: &KTable<Windowed<K>, i64>,
-        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
+        finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError> + Send + Sync + 'static,
     ) -> KStream<Windowed<K>, R> {
         let Collection {
             store,
@@ -243,7 +265,7 @@ struct Collect<K: 'static, V, R, F> {
 
 impl<K: Clone + 'static, V: 'static, R, F> Downstream<Windowed<K>, Change<i64>> for Collect<K, V, R, F>
 where
-    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> R,
+    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
         // Without an edition, a failed window has one dead letter, with its count.
@@ -257,7 +279,7 @@ where
 
 impl<K: Clone + 'static, V: 'static, R, F> Collect<K, V, R, F>
 where
-    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> R,
+    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError>,
 {
     /// Returns each value of a window, because its result need not have a serde.
     fn serialize_values(&self, cx: &mut TaskContext, key: &Windowed<K>) -> Option<Vec<RowBytes>> {
@@ -278,7 +300,7 @@ where
         };
         let result = catch_user(|| (self.finish)(record.key, values));
         outcome?;
-        match cx.try_user(&self.name, || result)? {
+        match cx.try_user(&self.name, || result?)? {
             Some(result) => self.children.forward(cx, record.with_value(&result)),
             None => Ok(()),
         }

@@ -23,7 +23,7 @@ const COUNT_WINDOW: Names = Names {
 
 /// A stream grouped by key into windows with a fixed number of records.
 pub struct CountWindowedKStream<K, V> {
-    grouped: KGroupedStream<K, V>,
+    pub(super) grouped: KGroupedStream<K, V>,
     size: u32,
 }
 

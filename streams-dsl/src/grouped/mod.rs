@@ -22,6 +22,7 @@ mod suppress_link;
 mod table;
 mod top;
 mod try_aggregate;
+mod try_reduce;
 mod wall_clock;
 mod window_node;
 mod windowed;

@@ -1,9 +1,9 @@
-//! `filter` and `filter_not`.
+//! `filter`, `filter_not` and `try_filter`.
 
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, TaskContext};
-use streams_core::{ProcessResult, Record};
+use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::names::Step;
@@ -21,6 +21,19 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///
     /// Java counterpart: `KStream.filter`.
     pub fn filter(&self, keep: impl Fn(&K, &V) -> bool + Send + Sync + 'static) -> KStream<K, V> {
+        self.try_filter(move |key, value| Ok(keep(key, value)))
+    }
+
+    /// Filters like [`filter`](Self::filter), with a closure that can fail as in [`try_map_values`](Self::try_map_values).
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| b.stream::<String, String>("usage").try_filter(|_tenant, text| Ok(text.parse::<i64>()? > 0)).to("billable"))
+    ///     .pipe("usage", [("a", "7", at(0)), ("b", "0", at(1))])
+    ///     .gives("billable", [("a", "7", at(0))]);
+    /// ```
+    #[must_use]
+    pub fn try_filter(&self, keep: impl Fn(&K, &V) -> Result<bool, BoxError> + Send + Sync + 'static) -> KStream<K, V> {
         let keep = Arc::new(keep);
         let factory = factory::<K, V, K, V, _>(move |parts| Filter {
             parts,
@@ -49,9 +62,9 @@ struct Filter<K, V, F> {
     keep: Arc<F>,
 }
 
-impl<K, V, F: Fn(&K, &V) -> bool> Downstream<K, V> for Filter<K, V, F> {
+impl<K, V, F: Fn(&K, &V) -> Result<bool, BoxError>> Downstream<K, V> for Filter<K, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.keep)(record.key, record.value))? {
+        match cx.try_user(&self.parts.name, || (self.keep)(record.key, record.value))? {
             Some(true) => self.parts.children.forward(cx, record),
             Some(false) | None => Ok(()),
         }

@@ -65,7 +65,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         windows: JoinWindows,
         joined: StreamJoined<K, V, VO>,
     ) -> KStream<K, V2> {
-        let join = move |key: &K, left: Option<&V>, right: Option<&VO>| Some(join(key, left?, right?));
+        let join = move |key: &K, left: Option<&V>, right: Option<&VO>| Some(Ok(join(key, left?, right?)));
         self.add_join(other, JoinType::Inner, Arc::new(join), windows, joined)
     }
 
@@ -118,7 +118,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         windows: JoinWindows,
         joined: StreamJoined<K, V, VO>,
     ) -> KStream<K, V2> {
-        let join = move |key: &K, left: Option<&V>, right: Option<&VO>| Some(join(key, left?, right));
+        let join = move |key: &K, left: Option<&V>, right: Option<&VO>| Some(Ok(join(key, left?, right)));
         self.add_join(other, JoinType::Left, Arc::new(join), windows, joined)
     }
 
@@ -159,13 +159,13 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         windows: JoinWindows,
         joined: StreamJoined<K, V, VO>,
     ) -> KStream<K, V2> {
-        let join = move |key: &K, left: Option<&V>, right: Option<&VO>| Some(join(key, left, right));
+        let join = move |key: &K, left: Option<&V>, right: Option<&VO>| Some(Ok(join(key, left, right)));
         self.add_join(other, JoinType::Outer, Arc::new(join), windows, joined)
     }
 
     /// Adds the repartition, window, join and merge nodes, numbered in Java's order (`KStreamImpl.doJoin`,
     /// `KStreamImplJoin`).
-    fn add_join<VO: 'static, V2: 'static>(
+    pub(super) fn add_join<VO: 'static, V2: 'static>(
         &self,
         other: &KStream<K, VO>,
         join_type: JoinType,
@@ -424,10 +424,11 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
         let (left, right) = (Arc::clone(&self.value), Arc::clone(&self.other_value));
         let (combine, topic) = (Arc::clone(&self.combine), shared.to_owned());
         Arc::new(move |key, side, bytes| {
-            Ok(match side {
+            let joined = match side {
                 JoinSide::Left => combine(key, Some(&left.deserialize(&topic, Some(bytes))?), None),
                 JoinSide::Right => combine(key, None, Some(&right.deserialize(&topic, Some(bytes))?)),
-            })
+            };
+            joined.transpose()
         })
     }
 

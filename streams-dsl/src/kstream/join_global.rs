@@ -9,7 +9,7 @@ use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBui
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{ProcessResult, Record};
 
-use super::join_table::join_row;
+use super::join_table::{Joiner, join_row};
 use super::{KStream, Keys};
 use crate::config::Joined;
 use crate::graph::{Lookups, Processor, Timing};
@@ -17,7 +17,6 @@ use crate::ktable::{GlobalKTable, TableView};
 use crate::names::Step;
 
 type Selector<K, V, KG> = dyn Fn(&K, &V) -> KG + Send + Sync;
-type Joiner<K, V, VG, V2> = dyn Fn(&K, &V, Option<&VG>) -> Option<V2> + Send + Sync;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the global table's row for the key that `select` returns.
@@ -60,7 +59,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         join: impl Fn(&K, &V, &VG) -> V2 + Send + Sync + 'static,
         joined: Joined<K, V>,
     ) -> KStream<K, V2> {
-        let joiner = move |key: &K, value: &V, row: Option<&VG>| row.map(|row| join(key, value, row));
+        let joiner = move |key: &K, value: &V, row: Option<&VG>| Ok(row.map(|row| join(key, value, row)));
         self.add_global_join(table, Arc::new(select), Arc::new(joiner), false, joined)
     }
 
@@ -89,11 +88,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         join: impl Fn(&K, &V, Option<&VG>) -> V2 + Send + Sync + 'static,
         joined: Joined<K, V>,
     ) -> KStream<K, V2> {
-        let joiner = move |key: &K, value: &V, row: Option<&VG>| Some(join(key, value, row));
+        let joiner = move |key: &K, value: &V, row: Option<&VG>| Ok(Some(join(key, value, row)));
         self.add_global_join(table, Arc::new(select), Arc::new(joiner), true, joined)
     }
 
-    fn add_global_join<KG: 'static, VG: 'static, V2: 'static>(
+    pub(super) fn add_global_join<KG: 'static, VG: 'static, V2: 'static>(
         &self,
         table: &GlobalKTable<KG, VG>,
         select: Arc<Selector<K, V, KG>>,
@@ -164,7 +163,7 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
         }
         let join = |row: Option<&VG>| {
             self.meter.joined(row.is_some() || null_key);
-            catch_user(|| (self.joiner)(record.key, record.value, row))
+            catch_user(|| (self.joiner)(record.key, record.value, row))?
         };
         let joined = if null_key {
             join(None)

@@ -37,7 +37,8 @@ impl JoinType {
 }
 
 /// Combines two values. A `None` argument means no match on that side; a `None` result emits nothing.
-pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> Option<V2> + Send + Sync;
+pub(super) type Combine<K, V, VO, V2> =
+    dyn Fn(&K, Option<&V>, Option<&VO>) -> Option<Result<V2, BoxError>> + Send + Sync;
 
 /// Computes the result for an unmatched record from its side and serialized value.
 pub(super) type CombineBytes<K, V2> = dyn Fn(&K, JoinSide, &[u8]) -> Result<Option<V2>, BoxError> + Send + Sync;
@@ -278,7 +279,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> EventTimer for JoinNode<K
 
 impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
     /// Joins a record with its matches in time order. Returns whether there were any, or `None` if the handler skipped
-    /// a failure.
+    /// a panic.
     fn join(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<Option<bool>> {
         let (from_ms, to_ms) = self.windows.match_range(self.side, record.timestamp_ms);
         let mut partners = self.other.fetch(cx, record.key, from_ms, to_ms)?;
@@ -294,11 +295,8 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
                 (self.combine)(record.key, Some(record.value), Some(&partner))
             })?;
             let Some(joined) = joined else { return Ok(None) };
-            if let Some(joined) = joined {
-                let time = record.timestamp_ms.max(timestamp_ms);
-                self.children
-                    .forward(cx, record.with_value(&joined).with_timestamp(time))?;
-            }
+            let time = record.timestamp_ms.max(timestamp_ms);
+            forward_joined(cx, &self.name, &self.children, record.with_timestamp(time), joined)?;
         }
         Ok(Some(matched))
     }
@@ -326,10 +324,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
 
     fn emit_unstored(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let joined = cx.call_user(&self.name, || (self.combine)(record.key, Some(record.value), None))?;
-        match joined.flatten() {
-            Some(joined) => self.children.forward(cx, record.with_value(&joined)),
-            None => Ok(()),
-        }
+        forward_joined(cx, &self.name, &self.children, record, joined.flatten())
     }
 
     /// Emits both sides' unmatched records whose window has closed. As in Java, each keeps its key and time and gets
@@ -371,6 +366,22 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
             forward_released(cx, &self.name, |cx| cx.for_released(emit), bytes)?;
         }
         Ok(())
+    }
+}
+
+/// Forwards the result of a [`Combine`] as the value of `record`. An error goes to the processing handler.
+#[inline]
+pub(super) fn forward_joined<K, V, V2>(
+    cx: &mut TaskContext,
+    node: &str,
+    children: &Children<K, V2>,
+    record: Record<'_, K, V>,
+    joined: Option<Result<V2, BoxError>>,
+) -> ProcessResult {
+    match joined {
+        Some(Ok(value)) => children.forward(cx, record.with_value(&value)),
+        Some(Err(error)) => cx.user_code_failed(node, error),
+        None => Ok(()),
     }
 }
 

@@ -22,7 +22,7 @@ use crate::node::lose_record;
 use crate::windows::millis;
 
 /// Combines a record with its matching row, if any. A `None` result emits nothing.
-type Joiner<K, V, VT, V2> = dyn Fn(&K, &V, Option<&VT>) -> Option<V2> + Send + Sync;
+pub(super) type Joiner<K, V, VT, V2> = dyn Fn(&K, &V, Option<&VT>) -> Result<Option<V2>, BoxError> + Send + Sync;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the table's current row for its key or, for a versioned table, the row as of the record's
@@ -87,7 +87,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     where
         K: TableKey<KT>,
     {
-        let joiner = move |key: &K, value: &V, row: Option<&VT>| row.map(|row| join(key, value, row));
+        let joiner = move |key: &K, value: &V, row: Option<&VT>| Ok(row.map(|row| join(key, value, row)));
         self.add_table_join(table, Step::Join, Arc::new(joiner), joined)
     }
 
@@ -130,11 +130,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     where
         K: TableKey<KT>,
     {
-        let joiner = move |key: &K, value: &V, row: Option<&VT>| Some(join(key, value, row));
+        let joiner = move |key: &K, value: &V, row: Option<&VT>| Ok(Some(join(key, value, row)));
         self.add_table_join(table, Step::LeftJoin, Arc::new(joiner), joined)
     }
 
-    fn add_table_join<KT: 'static, VT: 'static, V2: 'static>(
+    pub(super) fn add_table_join<KT: 'static, VT: 'static, V2: 'static>(
         &self,
         table: &KTable<KT, VT>,
         step: Step,
@@ -254,7 +254,7 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         let is_miss = Cell::new(false);
         let join = |row: Option<&VT>| {
             is_miss.set(row.is_none() && !null_key);
-            catch_user(|| (self.joiner)(record.key, record.value, row))
+            catch_user(|| (self.joiner)(record.key, record.value, row))?
         };
         let joined = if null_key {
             join(None)

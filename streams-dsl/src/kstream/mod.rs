@@ -34,6 +34,7 @@ mod split;
 mod table_key;
 mod to;
 mod to_table;
+mod try_join;
 mod ungrouped;
 
 use std::sync::Arc;

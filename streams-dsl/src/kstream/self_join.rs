@@ -12,7 +12,7 @@ use streams_core::serde::SharedSerde;
 use streams_core::stores::JoinWindowStore;
 use streams_core::{ProcessResult, Record};
 
-use super::join_node::{Combine, HasNoResult, JoinType};
+use super::join_node::{Combine, HasNoResult, JoinType, forward_joined};
 use crate::windows::JoinWindows;
 
 /// The parameters of the node.
@@ -119,14 +119,8 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoinNode<K, V, V2> {
         right: Option<&V>,
     ) -> ProcessResult {
         let joined = cx.call_user(&self.name, || (self.combine)(record.key, left, right))?;
-        match joined.flatten() {
-            Some(joined) => {
-                let time = record.timestamp_ms.max(partner_ms);
-                self.children
-                    .forward(cx, record.with_value(&joined).with_timestamp(time))
-            }
-            None => Ok(()),
-        }
+        let record = record.with_timestamp(record.timestamp_ms.max(partner_ms));
+        forward_joined(cx, &self.name, &self.children, record, joined.flatten())
     }
 
     /// Emits a record that is not stored because it has no key or is too late, as a two-store join would. Java drops it

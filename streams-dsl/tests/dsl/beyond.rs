@@ -29,6 +29,7 @@ mod suppress_cache;
 mod top;
 mod transactional_loop;
 mod try_aggregate;
+mod try_forms;
 mod wall_clock;
 mod windowed_join;
 mod zoned;
