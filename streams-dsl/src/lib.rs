@@ -74,6 +74,7 @@
 
 mod builder;
 mod config;
+mod debug;
 mod graph;
 mod grouped;
 #[cfg(doctest)]

@@ -60,3 +60,15 @@ fn a_program_may_import_everything_beside_its_own_crates() {
     assert!(everything::topology().describe().contains("topics: [usage]"));
     assert!(prelude::topology().describe().contains("topics: [usage]"));
 }
+
+#[test]
+fn the_prelude_has_zoned_windows() {
+    use streams_dsl::prelude::*;
+    let builder = StreamsBuilder::new();
+    builder
+        .stream::<String, Zone>("zones")
+        .group_by(|customer, zone| Zoned::new(customer.clone(), zone.clone()))
+        .windowed_by(ZonedWindows::months())
+        .count("counts");
+    builder.build().unwrap();
+}

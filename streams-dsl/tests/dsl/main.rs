@@ -14,6 +14,7 @@ mod event_time;
 mod glob_imports;
 mod golden_topologies;
 mod guide;
+mod handles;
 mod java_api;
 mod java_operators;
 mod lock;
