@@ -29,6 +29,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///   `<application.id>-<name>-repartition`. Other steps that read the same topic in this task also wait for the
     ///   calls.
     ///
+    /// For a closure that uses a captured pool or client, see [`map_async_cloned`](Self::map_async_cloned).
+    ///
     /// Futures run on the instance's single-threaded tokio runtime and must not block. The test driver and the
     /// simulator have no runtime; they poll the futures whenever a record arrives or the clock advances.
     ///
@@ -73,6 +75,39 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             })))
         };
         self.calling(&calls, Arc::new(factory))
+    }
+
+    /// Maps values like [`map_async`](Self::map_async), but clones the closure for each attempt. Its future can therefore use a
+    /// captured pool or client. Capture an `Arc`, or a client whose clones share their connections.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// struct TaxOffice { percent: i64 }
+    /// impl TaxOffice {
+    ///     async fn tax(&self, cents: i64) -> Result<i64, BoxError> { Ok(cents * self.percent / 100) }
+    /// }
+    /// run(|b| {
+    ///     let office = std::sync::Arc::new(TaxOffice { percent: 19 });
+    ///     b.stream::<String, i64>("orders")
+    ///         .map_async_cloned("tax", async move |_customer, cents, _attempt| office.tax(cents).await)
+    ///         .to("taxes")
+    /// })
+    /// .pipe("orders", [("ann", 1_000, at(0)), ("bob", 200, at(1))])
+    /// .gives("taxes", [("ann", 190, at(0)), ("bob", 38, at(1))]);
+    /// ```
+    pub fn map_async_cloned<V2, E, F>(
+        &self,
+        calls: impl Into<AsyncCalls>,
+        map: impl FnOnce(K, V, Attempt) -> F + Clone + Send + Sync + 'static,
+    ) -> KStream<K, V2>
+    where
+        K: DefaultSerde,
+        V: DefaultSerde,
+        V2: Send + 'static,
+        E: Into<BoxError>,
+        F: Future<Output = Result<V2, E>> + Send + 'static,
+    {
+        self.map_async(calls, move |key, value, attempt| map.clone()(key, value, attempt))
     }
 
     /// Maps values like [`map_async`](Self::map_async), with a trait object instead of a closure.

@@ -129,3 +129,19 @@ fn with_dead_letters() -> DriverOptions {
         ..DriverOptions::default()
     }
 }
+
+#[test]
+fn an_async_closure_can_borrow_a_captured_client() {
+    use streams_dsl::testing::{at, run};
+    async fn tax(percent: &i64, cents: i64) -> anyhow::Result<i64> {
+        Ok(cents * percent / 100)
+    }
+    run(|b| {
+        let percent = Arc::new(19);
+        let orders = b.stream::<String, i64>("orders");
+        let taxes = orders.map_async_cloned("tax", async move |_, cents, _| tax(&percent, cents).await);
+        taxes.to("taxes")
+    })
+    .pipe("orders", [("ann", 1_000, at(0)), ("ann", 200, at(1))])
+    .gives("taxes", [("ann", 190, at(0)), ("ann", 38, at(1))]);
+}
