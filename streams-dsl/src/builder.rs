@@ -63,11 +63,13 @@ impl StreamsBuilder {
     /// ```
     ///
     /// Java counterpart: `StreamsBuilder.stream`.
+    #[must_use]
     pub fn stream<K: DefaultSerde, V: DefaultSerde>(&self, topic: &str) -> KStream<K, V> {
         self.stream_with(topic, Consumed::default())
     }
 
     /// Reads a topic with explicit options. Java: `stream(topic, Consumed)`.
+    #[must_use]
     pub fn stream_with<K: 'static, V: 'static>(&self, topic: &str, consumed: Consumed<K, V>) -> KStream<K, V> {
         self.stream_of([topic], consumed)
     }
@@ -75,6 +77,7 @@ impl StreamsBuilder {
     /// Reads one or more topics of the same types as a single stream. There is no order between the topics.
     ///
     /// Java counterpart: `stream(Collection)`.
+    #[must_use]
     pub fn stream_of<'a, K: 'static, V: 'static>(
         &self,
         topics: impl IntoIterator<Item = &'a str>,
@@ -109,6 +112,7 @@ impl StreamsBuilder {
     /// ```
     ///
     /// Java counterpart: `stream(Pattern)`.
+    #[must_use]
     pub fn stream_pattern<K: 'static, V: 'static>(&self, pattern: &str, consumed: Consumed<K, V>) -> KStream<K, V> {
         let pattern = TopicPattern::new(pattern);
         let pattern = pattern.map_err(|error| self.shared.with(|graph| graph.findings.push(error)));
@@ -160,6 +164,7 @@ impl StreamsBuilder {
     /// ```
     ///
     /// Java counterpart: `StreamsBuilder.table`.
+    #[must_use]
     pub fn table<K: DefaultSerde, V: DefaultSerde + Clone>(&self, topic: &str) -> KTable<K, V> {
         self.table_with(topic, Consumed::default(), Materialized::unnamed())
     }

@@ -59,6 +59,7 @@ impl Stores {
     }
 
     /// Defines a store like [`key_value`](Self::key_value), with explicit serdes.
+    #[must_use]
     pub fn key_value_with<K: 'static, V: 'static>(
         name: &str,
         key: impl Serde<K>,

@@ -41,6 +41,7 @@ impl StreamsBuilder {
     /// ```
     ///
     /// Not in Java, where the headers must be parsed manually.
+    #[must_use]
     pub fn dead_letters(&self, topic: &str) -> KStream<RawBytes, FailedRecord> {
         let letters = self.stream_with::<RawBytes, RawBytes>(topic, Consumed::default());
         let factory = factory::<RawBytes, RawBytes, RawBytes, FailedRecord, _>(ReadDeadLetters);

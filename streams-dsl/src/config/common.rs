@@ -87,6 +87,7 @@ macro_rules! named_serdes {
 
         impl<K: 'static, V: 'static> $config<K, V> {
             /// Creates a configuration with these key and value serdes.
+            #[must_use]
             pub fn with(key: impl Serde<K>, value: impl Serde<V>) -> Self {
                 $config {
                     name: None,
@@ -97,6 +98,7 @@ macro_rules! named_serdes {
             }
 
             #[doc = $named]
+            #[must_use]
             pub fn named(name: &str) -> Self
             where
                 K: DefaultSerde,

@@ -43,6 +43,7 @@ impl<K: DefaultSerde, V: DefaultSerde> Default for Consumed<K, V> {
 
 impl<K: 'static, V: 'static> Consumed<K, V> {
     /// Uses these serdes.
+    #[must_use]
     pub fn with(key: impl Serde<K>, value: impl Serde<V>) -> Self {
         let (key, value): (SharedSerde<K>, SharedSerde<V>) = (Arc::new(key), Arc::new(value));
         Consumed {
@@ -56,6 +57,7 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
     }
 
     /// Uses the types' default serdes and names the node. A table's nodes are `NAME-source` and `NAME`.
+    #[must_use]
     pub fn named(name: &str) -> Self
     where
         K: DefaultSerde,

@@ -54,6 +54,7 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
     }
 
     /// Creates settings for a store named `name`.
+    #[must_use]
     pub fn named(name: impl Into<String>) -> Self
     where
         V: DefaultSerde,
@@ -74,6 +75,7 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
 
     /// Creates settings with these serdes. The store has a generated name unless you call
     /// [`with_name`](Self::with_name).
+    #[must_use]
     pub fn with(key: impl Serde<K>, value: impl Serde<V>) -> Self {
         Self::of(None, Some(Arc::new(key)), Chosen::given(value), true)
     }

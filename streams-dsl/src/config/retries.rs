@@ -32,6 +32,7 @@ impl Retries {
     ///
     /// `name` names the step and its topics, `<application.id>-<name>-retry-<1, 2, …>-repartition`. Do not change the
     /// name, and do not remove a tier while records wait in it.
+    #[must_use]
     pub fn named(name: &str, delays: impl IntoIterator<Item = Duration>) -> Self {
         let delays = delays.into_iter();
         Retries {

@@ -50,12 +50,14 @@ impl<K: 'static, V: 'static, VO: 'static> StreamJoined<K, V, VO> {
     }
 
     /// Creates settings with serdes for the key, this stream's values and the other stream's values.
+    #[must_use]
     pub fn with(key: impl Serde<K>, value: impl Serde<V>, other: impl Serde<VO>) -> Self {
         Self::of(Chosen::given(key), Chosen::given(value), Chosen::given(other))
     }
 
     /// Creates settings that name the nodes and repartition topics. Serdes are inherited from the streams, or else are
     /// the types' defaults.
+    #[must_use]
     pub fn named(name: &str) -> Self
     where
         K: DefaultSerde,

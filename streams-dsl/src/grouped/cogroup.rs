@@ -62,6 +62,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KGroupedStream.cogroup`.
+    #[must_use]
     pub fn cogroup<A: 'static>(&self, add: impl Fn(&K, &V, A) -> A + Send + Sync + 'static) -> CogroupedKStream<K, A> {
         CogroupedKStream {
             first: input::owning(self, add),
@@ -71,6 +72,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
 
     /// Starts an aggregation like [`cogroup`](Self::cogroup), with an adder that can fail as in
     /// [`try_aggregate`](Self::try_aggregate).
+    #[must_use]
     pub fn try_cogroup<A: 'static>(
         &self,
         add: impl Fn(&K, &V, &A) -> Result<A, BoxError> + Send + Sync + 'static,

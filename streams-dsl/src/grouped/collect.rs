@@ -73,6 +73,7 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
     /// ```
     ///
     /// Not in Java.
+    #[must_use]
     pub fn collect<R: 'static>(
         &self,
         finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,
@@ -108,6 +109,7 @@ impl<K: Clone + 'static, V: Clone + 'static> SessionWindowedKStream<K, V> {
     ///
     /// Merging sessions moves no value. Once its result is committed, a session's values are deleted when the next session
     /// closes, with one tombstone each.
+    #[must_use]
     pub fn collect<R: 'static>(
         &self,
         finish: impl Fn(&Windowed<K>, WindowValues<'_, V>) -> R + Send + Sync + 'static,

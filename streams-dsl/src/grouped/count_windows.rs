@@ -68,6 +68,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
 impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
     /// Combines the values of each window like [`KGroupedStream::reduce`]. Records with a null key or value are dropped
     /// and counted, and do not fill the window.
+    #[must_use]
     pub fn reduce(
         &self,
         combine: impl Fn(&K, &V, V) -> V + Send + Sync + 'static,
@@ -102,6 +103,7 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
     /// .pipe("words", [("k", "a", at(0)), ("k", "b", at(1)), ("k", "c", at(2)), ("k", "d", at(3))])
     /// .gives("lines", [("k", "ab", at(1)), ("k", "cd", at(3))]);
     /// ```
+    #[must_use]
     pub fn aggregate<A: 'static>(
         &self,
         init: impl Fn() -> A + Send + Sync + 'static,

@@ -108,6 +108,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
 impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
     /// Aggregates like [`aggregate`](Self::aggregate), with a closure that can fail as in [`KGroupedStream::try_aggregate`]. A
     /// record that fails does not fill the window.
+    #[must_use]
     pub fn try_aggregate<A: 'static>(
         &self,
         init: impl Fn() -> A + Send + Sync + 'static,

@@ -97,6 +97,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// commit can pass again.
     ///
     /// Not in Java (KIP-655 proposes `distinct`).
+    #[must_use]
     pub fn drop_duplicates(
         &self,
         within: impl Into<DuplicatesWithin>,
@@ -125,6 +126,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("payments", [("a", "p1 5 EUR", at(0)), ("a", "p2 5 EUR", at(1)), ("a", "p1 5 EUR again", at(2))])
     /// .gives("once", [("a", "p1 5 EUR", at(0)), ("a", "p2 5 EUR", at(1))]);
     /// ```
+    #[must_use]
     pub fn drop_duplicates_by<I: DefaultSerde>(
         &self,
         within: impl Into<DuplicatesWithin>,

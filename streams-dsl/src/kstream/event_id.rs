@@ -25,6 +25,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Not in Java, where `FixedKeyProcessorContext.recordMetadata` provides the parts of the id.
+    #[must_use]
     pub fn map_values_with_id<V2: 'static>(
         &self,
         map: impl Fn(&K, &V, &EventId) -> V2 + Send + Sync + 'static,

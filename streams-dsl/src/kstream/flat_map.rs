@@ -26,6 +26,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.flatMap`.
+    #[must_use]
     pub fn flat_map<K2: 'static, V2: 'static, I>(
         &self,
         map: impl Fn(&K, &V) -> I + Send + Sync + 'static,
@@ -49,6 +50,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("in", [("o1", r#"[["tea", 2], ["cup", 1]]"#, at(0))])
     /// .gives("out", [("tea", 2, at(0)), ("cup", 1, at(0))]);
     /// ```
+    #[must_use]
     pub fn try_flat_map<K2: 'static, V2: 'static, I>(
         &self,
         map: impl Fn(&K, &V) -> Result<I, BoxError> + Send + Sync + 'static,

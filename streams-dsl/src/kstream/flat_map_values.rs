@@ -24,6 +24,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.flatMapValues`.
+    #[must_use]
     pub fn flat_map_values<V2: 'static, I>(&self, map: impl Fn(&K, &V) -> I + Send + Sync + 'static) -> KStream<K, V2>
     where
         I: IntoIterator<Item = V2> + 'static,
@@ -44,6 +45,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("in", [("s1", "[7, 8]", at(0))])
     /// .gives("out", [("s1", 7, at(0)), ("s1", 8, at(0))]);
     /// ```
+    #[must_use]
     pub fn try_flat_map_values<V2: 'static, I>(
         &self,
         map: impl Fn(&K, &V) -> Result<I, BoxError> + Send + Sync + 'static,

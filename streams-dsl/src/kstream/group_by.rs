@@ -22,6 +22,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.groupByKey`.
+    #[must_use]
     pub fn group_by_key(&self) -> KGroupedStream<K, V>
     where
         K: DefaultSerde,
@@ -31,6 +32,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Groups like [`group_by_key`](Self::group_by_key), with the settings in `grouped`.
+    #[must_use]
     pub fn group_by_key_with(&self, grouped: Grouped<K, V>) -> KGroupedStream<K, V> {
         KGroupedStream {
             key: grouped.key.resolve(self.key.as_ref()),
@@ -51,6 +53,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.groupBy`.
+    #[must_use]
     pub fn group_by<K2: DefaultSerde>(
         &self,
         select: impl Fn(&K, &V) -> K2 + Send + Sync + 'static,
@@ -63,6 +66,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
 
     /// Groups like [`group_by`](Self::group_by), with the settings in `grouped`. Its name also names the key-selecting
     /// node.
+    #[must_use]
     pub fn group_by_with<K2: 'static>(
         &self,
         select: impl Fn(&K, &V) -> K2 + Send + Sync + 'static,

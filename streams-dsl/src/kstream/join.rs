@@ -44,6 +44,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// arrive.
     ///
     /// Java counterpart: `KStream.join(KStream, …)`.
+    #[must_use]
     pub fn join<VO: DefaultSerde, V2: 'static>(
         &self,
         other: &KStream<K, VO>,
@@ -58,6 +59,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`join`](Self::join), with the serdes, names and stores in `joined`.
+    #[must_use]
     pub fn join_with<VO: 'static, V2: 'static>(
         &self,
         other: &KStream<K, VO>,
@@ -97,6 +99,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// - Stream time survives restarts.
     ///
     /// Java counterpart: `KStream.leftJoin(KStream, …)`.
+    #[must_use]
     pub fn left_join<VO: DefaultSerde, V2: 'static>(
         &self,
         other: &KStream<K, VO>,
@@ -111,6 +114,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`left_join`](Self::left_join), with the settings in `joined`.
+    #[must_use]
     pub fn left_join_with<VO: 'static, V2: 'static>(
         &self,
         other: &KStream<K, VO>,
@@ -138,6 +142,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.outerJoin`.
+    #[must_use]
     pub fn outer_join<VO: DefaultSerde, V2: 'static>(
         &self,
         other: &KStream<K, VO>,
@@ -152,6 +157,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`outer_join`](Self::outer_join), with the settings in `joined`.
+    #[must_use]
     pub fn outer_join_with<VO: 'static, V2: 'static>(
         &self,
         other: &KStream<K, VO>,

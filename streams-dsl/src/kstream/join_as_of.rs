@@ -88,6 +88,7 @@ impl<K: DefaultSerde, V: DefaultSerde> KStream<K, V> {
     /// and tombstones for nulls. The join node is named `NAME-join` and the grace buffer `NAME-join-Buffer`.
     ///
     /// Not in Java, where a join with a versioned table (KIP-914) behaves the same way.
+    #[must_use]
     pub fn join_as_of<VR: DefaultSerde + Clone, V2: 'static>(
         &self,
         right: &KStream<K, VR>,
@@ -113,6 +114,7 @@ impl<K: DefaultSerde, V: DefaultSerde> KStream<K, V> {
     /// .pipe("orders", [("x", 2, at(20)), ("x", 2, at(21))])
     /// .gives("worth", [("x", 10, at(20)), ("x", 2, at(21))]);
     /// ```
+    #[must_use]
     pub fn left_join_as_of<VR: DefaultSerde + Clone, V2: 'static>(
         &self,
         right: &KStream<K, VR>,

@@ -38,6 +38,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.join(GlobalKTable, …)`.
+    #[must_use]
     pub fn join_global<KG: 'static, VG: 'static, V2: 'static>(
         &self,
         table: &GlobalKTable<KG, VG>,
@@ -52,6 +53,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`join_global`](Self::join_global), with the settings in `joined`.
+    #[must_use]
     pub fn join_global_with<KG: 'static, VG: 'static, V2: 'static>(
         &self,
         table: &GlobalKTable<KG, VG>,
@@ -67,6 +69,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Records with a null value are dropped and counted.
     ///
     /// Java counterpart: `KStream.leftJoin(GlobalKTable, …)`.
+    #[must_use]
     pub fn left_join_global<KG: 'static, VG: 'static, V2: 'static>(
         &self,
         table: &GlobalKTable<KG, VG>,
@@ -81,6 +84,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`left_join_global`](Self::left_join_global), with the settings in `joined`.
+    #[must_use]
     pub fn left_join_global_with<KG: 'static, VG: 'static, V2: 'static>(
         &self,
         table: &GlobalKTable<KG, VG>,

@@ -65,6 +65,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.join(KTable, …)`.
+    #[must_use]
     pub fn join_table<KT: 'static, VT: 'static, V2: 'static>(
         &self,
         table: &KTable<KT, VT>,
@@ -78,6 +79,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`join_table`](Self::join_table), with the settings in `joined`.
+    #[must_use]
     pub fn join_table_with<KT: 'static, VT: 'static, V2: 'static>(
         &self,
         table: &KTable<KT, VT>,
@@ -108,6 +110,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.leftJoin(KTable, …)`.
+    #[must_use]
     pub fn left_join_table<KT: 'static, VT: 'static, V2: 'static>(
         &self,
         table: &KTable<KT, VT>,
@@ -121,6 +124,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`left_join_table`](Self::left_join_table), with the settings in `joined`.
+    #[must_use]
     pub fn left_join_table_with<KT: 'static, VT: 'static, V2: 'static>(
         &self,
         table: &KTable<KT, VT>,

@@ -37,6 +37,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Not in Java.
+    #[must_use]
     pub fn lookup_join<Q, R, V2: 'static, E, F>(
         &self,
         lookups: impl Into<Lookups>,
@@ -73,6 +74,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("orders", [("ann", 350, at(0)), ("bob", 350, at(1))])
     /// .gives("due", [("ann", 300, at(0)), ("bob", 350, at(1))]);
     /// ```
+    #[must_use]
     pub fn left_lookup_join<Q, R, V2: 'static, E, F>(
         &self,
         lookups: impl Into<Lookups>,

@@ -22,6 +22,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.map`.
+    #[must_use]
     pub fn map<K2: 'static, V2: 'static>(
         &self,
         map: impl Fn(&K, &V) -> (K2, V2) + Send + Sync + 'static,
@@ -42,6 +43,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("in", [("ann", "3", at(0))])
     /// .gives("out", [(3, "ann", at(0))]);
     /// ```
+    #[must_use]
     pub fn try_map<K2: 'static, V2: 'static>(
         &self,
         map: impl Fn(&K, &V) -> Result<(K2, V2), BoxError> + Send + Sync + 'static,

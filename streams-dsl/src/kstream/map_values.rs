@@ -20,6 +20,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.mapValues`.
+    #[must_use]
     pub fn map_values<V2: 'static>(&self, map: impl Fn(&K, &V) -> V2 + Send + Sync + 'static) -> KStream<K, V2> {
         self.try_map_values(move |key, value| Ok(map(key, value)))
     }
@@ -37,6 +38,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("in", [("a", 2, at(0))])
     /// .gives("out", [("a", 200, at(0))]);
     /// ```
+    #[must_use]
     pub fn try_map_values<V2: 'static>(
         &self,
         map: impl Fn(&K, &V) -> Result<V2, BoxError> + Send + Sync + 'static,

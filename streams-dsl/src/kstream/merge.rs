@@ -22,6 +22,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.merge`.
+    #[must_use]
     pub fn merge(&self, other: &KStream<K, V>) -> KStream<K, V> {
         let factory = factory::<K, V, K, V, _>(PassThrough);
         let same_builder = self.builder.same_as(&other.builder);

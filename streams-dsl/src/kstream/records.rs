@@ -27,6 +27,7 @@ pub struct NewRecord<K, V> {
 
 impl<K, V> NewRecord<K, V> {
     /// Creates a record with the event time and headers of `record`.
+    #[must_use]
     pub fn after<K0, V0>(record: &Record<'_, K0, V0>, key: K, value: V) -> Self {
         NewRecord {
             key,
@@ -55,11 +56,13 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///     .pipe("in", [("a", 1, at(9)), ("a", 2, at(10))])
     ///     .gives("out", [("a", 2, at(10))]);
     /// ```
+    #[must_use]
     pub fn filter_record(&self, keep: impl Fn(&Record<'_, K, V>) -> bool + Send + Sync + 'static) -> KStream<K, V> {
         self.pass_step(Step::Filter, keep)
     }
 
     /// Returns a stream of the records for which `drop`, given the entire record, returns `false`.
+    #[must_use]
     pub fn filter_not_record(&self, drop: impl Fn(&Record<'_, K, V>) -> bool + Send + Sync + 'static) -> KStream<K, V> {
         self.filter_record(move |record| !drop(record))
     }
@@ -94,6 +97,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///     .pipe("in", [("a", 1, at(9))])
     ///     .gives("out", [("a", 10, at(9))]);
     /// ```
+    #[must_use]
     pub fn map_values_record<V2: 'static>(
         &self,
         map: impl Fn(&Record<'_, K, V>) -> V2 + Send + Sync + 'static,
@@ -102,6 +106,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Maps values like [`flat_map_values`](Self::flat_map_values), but passes the entire record to `map`.
+    #[must_use]
     pub fn flat_map_values_record<V2: 'static, I>(
         &self,
         map: impl Fn(&Record<'_, K, V>) -> I + Send + Sync + 'static,
@@ -113,6 +118,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Selects a key like [`select_key`](Self::select_key), but passes the entire record to `select`.
+    #[must_use]
     pub fn select_key_record<K2: 'static>(
         &self,
         select: impl Fn(&Record<'_, K, V>) -> K2 + Send + Sync + 'static,
@@ -136,6 +142,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("in", [("a", 7, at(9))])
     /// .gives("out", [(7, "a", at(7))]);
     /// ```
+    #[must_use]
     pub fn map_record<K2: 'static, V2: 'static>(
         &self,
         map: impl Fn(&Record<'_, K, V>) -> NewRecord<K2, V2> + Send + Sync + 'static,
@@ -144,6 +151,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Maps like [`flat_map`](Self::flat_map), but the closure takes and returns entire records.
+    #[must_use]
     pub fn flat_map_record<K2: 'static, V2: 'static, I>(
         &self,
         map: impl Fn(&Record<'_, K, V>) -> I + Send + Sync + 'static,
@@ -169,6 +177,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("in", [("a", 7, at(9))])
     /// .gives("out", [("a", 7, at(7))]);
     /// ```
+    #[must_use]
     pub fn update_meta(
         &self,
         update: impl Fn(&Record<'_, K, V>, &mut RecordMeta) + Send + Sync + 'static,

@@ -30,6 +30,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.repartition`.
+    #[must_use]
     pub fn repartition(&self) -> KStream<K, V>
     where
         K: DefaultSerde,
@@ -39,6 +40,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Repartitions like [`repartition`](Self::repartition), with a custom name, partition count or partitioner.
+    #[must_use]
     pub fn repartition_with(&self, repartitioned: Repartitioned<K, V>) -> KStream<K, V> {
         let key = repartitioned.key.resolve(self.key.as_ref());
         let value = repartitioned.value.resolve(self.value.as_ref());

@@ -20,6 +20,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Java counterpart: `KStream.selectKey`.
+    #[must_use]
     pub fn select_key<K2: 'static>(&self, select: impl Fn(&K, &V) -> K2 + Send + Sync + 'static) -> KStream<K2, V> {
         self.step(
             Step::SelectKey,

@@ -97,6 +97,7 @@ impl<K: 'static, V: 'static> BranchedKStream<K, V> {
     }
 
     /// Returns a stream of the records that match no earlier branch. Branches added later receive no records.
+    #[must_use]
     pub fn default_branch(&self, name: impl Into<Branched>) -> KStream<K, V> {
         self.add(name.into(), 0, None)
     }

@@ -24,6 +24,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     ///     .pipe("balances", [("a", -5, at(0)), ("a", 5, at(1))])
     ///     .gives("overdrawn", [("a", Some(-5), at(0)), ("a", None, at(1))]);
     /// ```
+    #[must_use]
     pub fn filter(&self, keep: impl Fn(&K, &V) -> bool + Send + Sync + 'static) -> KTable<K, V> {
         let materialized = Materialized::none(Arc::clone(&self.key), Arc::clone(&self.value));
         self.filter_with(keep, materialized)
@@ -43,6 +44,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     }
 
     /// Returns a table of the rows for which `drop` returns `false`.
+    #[must_use]
     pub fn filter_not(&self, drop: impl Fn(&K, &V) -> bool + Send + Sync + 'static) -> KTable<K, V> {
         self.filter(move |key, value| !drop(key, value))
     }

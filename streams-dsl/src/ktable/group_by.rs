@@ -32,6 +32,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.groupBy`.
+    #[must_use]
     pub fn group_by<K2: DefaultSerde, V2: DefaultSerde>(
         &self,
         select: impl Fn(&K, &V) -> (K2, V2) + Send + Sync + 'static,
@@ -40,6 +41,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     }
 
     /// Regroups like [`group_by`](Self::group_by), with custom serdes or a name for the repartition topic.
+    #[must_use]
     pub fn group_by_with<K2: 'static, V2: 'static>(
         &self,
         select: impl Fn(&K, &V) -> (K2, V2) + Send + Sync + 'static,

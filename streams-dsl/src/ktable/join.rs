@@ -43,6 +43,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.join`.
+    #[must_use]
     pub fn join<VO: 'static, V2: DefaultSerde + Clone>(
         &self,
         other: &KTable<K, VO>,
@@ -81,6 +82,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.leftJoin`.
+    #[must_use]
     pub fn left_join<VO: 'static, V2: DefaultSerde + Clone>(
         &self,
         other: &KTable<K, VO>,
@@ -121,6 +123,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.outerJoin`.
+    #[must_use]
     pub fn outer_join<VO: 'static, V2: DefaultSerde + Clone>(
         &self,
         other: &KTable<K, VO>,

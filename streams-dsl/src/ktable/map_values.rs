@@ -26,6 +26,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     ///     .pipe("cents", [("a", Some(250), at(0)), ("a", None, at(1))])
     ///     .gives("euros", [("a", Some(2), at(0)), ("a", None, at(1))]);
     /// ```
+    #[must_use]
     pub fn map_values<V2: DefaultSerde + Clone>(
         &self,
         map: impl Fn(&K, &V) -> V2 + Send + Sync + 'static,
@@ -49,6 +50,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     }
 
     /// Maps each row's value to a new value, or removes the row if `map` returns `None`.
+    #[must_use]
     pub fn filter_map_values<V2: DefaultSerde + Clone>(
         &self,
         map: impl Fn(&K, &V) -> Option<V2> + Send + Sync + 'static,

@@ -24,6 +24,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.toStream`.
+    #[must_use]
     pub fn to_stream(&self) -> KStream<K, Option<V>> {
         let factory = factory::<K, Change<V>, K, Option<V>, _>(ToStream);
         let node = self.builder.with(|graph| {
@@ -44,6 +45,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     ///     .pipe("cents", [("a", Some(500), at(0)), ("a", None, at(1))])
     ///     .gives("euros", [("a", 5, at(0))]);
     /// ```
+    #[must_use]
     pub fn values(&self) -> KStream<K, V> {
         let factory = factory::<K, Option<V>, K, V, _>(Values);
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));

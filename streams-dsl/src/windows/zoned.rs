@@ -23,6 +23,7 @@ pub struct Zoned<K> {
 
 impl<K> Zoned<K> {
     /// Creates a key with a zone.
+    #[must_use]
     pub fn new(key: K, zone: Zone) -> Self {
         Zoned { key, zone }
     }

@@ -96,6 +96,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.join` with a foreign-key extractor (KIP-213).
+    #[must_use]
     pub fn join_foreign_key<KO: 'static, VO: Clone + 'static, V2: DefaultSerde + Clone>(
         &self,
         other: &KTable<KO, VO>,
@@ -145,6 +146,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// ```
     ///
     /// Java counterpart: `KTable.leftJoin` with a foreign-key extractor.
+    #[must_use]
     pub fn left_join_foreign_key<KO: 'static, VO: Clone + 'static, V2: DefaultSerde + Clone>(
         &self,
         other: &KTable<KO, VO>,
