@@ -1,6 +1,6 @@
 //! Serdes, which must handle anything that a producer may have written to a topic.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use ::serde::{Deserialize, Serialize};
 
@@ -49,6 +49,10 @@ pub(super) const TARGETS: &[Target] = serdes! {
     "serde_nested" Nested, Nested::shared(), [nested()];
     "serde_decimal" rust_decimal::Decimal, rust_decimal::Decimal::shared(), [rust_decimal::Decimal::new(-125, 1)];
     "serde_big_decimal" bigdecimal::BigDecimal, bigdecimal::BigDecimal::shared(), [1_200.into()];
+    "serde_hashed" Hashed, Hashed::shared(), [[("a".to_owned(), [1, 2].into())].into()];
+    "serde_jiff" JiffTimes, JiffTimes::shared(), [JiffTimes::default()];
+    "serde_chrono" ChronoTimes, ChronoTimes::shared(), [ChronoTimes::default()];
+    "serde_time" time::OffsetDateTime, time::OffsetDateTime::shared(), [time::OffsetDateTime::UNIX_EPOCH];
 };
 
 pub(super) const JSON_FORM: &[Target] = &[Target {
@@ -70,6 +74,20 @@ pub(super) const JSON_FORM: &[Target] = &[Target {
     },
 }];
 
+type Hashed = HashMap<String, HashSet<u16>>;
+type JiffTimes = (
+    jiff::Timestamp,
+    jiff::civil::DateTime,
+    jiff::civil::Date,
+    jiff::civil::Time,
+    jiff::SignedDuration,
+);
+type ChronoTimes = (
+    chrono::DateTime<chrono::Utc>,
+    chrono::NaiveDateTime,
+    chrono::NaiveDate,
+    chrono::NaiveTime,
+);
 type Nested = (u64, Option<String>, BTreeMap<String, Vec<u16>>);
 
 fn nested() -> Nested {

@@ -163,8 +163,8 @@ pub type SharedSerde<T> = Arc<dyn Serde<T>>;
     message = "`{Self}` has no default serde",
     label = "this type cannot be written to a topic",
     note = "for your own type, derive `Serialize`, `Deserialize` and `DefaultSerde` (from `streams_app` or `streams_dsl`)",
-    note = "`String`, `bool`, floats, integers except `u8`, `Vec<u8>`, `Uuid` and `serde_json::Value` have a default serde, as do tuples, arrays, `Option`, `Vec`, `VecDeque`, `BTreeSet` and `BTreeMap` of types that have one",
-    note = "decimals need the feature `rust_decimal` or `bigdecimal`; convert any other type, or pass a serde such as `Json::new()` to a `…_with` method"
+    note = "`String`, `bool`, floats, integers except `u8`, `Vec<u8>`, `Uuid`, `serde_json::Value` and jiff's dates and times have a default serde, as do tuples, arrays, `Option`, `Vec`, `VecDeque`, sets and maps of types that have one",
+    note = "the types of `rust_decimal`, `bigdecimal`, `chrono` and `time` need the feature of that name; convert any other type, or pass a serde such as `Json::new()` to a `…_with` method"
 )]
 pub trait DefaultSerde: Sized + 'static {
     /// The serde.

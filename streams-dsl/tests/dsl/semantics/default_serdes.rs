@@ -1,6 +1,6 @@
 //! The default serdes that Java lacks. Their bytes and format names are stored, and must never change.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::fmt::Debug;
 
 use serde_json::{Value, json};
@@ -170,4 +170,118 @@ fn tuple_keys_and_list_aggregates_need_no_annotations() {
     .restart()
     .pipe("in", [("ann", 5, at(1))])
     .gives("out", [(("ann", 1), vec![3], at(0)), (("ann", 1), vec![3, 5], at(1))]);
+}
+
+#[test]
+fn hash_collections_are_sorted_by_bytes() {
+    let list = "00 00000000 00000003 0001 0002 ffff";
+    pin(HashSet::from([2_i16, -1, 1]), "set(short)", list, "[1,2,-1]");
+    pin(
+        HashMap::from([("b".to_owned(), 8_i8), ("a".to_owned(), 7)]),
+        "map(string+int8)",
+        "01 00000002 0000000a 00000001 61 00000001 07 0000000a 00000001 62 00000001 08",
+        r#"{"a":7,"b":8}"#,
+    );
+    let entries = || (0..100).map(|n| ((n > 0).then(|| n.to_string()), n));
+    let (hashed, ordered): (HashMap<_, i64>, BTreeMap<_, i64>) = (entries().collect(), entries().collect());
+    assert_eq!(bytes(&hashed), bytes(&ordered));
+}
+
+#[test]
+fn a_hash_map_and_a_date_work_as_keys() {
+    type Key = (jiff::civil::Date, HashMap<String, i64>);
+    let key = || -> Key {
+        (
+            jiff::civil::date(2027, 1, 31),
+            (0..9).map(|n| (n.to_string(), n)).collect(),
+        )
+    };
+    run(|b| {
+        let counts = b
+            .stream::<String, i64>("in")
+            .group_by(move |_, _| key())
+            .count("counts");
+        counts.values().select_key(|(date, _), _| date.to_string()).to("out")
+    })
+    .pipe("in", [("ann", 3, at(0))])
+    .restart()
+    .pipe("in", [("bob", 5, at(1))])
+    .gives("out", [("2027-01-31", 1, at(0)), ("2027-01-31", 2, at(1))]);
+}
+
+#[track_caller]
+fn pin_text<T: DefaultSerde + Debug + PartialEq>(value: T, format: &str, text: &str) {
+    assert_eq!(String::from_utf8(bytes(&value)).unwrap(), text);
+    let hex = String::from_iter(text.bytes().map(|byte| format!("{byte:02x}")));
+    pin(value, format, &hex, &format!("\"{text}\""));
+    assert!(!error::<T>(b"secret").contains("secret"));
+}
+
+const DATE: &str = "2027-01-31";
+const TIME: &str = "10:30:05.250000000";
+const DATE_TIME: &str = "2027-01-31T10:30:05.250000000";
+const INSTANT: &str = "2027-01-31T10:30:05.250000000Z";
+
+#[test]
+fn jiff_dates_and_times() {
+    use jiff::{SignedDuration, Timestamp, civil};
+    let (date, time) = (civil::date(2027, 1, 31), civil::time(10, 30, 5, 250_000_000));
+    let instant = Timestamp::from_millisecond(1_801_391_405_250).unwrap();
+    pin_text(date, "date", DATE);
+    pin_text(time, "time", TIME);
+    pin_text(date.to_datetime(time), "date-time", DATE_TIME);
+    pin_text(instant, "instant", INSTANT);
+    pin_text(Timestamp::UNIX_EPOCH, "instant", "1970-01-01T00:00:00.000000000Z");
+    pin_text(Timestamp::MAX, "instant", "9999-12-30T22:00:00.999999999Z");
+    pin_text(civil::Date::MIN, "date", "-009999-01-01");
+    pin_text(SignedDuration::from_millis(-5_400_250), "duration", "-PT1H30M0.25S");
+    let in_berlin = "2027-01-31T11:30:05.25+01:00";
+    assert_eq!(
+        Timestamp::shared()
+            .deserialize("t", Some(in_berlin.as_bytes()))
+            .unwrap(),
+        instant
+    );
+    assert_eq!(
+        JsonForm::of("instant").unwrap().to_bytes(in_berlin).unwrap(),
+        INSTANT.as_bytes()
+    );
+}
+
+#[test]
+#[cfg(feature = "chrono")]
+fn chrono_dates_and_times() {
+    use chrono::{NaiveDate, NaiveTime};
+    let date = NaiveDate::from_ymd_opt(2027, 1, 31).unwrap();
+    let time = NaiveTime::from_hms_milli_opt(10, 30, 5, 250).unwrap();
+    pin_text(date, "date", DATE);
+    pin_text(time, "time", TIME);
+    pin_text(date.and_time(time), "date-time", DATE_TIME);
+    pin_text(date.and_time(time).and_utc(), "instant", INSTANT);
+    let no_end = NaiveDate::from_ymd_opt(9999, 12, 31).unwrap().and_time(time).and_utc();
+    pin_text(no_end, "instant", "9999-12-31T10:30:05.250000000Z");
+    assert!(
+        NaiveDate::shared()
+            .serialize("t", &NaiveDate::MAX, &mut Vec::new())
+            .is_err()
+    );
+    let leap_second = NaiveTime::from_hms_milli_opt(23, 59, 59, 1_000).unwrap();
+    assert!(
+        NaiveTime::shared()
+            .serialize("t", &leap_second, &mut Vec::new())
+            .is_err()
+    );
+}
+
+#[test]
+#[cfg(feature = "time")]
+fn time_dates_and_times() {
+    use time::{Date, Month, Time, UtcOffset};
+    let date = Date::from_calendar_date(2027, Month::January, 31).unwrap();
+    let time = Time::from_hms_milli(10, 30, 5, 250).unwrap();
+    pin_text(date, "date", DATE);
+    pin_text(time, "time", TIME);
+    pin_text(date.with_time(time), "date-time", DATE_TIME);
+    let berlin = UtcOffset::from_hms(1, 0, 0).unwrap();
+    pin_text(date.with_time(time).assume_utc().to_offset(berlin), "instant", INSTANT);
 }

@@ -7,6 +7,7 @@ use std::str::FromStr;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
+use super::times::{Iso, UtcDateTime};
 use super::tuples::{put_field, take_field};
 use crate::codec::{ListEncoding, decode_list, encode_list};
 use crate::serde::list::encoding;
@@ -18,12 +19,14 @@ use crate::serde::{Bytes, DefaultSerde, OptionSerde, Serde};
 pub struct JsonForm(Form);
 
 impl JsonForm {
-    /// Returns the form of a tuple, a collection, a decimal, or an integer that Java lacks. Returns `None` for other
-    /// formats, and if an element has a format without a JSON form.
+    /// Returns the form of a tuple, a collection, a decimal, a date or time, or an integer that Java lacks. Returns `None`
+    /// for other formats, and if an element has a format without a JSON form.
     #[must_use]
     pub fn of(format: &str) -> Option<Self> {
-        let is_covered =
-            format.ends_with(')') || format.starts_with("uint") || matches!(format, "int8" | "int128" | "decimal");
+        let is_covered = format.ends_with(')')
+            || format.starts_with("uint")
+            || matches!(format, "int8" | "int128" | "decimal")
+            || matches!(format, "instant" | "date-time" | "date" | "time" | "duration");
         if !is_covered {
             return None;
         }
@@ -94,6 +97,11 @@ impl Form {
             ("uint32", []) => Form::scalar::<u32>(),
             ("uint64", []) => Form::scalar::<u64>(),
             ("uint128", []) => Form::scalar::<u128>(),
+            ("instant", []) => Form::iso::<UtcDateTime>(),
+            ("date-time", []) => Form::iso::<jiff::civil::DateTime>(),
+            ("date", []) => Form::iso::<jiff::civil::Date>(),
+            ("time", []) => Form::iso::<jiff::civil::Time>(),
+            ("duration", []) => Form::iso::<jiff::SignedDuration>(),
             _ => return None,
         })
     }
@@ -115,6 +123,15 @@ impl Form {
                 T::Serde::default().serialize("", &value, &mut bytes).ok()?;
                 Some(bytes)
             },
+        }
+    }
+
+    /// Returns the form of a date or time. It accepts any spelling, such as one without fractional digits.
+    fn iso<T: Iso>() -> Form {
+        Form::Scalar {
+            size: None,
+            to_json: |bytes| Form::Text.to_json(Some(bytes)),
+            to_bytes: |json| Some(format!("{:.9}", json.trim_matches('"').parse::<T>().ok()?).into_bytes()),
         }
     }
 

@@ -10,7 +10,7 @@ use crate::serde::{DefaultSerde, Format, Serde, SerdeError};
 
 /// The serde of a collection, made of the serde of its elements.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Elements<S>(S);
+pub struct Elements<S>(pub(super) S);
 
 /// Estimates the entries that a B-tree has allocated: its nodes have room for 11, and are about half full.
 fn tree_capacity(len: usize) -> usize {

@@ -7,7 +7,9 @@ pub(crate) mod as_json;
 mod collections;
 #[cfg(any(feature = "rust_decimal", feature = "bigdecimal"))]
 mod decimals;
+mod hashed;
 mod integers;
+mod times;
 mod tuples;
 mod value;
 mod vectors;
