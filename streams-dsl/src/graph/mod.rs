@@ -1,5 +1,6 @@
 //! The graph that a builder records: its steps in call order, before they become a topology.
 
+mod cogroups;
 mod explicit_names;
 mod joins;
 mod node;
@@ -15,6 +16,7 @@ use streams_state::StoreKind;
 
 use crate::names::Names;
 
+pub(crate) use cogroups::CogroupInputs;
 pub(crate) use node::{
     Companion, FilterFactory, GlobalTable, GraphNode, Kind, LateOutlet, NodeFlags, NodeId, OneStoreJoin, Processor,
     Repartition, RetryTier, Source, TableSource, WindowSizes,
@@ -48,6 +50,7 @@ pub(crate) struct Graph {
     /// Groups of sources that must have equal partition counts.
     pub(crate) copartitions: Vec<Vec<NodeId>>,
     joins: Vec<joins::RecordedJoin>,
+    pub(crate) cogroups: Vec<CogroupInputs>,
     /// The repartition topics of tables, which tasks load before their other inputs.
     pub(crate) loaded_first: Vec<String>,
     /// The input topics whose whole history a replay needs.

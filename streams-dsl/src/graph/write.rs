@@ -23,6 +23,7 @@ impl Graph {
             optimizer.join_on_one_store();
         }
         let Optimizer { mut graph, merged } = optimizer;
+        graph.name_cogroup_topics(&merged);
         graph.assign_roles();
         let mut topology = Topology::new();
         topology.built_with(config);

@@ -16,7 +16,7 @@ use super::emission::Clocks;
 use super::store::{Added, Seed, typed_view};
 use super::windowed::{WindowKind, sizes};
 use crate::config::Materialized;
-use crate::graph::{Companion, Graph, Lookups, NodeId, Processor, Timing, WindowSizes};
+use crate::graph::{CogroupInputs, Companion, Graph, Lookups, NodeId, Processor, Timing, WindowSizes};
 use crate::ktable::{KTable, TableFlags, View};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
@@ -167,6 +167,10 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                 StateStore::of(&store, Arc::clone(&key), Arc::clone(&how.nulls), shape, materialized).definition();
             let mut definition = Some(definition);
             let parents: Vec<(NodeId, Vec<NodeId>)> = inputs.iter().map(|input| input.parent(graph, &store)).collect();
+            graph.cogroups.push(CogroupInputs {
+                store: store.clone(),
+                nodes: parents.iter().map(|(parent, _)| *parent).collect(),
+            });
             let mut nodes = Vec::new();
             for (at, (input, (parent, _))) in inputs.iter().zip(&parents).enumerate() {
                 let clocks = Clocks {

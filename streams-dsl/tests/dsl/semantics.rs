@@ -3,6 +3,7 @@
 
 mod aggregations;
 mod changed_bytes;
+mod cogroup;
 mod default_serdes;
 mod fallible;
 mod global_serdes;
