@@ -447,7 +447,7 @@ fn the_lockfile_reports_changed_ttls_and_join_windows() {
     let joined = |within| {
         move |b: &StreamsBuilder| {
             let (left, right) = (b.stream::<String, i64>("left"), b.stream::<String, i64>("right"));
-            left.join_with(
+            let _ = left.join_with(
                 &right,
                 |_, l, r| l + r,
                 JoinWindows::of(within),

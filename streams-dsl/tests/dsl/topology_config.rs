@@ -78,7 +78,7 @@ fn stores_that_do_not_say_where_are_where_the_settings_say() {
     builder.table_with::<String, i64>("table", Consumed::default(), versions);
     builder.global_table_with::<String, i64>("global", Consumed::default(), "everywhere");
     let join = |named: StreamJoined<String, i64, i64>| {
-        stream.left_join_with(
+        let _ = stream.left_join_with(
             &builder.stream("other"),
             |_, left, _: Option<&i64>| *left,
             JoinWindows::of(HOUR),
@@ -149,13 +149,13 @@ fn every_generated_name_is_told_and_named_ones_are_not() {
             ),
         };
         let windows = stream.group_by_key_with(grouped).windowed_by(TimeWindows::of(HOUR));
-        windows.count(stored).suppress(suppressed).to_stream();
+        let _ = windows.count(stored).suppress(suppressed).to_stream();
         let joined = match named {
             true => StreamJoined::named("join").store_named("join"),
             false => StreamJoined::default(),
         };
         let other = builder.stream::<String, i64>("other");
-        stream.join_with(&other, |_, left, right| left + right, JoinWindows::of(HOUR), joined);
+        let _ = stream.join_with(&other, |_, left, right| left + right, JoinWindows::of(HOUR), joined);
         builder.build_with(&config("ensure.explicit.internal.resource.naming", "true"))
     };
     assert!(build(true).is_ok(), "{:?}", build(true).err());

@@ -9,8 +9,8 @@ use streams_dsl::{ErrorHandlers, LogAndContinue};
 fn check<K: 'static, V: 'static>(results: impl FnOnce(&StreamsBuilder, &KStream<String, i64>) -> KStream<K, V>) {
     let builder = StreamsBuilder::new();
     let input = builder.stream::<String, i64>("in");
-    results(&builder, &input).map_values_with_id(|_, _, id| -> i64 { panic!("<{id}>") });
-    input
+    let _ = results(&builder, &input).map_values_with_id(|_, _, id| -> i64 { panic!("<{id}>") });
+    let _ = input
         .filter(|key, _| key == "c")
         .map_values_with_id(|_, _, id| -> i64 { panic!("<{id}>") });
     let handlers = ErrorHandlers {

@@ -87,7 +87,7 @@ fn a_windowed_join_rejects_keys_with_a_hash_set() {
         let read = |topic| builder.stream_with(topic, Consumed::with(Json::<HashSet<u8>>::new(), Utf8));
         let joined = StreamJoined::with(Json::<HashSet<u8>>::new(), Utf8, Utf8);
         let pair = |_: &HashSet<u8>, left: &String, right: &String| format!("{left}{right}");
-        read("in").join_with(&read("other"), pair, JoinWindows::of(MINUTE), joined);
+        let _ = read("in").join_with(&read("other"), pair, JoinWindows::of(MINUTE), joined);
     });
     let error = send(&mut driver, "[1,2,3,4,5,6,7,8,9,10]").unwrap_err();
     assert!(error.contains("`BTreeSet`"), "{error}");
