@@ -28,6 +28,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Like [`map_values`](Self::map_values), but the closure can fail. An error goes to the processing handler and the
     /// dead-letter topic, and nothing is forwarded for that record.
     ///
+    /// To call a function with another error type, such as `anyhow::Result`, write `Ok(parse(value)?)`.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

@@ -28,6 +28,19 @@ fn an_error_stops_by_default() {
 }
 
 #[test]
+fn an_anyhow_error_keeps_its_message() {
+    let parse = |text: &str| -> anyhow::Result<u8> { anyhow::Context::context(text.parse(), "not a quantity") };
+    let build = |b: &StreamsBuilder| {
+        drop(
+            b.stream::<String, String>("in")
+                .try_map_values(move |_, text| Ok(parse(text)?)),
+        )
+    };
+    let error = send(&mut in_event_time(build, DriverOptions::default()), "in", "ann", "x").unwrap_err();
+    assert!(error.contains("not a quantity"), "{error}");
+}
+
+#[test]
 fn a_skipped_record_is_a_dead_letter() {
     for step in STEPS {
         let handlers = ErrorHandlers {
