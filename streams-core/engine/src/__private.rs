@@ -4,10 +4,10 @@ pub use crate::dead_letters::details::{DETAIL_HEADERS, dropped_records_topic};
 pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use crate::dead_letters::redriven::RedrivenRuns;
 pub use crate::operations::hand_over::hand_over_of;
-pub use crate::processor::context::clocks::expiry_time_ms;
+pub use crate::processor::context::clocks::{expiry_time_ms, keep_closed};
 pub use crate::processor::context::compact_rows;
 pub use crate::processor::context::progress::clock_lead_ms;
-pub use crate::processor::dropped::loss::{Counter, Loss, keeps_dropped_records, lose};
+pub use crate::processor::dropped::loss::{Counter, Loss, has_edition, lose};
 pub use crate::processor::dropped::released::{RowBytes, forward_released};
 pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
@@ -42,7 +42,7 @@ pub use crate::task::lineage::restore_marks;
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
 pub use crate::test_driver::broker::repair::MemoryRepair;
 pub use crate::topology::collisions::{ReservedKey, key_collisions};
-pub use crate::topology::edition::edition_warning;
+pub use crate::topology::edition::{EditionRules, edition_rules, edition_warning};
 pub use crate::topology::history::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,

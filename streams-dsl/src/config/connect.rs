@@ -48,9 +48,12 @@ impl Connect {
         self
     }
 
-    /// Declares that the timestamps which the processor forwards are at most `delay` behind its watermark. Under
-    /// `processing.order=event_time`, windows downstream then close by the watermark, even if no record reaches them, and timers
-    /// downstream wait for this long. Without a declared delay, those windows close only when a record passes them.
+    /// Declares that the timestamps which the processor forwards are at most `delay` behind its watermark. Pass
+    /// `Duration::ZERO` if it forwards each record at once, with its own timestamp. Windows and timers downstream wait for this long.
+    ///
+    /// Under an [`Edition`](crate::Edition), a processor before a window, a stream join or a deduplication must declare its delay. Only
+    /// `process_values` without stores need not. `Duration::MAX` means that the delay has no bound: those windows then close
+    /// only when a record passes them, as they do without an edition if no delay is declared.
     #[must_use]
     pub fn with_max_delay(mut self, delay: Duration) -> Self {
         self.max_delay = Some(delay);

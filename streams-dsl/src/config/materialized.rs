@@ -48,6 +48,19 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
         }
     }
 
+    /// Returns the same settings for keys of another type.
+    pub(crate) fn without_key_serde<K2>(self) -> Materialized<K2, V> {
+        Materialized {
+            name: self.name,
+            key: None,
+            value: self.value,
+            explicit: self.explicit,
+            store: self.store,
+            retention: self.retention,
+            history: self.history,
+        }
+    }
+
     /// Creates settings that request no store.
     pub(crate) fn none(key: SharedSerde<K>, value: SharedSerde<V>) -> Self {
         Self::of(None, Some(key), Chosen::Given(value), false)

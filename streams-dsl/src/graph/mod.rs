@@ -1,11 +1,13 @@
 //! The graph that a builder records: its steps in call order, before they become a topology.
 
 mod cogroups;
+mod edition;
 mod explicit_names;
 mod joins;
 mod node;
 mod optimize;
 mod role;
+mod windows;
 mod write;
 
 use std::collections::BTreeMap;
@@ -83,6 +85,7 @@ impl Graph {
             companions: Vec::new(),
             own_suffix: "",
             one_store_join: None,
+            edition_timing: None,
         });
         id
     }

@@ -26,6 +26,8 @@ pub(crate) struct GraphNode {
     pub(crate) own_suffix: &'static str,
     /// How this merge of a stream–stream join is rewritten to use one store, if both sides are the same stream.
     pub(crate) one_store_join: Option<Arc<OneStoreJoin>>,
+    /// Its timing under an edition, if that differs.
+    pub(crate) edition_timing: Option<Timing>,
 }
 
 /// Where the late records of one input of a step can be read. It adds nothing to the topology until `late` is called.
@@ -77,6 +79,18 @@ pub(crate) struct NodeFlags {
     pub(crate) windows: Option<WindowSizes>,
     /// Set for a `suppress` whose results depend only on the last update of each key.
     pub(crate) suppression: Option<super::Suppression>,
+    /// It aggregates one input of a cogroup.
+    pub(crate) is_cogroup_input: bool,
+    /// It is a side of a table-table join, or merges the two sides.
+    pub(crate) is_table_join: bool,
+    /// A join that is not connected to its store reads the keys there.
+    pub(crate) has_shared_store: bool,
+    /// It is any `suppress`.
+    pub(crate) is_suppress: bool,
+    /// It is the repartition of a grouped table, whose records subtract old values.
+    pub(crate) regroups_table: bool,
+    /// What the program must choose for this step under an edition. The text follows the node's name.
+    pub(crate) open_choice: Option<&'static str>,
     /// It is a table's `filter` or `map_values`.
     pub(crate) is_row_function: bool,
     /// The node may change values, so a downstream repartition cannot move above it.
@@ -111,6 +125,10 @@ impl GraphNode {
             Kind::Processor(processor) => Some(processor),
             _ => None,
         }
+    }
+
+    pub(crate) fn edition_delay(&self) -> Delay {
+        self.edition_timing.as_ref().map_or(self.delay(), |timing| timing.delay)
     }
 
     pub(crate) fn delay(&self) -> Delay {

@@ -75,7 +75,7 @@ impl Graph {
     pub(super) fn assign_roles(&mut self) {
         let mut roles = Vec::new();
         for (at, node) in self.nodes.iter().enumerate() {
-            if self.has_private_store(node) {
+            if self.has_private_store(node) && !node.flags.has_shared_store {
                 let role = Role {
                     has_private_store: true,
                     suppressed_by: self.suppressed_by(NodeId(at)),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::add_operator;
+use streams_core::__private::{add_operator, edition_rules};
 use streams_core::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError};
 
 use super::optimize::Optimizer;
@@ -24,6 +24,7 @@ impl Graph {
         }
         let Optimizer { mut graph, merged } = optimizer;
         graph.name_cogroup_topics(&merged);
+        graph.register_readers();
         graph.assign_roles();
         let mut topology = Topology::new();
         topology.built_with(config);
@@ -37,6 +38,7 @@ impl Graph {
             topology.copartition(graph.topics_of(group, &merged));
         }
         graph.write_joins(&mut topology, &merged);
+        *edition_rules(&mut topology) = graph.edition_rules();
         let mut findings = std::mem::take(&mut graph.findings);
         if config.explicit_names {
             findings.extend(super::explicit_names::unnamed(&topology));

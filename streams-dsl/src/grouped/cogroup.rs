@@ -194,7 +194,11 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                     None => Processor::using(factory, vec![store.as_str().into()], timing),
                 };
                 let name = graph.names.node(step, None);
-                nodes.push(graph.add(name, &[*parent], kind));
+                let node = graph.add(name, &[*parent], kind);
+                if let Some(added) = graph.node_mut(node) {
+                    added.flags.is_cogroup_input = true;
+                }
+                nodes.push(node);
             }
             graph
                 .copartitions

@@ -7,7 +7,7 @@ mod sessions;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{RowBytes, forward_released, keeps_dropped_records};
+use streams_core::__private::{RowBytes, forward_released, has_edition};
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
@@ -271,7 +271,7 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
         // Without an edition, a failed window has one dead letter, with its count.
-        if !keeps_dropped_records(cx) {
+        if !has_edition(cx) {
             return self.finish(cx, record);
         }
         let values = |cx: &mut TaskContext| self.serialize_values(cx, record.key).unwrap_or_default();

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, RowBytes, forward_released, keeps_dropped_records, lose};
+use streams_core::__private::{Loss, RowBytes, forward_released, has_edition, lose};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
@@ -233,7 +233,7 @@ where
 impl<K: 'static, V, A: 'static, F> CountWindow<K, V, A, F> {
     fn emit(&self, cx: &mut TaskContext, result: Record<'_, K, A>) -> ProcessResult {
         // Without an edition, a dead letter has the window's last input record.
-        if !keeps_dropped_records(cx) {
+        if !has_edition(cx) {
             return self.children.forward(cx, result);
         }
         let bytes =

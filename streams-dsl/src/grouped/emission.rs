@@ -5,12 +5,14 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{Buffer, ClosingRule, MetadataKey, Upstream, clock_lead_ms};
+use streams_core::__private::{Buffer, ClosingRule, MetadataKey, Upstream, clock_lead_ms, keep_closed};
 use streams_core::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
 use streams_core::{Headers, ProcessResult};
 
 use crate::graph::{Delay, Graph, Lookups, Timing, WindowSizes};
 use crate::stores::Shape;
+use crate::windows::finals::Finals;
+use crate::windows::readers::publish_clock;
 use crate::windows::{Closing, millis};
 
 /// When a windowed aggregation emits its results. Java counterpart: `EmitStrategy` (KIP-825).
@@ -78,13 +80,23 @@ impl Clocks {
         std::iter::once(&self.observed).chain(&self.emitted).cloned().collect()
     }
 
-    pub(super) fn open(&self, cx: &mut TaskContext, closing: Closing) -> OpenClocks {
-        OpenClocks {
-            observed: cx.operator_time(&self.observed),
+    pub(super) fn open(&self, builder: &mut NodeBuilder<'_>, closing: Closing) -> OpenClocks {
+        publish_clock(builder, &self.observed, closing);
+        let (finals, cx) = (builder.shared(&self.observed), builder.context());
+        let observed = cx.operator_time(&self.observed);
+        let open_from = move |time_ms| closing.last_closed_end_ms(time_ms).saturating_add(1);
+        let mut clocks = OpenClocks {
+            observed,
             emitted: self.emitted.as_deref().map(|key| cx.operator_time(key)),
             closing,
+            open_from_ms: keep_closed(cx, observed, open_from),
             last_record_ms: Cell::new(0),
-        }
+            finals,
+        };
+        // Releases before 0.1.5 committed only what they had emitted.
+        clocks.open_from_ms = clocks.open_from_ms.max(clocks.first_open_end_ms(cx));
+        clocks.finals.resume(clocks.first_open_end_ms(cx) - 1);
+        clocks
     }
 }
 
@@ -93,8 +105,11 @@ pub(super) struct OpenClocks {
     pub(super) observed: OperatorTime,
     emitted: Option<OperatorTime>,
     pub(super) closing: Closing,
+    /// Windows that end earlier were closed before the task started, possibly with a shorter grace period.
+    pub(super) open_from_ms: i64,
     /// The wall-clock time at which the last record arrived.
     last_record_ms: Cell<i64>,
+    pub(super) finals: Rc<Finals>,
 }
 
 /// An operator that emits windows when they close.
@@ -118,6 +133,7 @@ pub(super) struct CloseTimer<N> {
 impl<N: EmitsClosed> EventTimer for CloseTimer<N> {
     fn due_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>> {
         let (end_ms, clocks) = (self.node.first_end_ms(cx)?, &self.clocks);
+        let end_ms = clocks.finals.first_end_ms(end_ms);
         Ok(end_ms.map(|end_ms| clocks.closing.due_ms(end_ms.max(clocks.first_open_end_ms(cx)))))
     }
 
@@ -129,6 +145,19 @@ impl<N: EmitsClosed> EventTimer for CloseTimer<N> {
 impl OpenClocks {
     pub(super) fn emits_on_close(&self) -> bool {
         self.emitted.is_some()
+    }
+
+    /// Windows that end at or before this time are closed at a stream time.
+    #[inline]
+    pub(super) fn last_closed_end_ms(&self, stream_time_ms: i64) -> i64 {
+        self.closing
+            .last_closed_end_ms(stream_time_ms)
+            .max(self.open_from_ms - 1)
+    }
+
+    #[inline]
+    pub(super) fn is_closed(&self, window_end_ms: i64, stream_time_ms: i64) -> bool {
+        window_end_ms <= self.last_closed_end_ms(stream_time_ms)
     }
 
     /// Notes the arrival of a record and returns the operator's stream time, which includes that record.
@@ -155,10 +184,9 @@ impl OpenClocks {
         let (first, last) = (self.first_open_end_ms(cx), self.closing.last_closed_end_at(now));
         cx.advance_clock(emitted, now);
         if first <= last {
-            node.emit(cx, first, last, headers)
-        } else {
-            Ok(())
+            node.emit(cx, first, last, headers)?;
         }
+        self.finals.advance(cx, last)
     }
 
     /// Returns the earliest end of a window that has not been emitted.

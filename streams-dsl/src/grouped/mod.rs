@@ -10,7 +10,7 @@ mod count_windows;
 mod distinct;
 mod emission;
 mod late;
-mod pair;
+pub(crate) mod pair;
 mod reduce;
 mod session;
 mod session_aggregate;

@@ -5,7 +5,7 @@ use streams_core::topology::Placement;
 
 /// Writes the length of the first part (4 bytes, big-endian), the first part, then 1 and the second part, or 0 if that
 /// is null.
-pub(super) struct PairSerde<K, I>(pub(super) SharedSerde<K>, pub(super) SharedSerde<I>);
+pub(crate) struct PairSerde<K, I>(pub(crate) SharedSerde<K>, pub(crate) SharedSerde<I>);
 
 impl<K: 'static, I: 'static> PairSerde<K, I> {
     /// Appends the bytes that all rows of `key` start with.
@@ -18,7 +18,7 @@ impl<K: 'static, I: 'static> PairSerde<K, I> {
     }
 
     /// Returns the rule that keeps a row in the partition of its first part.
-    pub(super) fn placement(&self) -> Placement {
+    pub(crate) fn placement(&self) -> Placement {
         Placement::Key(Placement::key_part(&self.0, |row| Some(split(row)?.0)))
     }
 }

@@ -68,7 +68,7 @@ where
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let (time, gap) = (record.timestamp_ms, self.windows.gap_ms());
         // A closed session is final: it accepts no more records, even within its gap.
-        let first_open_end = self.windows.closing().last_closed_end_ms(observed).saturating_add(1);
+        let first_open_end = self.node.clocks.last_closed_end_ms(observed).saturating_add(1);
         let from_end = time.saturating_sub(gap).max(first_open_end);
         let to_start = time.saturating_add(gap);
         // Updates that bypass the cache have no headers, and a deferred one must equal them.
@@ -97,7 +97,7 @@ where
                 start_ms: session.start_ms.min(window.start_ms),
                 end_ms: session.end_ms.max(window.end_ms),
             });
-        if self.windows.closing().is_closed(session.end_ms, observed) {
+        if self.node.clocks.is_closed(session.end_ms, observed) {
             self.node.miss(cx, session, record)?;
         } else {
             self.merge(cx, session, found, &stored, update)?;

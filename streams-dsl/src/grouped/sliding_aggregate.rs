@@ -55,7 +55,7 @@ where
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let last_end = record.timestamp_ms.saturating_add(self.windows.difference_ms());
-        if self.windows.closing().is_closed(last_end, observed) {
+        if self.node.clocks.is_closed(last_end, observed) {
             // Report the window that would have ended with this record.
             let start = record.timestamp_ms.saturating_sub(self.windows.difference_ms()).max(0);
             return self.node.miss(cx, self.window(start), record);
@@ -89,7 +89,7 @@ where
 
     fn is_closed(&self, cx: &TaskContext, window: Window) -> bool {
         let observed = cx.observed(self.node.clocks.observed);
-        self.windows.closing().is_closed(window.end_ms, observed)
+        self.node.clocks.is_closed(window.end_ms, observed)
     }
 
     fn apply(&self, cx: &mut TaskContext, steps: &[Step<'_>], record: Record<'_, K, V>) -> ProcessResult {

@@ -277,6 +277,9 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             source: Arc::new(typed_source),
         };
         let node = graph.add(source, &[self.node], Kind::Repartition(Box::new(repartition)));
+        if let Some(added) = graph.node_mut(node) {
+            added.flags.regroups_table = true;
+        }
         *known = Some(node);
         (node, true)
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::__private::{Loss, cache_values, forward_released, row_bytes, window_end_ms, without_backup};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext, catch_user,
+    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, OperatorTime, TaskContext, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -23,6 +23,8 @@ use super::suppress_link;
 use crate::graph::{Kind, Processor, Timing};
 use crate::node;
 use crate::windows::Closing;
+use crate::windows::finals::{AwaitsFinals, StoredWindows};
+use crate::windows::readers::Readers;
 
 /// The settings of a windowed aggregation. `F` computes its rows.
 pub(super) struct Parts<K, V, F> {
@@ -81,7 +83,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         let (children, late) = builder.children_of_two::<Windowed<K>, Change<A>, Missed<K>, V>()?;
         let children = Rc::new(children);
         let store = builder.store::<TypedStore<L, A>>(&seed.store)?;
-        let clocks = Rc::new(seed.clocks.open(builder.context(), closing));
+        let clocks = Rc::new(seed.clocks.open(builder, closing));
         let mut is_deferring = false;
         if clocks.emits_on_close() {
             // No flush forwards anything, so the cache changes no result in any order.
@@ -91,11 +93,21 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             is_deferring = suppress_link::connect(builder, &store, Some(window_end_ms::<K, L>));
         }
         let (observed, retention_ms) = (clocks.observed, parts.retention_ms);
+        // A shorter grace period closes windows at the start, and they have yet to be emitted.
+        let closed_ms = closing.last_closed_end_ms(builder.context().observed(observed));
+        let overdue = clocks.emits_on_close().then(|| Rc::clone(&clocks));
         let keep_from = move |cx: &TaskContext| {
             let time_ms = cx.observed(observed);
-            (time_ms >= 0).then(|| live_from_ms(closing, span_ms, retention_ms, time_ms))
+            let mut from_ms = live_from_ms(closing, span_ms, retention_ms, time_ms);
+            if let Some(end_ms) = overdue.as_ref().map(|clocks| clocks.first_open_end_ms(cx))
+                && end_ms <= closed_ms
+            {
+                from_ms = from_ms.min(end_ms.saturating_sub(span_ms));
+            }
+            (time_ms >= 0).then_some(from_ms)
         };
-        store.keep_from(keep_from);
+        store.keep_from(keep_from.clone());
+        serve_joins(builder, &store, observed, span_ms);
         let items = parts.items.as_ref();
         let add_item = items
             .map(|items| items.open(builder, &seed.store, Box::new(keep_from)))
@@ -116,8 +128,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
     /// Prepares for windows whose ends depend on the records (sessions and sliding windows): declares their late cutoff and
     /// returns the index of the windows that await emission.
     pub(super) fn track_pending(&self, builder: &mut NodeBuilder<'_>) -> Rc<PendingWindows<L, A>> {
-        let closing = self.clocks.closing;
-        let cutoff = move |time_ms| closing.last_closed_end_ms(time_ms).saturating_add(1);
+        let clocks = Rc::clone(&self.clocks);
+        let cutoff = move |time_ms| clocks.last_closed_end_ms(time_ms).saturating_add(1);
         builder.context().add_late_cutoff(self.clocks.observed, cutoff);
         let pending = Rc::new(PendingWindows::new(Rc::clone(&self.store)));
         if self.clocks.emits_on_close() {
@@ -206,6 +218,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             let forward = |cx: &mut TaskContext| cx.for_released(|cx| self.children.forward(cx, record));
             let bytes = |_: &mut TaskContext| row_bytes(&self.store, &key, change.new.as_ref());
             forward_released(cx, self.store.name(), forward, bytes)?;
+            self.clocks.finals.note(cx, &key, key.window.end_ms)?;
             emitted += 1;
         }
         Ok(emitted)
@@ -337,6 +350,32 @@ pub(super) struct NewRow<A> {
     /// `None` deletes the row.
     pub(super) value: Option<A>,
     pub(super) timestamp_ms: i64,
+}
+
+/// Keeps the rows that joins can still look up, and lets a join of final results find its windows after a restart.
+fn serve_joins<K: Clone + 'static, A: 'static, L: InWindows<K>>(
+    builder: &mut NodeBuilder<'_>,
+    store: &Rc<TypedStore<L, A>>,
+    clock: OperatorTime,
+    span_ms: i64,
+) {
+    let readers = builder.shared::<Readers>(store.name());
+    store.keep_from(move |cx| {
+        let time_ms = cx.observed(clock);
+        let from_ms = readers.first_end_ms(cx, time_ms).saturating_sub(span_ms);
+        // Without a reader that is behind, the aggregation alone decides.
+        (from_ms < time_ms).then_some(from_ms)
+    });
+    let windows = PendingWindows::new(Rc::clone(store));
+    let note_windows = move |cx: &mut TaskContext, first_end_ms, join: &dyn AwaitsFinals| {
+        windows.load(cx, first_end_ms)?;
+        while let Some((key, _)) = windows.take_first(cx, i64::MAX)? {
+            join.note(cx, &key, key.window.end_ms)?;
+        }
+        Ok(())
+    };
+    let stored = builder.shared::<StoredWindows>(store.name());
+    stored.0.get_or_init(|| Box::new(note_windows));
 }
 
 /// Returns the first window start whose row is still needed: rows are kept within retention, and in any case while their

@@ -133,7 +133,9 @@ where
         if node.is_deferring || (node.clocks.emits_on_close() && Role::of(builder).has_private_store) {
             expect_final_results(&node.store);
         }
-        let cutoff = move |time_ms| last_closed_end_ms(windows, time_ms);
+        // The stream time at which these windows would have closed what earlier runs have.
+        let earlier_ms = windows.closing().due_ms(node.clocks.open_from_ms - 1);
+        let cutoff = move |time_ms: i64| last_closed_end_ms(windows, time_ms.max(earlier_ms));
         builder.context().add_late_cutoff(node.clocks.observed, cutoff);
         Ok(node.finish(
             builder,
@@ -179,7 +181,6 @@ where
         }
         // Stream time moves first: a record can close windows that it does not belong to.
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
-        let closing = self.windows.closing();
         if let Some(add) = self.node.parts.row.borrowing()
             && self.windows.advance_ms() < self.windows.size_ms()
         {
@@ -189,7 +190,7 @@ where
         let mut has_window = false;
         self.windows.try_each(record.timestamp_ms, |window| {
             has_window = true;
-            if closing.is_closed(window.end_ms, observed) {
+            if self.node.clocks.is_closed(window.end_ms, observed) {
                 return self.node.miss(cx, window, record);
             }
             self.note_open(window);
@@ -225,7 +226,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerabl
     ) -> ProcessResult {
         let (mut closed, mut open) = (Vec::new(), Vec::new());
         self.windows.try_each(record.timestamp_ms, |window| -> ProcessResult {
-            match self.windows.closing().is_closed(window.end_ms, stream_time_ms) {
+            match self.node.clocks.is_closed(window.end_ms, stream_time_ms) {
                 true => closed.push(window),
                 false => open.push(window),
             }

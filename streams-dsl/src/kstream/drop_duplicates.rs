@@ -5,18 +5,22 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{Loss, MetadataKey};
+use streams_core::__private::{Loss, MetadataKey, keep_closed};
+use streams_core::murmur2::partition_for_key;
+use streams_core::processor::Partitions;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowEnds, WindowStore};
 use streams_core::topology::Placement;
-use streams_core::{ProcessResult, Record, Window};
+use streams_core::{BoxError, ProcessResult, Record, Window};
 
+use super::repartition::RepartitionParts;
 use super::{KStream, Keys};
 use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
+use crate::grouped::pair::PairSerde;
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 use crate::windows::millis;
@@ -33,6 +37,15 @@ use crate::windows::millis;
 pub struct DuplicatesWithin {
     within_ms: i64,
     grace_ms: i64,
+    scope: Option<IdScope>,
+}
+
+/// Among which records `drop_duplicates_by` compares ids.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum IdScope {
+    PerKey,
+    AcrossKeys,
+    PerPartition,
 }
 
 impl DuplicatesWithin {
@@ -42,6 +55,7 @@ impl DuplicatesWithin {
         DuplicatesWithin {
             within_ms: millis(within),
             grace_ms: millis(within),
+            scope: None,
         }
     }
 
@@ -51,6 +65,30 @@ impl DuplicatesWithin {
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
         self.grace_ms = millis(grace);
+        self
+    }
+
+    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare only the ids of records with the same key. Two customers
+    /// can then both use the id `1`. Records with a null key are dropped and counted.
+    #[must_use]
+    pub fn per_key(mut self) -> Self {
+        self.scope = Some(IdScope::PerKey);
+        self
+    }
+
+    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare the ids of all records, whatever their keys. It
+    /// repartitions the stream by id, and a later grouping or join repartitions it by key again.
+    #[must_use]
+    pub fn across_keys(mut self) -> Self {
+        self.scope = Some(IdScope::AcrossKeys);
+        self
+    }
+
+    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare ids within a partition, as it does without an edition.
+    /// Use it if equal ids always have equal keys, or to keep an existing store. Otherwise, results depend on the partition count.
+    #[must_use]
+    pub fn per_partition(mut self) -> Self {
+        self.scope = Some(IdScope::PerPartition);
         self
     }
 
@@ -107,21 +145,36 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: DefaultSerde + Clone,
         V: DefaultSerde,
     {
-        let mut materialized = materialized.into();
-        materialized.key = materialized.key.or_else(|| self.key.clone());
-        self.first_of_each(within.into(), |key: &K, _| key.clone(), materialized, Placement::by_key)
+        let materialized = materialized.into();
+        let serde = materialized
+            .key
+            .clone()
+            .or_else(|| self.key.clone())
+            .unwrap_or_else(K::shared);
+        let placement = Placement::by_key(&serde);
+        let within = within.into().per_key();
+        self.first_of_each(
+            within,
+            |_, key: &K, _| Ok(Some(key.clone())),
+            materialized,
+            serde,
+            placement,
+        )
     }
 
     /// Deduplicates like [`drop_duplicates`](Self::drop_duplicates), by the id that `id` returns.
     ///
-    /// Ids are compared within a partition, so records with the same id must have the same key. Records with a null id
-    /// are dropped and counted.
+    /// Choose among which records ids are compared: [`per_key`](DuplicatesWithin::per_key),
+    /// [`across_keys`](DuplicatesWithin::across_keys) or [`per_partition`](DuplicatesWithin::per_partition). An
+    /// [`Edition`](crate::Edition) requires the choice. Without one, the default is `per_partition`. Records with a null id are
+    /// dropped and counted.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
     ///     let payments = b.stream::<String, String>("payments");
-    ///     payments.drop_duplicates_by(HOUR, |_account, payment| payment[..2].to_owned(), "payments-seen").to("once")
+    ///     let within = DuplicatesWithin::of(HOUR).per_key();
+    ///     payments.drop_duplicates_by(within, |_account, payment| payment[..2].to_owned(), "payments-seen").to("once")
     /// })
     /// .pipe("payments", [("a", "p1 5 EUR", at(0)), ("a", "p2 5 EUR", at(1)), ("a", "p1 5 EUR again", at(2))])
     /// .gives("once", [("a", "p1 5 EUR", at(0)), ("a", "p2 5 EUR", at(1))]);
@@ -137,15 +190,93 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: DefaultSerde,
         V: DefaultSerde,
     {
-        self.first_of_each(within.into(), id, materialized.into(), |_| Placement::Everywhere)
+        let (within, materialized) = (within.into(), materialized.into());
+        let serde = materialized.key.clone().unwrap_or_else(I::shared);
+        match within.scope {
+            Some(IdScope::PerKey) => {
+                let key = self.key.clone().unwrap_or_else(K::shared);
+                let placement = PairSerde(Arc::clone(&key), Arc::clone(&serde)).placement();
+                let pairs = Arc::new(PairSerde(Vec::<u8>::shared(), Arc::clone(&serde)));
+                let pair = move |topic: &str, record_key: &K, value: &V| {
+                    let (id, mut bytes) = (id(record_key, value), Vec::new());
+                    let has_key = key.serialize(topic, record_key, &mut bytes)?;
+                    Ok((has_key && !serde.is_null(&id)).then_some((bytes, id)))
+                };
+                self.first_of_each(within, pair, materialized.without_key_serde(), pairs, placement)
+            }
+            Some(IdScope::AcrossKeys) => {
+                let id = Arc::new(id);
+                let by_id = self.repartition_by_id(materialized.name.as_deref(), &serde, Arc::clone(&id));
+                let placement = Placement::by_key(&serde);
+                let mut kept = by_id.first_of_each(
+                    within,
+                    move |_, key, value| Ok(Some(id(key, value))),
+                    materialized,
+                    serde,
+                    placement,
+                );
+                self.builder.with(|graph| {
+                    // `late` names the stream that the caller passed.
+                    if let Some(outlet) = graph.late_outlets.last_mut() {
+                        outlet.input = self.node;
+                    }
+                });
+                kept.key_changed = true;
+                kept
+            }
+            Some(IdScope::PerPartition) | None => self.first_of_each(
+                within,
+                move |_, key, value| Ok(Some(id(key, value))),
+                materialized,
+                serde,
+                Placement::Everywhere,
+            ),
+        }
     }
 
-    fn first_of_each<I: DefaultSerde>(
+    /// Returns this stream, with equal ids in one partition. It keeps records with a null key.
+    fn repartition_by_id<I: 'static>(
+        &self,
+        store: Option<&str>,
+        serde: &SharedSerde<I>,
+        id: Arc<impl Fn(&K, &V) -> I + Send + Sync + 'static>,
+    ) -> KStream<K, V>
+    where
+        K: DefaultSerde,
+        V: DefaultSerde,
+    {
+        let serde = Arc::clone(serde);
+        let partition = move |topic: &str, key: &K, value: &V, count: i32| {
+            let mut bytes = Vec::new();
+            // The store reports an id that cannot be serialized, in any partition.
+            let _ = serde.serialize(&format!("{topic}-id"), &id(key, value), &mut bytes);
+            Partitions::One(partition_for_key(serde.partition_bytes(&bytes), count))
+        };
+        let key = self.key.clone().unwrap_or_else(K::shared);
+        let value = self.value.clone().unwrap_or_else(V::shared);
+        let parts = RepartitionParts {
+            key: Arc::clone(&key),
+            value: Arc::clone(&value),
+            partitions: None,
+            partitioner: Some(Arc::new(partition)),
+            optimizable: false,
+        };
+        let node = self.builder.with(|graph| {
+            let prefix = format!("{}-ids", store.unwrap_or(&graph.name(self.node)));
+            let names = graph.names.repartition(&prefix);
+            parts.add(graph, names, self.node)
+        });
+        self.behind(node, key, value)
+    }
+
+    /// `id` is passed a topic name for serdes, and returns `None` for a null id.
+    fn first_of_each<I: 'static>(
         &self,
         within: DuplicatesWithin,
-        id: impl Fn(&K, &V) -> I + Send + Sync + 'static,
+        id: impl Fn(&str, &K, &V) -> Result<Option<I>, BoxError> + Send + Sync + 'static,
         materialized: Materialized<I, bool>,
-        placement: fn(&SharedSerde<I>) -> Placement,
+        serde: SharedSerde<I>,
+        placement: Placement,
     ) -> KStream<K, V>
     where
         K: DefaultSerde,
@@ -164,7 +295,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let parts = Ids {
             store: store.as_str().into(),
             clock: MetadataKey::Clock.with(&store).into(),
-            serde: materialized.key.clone().unwrap_or_else(I::shared),
+            serde,
             within,
             id: Arc::new(id),
         };
@@ -177,7 +308,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let materialized = materialized.caching(false);
         let times = (Arc::clone(&parts.serde), materialized.value.resolve(None));
         let definition = StateStore::of(&store, times.0, times.1, shape, &materialized)
-            .placed(placement(&parts.serde))
+            .placed(placement)
             .definition();
         let clock = Arc::clone(&parts.clock);
         let node = self.builder.with(|graph| {
@@ -189,6 +320,14 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             );
             let node = graph.add(name, &[stream.node], kind);
             self.offer_late(graph, (node, node), &stream.sources);
+            if let Some(added) = graph.node_mut(node) {
+                added.flags.takes_null_keys = within.scope == Some(IdScope::AcrossKeys);
+                added.flags.open_choice = within.scope.is_none().then_some(
+                    "compares ids within a partition, so its results can depend on the partition count. Choose the scope of \
+                     the ids with `DuplicatesWithin::of(..).per_key()` or `.across_keys()`, or keep an existing store with \
+                     `.per_partition()`",
+                );
+            }
             node
         });
         stream.at(node, Keys::Kept(stream.key.clone()), stream.value.clone())
@@ -207,14 +346,16 @@ struct Ids<I, F> {
 impl<I: 'static, F> Ids<I, F> {
     fn factory<K: 'static, V: 'static>(self, key: SharedSerde<K>, value: SharedSerde<V>) -> Arc<dyn NodeFactory>
     where
-        F: Fn(&K, &V) -> I + Send + Sync + 'static,
+        F: Fn(&str, &K, &V) -> Result<Option<I>, BoxError> + Send + Sync + 'static,
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let store = builder.store::<WindowStore<I, bool>>(&self.store)?;
             let (time, retention_ms) = (builder.context().operator_time(&self.clock), self.within.retention_ms());
             store.keep_from(move |cx| Some(cx.observed(time).saturating_sub(retention_ms).saturating_add(1)));
-            builder.context().add_deduplication(time, self.within.grace_ms);
+            let grace_ms = self.within.grace_ms;
+            builder.context().add_deduplication(time, grace_ms);
             let node = DropDuplicates {
+                open_from_ms: keep_closed(builder.context(), time, move |time_ms| time_ms.saturating_sub(grace_ms)),
                 name: builder.name(),
                 children: builder.children::<K, V>()?,
                 late: builder.late_children::<K, V>()?,
@@ -225,6 +366,7 @@ impl<I: 'static, F> Ids<I, F> {
                     .context()
                     .topics()
                     .internal(&format!("{}-changelog", self.store)),
+                key_topic: builder.context().topics().internal(&self.store),
                 id_bytes: Cell::default(),
                 store,
                 time,
@@ -246,25 +388,32 @@ struct DropDuplicates<K, V, I: 'static, F> {
     store_name: Arc<str>,
     /// The topic name that the store passes to the id's serde.
     changelog: String,
+    /// The topic name for the key's serde. A schema registry needs one name for each type.
+    key_topic: String,
     /// A buffer for the serialized id.
     id_bytes: Cell<Vec<u8>>,
     /// The ids of the kept records, by event time.
     store: Rc<WindowStore<I, bool>>,
     time: OperatorTime,
+    /// Earlier records were late before the task started, possibly with a shorter grace period.
+    open_from_ms: i64,
     serde: SharedSerde<I>,
     within: DuplicatesWithin,
     id: Arc<F>,
 }
 
-impl<K: 'static, V: 'static, I: 'static, F: Fn(&K, &V) -> I> Downstream<K, V> for DropDuplicates<K, V, I, F> {
+impl<K: 'static, V: 'static, I: 'static, F> Downstream<K, V> for DropDuplicates<K, V, I, F>
+where
+    F: Fn(&str, &K, &V) -> Result<Option<I>, BoxError>,
+{
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let Some(id) = cx.call_user(&self.name, || (self.id)(record.key, record.value))? else {
+        let Some(id) = cx.try_user(&self.name, || (self.id)(&self.key_topic, record.key, record.value))? else {
             return Ok(());
         };
         // A null id does not advance stream time.
-        if self.serde.is_null(&id) {
+        let Some(id) = id.filter(|id| !self.serde.is_null(id)) else {
             return self.lose(cx, Loss::new(&self.name, DropReason::NullKey), record);
-        }
+        };
         let mut bytes = self.id_bytes.take();
         bytes.clear();
         let result = self.deduplicate(cx, (&id, &mut bytes), record);
@@ -285,7 +434,8 @@ impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
         record: Record<'_, K, V>,
     ) -> ProcessResult {
         let time_ms = record.timestamp_ms;
-        let is_late = time_ms < cx.observe(self.time, time_ms).saturating_sub(self.within.grace_ms);
+        let open_from_ms = cx.observe(self.time, time_ms).saturating_sub(self.within.grace_ms);
+        let is_late = time_ms < open_from_ms.max(self.open_from_ms);
         // The bytes only identify the record in dead letters. The store reports an id that cannot be serialized.
         let _ = catch_user(|| self.serde.serialize(&self.changelog, id, bytes));
         if !cx.bypasses_deduplication(&self.store_name, bytes) {

@@ -65,11 +65,14 @@ impl<K: 'static, V: 'static> Storing<K, V> {
             let cx = builder.context();
             store.start(cx, &clock);
             let (other_time, side, windows) = (cx.operator_time(&other_clock), parts.side, parts.windows);
-            cx.add_late_cutoff(other_time, move |time_ms| match side {
+            let cutoff = move |time_ms| match side {
                 JoinSide::Left => windows.close_times(time_ms).left_ms,
                 JoinSide::Right => windows.close_times(time_ms).right_ms,
-            });
+            };
+            let open_from_ms = streams_core::__private::keep_closed(cx, other_time, cutoff);
+            cx.add_late_cutoff(other_time, move |time_ms| cutoff(time_ms).max(open_from_ms));
             let node = Rc::new(StoreAfter {
+                open_from_ms,
                 name: builder.name(),
                 has_no_result: builder.shared(&other_clock),
                 children: builder.children::<K, V>()?,
@@ -91,6 +94,8 @@ struct StoreAfter<K, V> {
     late: Children<K, V>,
     store: Rc<JoinWindowStore<K, V>>,
     other_time: OperatorTime,
+    /// Earlier records were late before the task started, possibly with a shorter grace period.
+    open_from_ms: i64,
     parts: Arc<Storing<K, V>>,
 }
 
@@ -113,7 +118,8 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
         // later ones. Log time closes a window even while the other side is silent.
         let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
         let reached_ms = cx.observed(self.other_time).max(own_ms);
-        let is_late = windows.is_closed(*side, time_ms, reached_ms) || !self.store.sees(cx, time_ms);
+        let is_closed = windows.is_closed(*side, time_ms, reached_ms) || time_ms < self.open_from_ms;
+        let is_late = is_closed || !self.store.sees(cx, time_ms);
         if !is_late || key.is_null(record.key) || value.is_null(record.value) {
             return Ok(());
         }

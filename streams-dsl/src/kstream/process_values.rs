@@ -64,6 +64,10 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 .node_unless_given(Step::ProcessValues, connect.name.as_deref());
             let timing = graph::Timing::of_processor(connect.delay());
             let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
+            if connect.stores.is_empty() && connect.max_delay.is_none() {
+                // It has nowhere to keep a record.
+                graph.set_edition_timing(node, graph::Timing::of_processor(graph::Delay::UpTo(0)));
+            }
             if let Some(added) = graph.node_mut(node) {
                 added.flags.is_processor = true;
                 // This node creates new values, so a downstream repartition must not move above it (KAFKA-19668).

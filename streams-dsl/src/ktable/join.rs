@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use streams_core::serde::DefaultSerde;
 
+use super::final_join::FinalJoin;
 use super::join_node::{Combine, JoinedView, side};
 use super::source::TableFlags;
 use super::view::View;
@@ -174,6 +175,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             Arc::clone(&flags),
         );
         let other_side = side(&other.key, &self.view, needs.left, turned, Arc::clone(&flags));
+        let [this_side, other_side] = FinalJoin::replace(self, other, &join, [this_side, other_side]);
         // Java stores a join's result whenever a `Materialized` is given, under a generated name if it has none.
         let stored = materialized.name.clone().or_else(|| {
             let explicit = materialized.explicit;
@@ -229,6 +231,11 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                 other.stored_key(),
                 vec![self.sources.clone(), other.sources.clone()],
             );
+            for part in [this, that, node] {
+                if let Some(added) = graph.node_mut(part) {
+                    added.flags.is_table_join = true;
+                }
+            }
             if let Some(added) = graph.node_mut(node) {
                 added.companions = vec![
                     (Companion::Node(this), "-join-this".to_owned()),

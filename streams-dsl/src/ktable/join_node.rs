@@ -141,8 +141,23 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> JoinedView<K, V, 
     }
 }
 
-impl<K, V: Clone, VO, V2> TableView<K, V2> for JoinedView<K, V, VO, V2> {
-    fn read(&self, cx: &mut TaskContext, key: &K, read: &mut dyn FnMut(Option<(&V2, i64)>)) -> ProcessResult {
+impl<K, V: Clone, VO, V2> JoinedView<K, V, VO, V2> {
+    pub(super) fn new(
+        name: &Arc<str>,
+        left: &Rc<dyn TableView<K, V>>,
+        right: &Rc<dyn TableView<K, VO>>,
+        combine: &Arc<Combine<K, V, VO, V2>>,
+    ) -> Self {
+        JoinedView {
+            name: Arc::clone(name),
+            left: Rc::clone(left),
+            right: Rc::clone(right),
+            combine: Arc::clone(combine),
+        }
+    }
+
+    /// Returns the joined row, if any, and its event time. Returns `None` if the handler skipped a failure.
+    pub(super) fn compute(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<Option<(Option<V2>, i64)>> {
         // Clone the left row before reading the right one: both may be in the same store.
         let left = RefCell::new(None);
         self.left.read(cx, key, &mut |row| {
@@ -162,7 +177,13 @@ impl<K, V: Clone, VO, V2> TableView<K, V2> for JoinedView<K, V, VO, V2> {
             });
             *joined.borrow_mut() = result.map(|result| (result, time));
         })?;
-        if let Some((result, time)) = cx.try_user(&self.name, || joined.into_inner())? {
+        cx.try_user(&self.name, || joined.into_inner())
+    }
+}
+
+impl<K, V: Clone, VO, V2> TableView<K, V2> for JoinedView<K, V, VO, V2> {
+    fn read(&self, cx: &mut TaskContext, key: &K, read: &mut dyn FnMut(Option<(&V2, i64)>)) -> ProcessResult {
+        if let Some((result, time)) = self.compute(cx, key)? {
             read(result.as_ref().map(|value| (value, time)));
         }
         Ok(())

@@ -2,6 +2,7 @@
 
 mod derived;
 mod filter;
+mod final_join;
 mod foreign;
 mod global;
 mod group_by;

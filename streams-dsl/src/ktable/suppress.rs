@@ -20,6 +20,8 @@ use crate::graph::{Graph, Lookups, Processor, Suppression, Timing};
 use crate::grouped::SuppressLink;
 use crate::names::Step;
 use crate::stores::suppress_buffer;
+use crate::windows::finals::Finals;
+use crate::windows::readers::publish_clock;
 use crate::windows::{Closing, millis};
 
 impl<K: 'static, V: 'static> KTable<K, V> {
@@ -89,6 +91,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             };
             let node = graph.add(name, &[self.node], Processor::with_store(factory, definition, timing));
             if let Some(added) = graph.node_mut(node) {
+                added.flags.is_suppress = true;
                 added.flags.suppression = match suppressed.until {
                     Until::WindowCloses(_) => Some(Suppression::WindowClose),
                     // With `max_bytes`, the size of each update decides what is emitted early.
@@ -208,11 +211,16 @@ impl<K: 'static> Parts<K> {
     ) -> Arc<dyn streams_core::processor::NodeFactory> {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
-            let loaded = Rc::clone(&buffer);
-            builder.on_init(move |cx| loaded.load(cx));
+            let finals = builder.shared::<Finals>(&clock);
+            if let Hold::Window(_, closing) = self.hold {
+                publish_clock(builder, &clock, closing);
+            }
+            let emitted = finals.has_joins().then(|| MetadataKey::Closed.with(&store));
             let name = builder.name();
             let node = Suppress {
                 link: builder.shared(&name),
+                finals,
+                emitted: emitted.map(|key| builder.context().operator_time(&key)),
                 name,
                 meter: builder.meter(),
                 children: builder.children::<K, Change<V>>()?,
@@ -227,6 +235,8 @@ impl<K: 'static> Parts<K> {
                 full: self.full,
             };
             let node = Rc::new(node);
+            let loaded = Rc::clone(&node);
+            builder.on_init(move |cx| loaded.load(cx));
             node.link.set_suppressor(&node);
             builder
                 .context()
@@ -239,6 +249,9 @@ impl<K: 'static> Parts<K> {
 struct Suppress<K, V> {
     name: Arc<str>,
     link: Rc<SuppressLink<K>>,
+    finals: Rc<Finals>,
+    /// For a join downstream: one more than the last window end that has been emitted.
+    emitted: Option<OperatorTime>,
     meter: Rc<NodeMeter>,
     children: Children<K, Change<V>>,
     buffer: Rc<SuppressBuffer<K, V>>,
@@ -297,7 +310,7 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
             (Some(one), Some(other)) => Some(one.min(other)),
             (one, other) => one.or(other),
         };
-        Ok(first_ms.map(|time_ms| match self.hold {
+        Ok(self.finals.first_end_ms(first_ms).map(|time_ms| match self.hold {
             Hold::Window(_, closing) => closing.due_ms(time_ms),
             Hold::Limit(limit_ms) => time_ms.saturating_add(limit_ms),
         }))
@@ -319,15 +332,39 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
         let is_due = || (self.buffer.first_time_ms()).is_some_and(|time| self.hold.is_over(time, observed));
         for _ in 0..KEYS_PER_STEP {
             if !is_due() {
-                return Ok(false);
+                break;
             }
             self.emit_first(cx)?;
         }
-        Ok(is_due())
+        if is_due() {
+            return Ok(true);
+        }
+        if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
+            let end_ms = closing.last_closed_end_ms(observed);
+            cx.advance_clock(emitted, end_ms.saturating_add(1));
+            self.finals.advance(cx, end_ms)?;
+        }
+        Ok(false)
     }
 }
 
 impl<K: 'static, V: 'static> Suppress<K, V> {
+    fn load(&self, cx: &mut TaskContext) -> ProcessResult {
+        self.buffer.load(cx)?;
+        if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
+            let mut open_from_ms = cx.observed(emitted);
+            // The entry is missing before the first commit under an edition.
+            if open_from_ms < 0 {
+                let closed_ms = closing.last_closed_end_ms(cx.observed(self.clock));
+                open_from_ms = closed_ms
+                    .saturating_add(1)
+                    .min(self.buffer.first_time_ms().unwrap_or(i64::MAX));
+            }
+            self.finals.resume(open_from_ms.max(0) - 1);
+        }
+        Ok(())
+    }
+
     fn is_over_full(&self) -> bool {
         self.buffer.len() > self.max_records || self.buffer.bytes() > self.max_bytes
     }
@@ -365,7 +402,8 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
         let forward = |cx: &mut TaskContext| cx.at_place(context, |cx| self.children.forward(cx, record));
         forward_released(cx, &self.store, forward, |cx| {
             self.row_bytes(cx, &key, change.new.as_ref())
-        })
+        })?;
+        self.finals.note(cx, &key, self.hold.time_ms(&key, time))
     }
 
     fn row_bytes(&self, cx: &TaskContext, key: &K, value: Option<&V>) -> Option<RowBytes> {

@@ -3,7 +3,9 @@
 
 mod calendar;
 mod calendar_windows;
+pub(crate) mod finals;
 mod join;
+pub(crate) mod readers;
 mod session;
 mod sliding;
 mod time;

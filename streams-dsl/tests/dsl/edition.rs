@@ -1,8 +1,14 @@
 //! The edition, on the test driver: its defaults, its dropped records and its rules.
 
+mod changed_grace;
 mod drops;
+mod duplicates;
+mod future_rows;
+mod grouped_tables;
+mod processors;
 mod released_rows;
 mod selection;
+mod window_joins;
 
 use streams_dsl::prelude::*;
 use streams_dsl::{DropReason, OnError};

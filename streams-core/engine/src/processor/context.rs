@@ -4,7 +4,7 @@ pub(crate) mod clocks;
 mod output;
 mod problems;
 pub(crate) mod progress;
-mod source_time;
+pub(crate) mod source_time;
 
 use std::rc::Rc;
 use std::sync::Arc;

@@ -8,7 +8,7 @@ pub(crate) mod released;
 use std::fmt;
 use std::sync::Arc;
 
-use self::loss::{Counter, DropRules, Loss, keeps_dropped_records, lose};
+use self::loss::{Counter, DropRules, Loss, has_edition, lose};
 use self::released::{Origin, Unwritten};
 use super::{OperatorTime, TaskContext};
 use crate::TaskId;
@@ -248,7 +248,7 @@ impl TaskContext {
 
     fn note_dropped(&mut self, reason: Option<DropReason>) {
         let name = reason.map_or(UNPARTITIONED, DropReason::name);
-        let is_written = keeps_dropped_records(self) && reason != Some(DropReason::Outdated);
+        let is_written = has_edition(self) && reason != Some(DropReason::Outdated);
         let untold = self.drops.of(reason);
         untold.records += 1;
         if is_written {

@@ -206,7 +206,10 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let bytes = present.then_some(buffer.as_slice());
         let (task, id) = (cx.task(), self.base.id);
         let is_current = |_: &i64| from_ms == cx.record_context().timestamp_ms;
-        let (known_ms, from_ms) = (from_ms, cx.source.effective_ms.filter(is_current).unwrap_or(from_ms));
+        let (known_ms, from_ms) = match cx.source.future_row {
+            Some(row) if is_current(&from_ms) => (row.known_ms.min(from_ms), row.valid_from_ms),
+            _ => (from_ms, cx.source.effective_ms.filter(is_current).unwrap_or(from_ms)),
+        };
         // A version that is ahead of log time expires no others. Only the store's own changelog can tell a restore so.
         let log_time_ms = cx.log_time_ms().filter(|_| self.base.changelog.is_some());
         let known_ms = log_time_ms.map_or(known_ms, |time_ms| time_ms.min(known_ms));

@@ -1,8 +1,15 @@
 //! Finds the event time of the next record of each input, and drops records without a usable one.
 
+use super::queue::PartitionQueue;
 use super::{Task, no_record, no_source};
 use crate::error::ProcessResult;
+use crate::fetch::FetchedRecord;
+use crate::processor::context::source_time::FutureRow;
 use crate::processor::{RawRecord, TaskContext};
+use crate::topology::future_rows::FutureRows;
+
+/// In a repartition topic, when a versioned table's row from the future applies: 8 bytes, big-endian.
+pub(super) const VALID_FROM_HEADER: &str = "__streams.valid.from";
 
 impl Task {
     pub(crate) fn set_clock_skew(&mut self, skew_ms: i64) {
@@ -37,9 +44,13 @@ impl Task {
         }
         self.read_head(at)?;
         let queue = self.queues.get_mut(at).ok_or_else(no_source)?;
-        queue.head_source_ms = queue
-            .head_timestamp_ms
-            .map(|time_ms| time_ms.min(queue.max_event_time_ms));
+        queue.head_source_ms = match queue.head_valid_from_ms {
+            // It directly follows the record before it.
+            Some(_) => Some(-1),
+            None => queue
+                .head_timestamp_ms
+                .map(|time_ms| time_ms.min(queue.max_event_time_ms)),
+        };
         Ok(())
     }
 
@@ -78,10 +89,11 @@ impl Task {
             cx.now_ms += 1;
             future_ms = again_ms?.filter(|again_ms| *again_ms == cx.now_ms);
         }
+        let valid_from_ms = future_ms.filter(|_| queue.future_rows != FutureRows::Dropped && !queue.is_changelog);
         if let Some(event_ms) = future_ms {
             let written_ms = cx.written_ms(batch, index);
             // A restore would bring a rejected row back, so the record is kept with a plausible time.
-            time_ms = queue.is_changelog.then_some(written_ms);
+            time_ms = (queue.is_changelog || valid_from_ms.is_some()).then_some(written_ms);
             if time_ms.is_none() {
                 // Brokers would reject a dead letter with the event time.
                 cx.current
@@ -100,6 +112,23 @@ impl Task {
             self.touched = true;
         }
         queue.head_timestamp_ms = time_ms;
+        queue.head_valid_from_ms = time_ms.and(valid_from_ms);
         Ok(())
     }
+}
+
+/// Returns the times of the record that is about to be processed, if it is a versioned table's row from the future.
+#[cold]
+pub(super) fn take_future_row(queue: &mut PartitionQueue, record: &FetchedRecord<'_>) -> Option<FutureRow> {
+    let mut valid_from_ms = queue.head_valid_from_ms.take();
+    if queue.is_repartition {
+        let headers: crate::Headers = record.headers.clone().collect();
+        let bytes = headers.last(VALID_FROM_HEADER)?.value.as_deref()?;
+        valid_from_ms = Some(i64::from_be_bytes(bytes.try_into().ok()?));
+    }
+    Some(FutureRow {
+        valid_from_ms: valid_from_ms?,
+        // A changelog record needs a timestamp.
+        known_ms: queue.partition_time_ms.max(1),
+    })
 }

@@ -145,6 +145,7 @@ impl Task {
         let (stores, changelogs, source_changelogs) = make_stores(topology, plan, &mut cx, first_slot, &budget)?;
         let mut graph = BuiltGraph::default();
         let sources = make_nodes(topology, plan, &stores, &mut cx, &mut graph)?;
+        cx.keep_earlier_holds();
         let begun = begun(&inputs);
         let mut queues = make_queues(topology, plan, inputs.clone(), &partition_times, &cx.meters)?;
         if let (Some(order), Some((_, whole))) = (&mut order, order_plan) {
@@ -417,13 +418,13 @@ fn make_queues(
         let node = plan.source_topics.get(topic);
         let source = node.and_then(|node| sources.iter().position(|source| source == node));
         let source = source.ok_or_else(|| Error::bug(format!("no source reads {topic}")))?;
-        let name = node
-            .and_then(|node| topology.nodes().get(*node))
-            .map_or("", |node| &*node.name);
+        let node = node.and_then(|node| topology.nodes().get(*node));
+        let name = node.map_or("", |node| &*node.name);
         let meters = (meters.node(name), meters.topic(name, topic, Direction::Consumed));
         let is_repartition = plan.reads_repartition(topic);
         let mut queue = PartitionQueue::new(input.topic_partition, input.id, source, input.start_offset, meters);
         (queue.partition_time_ms, queue.is_repartition) = (*time, is_repartition);
+        queue.future_rows = node.map(|node| topology.future_rows(node)).unwrap_or_default();
         queue.committed = input.committed.map(|(offset, _)| offset);
         queues.push(queue);
     }

@@ -30,6 +30,7 @@ use crate::processor::{PunctuationType, RawRecord, RecordContext, Schedules, Sou
 use crate::query::ServedTask;
 use crate::stores::{CacheBudget, TaskStores};
 use crate::topology::Timeline;
+use crate::topology::future_rows::FutureRows;
 
 use choice::{IdleClock, Readiness, Ties, smallest_head};
 use queue::PartitionQueue;
@@ -244,7 +245,12 @@ impl Task {
         let record = batch.get(index).ok_or_else(no_record)?;
         let source = sources.get(queue.source).ok_or_else(no_source)?;
         queue.pop();
-        if time_ms <= cx.source.latest_ms {
+        let future_row = match queue.future_rows {
+            FutureRows::Dropped => None,
+            FutureRows::Scheduled | FutureRows::Repartitioned => heads::take_future_row(queue, &record),
+        };
+        cx.source.future_row = future_row;
+        if time_ms <= cx.source.latest_ms && future_row.is_none() {
             let time_ms = time_ms.min(queue.max_event_time_ms).min(cx.source.history_limit_ms());
             queue.partition_time_ms = queue.partition_time_ms.max(time_ms);
             cx.stream_time_ms = cx.stream_time_ms.max(time_ms);
@@ -258,6 +264,10 @@ impl Task {
             index,
             time_ms,
         );
+        if let (Some(row), FutureRows::Repartitioned) = (future_row, queue.future_rows) {
+            let valid_from = row.valid_from_ms.to_be_bytes();
+            cx.current.headers.add(heads::VALID_FROM_HEADER, Some(&valid_from));
+        }
         measure(cx, queue, time_ms, &record);
         let raw = RawRecord {
             record: &record,
@@ -267,6 +277,7 @@ impl Task {
             true => cx.process_traced(|cx| source.process(cx, raw)),
             false => source.process(cx, raw),
         };
+        cx.source.future_row = None;
         let processed = processed.and_then(|()| cx.forward_bad_records());
         // This error takes precedence over the result of user code.
         cx.unlogged()?;

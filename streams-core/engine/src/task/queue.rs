@@ -9,6 +9,7 @@ use crate::fetch::{PartitionBatch, PartitionId};
 use crate::metrics::meters::{NodeMeter, TopicMeter};
 use crate::partitioning::PartitionCheck;
 use crate::processor::DUE_HEADER;
+use crate::topology::future_rows::FutureRows;
 
 enum Element {
     Records(Rc<PartitionBatch>, usize),
@@ -66,6 +67,9 @@ pub(crate) struct PartitionQueue {
     pub(crate) held_from: Option<i64>,
     /// It reads an input topic, and `max.time.ahead.ms` is set.
     pub(super) checks_future: bool,
+    pub(super) future_rows: FutureRows,
+    /// When the head applies, if it is a versioned table's row from the future.
+    pub(super) head_valid_from_ms: Option<i64>,
     /// Its topic is also a table's changelog, so a restore reads every record of it.
     pub(super) is_changelog: bool,
     /// It reads a repartition topic, which can have packs.
@@ -119,6 +123,8 @@ impl PartitionQueue {
             is_loaded_first: false,
             held_from: None,
             checks_future: false,
+            future_rows: FutureRows::Dropped,
+            head_valid_from_ms: None,
             is_changelog: false,
             is_repartition: false,
             reorder: None,

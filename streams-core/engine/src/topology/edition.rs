@@ -1,11 +1,31 @@
 //! What an edition requires of a topology, and the warning for an application without one.
 
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
 use streams_state::StoreKind;
 
 use super::collisions::key_collisions;
-use super::timing::{ClosingRule, Delay};
+use super::timing::delays::{Delays, Reference};
+use super::timing::{ClosingRule, Delay, Timing};
 use super::{NodeDefinition, Topology, TopologyError, TopologyPlan};
-use crate::config::{OnError, StreamsConfig};
+use crate::config::{OnError, ProcessingOrder, StreamsConfig};
+
+/// What changes for a topology's operators under an edition.
+#[derive(Clone, Debug, Default)]
+pub struct EditionRules {
+    /// Replaces the timings of these nodes.
+    pub timings: BTreeMap<Arc<str>, Timing>,
+    /// A message for each choice that the program has left open, although results depend on it.
+    pub open_choices: Vec<String>,
+    /// The nodes that must not skip an update, because a grouped table would later subtract what it never added.
+    pub unskippable: BTreeSet<Arc<str>>,
+}
+
+/// Returns the rules that apply to a topology if an edition is selected.
+pub fn edition_rules(topology: &mut Topology) -> &mut EditionRules {
+    &mut topology.edition_rules
+}
 
 impl Topology {
     /// Under an edition, fails if results would depend on something that the topology leaves open.
@@ -13,8 +33,35 @@ impl Topology {
         if self.edition.is_none() {
             return Ok(());
         }
-        let messages = key_collisions(self, plan);
+        let mut messages = key_collisions(self, plan);
+        messages.extend(self.edition_rules.open_choices.iter().cloned());
+        for (processor, window) in self.undeclared_delays() {
+            messages.push(format!(
+                "{window} cannot tell how long to wait for the processor {processor}. Declare how far the timestamps that it \
+                 forwards can be behind its input: `Connect::with_max_delay(Duration::ZERO)` if it forwards at once, or \
+                 `Topology::declare_delay` in the Processor API"
+            ));
+        }
         TopologyError::all(messages.into_iter().map(TopologyError::Invalid).collect())
+    }
+
+    /// Returns each processor without a declared delay that a node would have to wait for, with the first such node.
+    fn undeclared_delays(&self) -> BTreeMap<Arc<str>, Arc<str>> {
+        let (by_source_time, cyclic) = (self.time.order != ProcessingOrder::Arrival, BTreeSet::new());
+        let mut processors = BTreeMap::new();
+        for node in &self.nodes {
+            let reference = match self.timing(node).closing {
+                ClosingRule::WallClock { .. } => Reference::WallClock,
+                ClosingRule::EventTime if by_source_time => Reference::SourceTime { cyclic: &cyclic },
+                ClosingRule::EventTime | ClosingRule::Never => continue,
+            };
+            for (name, ancestor) in Delays::new(self, reference).ancestors(node) {
+                if self.timing(ancestor).delay == Delay::Undeclared && name != &*node.name {
+                    processors.entry(name.into()).or_insert_with(|| Arc::clone(&node.name));
+                }
+            }
+        }
+        processors
     }
 
     /// Returns whether records can be too late for a node, and no stream receives them.
@@ -41,11 +88,18 @@ pub fn edition_warning(topology: &Topology, plan: &TopologyPlan, config: &Stream
     if topology.order_plan(plan).is_some_and(|order| order.has_foreign_inputs) {
         losses.push("a table or another input can close the windows of a delayed sender".to_owned());
     }
+    if let Some((processor, window)) = topology.undeclared_delays().first_key_value() {
+        losses.push(format!("{window} does not wait for the records of {processor}"));
+    }
+    losses.extend(topology.edition_rules.open_choices.iter().cloned());
     let handlers = [
         config.deserialization_exception_handler,
         config.processing_exception_handler,
         config.production_exception_handler,
     ];
+    if config.processing_exception_handler == OnError::Continue && !topology.edition_rules.unskippable.is_empty() {
+        losses.push("a grouped table stays wrong after it has skipped an update".to_owned());
+    }
     if handlers.contains(&OnError::Continue) && config.errors_dead_letter_queue_topic_name.is_none() {
         losses.push("records that fail are skipped without a dead-letter topic".to_owned());
     }

@@ -13,6 +13,7 @@ mod describe;
 mod described;
 pub(crate) mod edition;
 mod error;
+pub(crate) mod future_rows;
 mod groups;
 mod growth;
 pub(crate) mod history;

@@ -283,6 +283,7 @@ pub struct Topology {
     /// The nodes that give their records new keys.
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
     pub(crate) edition: Option<crate::config::Edition>,
+    pub(crate) edition_rules: super::edition::EditionRules,
     pub(crate) packing: super::order::Packing,
     pub(crate) windows_follow_own_inputs: bool,
     /// `state.compact.rows`.

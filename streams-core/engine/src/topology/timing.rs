@@ -189,11 +189,14 @@ impl Topology {
     }
 
     fn timing_mut(&mut self, node: &str) -> &mut Timing {
+        // What the user declares holds under every edition.
+        self.edition_rules.timings.remove(node);
         self.timings.entry(node.into()).or_insert_with(|| UNDECLARED.clone())
     }
 
     pub(crate) fn timing(&self, node: &NodeDefinition) -> &Timing {
-        self.timings.get(&node.name).unwrap_or(&UNDECLARED)
+        let of_edition = self.edition.and_then(|_| self.edition_rules.timings.get(&node.name));
+        of_edition.or(self.timings.get(&node.name)).unwrap_or(&UNDECLARED)
     }
 
     /// Returns whether a node can forward records from a timer.

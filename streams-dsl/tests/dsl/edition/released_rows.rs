@@ -90,7 +90,8 @@ fn every_buffer_keeps_the_units_of_a_failed_result() {
 
 #[test]
 fn a_bad_record_has_the_result_that_failed() {
-    let mut driver = start(&edition(), |b| {
+    // In the other orders, a timer emits the result, and its failure goes to the handlers.
+    let mut driver = start(&edition().processing_order(ProcessingOrder::Arrival), |b| {
         let usage = b.stream("in");
         let results = units(&final_sums(hours(&usage, 0), "sums"));
         results

@@ -34,7 +34,10 @@ struct Cutoff {
 #[derive(Default)]
 pub(super) struct Clocks {
     operators: Vec<OperatorClock>,
+    /// For tools, which can tell from them whether a record would be late.
     cutoffs: Vec<Cutoff>,
+    /// For the next deploy, which may have a longer grace period.
+    closed: Vec<Cutoff>,
     /// The clocks that the group had committed when the task was created.
     known: BTreeMap<String, i64>,
     /// The task's stream time at the last commit.
@@ -46,6 +49,14 @@ pub(super) struct Clocks {
 }
 
 impl Clocks {
+    /// Returns the entries of the cutoffs whose clocks have seen a record.
+    fn values_of<'a>(&'a self, cutoffs: &'a [Cutoff]) -> impl Iterator<Item = (&'a str, i64)> {
+        cutoffs.iter().filter_map(|cutoff| {
+            let clock = self.operators.get(cutoff.clock.0)?;
+            (clock.time_ms >= 0).then(|| (&*cutoff.key, (cutoff.at)(clock.time_ms).max(0)))
+        })
+    }
+
     pub(super) fn stream_time_ms(&self, now_ms: i64) -> i64 {
         match self.as_committed {
             true => self.committed_stream_time_ms,
@@ -57,6 +68,18 @@ impl Clocks {
 /// Returns the value of a clock by which rows may be deleted. Under at-least-once, that is the committed one.
 pub fn expiry_time_ms(cx: &mut TaskContext, time: OperatorTime) -> i64 {
     cx.outlived(|cx| cx.observed(time))
+}
+
+/// Keeps what the operator of `clock` has closed from opening again if its grace period is lengthened. `open_from` returns
+/// the first window end or event time that is open at a value of the clock. Returns the first that earlier runs left open.
+pub fn keep_closed(cx: &mut TaskContext, clock: OperatorTime, open_from: impl Fn(i64) -> i64 + 'static) -> i64 {
+    let (key, earlier_ms) = (
+        cx.entry_of(clock, MetadataKey::Closed.text()),
+        cx.closed_before_ms(clock),
+    );
+    let at = Box::new(move |time_ms| open_from(time_ms).max(earlier_ms));
+    cx.clocks.closed.push(Cutoff { key, clock, at });
+    earlier_ms
 }
 
 /// Returns whether a crash can keep some of the writes since the last commit, and repeat their input (at-least-once).
@@ -157,12 +180,36 @@ impl TaskContext {
     }
 
     pub(crate) fn add_cutoff(&mut self, prefix: &str, clock: OperatorTime, at: impl Fn(i64) -> i64 + 'static) {
-        let Some(operator) = self.clocks.operators.get(clock.0) else {
-            return;
-        };
-        let key = format!("{prefix}{}", operator.key.trim_start_matches(MetadataKey::Clock.text()));
-        let at = Box::new(at);
+        let (key, at) = (self.entry_of(clock, prefix), Box::new(at));
         self.clocks.cutoffs.push(Cutoff { key, clock, at });
+    }
+
+    /// Returns the key of an entry that belongs to the store of `clock`.
+    pub(super) fn entry_of(&self, clock: OperatorTime, prefix: &str) -> String {
+        let key = self.clocks.operators.get(clock.0).map_or("", |clock| &clock.key);
+        format!("{prefix}{}", key.trim_start_matches(MetadataKey::Clock.text()))
+    }
+
+    /// Returns the first window end or event time that earlier runs left open; see [`keep_closed`].
+    pub(crate) fn closed_before_ms(&self, clock: OperatorTime) -> i64 {
+        let key = self.entry_of(clock, MetadataKey::Closed.text());
+        let committed_ms = self.clocks.known.get(&key).copied().unwrap_or(0);
+        // A tool may have reset the clock.
+        committed_ms.min(self.observed(clock).saturating_add(1))
+    }
+
+    /// Returns the value that the entry `<prefix><store>` had when the task was created.
+    pub(crate) fn committed_entry(&self, prefix: &str, store: &str) -> Option<i64> {
+        let mut entries = self.clocks.known.iter();
+        let entry = entries.find(|(key, _)| key.strip_prefix(prefix) == Some(store));
+        entry.map(|(_, value)| *value)
+    }
+
+    /// Sets how far a clock stays behind source time.
+    pub(super) fn set_hold(&mut self, time: OperatorTime, hold_ms: i64) {
+        if let Some(clock) = self.clocks.operators.get_mut(time.0) {
+            clock.hold.0 = hold_ms;
+        }
     }
 
     /// Returns the entries of a commit: the operator clocks that have seen a record, and their cutoffs.
@@ -172,13 +219,14 @@ impl TaskContext {
             && clocks
                 .clone()
                 .any(|clock| clock.key.starts_with(MetadataKey::Clock.text()));
-        let cutoffs = self.clocks.cutoffs.iter().filter_map(|cutoff| {
-            let clock = self.clocks.operators.get(cutoff.clock.0)?;
-            (clock.time_ms >= 0).then(|| (&*cutoff.key, (cutoff.at)(clock.time_ms).max(0)))
-        });
+        let cutoffs = self.clocks.values_of(&self.clocks.cutoffs);
+        let closed = self
+            .clocks
+            .values_of(&self.clocks.closed)
+            .filter(|(_, time_ms)| *time_ms > 0);
         let cutoffs = has_cutoffs.then_some(cutoffs.chain([(LATE_BEFORE, 0)]));
         let clocks = clocks.map(|clock| (&*clock.key, clock.time_ms));
-        clocks.chain(cutoffs.into_iter().flatten())
+        clocks.chain(closed).chain(cutoffs.into_iter().flatten())
     }
 
     /// Returns whether an operator's clock is ahead of its committed value.

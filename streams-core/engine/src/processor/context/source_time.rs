@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKey;
+
 use super::{OperatorTime, TaskContext};
 use crate::codec::SourceTime;
 use crate::config::ProcessingOrder;
@@ -62,6 +64,8 @@ pub(crate) struct SourceClock {
     pub(crate) latest_ms: i64,
     /// While a row of a scheduled table is processed: the time at which it takes effect, if that is after its timestamp.
     pub(crate) effective_ms: Option<i64>,
+    /// Set while a record from the future is processed for a versioned table.
+    pub(crate) future_row: Option<FutureRow>,
     /// The memory that the task's records in ordered topics take in reorder buffers, summed over its life.
     pub(crate) written_bytes: u64,
     /// The open epoch has output for a topic that is not ordered.
@@ -69,6 +73,14 @@ pub(crate) struct SourceClock {
     /// See [`TaskContext::restamp_rejected_outputs`].
     restamps_outputs: bool,
     followers: Vec<Follower>,
+}
+
+/// A versioned table's row that applies more than `max.time.ahead.ms` after it was written.
+#[derive(Clone, Copy)]
+pub(crate) struct FutureRow {
+    pub(crate) valid_from_ms: i64,
+    /// The time that its partition has reached. The table's history counts from it.
+    pub(crate) known_ms: i64,
 }
 
 impl Default for SourceClock {
@@ -82,6 +94,7 @@ impl Default for SourceClock {
             own_times_ms: BTreeMap::new(),
             latest_ms: i64::MAX,
             effective_ms: None,
+            future_row: None,
             written_bytes: 0,
             has_results: false,
             restamps_outputs: false,
@@ -122,6 +135,28 @@ struct Follower {
     clock: OperatorTime,
     hold_ms: i64,
     timer: Option<Rc<dyn EventTimer>>,
+    shorter: Option<ShorterHold>,
+}
+
+/// The hold of a changed topology, while results of the earlier one can still arrive.
+#[derive(Clone, Copy)]
+struct ShorterHold {
+    hold_ms: i64,
+    /// The source time from which it applies.
+    from_ms: i64,
+    /// The entry that commits that time.
+    entry: OperatorTime,
+}
+
+impl Follower {
+    /// Returns the source time at which the clock reaches `time_ms`.
+    fn reaches_at_ms(&self, time_ms: i64) -> i64 {
+        let at_ms = time_ms.saturating_add(self.hold_ms);
+        match self.shorter {
+            Some(shorter) => at_ms.min(time_ms.saturating_add(shorter.hold_ms).max(shorter.from_ms)),
+            None => at_ms,
+        }
+    }
 }
 
 impl TaskContext {
@@ -179,9 +214,55 @@ impl TaskContext {
                     clock,
                     hold_ms,
                     timer,
+                    shorter: None,
                 },
             ),
         }
+    }
+
+    /// Finds the clocks that were further behind source time than their hold, because a delay upstream has been shortened.
+    /// They keep that distance until the results that were delayed for longer have arrived.
+    pub(crate) fn keep_earlier_holds(&mut self) {
+        let mut followers = std::mem::take(&mut self.source.followers);
+        for follower in &mut followers {
+            let (time_ms, clock_ms) = (self.source.time_of(follower.timeline), self.observed(follower.clock));
+            if clock_ms >= 0 && time_ms.saturating_sub(clock_ms) > follower.hold_ms {
+                self.lengthen_hold(follower, time_ms - clock_ms, time_ms, time_ms.max(self.now_ms));
+            }
+        }
+        self.source.followers = followers;
+    }
+
+    /// The same for a task that has had no record, and so has no clocks to tell. Its first record is at `source_ms`. If that is
+    /// a result from behind a hold, the others can be of any age.
+    #[cold]
+    pub(crate) fn infer_earlier_holds(&mut self, source_ms: i64, timestamp_ms: i64) {
+        let mut followers = std::mem::take(&mut self.source.followers);
+        for follower in &mut followers {
+            if follower.hold_ms > 0 && source_ms.saturating_sub(timestamp_ms) > follower.hold_ms {
+                self.lengthen_hold(follower, source_ms, source_ms, source_ms);
+            }
+        }
+        self.source.followers = followers;
+    }
+
+    /// Applies `hold_ms` from source time `time_ms` on, until the results of a deploy at `deploy_ms` have arrived.
+    fn lengthen_hold(&mut self, follower: &mut Follower, hold_ms: i64, time_ms: i64, deploy_ms: i64) {
+        /// Covers a rolling deploy.
+        const MARGIN_MS: i64 = 3_600_000;
+        let entry = self.operator_time(&self.entry_of(follower.clock, MetadataKey::EarlierHold.text()));
+        if self.observed(entry) <= time_ms {
+            // Adding the hold makes each operator wait for those upstream, which catch up when their own wait ends.
+            let wait_ms = MARGIN_MS.saturating_add(follower.hold_ms);
+            self.set_clock(entry, deploy_ms.saturating_add(wait_ms));
+        }
+        follower.shorter = Some(ShorterHold {
+            hold_ms: follower.hold_ms,
+            from_ms: self.observed(entry),
+            entry,
+        });
+        follower.hold_ms = hold_ms;
+        self.set_hold(follower.clock, hold_ms);
     }
 
     /// Keeps timestamps after `latest_ms` from advancing the task's stream time. An operator calls this if it drops such records
@@ -246,11 +327,28 @@ impl TaskContext {
         }
         self.stream_time_ms = self.stream_time_ms.max(self.log_time_ms().unwrap_or(-1));
         for at in 0..self.source.followers.len() {
-            if let Some(follower) = self.source.followers.get(at) {
-                let watermark_ms = self.source.time_of(follower.timeline).saturating_sub(follower.hold_ms);
-                self.observe(follower.clock, watermark_ms);
-            }
+            let Some(follower) = self.source.followers.get(at) else {
+                break;
+            };
+            let (clock, time_ms) = (follower.clock, self.source.time_of(follower.timeline));
+            let hold_ms = match follower.shorter {
+                Some(shorter) if time_ms >= shorter.from_ms => self.shorten_hold(at, shorter),
+                _ => follower.hold_ms,
+            };
+            self.observe(clock, time_ms.saturating_sub(hold_ms));
         }
+    }
+
+    /// Applies the shorter hold of the follower at an index, and returns it.
+    #[cold]
+    fn shorten_hold(&mut self, at: usize, shorter: ShorterHold) -> i64 {
+        if let Some(follower) = self.source.followers.get_mut(at) {
+            (follower.hold_ms, follower.shorter) = (shorter.hold_ms, None);
+            let clock = follower.clock;
+            self.set_hold(clock, shorter.hold_ms);
+            self.set_clock(shorter.entry, -1);
+        }
+        shorter.hold_ms
     }
 
     /// Returns the timer at an index and the source time at which it is due, if it belongs to `timeline`.
@@ -260,13 +358,13 @@ impl TaskContext {
             .followers
             .get(at)
             .filter(|follower| follower.timeline == timeline && follower.hold_ms != UNBOUNDED);
-        let Some((hold_ms, timer)) = follower.and_then(|follower| Some((follower.hold_ms, follower.timer.clone()?)))
-        else {
+        let Some(timer) = follower.and_then(|follower| follower.timer.clone()) else {
             return Ok(None);
         };
-        Ok(timer
-            .due_ms(self)?
-            .map(|due_ms| (due_ms.saturating_add(hold_ms), timer)))
+        let (Some(due_ms), Some(follower)) = (timer.due_ms(self)?, self.source.followers.get(at)) else {
+            return Ok(None);
+        };
+        Ok(Some((follower.reaches_at_ms(due_ms), timer)))
     }
 
     /// Returns the source time of the next timer or stream-time punctuation, or `i64::MAX`.

@@ -30,8 +30,9 @@ impl TaskContext {
     /// Registers a deduplication step that accepts records up to `grace_ms` behind its clock.
     pub fn add_deduplication(&mut self, clock: OperatorTime, grace_ms: i64) {
         self.drops.deduplication.has_steps = true;
+        let closed_ms = self.closed_before_ms(clock);
         self.add_cutoff(DEDUPLICATES_FROM, clock, move |time_ms| {
-            time_ms.saturating_sub(grace_ms)
+            time_ms.saturating_sub(grace_ms).max(closed_ms)
         });
     }
 

@@ -27,7 +27,9 @@ impl TaskContext {
         let task = self.task();
         let observed_ms = self.state.versioned(id).and_then(|rows| rows.observed_ms());
         let observed_ms = observed_ms.map_err(|source| Error::state(task, source))?;
-        Ok(time_ms < observed_ms.saturating_sub(history_ms))
+        // A longer history does not bring back the versions that a shorter one has removed.
+        let removed_ms = self.committed_entry(LATE_BEFORE, store).unwrap_or(-1).min(observed_ms);
+        Ok(time_ms < observed_ms.saturating_sub(history_ms).max(removed_ms))
     }
 
     /// Moves a versioned store's committed cutoff after a version was written; see

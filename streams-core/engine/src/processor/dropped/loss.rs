@@ -136,6 +136,8 @@ pub(crate) struct DropRules {
     sinks: BTreeMap<Arc<str>, Arc<str>>,
     /// The processors that can forward an earlier record while they process another.
     pub(crate) buffering: BTreeSet<Arc<str>>,
+    /// The nodes that compute a grouped table's updates.
+    unskippable: BTreeSet<Arc<str>>,
 }
 
 impl DropRules {
@@ -146,6 +148,7 @@ impl DropRules {
             return rules;
         }
         rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
+        rules.unskippable.clone_from(&topology.edition_rules.unskippable);
         for node in topology.nodes() {
             if let NodeKind::Sink {
                 topic: SinkTopic::Static(topic),
@@ -168,6 +171,10 @@ impl DropRules {
         rules
     }
 
+    fn is_unskippable(&self, failure: Failure<'_>) -> bool {
+        failure.node.is_some_and(|node| self.unskippable.contains(node))
+    }
+
     pub(crate) fn source_of(&self, topic: &str) -> Option<Arc<str>> {
         self.sources.get(topic).cloned()
     }
@@ -177,9 +184,9 @@ impl DropRules {
     }
 }
 
-/// Returns whether the task writes every dropped record, as it does under an edition.
+/// Returns whether an edition applies to the task, which then writes every dropped record.
 #[must_use]
-pub fn keeps_dropped_records(cx: &TaskContext) -> bool {
+pub fn has_edition(cx: &TaskContext) -> bool {
     cx.drops.rules.own_topic.is_some()
 }
 
@@ -191,7 +198,7 @@ pub fn keeps_dropped_records(cx: &TaskContext) -> bool {
 pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
     let topic = cx.dead_letter_topic();
     match (loss.destination, topic) {
-        (Destination::DroppedRecords, Some(topic)) if keeps_dropped_records(cx) => {
+        (Destination::DroppedRecords, Some(topic)) if has_edition(cx) => {
             let letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss));
             cx.write_loss(&loss, letter, Target::Dropped)?;
         }
@@ -247,7 +254,7 @@ impl TaskContext {
 
     /// Passes the current record to the streams of `bad_records`, and returns whether there are any.
     pub(crate) fn divert_bad_record(&mut self, failure: Failure<'_>, counter: Counter) -> ProcessResult<bool> {
-        if self.bad_record_outlets().is_empty() {
+        if self.bad_record_outlets().is_empty() || self.drops.rules.is_unskippable(failure) {
             return Ok(false);
         }
         let loss = Loss::of(failure, Destination::BadRecords(failure));
@@ -257,6 +264,9 @@ impl TaskContext {
     /// Writes the dead letters of a handler's response, and drops the current record if the handler continues.
     pub(crate) fn follow_handler(&mut self, failure: Failure<'_>, response: &HandlerResponse) -> ProcessResult {
         let stops = response.decision == Decision::Fail;
+        if !stops && self.drops.rules.is_unskippable(failure) {
+            return Err(self.cannot_skip(failure));
+        }
         let own_letters = match (&response.dead_letters, self.dead_letter_topic()) {
             (Some(letters), _) => Some(letters.clone()),
             (None, Some(topic)) if stops => Some(vec![self.default_dead_letter(topic, failure.class, failure.message)]),
@@ -273,7 +283,7 @@ impl TaskContext {
             }
             // The handler's letters can have the record only if it was passed the bytes.
             let have_record = !letters.is_empty() && self.has_input_bytes();
-            if have_record || !keeps_dropped_records(self) {
+            if have_record || !has_edition(self) {
                 destination = Destination::Elsewhere;
             }
         }
@@ -281,6 +291,19 @@ impl TaskContext {
             return Ok(());
         }
         lose(self, Loss::of(failure, destination))
+    }
+
+    fn cannot_skip(&self, failure: Failure<'_>) -> Box<Error> {
+        Box::new(Error::Processing {
+            node: failure.node.unwrap_or_default().to_owned(),
+            task: self.task(),
+            place: self.place(),
+            message: format!(
+                "{}; the update cannot be skipped, because the row's next update would subtract a value that its group never \
+                 received. Remove such rows with `filter` before `group_by`, or convert them in a materialized step",
+                failure.message
+            ),
+        })
     }
 
     fn accepts_dead_letters(&self) -> bool {
@@ -335,11 +358,11 @@ impl TaskContext {
         rows: &[RowBytes],
     ) -> ProcessResult {
         // A released program may take the bytes of a bad record for those of its input.
-        if matches!(unwritten.target, Target::BadRecords(_)) && !keeps_dropped_records(self) {
+        if matches!(unwritten.target, Target::BadRecords(_)) && !has_edition(self) {
             return self.send_loss(unwritten);
         }
         if rows.is_empty() {
-            return match keeps_dropped_records(self) {
+            return match has_edition(self) {
                 true => Err(self.no_bytes(&unwritten)),
                 false => self.send_loss(unwritten),
             };
@@ -378,7 +401,7 @@ impl TaskContext {
             details,
         } = unwritten;
         let is_bad_record = matches!(target, Target::BadRecords(_));
-        if details.released_by.is_some() || (keeps_dropped_records(self) && !is_bad_record) {
+        if details.released_by.is_some() || (has_edition(self) && !is_bad_record) {
             details.write(&mut letter.headers);
         }
         if let Target::BadRecords(outlet) = target {

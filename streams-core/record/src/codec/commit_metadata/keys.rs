@@ -33,6 +33,10 @@ keys! {
     Held = "held",
     /// `<store>`: up to which close time `collect` has deleted the values of sessions.
     DeletedSessions = "deleted~",
+    /// `<store>`: one more than the last window end, or event time, that the operator has closed with any grace period.
+    Closed = "closed~",
+    /// `<store>`: up to this source time, the clock still waits for a longer delay that an earlier deploy had upstream.
+    EarlierHold = "hold~",
     /// The number of commits that advanced no offset.
     Standing = "standing",
     /// Under at-most-once, the number of the claim that committed the offset.
@@ -169,7 +173,7 @@ mod tests {
 
     #[test]
     fn released_keys_keep_their_text() {
-        let released = " ~ held deleted~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
+        let released = " ~ held deleted~ closed~ hold~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: rows: input: ~usage ~compared ~horizon ~shorter ~grown \

@@ -68,6 +68,7 @@ impl CommitMetadata {
     /// Runs `add` on the metadata without the entries for tools, then restores those that fit. Processing does not need them.
     pub fn before_reports(&mut self, add: impl FnOnce(&mut Self)) {
         let groups = [
+            [MetadataKey::Closed.text(), MetadataKey::EarlierHold.text()],
             [DROPPED, DROPPED_AT],
             [LATE_BEFORE, DEDUPLICATES_FROM],
             [PROBLEM, PROBLEM_AT],

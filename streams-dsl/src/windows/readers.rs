@@ -1,0 +1,60 @@
+//! Keeps the rows of a windowed aggregation while a join can still look them up.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
+
+use super::Closing;
+
+/// How old the windows can be that a node looks up.
+#[derive(Clone, Default)]
+pub(crate) struct Reader {
+    /// The clocks of the operators in its task whose windows it receives.
+    pub(crate) clocks: Vec<Arc<str>>,
+    /// The sum of the declared delays upstream of it.
+    pub(crate) delay_ms: i64,
+}
+
+/// An operator's clock, and the rule by which it closes windows. A task's nodes share it under the clock's key.
+#[derive(Default)]
+struct WindowClock(Cell<Option<(OperatorTime, Closing)>>);
+
+/// The readers of one store in a task. Its nodes share them under the store's name.
+#[derive(Default)]
+pub(crate) struct Readers {
+    clocks: RefCell<Vec<Rc<WindowClock>>>,
+    delay_ms: Cell<i64>,
+}
+
+/// Tells the readers downstream by which clock and rule an operator closes its windows.
+pub(crate) fn publish_clock(builder: &mut NodeBuilder<'_>, key: &str, closing: Closing) {
+    let clock = builder.context().operator_time(key);
+    builder.shared::<WindowClock>(key).0.set(Some((clock, closing)));
+}
+
+impl Reader {
+    pub(crate) fn register(&self, builder: &mut NodeBuilder<'_>, store: &str) {
+        let readers = builder.shared::<Readers>(store);
+        readers.delay_ms.set(readers.delay_ms.get().max(self.delay_ms));
+        for key in &self.clocks {
+            readers.clocks.borrow_mut().push(builder.shared(key));
+        }
+    }
+}
+
+impl Readers {
+    /// Returns the earliest window end that a reader can look up, when the store's own clock is at `time_ms`.
+    pub(crate) fn first_end_ms(&self, cx: &TaskContext, time_ms: i64) -> i64 {
+        let mut end_ms = match self.delay_ms.get() {
+            0 => i64::MAX,
+            delay_ms => time_ms.saturating_sub(delay_ms),
+        };
+        for (clock, closing) in self.clocks.borrow().iter().filter_map(|clock| clock.0.get()) {
+            // The windows that close at exactly this time may not have been emitted yet.
+            end_ms = end_ms.min(closing.last_closed_end_ms(cx.observed(clock) - 1));
+        }
+        end_ms
+    }
+}

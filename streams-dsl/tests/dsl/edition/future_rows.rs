@@ -1,0 +1,80 @@
+//! A versioned table takes a row that applies in the future.
+
+use super::*;
+use crate::common::pipe;
+
+/// A price's value is `hour * 100 + cents`: it applies from that hour on.
+fn by_hour<V: DefaultSerde>(value: fn(&V) -> i64) -> Consumed<String, V> {
+    Consumed::default().timestamps_by(move |_, price, _| time(value(price) / 100, 0))
+}
+
+fn versions() -> Materialized<String, i64> {
+    Materialized::named("versions").versioned(HOUR)
+}
+
+fn bill(b: &StreamsBuilder, prices: &KTable<String, i64>) {
+    let usage = b.stream::<String, i64>("in");
+    usage
+        .join_table(prices, |_, units, price| units * (price % 100))
+        .to("out");
+}
+
+const TOPOLOGIES: [fn(&StreamsBuilder); 3] = [
+    |b| bill(b, &b.table_with("prices", by_hour(|price| *price), versions())),
+    |b| {
+        let prices = b.stream_with("prices", by_hour::<Option<i64>>(|price| price.unwrap()));
+        bill(b, &prices.filter(|_, _| true).to_table(versions()));
+    },
+    |b| {
+        let prices = b.stream_with("prices", by_hour::<Option<i64>>(|price| price.unwrap()));
+        bill(b, &prices.select_key(|key, _| key.clone()).to_table(versions()));
+    },
+];
+
+#[test]
+fn a_price_of_tomorrow_applies_tomorrow() {
+    for config in [
+        edition(),
+        released(),
+        edition().processing_order(ProcessingOrder::LogTime),
+    ] {
+        for (at, build) in TOPOLOGIES.into_iter().enumerate() {
+            let mut driver = start(&config, build);
+            pipe(&mut driver, "prices", "acme", 7_203, time(72, 0));
+            pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
+            driver.restart().unwrap();
+            pipe(&mut driver, "in", "acme", 7, time(72, 1));
+            driver.advance_wall_clock_ms(25 * 60 * MINUTE_MS).unwrap();
+            pipe(&mut driver, "in", "acme", 7, time(97, 0));
+            assert_eq!(
+                (results(&driver), dropped(&driver)),
+                (vec![21, 35], vec![]),
+                "topology {at}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_future_price_delays_and_expires_no_other() {
+    let mut driver = start(&edition(), TOPOLOGIES[0]);
+    let write = |driver: &mut TopologyTestDriver| {
+        for (key, price) in [("acme", 9_605), ("zeta", 1_003), ("ann", 9_605), ("zeta", 1_204)] {
+            pipe(driver, "prices", key, price, time(72, 0));
+        }
+        pipe(driver, "in", "zeta", 7, time(11, 0));
+        pipe(driver, "in", "zeta", 7, time(13, 0));
+        Ok(())
+    };
+    driver.with_backlog(write).unwrap();
+    assert_eq!(results(&driver), [21, 28]);
+}
+
+#[test]
+fn a_table_without_versions_drops_a_future_row() {
+    let mut driver = start(&edition(), |b| {
+        bill(b, &b.table_with("prices", by_hour(|price| *price), "latest"));
+    });
+    pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
+    assert_eq!(dropped_units(&driver), [(DropReason::InvalidTimestamp, 9_605)]);
+}

@@ -1,0 +1,163 @@
+//! Joins of windowed tables.
+
+use super::*;
+use crate::common::pipe;
+
+fn add(_: &Windowed<String>, left: Option<&i64>, right: Option<&i64>) -> i64 {
+    left.unwrap_or(&0) + right.unwrap_or(&0)
+}
+
+fn sums(stream: &Stream, grace_hours: u32, name: &str) -> Sums {
+    hours(stream, grace_hours).reduce(|_, units, sum| sum + units, name)
+}
+
+fn suppressed(sums: &Sums) -> Sums {
+    sums.suppress(Suppressed::until_window_closes())
+}
+
+/// Lets both inputs advance, one hour at a time.
+fn advance(driver: &mut TopologyTestDriver, hours: std::ops::Range<i64>) {
+    for hour in hours {
+        pipe(driver, "in", &format!("key-{hour}"), 0, time(hour, 30));
+        pipe(driver, "other", &format!("key-{hour}"), 0, time(hour, 30));
+    }
+}
+
+#[test]
+fn a_row_waits_for_the_delayed_side() {
+    for config in [edition(), released(), StreamsConfig::new("app", "")] {
+        let mut driver = start(&config, |b| {
+            let sessions = b
+                .stream::<String, i64>("in")
+                .group_by_key()
+                .windowed_by(SessionWindows::of(4 * HOUR));
+            let sessions = sessions.emit_strategy(EmitStrategy::OnWindowClose);
+            let delayed = units(&sessions.reduce(|_, units, sum| sum + units, "sessions"));
+            let joined = sums(&delayed, 0, "left").outer_join(&sums(&b.stream("other"), 0, "right"), add);
+            units(&joined).to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        pipe(&mut driver, "other", "acme", 100, time(10, 10));
+        advance(&mut driver, 11..14);
+        driver.restart().unwrap();
+        advance(&mut driver, 14..24);
+        assert_eq!(results(&driver), [100, 107]);
+    }
+}
+
+#[test]
+fn a_row_waits_for_the_side_with_the_longer_grace() {
+    for config in [edition(), released(), StreamsConfig::new("app", "")] {
+        let mut driver = start(&config, |b| {
+            let (left, right) = (sums(&b.stream("in"), 9, "left"), sums(&b.stream("other"), 0, "right"));
+            units(&left.outer_join(&right, add)).to("out");
+        });
+        pipe(&mut driver, "other", "acme", 100, time(10, 10));
+        advance(&mut driver, 11..18);
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        assert_eq!(results(&driver), [100, 107]);
+    }
+}
+
+#[test]
+fn a_row_waits_for_a_delayed_stream() {
+    let mut driver = start(&released(), |b| {
+        let finals = final_sums(hours(&b.stream("in"), 9), "left").to_stream();
+        let joined = finals.join_table(&sums(&b.stream("other"), 0, "right"), |_, left, right| {
+            left.unwrap() + right
+        });
+        joined.select_key(|window, _| window.key.clone()).to("out");
+    });
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "other", "acme", 100, time(10, 10));
+    advance(&mut driver, 11..24);
+    assert_eq!(results(&driver), [107]);
+}
+
+type Side = fn(&Stream, &str) -> Sums;
+
+const FINAL_SIDES: [Side; 6] = [
+    |s, name| final_sums(hours(s, 0), name),
+    |s, name| final_sums(hours(s, 3), name),
+    |s, name| suppressed(&sums(s, 0, name)),
+    |s, name| suppressed(&sums(s, 2, name)).map_values(|_, sum| *sum),
+    |s, name| final_sums(hours(s, 1), name).filter_with(|_, _| true, &*format!("{name}-kept")),
+    |s, name| {
+        final_sums(hours(s, 0), name).outer_join(
+            &final_sums(hours(&s.filter(|_, _| true), 1), &format!("{name}-2")),
+            |_, sum, _| *sum.unwrap_or(&0),
+        )
+    },
+];
+
+#[test]
+fn a_join_of_final_results_emits_each_window_once() {
+    let arrival = edition().processing_order(ProcessingOrder::Arrival);
+    for config in [edition(), arrival] {
+        for (left_at, left) in FINAL_SIDES.into_iter().enumerate() {
+            for (right_at, right) in FINAL_SIDES.into_iter().enumerate() {
+                let mut driver = start(&config, |b| {
+                    let joined = left(&b.stream("in"), "left").outer_join(&right(&b.stream("other"), "right"), add);
+                    units(&joined).to("out");
+                });
+                pipe(&mut driver, "in", "both", 7, time(10, 10));
+                pipe(&mut driver, "in", "left", 1, time(10, 10));
+                pipe(&mut driver, "other", "both", 100, time(10, 20));
+                pipe(&mut driver, "other", "right", 2, time(10, 20));
+                for hour in 11..17 {
+                    advance(&mut driver, hour..hour + 1);
+                    driver.restart().unwrap();
+                }
+                assert_eq!(
+                    results(&driver),
+                    [107, 1, 2],
+                    "{left_at} {right_at} {:?}",
+                    config.processing_order
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_final_result_needs_no_record_on_the_other_side() {
+    for right in FINAL_SIDES {
+        let mut driver = start(&edition(), |b| {
+            let joined = FINAL_SIDES[0](&b.stream("in"), "left").outer_join(&right(&b.stream("other"), "right"), add);
+            units(&joined).to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        pipe(&mut driver, "in", "acme", 0, time(14, 0));
+        assert_eq!(results(&driver), [7]);
+    }
+}
+
+#[test]
+fn a_failed_join_keeps_both_rows() {
+    let mut driver = start(&with_dead_letters(edition()), |b| {
+        let [left, right] = ["in", "other"].map(|topic| FINAL_SIDES[0](&b.stream(topic), topic));
+        let results = units(&left.outer_join(&right, add));
+        results
+            .try_map_values(|_, _| Err::<i64, _>(BoxError::from("no price")))
+            .to("out");
+    });
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "other", "acme", 100, time(10, 10));
+    pipe(&mut driver, "in", "acme", 0, time(11, 0));
+    assert_eq!(
+        dropped_units(&driver),
+        [(DropReason::Failed, 7), (DropReason::Failed, 100)]
+    );
+}
+
+#[test]
+fn without_the_edition_each_side_emits() {
+    let mut driver = start(&released(), |b| {
+        let [left, right] = ["in", "other"].map(|topic| FINAL_SIDES[0](&b.stream(topic), topic));
+        units(&left.outer_join(&right, add)).to("out");
+    });
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "other", "acme", 100, time(10, 10));
+    advance(&mut driver, 11..12);
+    assert_eq!(results(&driver), [107, 107]);
+}
