@@ -9,6 +9,7 @@ macro_rules! chapters {
 
 chapters! {
     Introduction: "introduction.md";
+    Editions: "editions.md";
     Stateless: "stateless.md";
     Aggregations: "aggregations.md";
     Windows: "windows.md";

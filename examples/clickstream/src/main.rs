@@ -8,7 +8,7 @@ const NAME: &str = "clickstream";
 
 fn main() -> ExitCode {
     App::new(NAME, topology(NAME))
-        .defaults(|config| config.windows_follow_own_inputs(true))
+        .edition(Edition::V2027)
         .sample(events)
         .report(report)
         .run()

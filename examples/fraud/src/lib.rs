@@ -59,7 +59,11 @@ pub fn topology(name: &str) -> Result<Topology, TopologyError> {
         )
         .flat_map_values(|_account, decision| decision.clone())
         // The join emits each pair, so two logins, or a payment that was sent twice, repeat the same decision.
-        .drop_duplicates_by(HOUR, |_account, decision| decision.id.clone(), "decided")
+        .drop_duplicates_by(
+            DuplicatesWithin::of(HOUR).per_key(),
+            |_account, decision| decision.id.clone(),
+            "decided",
+        )
         .to(&format!("{name}.decisions"));
     builder.build()
 }

@@ -33,7 +33,5 @@ fn topology() -> Result<Topology, TopologyError> {
 }
 
 fn main() -> ExitCode {
-    App::new("billing", topology())
-        .defaults(|config| config.windows_follow_own_inputs(true))
-        .run()
+    App::new("billing", topology()).edition(Edition::V2027).run()
 }
