@@ -274,7 +274,10 @@ fn a_window_named_like_a_metering_entry_is_reported() {
         let builder = StreamsBuilder::new();
         let metering = Metering::new().meter(Meter::count("calls"));
         let metered = metering.attach::<CloudEvent>(&builder, "usage", "accounts").unwrap();
-        let days = metered.statements.group_by_key().windowed_by(TimeWindows::of(DAY));
+        let days = builder
+            .stream::<String, i64>("visits")
+            .group_by_key()
+            .windowed_by(TimeWindows::of(DAY));
         // The merge puts the window into the ledger's task.
         let counts = days.count(store).to_stream().map_values(|_, _| ());
         let joined = metered.statements.map_values(|_, _| ());
