@@ -7,10 +7,11 @@ use super::{Target, law, read_back, valid};
 use crate::Headers;
 use crate::codec::drain_request::Request;
 use crate::codec::end_offset;
-use crate::dead_letters::{FailedRecord, REDRIVEN_HEADER, Redriven};
+use crate::dead_letters::{DropDetails, FailedRecord, REDRIVEN_HEADER, Redriven};
 use crate::inspect::IdField;
 use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER};
 use crate::topology::TopologyLock;
+use streams_core_engine::__private::DETAIL_HEADERS;
 
 pub(super) const TARGETS: &[Target] = &[
     Target {
@@ -22,6 +23,11 @@ pub(super) const TARGETS: &[Target] = &[
         name: "dead_letter_generation",
         check: generation,
         seeds: || valid(&GENERATIONS, |seed| letter_in_generation(seed).is_some()),
+    },
+    Target {
+        name: "drop_details",
+        check: drop_details,
+        seeds: || valid(&DETAILS, |seed| details(seed).is_some_and(|it| it.reason.is_some())),
     },
     Target {
         name: "redriven_notes",
@@ -138,6 +144,25 @@ fn generation(bytes: &[u8]) -> Result<(), String> {
     law(
         noted.holds_letter(&first) == (first.origin() == later.origin()),
         "a note does not cover the same offset in another generation",
+    )
+}
+
+const DETAILS: [&str; 2] = ["sums\nlate\n0..3600000", "price\nfailed\n0..3600000\nsums"];
+
+/// Each line is the value of a header.
+fn details(bytes: &[u8]) -> Option<DropDetails> {
+    let mut letter = letter(LETTER.as_bytes())?;
+    for (name, value) in DETAIL_HEADERS.into_iter().zip(lines(bytes)) {
+        letter.headers.add(name, Some(value));
+    }
+    letter.details()
+}
+
+fn drop_details(bytes: &[u8]) -> Result<(), String> {
+    let has_reason = lines(bytes).nth(1).is_some();
+    law(
+        details(bytes).is_some() == has_reason,
+        "a damaged header hides no other",
     )
 }
 
