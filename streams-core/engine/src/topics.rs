@@ -6,6 +6,7 @@ pub mod limits;
 pub mod requirements;
 #[doc(hidden)]
 pub mod retention;
+pub(crate) mod versions;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -14,7 +14,7 @@ const RETENTION: &str = "retention.ms";
 const SEGMENT_BYTES: &str = "segment.bytes";
 
 /// The extra time that versioned stores keep beyond their history: one day. The setting for windows does not apply.
-const VERSIONED_ADDITIONAL_LAG_MS: i64 = 86_400_000;
+pub(super) const VERSIONED_ADDITIONAL_LAG_MS: i64 = 86_400_000;
 
 /// The configuration that applies to all internal topics of an application.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 
 use super::compare::stores;
 use super::{Facts, TopologyLock};
+use crate::topology::topic_config::VERSIONED_ADDITIONAL_LAG_MS;
 
 /// A store as recorded in a lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,5 +56,16 @@ impl TopologyLock {
                 .collect(),
         };
         stores(self).into_iter().map(store).collect()
+    }
+
+    /// Returns whether a store is versioned, and its changelog has the compaction lag that follows from its history.
+    pub(crate) fn has_derived_lag(&self, store: &str) -> bool {
+        let stores = stores(self);
+        let Some((_, facts)) = stores.iter().find(|(name, _)| **name == store) else {
+            return false;
+        };
+        let number = |fact: &str| facts.get(fact)?.parse::<i64>().ok();
+        let derived_ms = number("history.ms").map(|ms| ms.saturating_add(VERSIONED_ADDITIONAL_LAG_MS));
+        derived_ms.is_some() && derived_ms == number("changelog.min.compaction.lag.ms")
     }
 }

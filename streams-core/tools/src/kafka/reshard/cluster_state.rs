@@ -31,7 +31,7 @@ impl<'a> ClusterState<'a> {
         config.application_id.clone_from(&asked.new_id);
         let (old, new) = (
             Clients::new(&asked.config, "reshard")?,
-            Clients::new(&config, "reshard")?,
+            Clients::new(&config, "reshard")?.for_topology(&asked.topology),
         );
         let mut facts = Facts {
             application_id: asked.config.application_id.clone(),
@@ -121,8 +121,8 @@ impl<'a> ClusterState<'a> {
     }
 
     fn dead_letters(&self) -> Result<Option<ReshardBlocker>, ReshardError> {
-        let topic = self.asked.config.errors_dead_letter_queue_topic_name.as_ref();
-        if self.asked.leave_dead_letters || !topic.is_some_and(|topic| self.facts.partitions.contains_key(topic)) {
+        let topic = self.asked.config.effective_dead_letter_topic();
+        if self.asked.leave_dead_letters || !topic.is_some_and(|topic| self.facts.partitions.contains_key(&topic)) {
             return Ok(None);
         }
         let waiting = Redrive::new(self.asked.config.clone()).preview()?.sent.values().sum();

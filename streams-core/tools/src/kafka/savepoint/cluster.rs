@@ -110,6 +110,10 @@ impl<'c> KafkaCluster<'c> {
                 configs.remove(name);
             }
         }
+        // `recreate` sets the longest lag that this cluster allows, which can be less than the saved one.
+        if self.clients.versioned_changelogs.contains(topic) {
+            configs.remove("min.compaction.lag.ms");
+        }
         TopicSpec {
             name: topic.to_owned(),
             partitions: settings.partitions,
@@ -243,11 +247,11 @@ impl RestoreCluster for KafkaCluster<'_> {
     fn recreate(&mut self, topic: &str, settings: &TopicSettings) -> Result<()> {
         let mut spec = self.spec(topic, settings);
         self.clients.recreate_topic(&spec)?;
-        // Only an existing topic shows whether the brokers would reject old timestamps.
+        // Only an existing topic shows whether the brokers would reject old timestamps, and how long they can delay compaction.
         let configs = self.clients.admin.describe_configs(topic, self.clients.timeout_ms)?;
-        let lifted = self.clients.lifted_time_limits(&configs);
-        if !lifted.is_empty() {
-            spec.configs.extend(lifted);
+        let needed = self.clients.settings_for_old_records(topic, &configs);
+        if !needed.is_empty() {
+            spec.configs.extend(needed);
             self.clients.recreate_topic(&spec)?;
         }
         Ok(())

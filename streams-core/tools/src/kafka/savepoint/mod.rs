@@ -134,7 +134,7 @@ impl Restore {
             config: config.clone(),
             options: RestoreOptions {
                 needs_complete_copy: config.processing_order.is_ordered(),
-                dead_letters: config.errors_dead_letter_queue_topic_name.clone(),
+                dead_letters: config.effective_dead_letter_topic(),
                 ..RestoreOptions::default()
             },
         }
@@ -223,7 +223,7 @@ impl Restore {
             &mut dyn FnMut(&Progress),
         ) -> Result<RestoreReport, SavepointError>,
     ) -> Result<RestoreReport, SavepointError> {
-        let clients = Clients::new(&self.config, "restore")?;
+        let clients = Clients::new(&self.config, "restore")?.for_topology(&self.topology);
         let mut cluster = KafkaCluster::new(&clients);
         let layout = cluster.layout(&self.topology)?;
         let options = RestoreOptions {

@@ -14,6 +14,7 @@ mod rolling;
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
 use crate::kafka::admin::AdminClient;
@@ -25,6 +26,7 @@ use crate::upgrade::{
     ChangelogCopy, ClusterFacts, GroupNow, GroupOffset, GroupType, Pending, Plan, SavedGroup, Step, Versions,
     marked_changelogs, next_step, repartitions_of, topics,
 };
+use streams_core_engine::__private::locked_versioned_changelogs;
 
 pub use crate::topology::Fate;
 pub use crate::upgrade::{Disagreement, Outcome, TopicAction, UpgradeBlocker};
@@ -88,6 +90,8 @@ pub struct Clients {
     ids: ClientIds,
     replication_factor: i32,
     pub(super) timeout_ms: u64,
+    /// The changelogs that must not be compacted, if these clients create them.
+    pub(super) versioned_changelogs: BTreeSet<Arc<str>>,
 }
 
 /// The timeout of each request, in milliseconds.
@@ -113,6 +117,7 @@ impl Clients {
             ids,
             replication_factor: config.replication_factor,
             timeout_ms: REQUEST_TIMEOUT_MS,
+            versioned_changelogs: BTreeSet::new(),
         })
     }
 
@@ -226,7 +231,10 @@ impl Upgrade {
     /// # Errors
     /// As [`preview`](Self::preview); also on blockers. The offsets are always in the group or in the file.
     pub fn apply(&self, tell: impl FnMut(&Event)) -> Result<Outcome, UpgradeError> {
-        let clients = Clients::new(&self.config, "upgrade")?;
+        let mut clients = Clients::new(&self.config, "upgrade")?;
+        if let Some(new) = &self.new {
+            clients.versioned_changelogs = locked_versioned_changelogs(new, &self.config.application_id);
+        }
         self.with_deployed(&clients)?.run(clients, tell)
     }
 

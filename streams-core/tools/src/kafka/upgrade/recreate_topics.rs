@@ -12,6 +12,8 @@ use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::known_by_each_broker;
 use crate::topics::requirements::lifted_time_limits;
+use crate::topology::{InternalTopicDefaults, Topology};
+use streams_core_engine::__private::{raised_compaction_lag, versioned_changelogs};
 
 /// The pause between checks of the brokers.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(50);
@@ -105,6 +107,14 @@ impl Topics for Clients {
 }
 
 impl Clients {
+    /// Makes the changelogs that these clients create for `topology` keep all versions. An invalid topology has none.
+    pub(in crate::kafka) fn for_topology(mut self, topology: &Topology) -> Self {
+        if let Ok(plan) = topology.plan(&self.config.application_id, &InternalTopicDefaults::default()) {
+            self.versioned_changelogs = versioned_changelogs(topology, &plan);
+        }
+        self
+    }
+
     /// Recreates `to` with the settings of `from`, including any that were changed manually.
     pub(in crate::kafka) fn make_like(&self, from: &str, to: &str, partitions: i32) -> Result<(), UpgradeError> {
         self.recreate_topic(&self.spec_like(from, to, partitions)?)
@@ -113,13 +123,26 @@ impl Clients {
     /// Returns the topic that [`make_like`](Self::make_like) creates.
     pub(in crate::kafka) fn spec_like(&self, from: &str, to: &str, partitions: i32) -> Result<TopicSpec, UpgradeError> {
         let configs = self.admin.describe_configs(from, self.timeout_ms)?;
-        let lifted = self.lifted_time_limits(&configs);
+        let needed = self.settings_for_old_records(to, &configs);
         Ok(TopicSpec {
             name: to.to_owned(),
             partitions,
             replication_factor: self.replication_factor,
-            configs: own_settings(configs).chain(lifted).collect(),
+            configs: Vec::from_iter(BTreeMap::from_iter(own_settings(configs).chain(needed))),
         })
+    }
+
+    /// Returns the settings that `topic`, with these `configs`, needs before records with old event times are copied into it.
+    pub(in crate::kafka) fn settings_for_old_records(
+        &self,
+        topic: &str,
+        configs: &BTreeMap<String, TopicConfig>,
+    ) -> Vec<(String, String)> {
+        let mut settings = self.lifted_time_limits(configs);
+        if self.versioned_changelogs.contains(topic) {
+            settings.extend(raised_compaction_lag(|name| configs.get(name)?.value.as_deref()));
+        }
+        settings
     }
 
     /// Returns the settings with which a topic accepts copies of records that have aged beyond the brokers' limit.
