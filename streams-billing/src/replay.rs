@@ -11,7 +11,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::iterator::Signals;
 use streams_app::ProgressBar;
-use streams_core::__private::progress_bars;
+use streams_core::__private::{dropped_records_topic, progress_bars};
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::reset::Reset;
@@ -305,7 +305,8 @@ impl Replay {
                 return Err("it has not stopped".into());
             }
             let reset = Reset::new(self.config.clone()).lock(TopologyLock::of(&self.topology)?);
-            Ok(reset.own(&self.topic).delete()?)
+            let dropped_records = dropped_records_topic(&self.config.application_id);
+            Ok(reset.own(&self.topic).own(dropped_records).delete()?)
         };
         if let Err(error) = delete() {
             let id = &self.config.application_id;

@@ -300,7 +300,11 @@ impl Reprocess {
         let plan = self.topology.plan(id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let internal = plan.internal_topics().into_iter().map(|topic| topic.name.to_string());
-        let mut written = (self.renamed().into_values().chain(internal)).chain([offset_copy::topic_name(id)]);
+        let mut own = vec![offset_copy::topic_name(id)];
+        if self.config.errors_dead_letter_queue_topic_name.is_none() {
+            own.extend(self.config.effective_dead_letter_topic());
+        }
+        let mut written = self.renamed().into_values().chain(internal).chain(own);
         if let Some(topic) =
             written.find(|topic| matches_pattern(&self.topology, topic) && !is_reserved(&self.topology, &live, topic))
         {

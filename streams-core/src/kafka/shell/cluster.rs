@@ -1,6 +1,8 @@
 //! Reads partition counts and changelog metadata from the cluster. Every request has a timeout.
 
+mod compaction_lag;
 mod departed;
+pub(super) mod dropped_records;
 pub(super) mod inputs;
 pub(super) mod internal_topics;
 mod time_limits;
@@ -20,9 +22,11 @@ use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::membership::grant_text;
 use crate::runtime::{CallFailure, FailureClass, StartAt};
 use crate::topics::Topics;
-use crate::topology::TopologyPlan;
+use crate::topology::{Topology, TopologyPlan};
+use dropped_records::DroppedRecordsTopic;
 use internal_topics::check_settings;
 use streams_core_client::at_time::offsets_at;
+use streams_core_engine::__private::versioned_changelogs;
 use topic_creation::TopicCreation;
 use topic_limits::LimitCache;
 
@@ -69,6 +73,9 @@ pub(super) struct Cluster {
     creation: Mutex<Option<TopicCreation>>,
     /// The internal topics whose timestamp limits this client may not lift.
     keeps_time_limits: Mutex<BTreeSet<String>>,
+    /// The changelogs whose compaction lag this client may not raise.
+    keeps_compaction_lag: Mutex<BTreeSet<String>>,
+    dropped_records: Option<DroppedRecordsTopic>,
 }
 
 impl Cluster {
@@ -79,6 +86,22 @@ impl Cluster {
             policies: BTreeMap::new(),
             creation: Mutex::default(),
             keeps_time_limits: Mutex::default(),
+            keeps_compaction_lag: Mutex::default(),
+            dropped_records: None,
+        }
+    }
+
+    /// Sets the topic that [`prepare_dropped_records`](Self::prepare_dropped_records) creates.
+    pub(super) fn with_dropped_records(mut self, topic: Option<DroppedRecordsTopic>) -> Self {
+        self.dropped_records = topic;
+        self
+    }
+
+    /// Creates the topic of dropped records if the application needs it. The inner error is a failed request.
+    pub(super) fn prepare_dropped_records(&self, timeout_ms: u64) -> ProcessResult<Result<(), ClientError>> {
+        match &self.dropped_records {
+            Some(topic) => topic.prepare(&self.admin, timeout_ms),
+            None => Ok(Ok(())),
         }
     }
 
@@ -107,19 +130,25 @@ impl Cluster {
         Ok(())
     }
 
-    /// Returns [`topics`](Self::topics) after checking the settings of the internal topics. The outer error is an
-    /// unsafe setting; the inner one is a failed request.
+    /// Returns [`topics`](Self::topics) after preparing the application's own topics for writes. The outer error is an
+    /// unsafe setting or a topic that cannot be created; the inner one is a failed request.
     pub(super) fn checked_topics(
         &self,
+        topology: &Topology,
         plan: &TopologyPlan,
-        max_ahead_ms: i64,
     ) -> ProcessResult<Result<Topics, ClientError>> {
-        Ok(match self.topics(plan) {
-            Ok(topics) => check_settings(&self.limits, plan)?
-                .and_then(|described| self.lift_time_limits(described, max_ahead_ms))
-                .map(|()| topics),
-            failed => failed,
-        })
+        let topics = match self.topics(plan) {
+            Ok(topics) => topics,
+            failed => return Ok(failed),
+        };
+        if let Err(error) = self.prepare_dropped_records(REQUEST_TIMEOUT_MS)? {
+            return Ok(Err(error));
+        }
+        Ok(check_settings(&self.limits, plan)?.and_then(|described| {
+            self.raise_compaction_lags(&described, &versioned_changelogs(topology, plan))?;
+            self.lift_time_limits(described, topology.time.max_time_ahead_ms)?;
+            Ok(topics)
+        }))
     }
 
     /// Returns the partition counts of the plan's existing topics.

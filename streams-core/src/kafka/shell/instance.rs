@@ -29,6 +29,7 @@ use streams_state::{IdentityOrigin, MemoryBudget, StateDirectory, StateDirectory
 
 use super::clock::Clock;
 use super::cluster::admin;
+use super::cluster::dropped_records::DroppedRecordsTopic;
 use super::cluster::internal_topics::InternalTopics;
 use super::cluster::{Cluster, topics_of};
 use super::restore::global::{self};
@@ -86,8 +87,7 @@ impl Inner {
     pub(super) fn start(self: &Arc<Self>) -> ProcessResult {
         let directory = self.open_directory()?;
         let ids = ClientIds::new(&self.config, &directory.identity().process_id);
-        let admin_client = admin(with_tokens(&self.config, self.config.admin_properties(&ids)))?;
-        let mut cluster = Cluster::new(admin_client);
+        let mut cluster = self.cluster(&ids)?;
         (self.inputs).watch(format!("{}-patterns", ids.client_id()), cluster.admin())?;
         let inputs = self.inputs.current();
         let short_session_ms = lock(&self.running).short_session_ms;
@@ -156,6 +156,13 @@ impl Inner {
         Ok(())
     }
 
+    /// Creates a source of metadata that also prepares the application's own topics.
+    fn cluster(&self, ids: &ClientIds) -> ProcessResult<Cluster> {
+        let admin = admin(with_tokens(&self.config, self.config.admin_properties(ids)))?;
+        let dropped_records = DroppedRecordsTopic::of(&self.config, &lock(&self.handlers));
+        Ok(Cluster::new(admin).with_dropped_records(dropped_records))
+    }
+
     /// Checks for a restore before the global stores and a rolling deploy use the directory. If the brokers do not respond, the
     /// stream threads check later.
     fn follow_restores(&self, directory: &Arc<StateDirectory>, ids: &ClientIds) -> ProcessResult<Arc<Restores>> {
@@ -178,7 +185,7 @@ impl Inner {
 
     fn watch_replicas(&self, cluster: &Cluster, ids: &ClientIds) -> ReplicaWatch {
         let config = &self.config;
-        let dead_letters = config.errors_dead_letter_queue_topic_name.clone();
+        let dead_letters = config.effective_dead_letter_topic();
         let inputs = self.inputs.current();
         let topics = topics_of(&inputs.plan)
             .into_iter()

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use streams_core_engine::__private::matches_pattern;
+use streams_core_engine::__private::{matches_pattern, versioned_changelogs};
 
 use super::doctor::InputNeeds;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
@@ -87,9 +87,13 @@ impl Permission {
         for input in InputNeeds::of(topology, &plan, config.processing_order == ProcessingOrder::LogTime) {
             may(&input.topic, "DescribeConfigs");
         }
+        // The application raises their compaction lag.
+        for changelog in versioned_changelogs(topology, &plan) {
+            may(&changelog, "AlterConfigs");
+        }
         plan.global.iter().for_each(|global| may(&global.topic, "Read"));
-        if let Some(letters) = &config.errors_dead_letter_queue_topic_name {
-            // `App` creates the topic if it is missing.
+        if let Some(letters) = &config.effective_dead_letter_topic() {
+            // The topic is created if it is missing.
             for operation in ["Create", "DescribeConfigs", "Write"] {
                 may(letters, operation);
             }

@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex};
 use super::REQUEST_TIMEOUT_MS;
 use super::departed::Departed;
 use super::inputs::{InputTopics, NO_MATCH};
-use super::time_limits;
 use super::topic_limits::{Described, LimitCache};
+use super::{compaction_lag, time_limits};
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicDescription, TopicSpec, actual_setting};
@@ -24,6 +24,7 @@ use crate::membership::{ORDER_MARK, Status, StatusCode};
 use crate::topics::requirements;
 use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan};
 use streams_core_client::deadline::Deadline;
+use streams_core_engine::__private::versioned_changelogs;
 use streams_core_group::__private::MatchedTopics;
 
 /// The pause between checks for newly created topics, in milliseconds.
@@ -163,6 +164,7 @@ impl InternalTopics {
                 .topic_configs()
                 .get(ORDER_MARK.0)
                 .filter(|value| !value.is_empty());
+            let versioned = versioned_changelogs(topology, plan);
             for spec in &mut missing {
                 // Only the coordinator of a streams group needs the mark.
                 if plan.reads_repartition(&spec.name) {
@@ -172,6 +174,9 @@ impl InternalTopics {
                 }
                 let declared = BTreeMap::from_iter(spec.configs.drain(..));
                 spec.configs = Vec::from_iter(BTreeMap::from_iter(lifted.iter().cloned().chain(declared)));
+                if versioned.contains(&*spec.name) {
+                    compaction_lag::raise_before_creation(&admin, spec, deadline);
+                }
             }
             known.extend(Self::make(&admin, &resolved, &missing, deadline)?);
         }

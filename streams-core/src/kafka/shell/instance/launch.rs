@@ -18,8 +18,6 @@ use crate::kafka::group::{
     ClassicMembership, InternalTopicManager, MembershipConfig, TransactionWatch, leave_consumer, leave_surplus,
 };
 use crate::kafka::shell::clock::Clock;
-use crate::kafka::shell::cluster::Cluster;
-use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
 use crate::kafka::shell::controls::Seen;
 use crate::kafka::shell::handover::MoveReporter;
@@ -235,7 +233,7 @@ impl Launcher {
         let dead_letters = lock(&inner.handlers).dead_letter_topic.clone();
         let properties = config.producer_properties(ids, number);
         let sizes = Sizes::new(&inner.plan, dead_letters.as_deref(), &properties);
-        let cluster = Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?);
+        let cluster = inner.cluster(ids)?;
         let checks = (producer_config.get("transactional.id")).map(|id| {
             let commits = CommitChecks::new(&config.application_id, id, &sizes.written());
             let new_client = || ClusterTransactions::new(config, committed.target(), cluster.admin());

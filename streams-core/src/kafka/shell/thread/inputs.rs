@@ -25,7 +25,7 @@ impl StreamThread {
             Ok(inputs) => inputs,
             Err(error) => return Ok(Err(error)),
         };
-        let topics = cluster.checked_topics(&inputs.plan, self.core.max_time_ahead_ms())?;
+        let topics = cluster.checked_topics(&inputs.topology, &inputs.plan)?;
         Ok(topics.map(|topics| (inputs, topics)))
     }
 

@@ -67,6 +67,10 @@ impl Counts {
         }
         self.mark_requested(now_ms);
         update(core, cluster.partitions_of(&topics_of(plan), REFRESH_TIMEOUT_MS));
+        // A write to a deleted topic fails, and no offset is committed past it.
+        if let Err(error) = cluster.prepare_dropped_records(REFRESH_TIMEOUT_MS) {
+            tracing::warn!(%error, "the next dropped record will stop the application");
+        }
     }
 }
 
