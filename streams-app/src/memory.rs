@@ -1,5 +1,6 @@
 //! Runs an application on a file of events, with the production engine and an in-memory log.
 
+mod dead_letters;
 mod file;
 mod files;
 mod formats;
@@ -18,6 +19,7 @@ use streams_dsl::{
     TopologyTestDriver,
 };
 
+use self::dead_letters::DeadLetters;
 pub use self::files::Files;
 pub use self::run::EventsRun;
 use crate::App;
@@ -160,7 +162,7 @@ impl InMemory {
             config.processing_exception_handler,
             config.production_exception_handler,
         ];
-        match handlers.contains(&OnError::Continue) && config.errors_dead_letter_queue_topic_name.is_none() {
+        match handlers.contains(&OnError::Continue) && config.effective_dead_letter_topic().is_none() {
             // A sample may contain bad records on purpose.
             _ if args.events.is_empty() => "error",
             true => "warn",
@@ -198,27 +200,28 @@ impl InMemory {
         }
         let (outputs, dead_letters) = (
             output::topics(topology, &args.topic),
-            &config.errors_dead_letter_queue_topic_name,
+            config.effective_dead_letter_topic(),
         );
         let is_only_printed =
             |topic: &&str| formats::of_input(topology, topic).is_none() && dead_letters.as_deref() != Some(topic);
         let printed = outputs.keys().copied().filter(is_only_printed).map(str::to_owned);
         let printed = self.report.is_none().then(|| printed.collect());
-        let mut run = EventsRun::process((topology, &config, args), input, printed)?;
+        let is_unused =
+            |topic: &String| formats::of_input(topology, topic).is_none() && !outputs.contains_key(&**topic);
+        let drained = config.selected_edition().and(dead_letters.clone()).filter(is_unused);
+        let mut letters = DeadLetters::new(drained);
+        let mut run = EventsRun::process((topology, &config, args), input, printed, &mut letters)?;
         for hook in self.after {
             hook(&mut run).map_err(AppError::failed)?;
         }
         let (dropped, retrying) = (run.driver.dropped_records(), waiting_retry_topic(&run.driver));
-        let dead_letters = dead_letters
-            .as_ref()
-            .map_or_else(Vec::new, |topic| run.driver.read_all(topic));
-        let dropped = dropped.max(dead_letters.len() as u64);
-        for record in dead_letters {
-            if let Some(failed) = FailedRecord::of(record.key, record.value, record.timestamp_ms, &record.headers) {
-                let origin = run.prefix(&failed.place, failed.offset);
-                note(&format!("dead letter: {origin}{}", failed.message));
+        if let Some(topic) = &dead_letters {
+            for record in run.driver.read_all(topic) {
+                letters.add(FailedRecord::of(None, None, record.timestamp_ms, &record.headers));
             }
         }
+        letters.print(&run);
+        let dropped = dropped.max(letters.records);
         let reported = match self.report {
             Some(report) => report(&mut run.driver),
             None => output::print(&run, &outputs),

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker};
 use streams_dsl::{BoxError, DriverOptions, Error, StreamsConfig, TopicPartition, Topology, TopologyTestDriver};
 
+use super::dead_letters::DeadLetters;
 use super::files::{Files, NO_TIMESTAMP};
 use super::spool::Spool;
 use super::{driver, formats, note};
@@ -37,6 +38,7 @@ struct Feed<'a> {
     output: &'a mut Spool,
     /// The topics to move to `output`, or `None` if a report reads them from the driver.
     printed: Option<Vec<String>>,
+    letters: &'a mut DeadLetters,
     bar: Option<ProgressBar>,
     /// The records that were read, and all records.
     progress: (u64, u64),
@@ -73,6 +75,7 @@ impl Backlog for Feed<'_> {
                 records.try_for_each(|record| self.output.push(at.clone(), record, None))?;
             }
         }
+        self.letters.drain(broker);
         Ok(self.input.bytes() > LARGE_BYTES)
     }
 }
@@ -83,6 +86,7 @@ impl EventsRun {
         (topology, config, args): (&Topology, &StreamsConfig, &AppArgs),
         input: Files,
         printed: Option<Vec<String>>,
+        letters: &mut DeadLetters,
     ) -> Result<Self, AppError> {
         let is_unread = |(at, _): &(&TopicPartition, i64)| formats::of_input(topology, &at.topic).is_none();
         if let Some((unread, _)) = input.spool.partitions().find(is_unread) {
@@ -117,6 +121,7 @@ impl EventsRun {
             now_ms: input.now_ms,
             output: &mut run.output,
             printed: printed.filter(|_| is_large),
+            letters,
             bar: is_large.then(|| ProgressBar::new("processing")),
             progress: (0, records),
         });

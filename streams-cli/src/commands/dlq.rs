@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use streams_core::__private::existing_dropped_records_topic;
 use streams_dsl::FailedRecord;
 use streams_dsl::dead_letters::{LetterFate, LetterFilter};
 use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
@@ -10,7 +11,7 @@ use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
 use crate::table;
-use crate::time::time_ms;
+use crate::time::{moment, time_ms};
 
 /// The default maximum number of dead-letter records to show.
 const SHOWN: usize = 100;
@@ -18,6 +19,7 @@ const SHOWN: usize = 100;
 /// Lists an application's dead-letter records, or sends them back to their source topics
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
+  streams dlq list --bootstrap localhost:9092 --application-id billing
   streams dlq list --bootstrap localhost:9092 --application-id billing --dlq billing.dlq
   streams dlq redrive --bootstrap localhost:9092 --application-id billing --dlq billing.dlq --topic orders --apply")]
 pub(crate) struct Args {
@@ -27,7 +29,7 @@ pub(crate) struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Lists dead-letter records with their origin, their error and whether they were redriven. Omits keys and values
+    /// Lists failed and dropped records with their origin, their error or reason, and whether they were redriven. Omits keys and values
     List {
         #[command(flatten)]
         letters: Letters,
@@ -52,13 +54,16 @@ enum Command {
         /// Send records even if the application will discard them
         #[arg(long)]
         force: bool,
+        /// Also send the records that were dropped without a failure, such as late ones
+        #[arg(long)]
+        include_drops: bool,
     },
 }
 
 /// Filters that select dead-letter records.
 #[derive(Debug, clap::Args)]
 struct Letters {
-    /// The dead-letter topic [default: errors.dead.letter.queue.topic.name of the application]
+    /// The dead-letter topic [default: errors.dead.letter.queue.topic.name of the application, or else ID-dropped-records]
     #[arg(long, value_name = "TOPIC")]
     dlq: Option<String>,
     /// Only records from this source topic; may be repeated
@@ -76,11 +81,7 @@ struct Letters {
 }
 
 impl Letters {
-    fn redrive(&self, target: &Target, application: Option<&Application>) -> Result<Redrive, Failure> {
-        let mut config = target.config(application)?;
-        if let Some(topic) = &self.dlq {
-            config = config.errors_dead_letter_queue_topic_name(topic);
-        }
+    fn filter(&self) -> LetterFilter {
         let all = LetterFilter::default();
         let mut filter = self.topic.iter().fold(all, LetterFilter::topic);
         if let Some(error) = &self.error {
@@ -92,7 +93,18 @@ impl Letters {
         if let Some(to_ms) = self.to {
             filter = filter.to_ms(to_ms);
         }
-        let redrive = Redrive::new(config).only(filter);
+        filter
+    }
+
+    fn redrive(&self, target: &Target, application: Option<&Application>) -> Result<Redrive, Failure> {
+        let mut config = target.config(application)?;
+        if let Some(topic) = &self.dlq {
+            config = config.errors_dead_letter_queue_topic_name(topic);
+        } else if application.is_none() && config.effective_dead_letter_topic().is_none() {
+            config.errors_dead_letter_queue_topic_name =
+                existing_dropped_records_topic(&config).map_err(Failure::of)?;
+        }
+        let redrive = Redrive::new(config).only(self.filter());
         Ok(match application {
             Some(application) => redrive.topology(application.topology()),
             None => redrive,
@@ -102,16 +114,20 @@ impl Letters {
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     match &args.command {
-        Command::List { letters, limit } => list(&letters.redrive(target, application)?, *limit),
+        Command::List { letters, limit } => list(&letters.redrive(target, application)?, &letters.filter(), *limit),
         Command::Redrive {
             letters,
             apply,
             bypass_deduplication,
             force,
+            include_drops,
         } => {
             let mut redrive = letters.redrive(target, application)?;
             if *bypass_deduplication {
                 redrive = redrive.bypass_deduplication();
+            }
+            if *include_drops {
+                redrive = redrive.only(letters.filter().redrive_drops());
             }
             if *force {
                 redrive = redrive.force();
@@ -126,10 +142,10 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     }
 }
 
-fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
+fn list(redrive: &Redrive, filter: &LetterFilter, limit: usize) -> Result<Report, Failure> {
     let (mut lines, mut letters, mut more) = (Vec::new(), Vec::new(), 0_u64);
     let visit = |letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>| {
-        if fate == LetterFate::LeftOut {
+        if fate == LetterFate::LeftOut && !filter.takes(letter) {
             return;
         }
         if letters.len() >= limit {
@@ -142,9 +158,10 @@ fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
             .map_or(String::new(), |id| format!(" [{id}]"));
         let origin = letter.origin();
         lines.push(format!(
-            "{origin}{id} {}: {} ({}{})",
+            "{origin}{id} {}: {}{} ({}{})",
             letter.exception,
             letter.message,
+            details(letter),
             describe(fate),
             risk.map_or(String::new(), |risk| format!(", but such records {risk}"))
         ));
@@ -164,7 +181,40 @@ fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
     })
 }
 
+/// Returns the operator, reason and window of a record that has them.
+fn details(letter: &FailedRecord) -> String {
+    let Some(details) = letter.details() else {
+        return String::new();
+    };
+    let mut parts = Vec::new();
+    if let Some(operator) = details.operator {
+        parts.push(format!("operator {operator}"));
+    }
+    if let Some(reason) = details.reason {
+        parts.push(format!("reason {reason}"));
+    }
+    if let Some(window) = details.window {
+        parts.push(format!(
+            "window {} to {}",
+            moment(window.start_ms),
+            moment(window.end_ms)
+        ));
+    }
+    if let Some(released_by) = details.released_by {
+        parts.push(format!("a result of {released_by}"));
+    }
+    format!(" [{}]", parts.join(", "))
+}
+
 fn described(letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>) -> Value {
+    let details = letter.details().map(|details| {
+        json!({
+            "operator": details.operator,
+            "reason": details.reason.map(|reason| reason.name()),
+            "window": details.window.map(|window| json!({ "start_ms": window.start_ms, "end_ms": window.end_ms })),
+            "released_by": details.released_by,
+        })
+    });
     json!({
         "topic": &*letter.place.topic,
         "partition": letter.place.partition,
@@ -173,6 +223,8 @@ fn described(letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>
         "message": letter.message,
         "event_id": letter.event_id,
         "timestamp_ms": letter.timestamp_ms,
+        "is_drop": letter.is_drop(),
+        "details": details,
         "fate": word(fate),
         "risk": risk.map(ToString::to_string),
     })
@@ -183,7 +235,7 @@ fn describe(fate: LetterFate) -> &'static str {
     match fate {
         LetterFate::Send { .. } => "can be redriven",
         LetterFate::Sent => "already redriven",
-        LetterFate::LeftOut => "excluded by the filter",
+        LetterFate::LeftOut => "redriven only with --include-drops",
         LetterFate::NoRecord => "has no input record",
         LetterFate::NoTopic => "its topic does not exist",
     }
@@ -223,6 +275,7 @@ fn redriven(outcome: &RedriveOutcome) -> Report {
             "sent": report.sent,
             "sent_before": report.sent_before,
             "left_out": report.left_out,
+            "skipped_drops": outcome.skipped_drops,
             "without_record": report.without_record,
             "without_topic": report.without_topic,
             "held_back": listed(&outcome.held_back),

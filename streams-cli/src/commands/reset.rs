@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use serde_json::json;
-use streams_core::__private::redriven_after_reset;
+use streams_core::__private::{redriven_after_reset, repeated_drops_note};
 use streams_dsl::reset::{MovedOffset, Reset, ResetPlan, ResetTo};
 
 use crate::application::{Application, Target, lockfile};
@@ -67,14 +67,14 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     }
     let plan = if args.apply { reset.apply() } else { reset.plan() };
     let plan = plan.map_err(Failure::of)?;
-    let redriven = if args.to_latest {
-        None
-    } else {
-        redriven_after_reset(&config, &plan)
-    };
+    let (mut redriven, mut drops) = (None, None);
+    if !args.to_latest {
+        redriven = redriven_after_reset(&config, &plan);
+        drops = repeated_drops_note(&config);
+    }
     Ok(Report {
-        text: text(&plan, redriven.as_deref(), args.apply),
-        json: json!({ "applied": args.apply, "plan": plan, "redriven": redriven }),
+        text: text(&plan, redriven.as_deref(), drops.as_deref(), args.apply),
+        json: json!({ "applied": args.apply, "plan": plan, "redriven": redriven, "drops": drops }),
         is_fine: true,
     })
 }
@@ -95,7 +95,7 @@ pub(super) fn moves(offsets: &[MovedOffset]) -> String {
     )
 }
 
-fn text(plan: &ResetPlan, redriven: Option<&str>, is_done: bool) -> String {
+fn text(plan: &ResetPlan, redriven: Option<&str>, drops: Option<&str>, is_done: bool) -> String {
     let mut parts = vec![match plan.offsets.is_empty() {
         true => format!("{} has no committed offsets to reset.", plan.application_id),
         false => moves(&plan.offsets),
@@ -122,6 +122,7 @@ fn text(plan: &ResetPlan, redriven: Option<&str>, is_done: bool) -> String {
         "Redriven, so the replay can process both them and their copies",
         Vec::from_iter(redriven),
     );
+    parts.extend(drops.map(str::to_owned));
     parts.push(match is_done {
         true => "Done. Delete the application's local state on other hosts before starting it there.".to_owned(),
         false => "Nothing was changed. Run again with --apply to reset the application.".to_owned(),

@@ -48,6 +48,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value, othe
         "incoming_tasks": list(&overview.incoming_tasks, |task| task.to_string().into()),
         "hand_over": overview.hand_over.as_ref().map(crate::operations::hand_over_json),
         "dropped": list(&overview.dropped, dropped),
+        "dropped_records_topic": overview.dropped_records_topic.as_deref(),
         "record_failures": list(&overview.record_failures, record_failure),
         "thread_failures": list(&overview.thread_failures, thread_failure),
     })

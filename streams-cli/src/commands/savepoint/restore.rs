@@ -1,5 +1,6 @@
 //! `streams savepoint restore`.
 
+use streams_core::__private::repeated_drops_note;
 use streams_dsl::TopicPartition;
 use streams_dsl::savepoint::{Progress, Restore, RestoreReport, Savepoints};
 
@@ -98,11 +99,12 @@ pub(super) fn run(
     if args.accept_redriven {
         restore = restore.accept_redriven();
     }
-    let report = if args.apply {
+    let mut report = if args.apply {
         restore.apply(progress)?
     } else {
         restore.plan(progress)?
     };
+    report.notes.extend(repeated_drops_note(&config));
     Report::of(&report, text(&report), report.precondition.is_none())
 }
 

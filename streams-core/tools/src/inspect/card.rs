@@ -94,7 +94,7 @@ impl ApplicationSummary {
         // The tiers of `map_values_with_retries`.
         let retries = plan.internal_topics().into_iter().map(|topic| topic.name.to_string());
         let retries = retries.filter(|topic| topic.contains("-retry-") && topic.ends_with("-repartition"));
-        let letters = config.errors_dead_letter_queue_topic_name.clone();
+        let letters = config.effective_dead_letter_topic();
         let keeps_on = config.processing_exception_handler != OnError::Fail
             || config.deserialization_exception_handler != OnError::Fail;
         Ok(ApplicationSummary {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
-use streams_core_engine::__private::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
+use streams_core_engine::__private::{DETAIL_HEADERS, GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 use streams_core_record::__private::RestoreMarks;
 
 use streams_core_record::__private::MetadataKey;
@@ -93,6 +93,9 @@ impl RedriveCheck {
     #[must_use]
     pub fn check(&self, letter: &FailedRecord, bypass: bool) -> (Option<RedriveRisk>, Headers) {
         let mut headers = letter.headers.clone();
+        for name in DETAIL_HEADERS {
+            headers.remove(name);
+        }
         headers.remove(DEDUPLICATED_HEADER);
         headers.remove(BYPASS_HEADER);
         headers.remove(GENERATION_HEADER);

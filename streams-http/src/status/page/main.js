@@ -79,6 +79,7 @@ function render() {
   byId("restoring").hidden = !status.tasks.some((task) => task.restore);
   byId("warming").hidden = status.warm_ups.length === 0;
   byId("dropping").hidden = status.dropped.length === 0;
+  byId("drops-topic").textContent = status.dropped_records_topic ? `Tasks write them to ${status.dropped_records_topic}.` : "";
   byId("main").hidden = false;
 }
 

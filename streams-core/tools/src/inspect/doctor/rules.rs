@@ -269,7 +269,9 @@ fn retention(facts: &Facts) -> Vec<Finding> {
     let Some(age_ms) = oldest_ms.map(|oldest_ms| facts.now_ms - oldest_ms) else {
         return Vec::new();
     };
-    let written = facts.topics.iter().filter(|topic| topic.role != Role::Input);
+    // Dropped records have the time of their drop.
+    let dropped = streams_core_engine::__private::dropped_records_topic(&facts.application_id);
+    let written = (facts.topics.iter()).filter(|topic| topic.role != Role::Input && topic.name != dropped);
     let found = written.filter_map(|topic| {
         let kept_ms = retention_ms(|key| topic.configs.get(key).map(String::as_str))?;
         let reason = format!(

@@ -74,7 +74,7 @@ impl std::fmt::Debug for Redrive {
 }
 
 impl Redrive {
-    /// Creates a redrive of the topic `errors.dead.letter.queue.topic.name` in the application's settings.
+    /// Creates a redrive of the application's [dead-letter topic](StreamsConfig::effective_dead_letter_topic).
     #[must_use]
     pub fn new(config: StreamsConfig) -> Self {
         Redrive {
@@ -161,7 +161,7 @@ impl Redrive {
     pub fn apply(&self) -> Result<RedriveOutcome, RedriveError> {
         // Create the sender first. That resolves any transaction left open by an earlier run, and keeps a concurrent
         // run from committing afterwards.
-        let mut sender = Sender::new(self, self.topic()?)?;
+        let mut sender = Sender::new(self, &self.topic()?)?;
         let outcome = self.execute(Some(&mut sender), |_, _, _| {})?;
         sender.commit()?;
         Ok(outcome)
@@ -182,6 +182,9 @@ impl Redrive {
                     let (risk, _) = letters.check.check(letter, self.bypass);
                     let partition = letter.place.partition;
                     visit(letter, RedriveDecision::Send { partition }, risk.as_ref());
+                } else if fate == RedriveDecision::LeftOut && self.filter.takes(letter) {
+                    outcome.skipped_drops += 1;
+                    visit(letter, fate, None);
                 } else {
                     outcome.report.count(letter, fate);
                     visit(letter, fate, None);
@@ -206,9 +209,8 @@ impl Redrive {
         Ok(outcome)
     }
 
-    fn topic(&self) -> Result<&str, RedriveError> {
-        let topic = self.config.errors_dead_letter_queue_topic_name.as_deref();
-        topic.ok_or(RedriveError::NoTopic)
+    fn topic(&self) -> Result<String, RedriveError> {
+        self.config.effective_dead_letter_topic().ok_or(RedriveError::NoTopic)
     }
 }
 
@@ -227,9 +229,9 @@ impl DeadLetterLog {
     fn of(redrive: &Redrive) -> Result<Self, RedriveError> {
         let topic = redrive.topic()?;
         let clients = Clients::new(&redrive.config, "redrive")?;
-        let partitions = clients.partitions_of(std::iter::once(topic))?;
+        let partitions = clients.partitions_of(std::iter::once(&*topic))?;
         if partitions.is_empty() {
-            return Err(RedriveError::MissingTopic(topic.to_owned()));
+            return Err(RedriveError::MissingTopic(topic));
         }
         let starts = clients.offsets(&partitions, OffsetSpec::Earliest)?;
         let committed = offsets_so_far(&clients.target).ok().map(|offsets| {
@@ -260,7 +262,7 @@ impl DeadLetterLog {
         }
         Ok(DeadLetterLog {
             clients,
-            topic: topic.to_owned(),
+            topic,
             starts,
             sent,
             topics,

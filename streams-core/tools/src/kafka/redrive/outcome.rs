@@ -15,6 +15,9 @@ pub struct RedriveOutcome {
     pub held_back: BTreeMap<RedriveRisk, u64>,
     /// The number of records that are sent despite a risk: forced ones, and those whose risk is unknown.
     pub sent_at_risk: BTreeMap<RedriveRisk, u64>,
+    /// The number of dropped records that match the filter, but are skipped because it does not
+    /// [ask for drops](crate::dead_letters::LetterFilter::redrive_drops).
+    pub skipped_drops: u64,
 }
 
 impl RedriveOutcome {
@@ -23,6 +26,7 @@ impl RedriveOutcome {
             report,
             held_back: BTreeMap::new(),
             sent_at_risk: BTreeMap::new(),
+            skipped_drops: 0,
         }
     }
 
@@ -55,6 +59,13 @@ fn remedy(risk: &RedriveRisk) -> &'static str {
 impl fmt::Display for RedriveOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.report)?;
+        if self.skipped_drops > 0 {
+            write!(
+                f,
+                "\n{} dropped records were skipped, because they did not fail. Pass --include-drops to send them",
+                self.skipped_drops
+            )?;
+        }
         for (risk, records) in &self.held_back {
             write!(
                 f,
