@@ -33,6 +33,8 @@ pub enum Operation {
     Describe = 8,
     /// Looking at its settings.
     DescribeConfigs = 10,
+    /// Changing its settings.
+    AlterConfigs = 11,
 }
 
 const CREATE_ACLS: i16 = 30;
@@ -62,7 +64,7 @@ impl Rule {
     /// If it has no resource or principal, or has an unknown operation.
     #[must_use]
     pub fn of_command(command: &str) -> Vec<Rule> {
-        use Operation::{Create, Delete, Describe, DescribeConfigs, Read, Write};
+        use Operation::{AlterConfigs, Create, Delete, Describe, DescribeConfigs, Read, Write};
         let values = |option: &'static str| {
             let pairs = command.split(' ').zip(command.split(' ').skip(1));
             pairs.filter(move |(word, _)| *word == option).map(|(_, value)| value)
@@ -77,7 +79,7 @@ impl Rule {
                 .into_iter()
                 .find_map(|(option, resource)| Some((values(option).next()?, resource)))?;
             let is_prefix = values("--resource-pattern-type").any(|pattern| pattern == "prefixed");
-            let known = [Read, Write, Create, Delete, Describe, DescribeConfigs];
+            let known = [Read, Write, Create, Delete, Describe, DescribeConfigs, AlterConfigs];
             Some(Rule {
                 name: name.to_owned(),
                 operation: known.into_iter().find(|known| format!("{known:?}") == operation)?,

@@ -37,6 +37,8 @@ mod compatibility;
 mod connections;
 #[path = "crash/dsl_examples.rs"]
 mod dsl_examples;
+#[path = "crash/edition.rs"]
+mod edition;
 #[path = "crash/eos.rs"]
 mod eos;
 #[path = "crash/event_time.rs"]

@@ -2,8 +2,12 @@
 
 #[path = "guards/changelogs.rs"]
 mod changelogs;
+#[path = "guards/compaction.rs"]
+mod compaction;
 #[path = "guards/copy.rs"]
 mod copy;
+#[path = "guards/dropped.rs"]
+mod dropped;
 #[path = "guards/history.rs"]
 mod history;
 #[path = "guards/inputs.rs"]

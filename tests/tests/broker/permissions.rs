@@ -41,7 +41,7 @@ pub(crate) fn strict_broker() -> &'static Kafka {
 }
 
 /// Creates a topic after the ACLs. The broker applies both in order, so it knows the ACLs once it lists the topic.
-fn settle(kafka: &Kafka) {
+pub(crate) fn settle(kafka: &Kafka) {
     kafka.create_topic(&unique("behind"), 1, &[]).unwrap();
 }
 

@@ -36,7 +36,7 @@ fn topics<const N: usize>(partitions: i32) -> [String; N] {
     [(); N].map(|()| topic("reshard", partitions))
 }
 
-fn grow(topic: &str, partitions: i32) {
+pub(crate) fn grow(topic: &str, partitions: i32) {
     let more = NewPartitions::new(topic, partitions.try_into().unwrap());
     wait(admin().create_partitions([&more], &AdminOptions::new())).unwrap();
     let are_there = || {

@@ -31,10 +31,7 @@ pub(crate) fn impatient_broker() -> &'static Kafka {
     let started = BROKER.get_or_init(|| {
         let options = KafkaOptions::own_broker()
             .setting("group.streams.session.timeout.ms", "6000")
-            .setting("group.streams.heartbeat.interval.ms", "1000")
-            // Event times of the cases are old, so `min.compaction.lag.ms` spares nothing: versions of a row would go at the
-            // cleaner's next round, 15 s after the last.
-            .setting("log.cleaner.backoff.ms", "86400000");
+            .setting("group.streams.heartbeat.interval.ms", "1000");
         Kafka::start(options).map_err(|error| error.to_string())
     });
     match started {

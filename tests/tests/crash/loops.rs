@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use streams_dsl::{Error, ProcessingGuarantee, State, TransactionalLoop};
+use streams_core::config::Edition;
+use streams_dsl::{Error, OnError, ProcessingGuarantee, State, TransactionalLoop};
 use streams_testkit::{Record, Transaction, wait_until};
 use streams_tests::broker;
 
@@ -64,6 +65,21 @@ fn the_fifth_failure_of_a_record_stops_the_loop_with_nothing_committed() {
     assert_eq!(service.committed("out", 0), []);
     let offsets = broker().topics().committed_offsets(&service.id, &service.topic("in"));
     assert!(offsets.unwrap().values().all(|offset| *offset == 0));
+}
+
+#[test]
+fn a_loop_runs_under_the_edition_and_keeps_the_record_that_it_cannot_read() {
+    let service = Service::new("edition", &["in", "out"], 1);
+    broker()
+        .produce(&service.topic("in"), [input("unreadable", &[0xff])])
+        .unwrap();
+    produce(&service, "first");
+    let config = service.config().deserialization_exception_handler(OnError::Continue);
+    let streams = copy(&service).0.start(config.edition(Edition::V2027)).unwrap();
+    assert_eq!(service.committed("out", 1)[0].key_text(), "first");
+    assert!(streams.close(LIMIT));
+    let kept = broker().collect(&format!("{}-dropped-records", service.id)).unwrap();
+    assert_eq!(Vec::from_iter(kept.iter().map(Record::key_text)), ["unreadable"]);
 }
 
 #[test]

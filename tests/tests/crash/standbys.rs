@@ -20,8 +20,7 @@ pub(crate) fn standby_broker() -> &'static Kafka {
         let options = KafkaOptions::own_broker()
             .setting("group.streams.num.standby.replicas", "1")
             .setting("group.streams.session.timeout.ms", "6000")
-            .setting("group.streams.heartbeat.interval.ms", "1000")
-            .setting("log.cleaner.backoff.ms", "86400000");
+            .setting("group.streams.heartbeat.interval.ms", "1000");
         Kafka::start(options).map_err(|error| error.to_string())
     });
     match started {
