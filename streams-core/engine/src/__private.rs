@@ -8,7 +8,7 @@ pub use crate::processor::context::clocks::{expiry_time_ms, keep_closed};
 pub use crate::processor::context::compact_rows;
 pub use crate::processor::context::progress::clock_lead_ms;
 pub use crate::processor::dropped::loss::{Counter, Loss, has_edition, lose};
-pub use crate::processor::dropped::released::{RowBytes, forward_released};
+pub use crate::processor::dropped::released::{RowBytes, forward_released, repeat_user_code};
 pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
 pub use crate::publish::savepoints::SavepointMetrics;

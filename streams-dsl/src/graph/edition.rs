@@ -2,7 +2,7 @@
 
 use streams_core::__private::EditionRules;
 
-use super::{Graph, Kind, NodeId, Timing};
+use super::{Graph, GraphNode, Kind, NodeId, Timing};
 
 impl Graph {
     /// Replaces a node's timing under an edition.
@@ -18,10 +18,17 @@ impl Graph {
             if let Some(timing) = &node.edition_timing {
                 rules.timings.insert(node.name.clone(), timing.clone());
             }
+            if let Some(store) = node.processor().and_then(|processor| processor.store.as_ref())
+                && node.flags.precedes_final_join
+            {
+                rules.immediate_stores.insert(store.spec.name.as_str().into());
+            }
             if let Some(choice) = node.flags.open_choice {
                 rules.open_choices.push(format!("{} {choice}", node.name));
             }
-            if let (true, Kind::Repartition(repartition)) = (node.flags.regroups_table, &node.kind) {
+            if let (true, Kind::Repartition(repartition)) = (node.flags.regroups_table, &node.kind)
+                && !self.regroups_final_results(node)
+            {
                 rules.unskippable.insert(repartition.sink_name.clone());
                 let aggregations = self.children(NodeId(at));
                 let steps = aggregations.chain(self.unstored_steps(NodeId(at)));
@@ -29,6 +36,13 @@ impl Graph {
             }
         }
         rules
+    }
+
+    /// Returns whether a grouped table's rows are never updated, so that nothing is ever subtracted.
+    fn regroups_final_results(&self, repartition: &GraphNode) -> bool {
+        let select = repartition.parents.first().and_then(|id| self.node(*id));
+        let table = select.and_then(|select| select.parents.first());
+        table.is_some_and(|table| self.final_clocks(*table).is_some())
     }
 
     /// Returns `id`, and the steps before it that compute a row's old value instead of reading it from their own store.

@@ -41,7 +41,10 @@ impl Graph {
                 }
                 // Another input of the cogroup has the store.
                 Some(_) if node.flags.is_cogroup_input => {}
-                _ => pending.extend(&node.parents),
+                _ => {
+                    node.flags.precedes_final_join = node.flags.is_row_function || node.flags.is_table_join;
+                    pending.extend(&node.parents);
+                }
             }
         }
         stores

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, lose, take_expired_updates, without_backup};
+use streams_core::__private::{Loss, take_expired_updates, without_backup};
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
 };
@@ -83,7 +83,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         let serde = materialized.value.resolve(None);
         let value = Arc::clone(&self.value);
         let added = self.add(names, &materialized, Arc::clone(&serde), None, |seed| {
-            factory(seed, value, Arc::new(row))
+            factory(seed, Arc::clone(&self.key), value, Arc::new(row))
         });
         self.table(added, &materialized, serde)
     }
@@ -91,6 +91,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
 
 pub(super) fn factory<K: 'static, V: 'static, A: 'static, F>(
     seed: Seed,
+    key: SharedSerde<K>,
     value: SharedSerde<V>,
     row: Arc<F>,
 ) -> Arc<dyn NodeFactory>
@@ -107,6 +108,7 @@ where
             children,
             late: builder.late_children::<K, V>()?,
             store,
+            key: Arc::clone(&key),
             value: Arc::clone(&value),
             row: Arc::clone(&row),
         };
@@ -124,6 +126,7 @@ struct Aggregate<K: 'static, V, A, F> {
     children: Rc<Children<K, Change<A>>>,
     late: Children<K, V>,
     store: TableStore<K, A>,
+    key: SharedSerde<K>,
     value: SharedSerde<V>,
     row: Arc<F>,
 }
@@ -134,7 +137,13 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.value.is_null(record.value) {
-            return lose(cx, Loss::new(&self.name, DropReason::NullValue));
+            return crate::node::lose_record(
+                cx,
+                Loss::new(&self.name, DropReason::NullValue),
+                &*self.key,
+                &*self.value,
+                record,
+            );
         }
         if let Some(add) = self.row.borrowing()
             && let TableStore::Plain(store) = &self.store
@@ -153,7 +162,13 @@ where
             Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match update {
-            Update::NullKey => lose(cx, Loss::new(&self.name, DropReason::NullKey)),
+            Update::NullKey => crate::node::lose_record(
+                cx,
+                Loss::new(&self.name, DropReason::NullKey),
+                &*self.key,
+                &*self.value,
+                record,
+            ),
             Update::Skipped if cx.counters.dropped_for(DropReason::Expired) > expired => self.late.forward(cx, record),
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, _) => self

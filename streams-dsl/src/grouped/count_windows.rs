@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, RowBytes, forward_released, has_edition, lose};
+use streams_core::__private::{Loss, RowBytes, forward_released, has_edition};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
@@ -199,7 +199,13 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.input.is_null(record.value) {
-            return lose(cx, Loss::new(&self.name, DropReason::NullValue));
+            return crate::node::lose_record(
+                cx,
+                Loss::new(&self.name, DropReason::NullValue),
+                &*self.key,
+                &*self.input,
+                record,
+            );
         }
         let mut full = None;
         let update = self.store.update(cx, record.key, record, |cx, before| {
@@ -220,7 +226,13 @@ where
             Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match (update, full) {
-            (Update::NullKey, _) => lose(cx, Loss::new(&self.name, DropReason::NullKey)),
+            (Update::NullKey, _) => crate::node::lose_record(
+                cx,
+                Loss::new(&self.name, DropReason::NullKey),
+                &*self.key,
+                &*self.input,
+                record,
+            ),
             // Emit the result now, even if the cache defers the write.
             (Update::Changed(..) | Update::Deferred, Some((aggregate, time_ms))) => {
                 self.emit(cx, record.with_value(&aggregate).with_timestamp(time_ms))

@@ -379,6 +379,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             other_clock,
             combine: Arc::clone(&self.combine),
             keeps: self.join_type.keeps_left(),
+            other_keeps: self.join_type.keeps_right(),
             waiting: waiting.clone(),
         };
         let turned = Arc::clone(&self.combine);
@@ -391,6 +392,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             other_clock: Arc::clone(&this_clock),
             combine: Arc::new(move |key: &K, right: Option<&VO>, left: Option<&V>| turned(key, left, right)),
             keeps: self.join_type.keeps_right(),
+            other_keeps: self.join_type.keeps_left(),
             waiting: waiting.clone(),
         };
         let this = graph.add(

@@ -8,7 +8,9 @@ use std::sync::Arc;
 
 use streams_core::__private::{MetadataKey, RowBytes, forward_released};
 use streams_core::codec::{BufferedValue, RecordContext as BufferedContext};
-use streams_core::processor::{AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext};
+use streams_core::processor::{
+    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext, catch_user,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::KeyValueStore;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
@@ -195,9 +197,9 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
         let rows = self.buffer.range(cx, None, Some(&upper), Direction::Forward)?;
         for row in rows {
             let (key, row) = row?;
-            let read = cx.try_user(&self.name, || self.decode(&key, &row.value))?;
-            if let Some((typed, value, context)) = read {
-                self.join_kept(cx, &typed, &value, context)?;
+            match catch_user(|| self.decode(&key, &row.value)).flatten() {
+                Ok((typed, value, context)) => self.join_kept(cx, &typed, &value, context)?,
+                Err(error) => self.report_unreadable(cx, &key, &row.value, error)?,
             }
             let now = Record::new(&(), &(), cx.now_ms());
             self.buffer.put(cx, &key, None, now)?;
@@ -228,6 +230,24 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
             cx.exchange_record_context(outer);
         }
         joined
+    }
+
+    /// Passes a buffered record to the handler, with its stored bytes.
+    #[cold]
+    fn report_unreadable(&self, cx: &mut TaskContext, key: &[u8], row: &[u8], error: BoxError) -> ProcessResult {
+        let bytes = |_: &mut TaskContext| {
+            Some(RowBytes {
+                key: Some(record_key(key)?.to_vec()),
+                value: BufferedValue::decode_grace(row).ok()?.new.map(Vec::from),
+                window: None,
+            })
+        };
+        forward_released(
+            cx,
+            self.buffer.name(),
+            |cx| cx.user_code_failed(&self.name, error),
+            bytes,
+        )
     }
 
     fn decode(&self, key: &[u8], row: &[u8]) -> Result<(K, V, BufferedContext), BoxError> {

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Counter, Loss, RowBytes, first_unmatched_ms, forward_released};
+use streams_core::__private::{Counter, Loss, RowBytes, first_unmatched_ms, forward_released, has_edition};
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
@@ -43,9 +43,15 @@ pub(super) type Combine<K, V, VO, V2> =
 /// Computes the result for an unmatched record from its side and serialized value.
 pub(super) type CombineBytes<K, V2> = dyn Fn(&K, JoinSide, &[u8]) -> Result<Option<V2>, BoxError> + Send + Sync;
 
-/// Whether a side's current record has no result. Its two nodes share this under the key of the other side's clock.
-#[derive(Default)]
-pub(super) struct HasNoResult(pub(super) Cell<bool>);
+/// What the join did with a side's current record. Its two nodes share this under the key of the other side's clock.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Outcome {
+    #[default]
+    HasResult,
+    NoResult,
+    /// A match had closed, and may have been emitted as unmatched.
+    MissedMatch,
+}
 
 /// The parameters of the node that stores one side's records.
 pub(super) struct Storing<K, V> {
@@ -74,7 +80,7 @@ impl<K: 'static, V: 'static> Storing<K, V> {
             let node = Rc::new(StoreAfter {
                 open_from_ms,
                 name: builder.name(),
-                has_no_result: builder.shared(&other_clock),
+                outcome: builder.shared(&other_clock),
                 children: builder.children::<K, V>()?,
                 late: builder.late_children::<K, V>()?,
                 store,
@@ -89,7 +95,7 @@ impl<K: 'static, V: 'static> Storing<K, V> {
 
 struct StoreAfter<K, V> {
     name: Arc<str>,
-    has_no_result: Rc<HasNoResult>,
+    outcome: Rc<Cell<Outcome>>,
     children: Children<K, V>,
     late: Children<K, V>,
     store: Rc<JoinWindowStore<K, V>>,
@@ -102,7 +108,7 @@ struct StoreAfter<K, V> {
 impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.children.forward(cx, record)?;
-        let has_no_result = self.has_no_result.0.take();
+        let outcome = self.outcome.take();
         let expired = cx.counters.dropped_for(DropReason::Expired);
         self.store.put(cx, record)?;
         let (
@@ -119,7 +125,7 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
         let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
         let reached_ms = cx.observed(self.other_time).max(own_ms);
         let is_closed = windows.is_closed(*side, time_ms, reached_ms) || time_ms < self.open_from_ms;
-        let is_late = is_closed || !self.store.sees(cx, time_ms);
+        let is_late = is_closed || !self.store.sees(cx, time_ms) || outcome == Outcome::MissedMatch;
         if !is_late || key.is_null(record.key) || value.is_null(record.value) {
             return Ok(());
         }
@@ -127,7 +133,8 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
             true => Counter::ByReason,
             false => Counter::None,
         };
-        let loss = Loss::new(&self.name, DropReason::Late).unless_kept(!has_no_result || !self.late.is_empty());
+        let loss =
+            Loss::new(&self.name, DropReason::Late).unless_kept(outcome == Outcome::HasResult || !self.late.is_empty());
         lose_record(cx, loss.counted(counter), &**key, &**value, record)?;
         self.late.forward(cx, record)
     }
@@ -163,6 +170,8 @@ pub(super) struct Side<K, V, VO, V2> {
     pub(super) combine: Arc<Combine<K, V, VO, V2>>,
     /// Whether this side's unmatched records are emitted.
     pub(super) keeps: bool,
+    /// Whether those of the other side are.
+    pub(super) other_keeps: bool,
     pub(super) waiting: Option<Waiting<K, V2>>,
 }
 
@@ -180,7 +189,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
                 }),
             };
             let node = Rc::new(JoinNode {
-                has_no_result: builder.shared(&self.other_clock),
+                outcome: builder.shared(&self.other_clock),
                 name: builder.name(),
                 children: builder.children::<K, V2>()?,
                 side: self.side,
@@ -190,6 +199,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
                 other,
                 combine: Arc::clone(&self.combine),
                 keeps: self.keeps,
+                other_keeps: self.other_keeps,
                 waiting,
             });
             if let Some(waiting) = &node.waiting {
@@ -210,7 +220,7 @@ struct OpenWaiting<K, V2> {
 }
 
 struct JoinNode<K, V, VO, V2> {
-    has_no_result: Rc<HasNoResult>,
+    outcome: Rc<Cell<Outcome>>,
     name: Arc<str>,
     children: Children<K, V2>,
     side: JoinSide,
@@ -220,6 +230,7 @@ struct JoinNode<K, V, VO, V2> {
     other: Rc<JoinWindowStore<K, VO>>,
     combine: Arc<Combine<K, V, VO, V2>>,
     keeps: bool,
+    other_keeps: bool,
     waiting: Option<OpenWaiting<K, V2>>,
 }
 
@@ -247,7 +258,12 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
         let Some(matched) = self.join(cx, record)? else {
             return Ok(());
         };
-        self.has_no_result.0.set(!matched && !self.keeps);
+        // A side that keeps unmatched records has each in some result.
+        match (self.keeps, matched, self.outcome.get()) {
+            (true, ..) => self.outcome.set(Outcome::HasResult),
+            (false, false, Outcome::HasResult) => self.outcome.set(Outcome::NoResult),
+            (false, ..) => {}
+        }
         match (&self.waiting, stream_time) {
             (Some(waiting), Some(time)) if self.keeps && !matched => self.keep(cx, waiting, time, record),
             _ => Ok(()),
@@ -291,6 +307,10 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         let mut partners = self.other.fetch(cx, record.key, from_ms, to_ms)?;
         let mut matched = false;
         while let Some((timestamp_ms, partner)) = partners.next(cx)? {
+            if self.has_closed(cx, timestamp_ms) {
+                self.outcome.set(Outcome::MissedMatch);
+                continue;
+            }
             matched = true;
             if let Some(waiting) = &self.waiting {
                 waiting
@@ -305,6 +325,16 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
             forward_joined(cx, &self.name, &self.children, record.with_timestamp(time), joined)?;
         }
         Ok(Some(matched))
+    }
+
+    /// Returns whether, under an edition, a partner of this time can already be in a result as unmatched.
+    #[inline]
+    fn has_closed(&self, cx: &TaskContext, partner_ms: i64) -> bool {
+        let Some(waiting) = self.waiting.as_ref().filter(|_| self.other_keeps && has_edition(cx)) else {
+            return false;
+        };
+        self.windows
+            .is_closed(opposite(self.side), partner_ms, cx.observed(waiting.clock))
     }
 
     /// Emits an unmatched record if its window has closed, and buffers it otherwise.

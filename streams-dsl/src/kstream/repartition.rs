@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::__private::{Counter, Loss, lose};
+use streams_core::__private::{Counter, Loss};
 use streams_core::processor::{
     Downstream, DropReason, NodeFactory, SinkPartitioner, SinkTarget, TaskContext, Timestamps, TypedSink, TypedSource,
 };
@@ -14,7 +14,7 @@ use super::KStream;
 use crate::config::Repartitioned;
 use crate::graph::{FilterFactory, Graph, Kind, NodeId, Repartition};
 use crate::names::{RepartitionNames, Step};
-use crate::node::{Parts, factory};
+use crate::node::{Parts, factory, lose_record};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Repartitions the stream by key through an internal topic. Records with a null key are dropped.
@@ -126,7 +126,7 @@ impl<K: 'static, V: 'static> RepartitionParts<K, V> {
             value: Arc::clone(&self.value),
             partitioner: self.partitioner,
         };
-        let (key, value) = (Arc::clone(&self.key), self.value);
+        let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
         let source = TypedSource {
             key,
             value,
@@ -137,7 +137,7 @@ impl<K: 'static, V: 'static> RepartitionParts<K, V> {
             sink_name: names.sink.into(),
             partitions: self.partitions,
             optimizable: self.optimizable,
-            filter: Some((names.filter.into(), filter::<K, V>(self.key))),
+            filter: Some((names.filter.into(), filter::<K, V>(self.key, self.value))),
             sink: Arc::new(sink),
             source: Arc::new(source),
         };
@@ -145,12 +145,13 @@ impl<K: 'static, V: 'static> RepartitionParts<K, V> {
     }
 }
 
-fn filter<K: 'static, V: 'static>(key: SharedSerde<K>) -> FilterFactory {
+fn filter<K: 'static, V: 'static>(key: SharedSerde<K>, value: SharedSerde<V>) -> FilterFactory {
     Arc::new(move |nulls_pass| -> Arc<dyn NodeFactory> {
-        let key = Arc::clone(&key);
+        let (key, value) = (Arc::clone(&key), Arc::clone(&value));
         factory::<K, V, K, V, _>(move |parts| NullKeyFilter {
             parts,
             key: Arc::clone(&key),
+            value: Arc::clone(&value),
             nulls_pass,
         })
     })
@@ -161,14 +162,21 @@ fn filter<K: 'static, V: 'static>(key: SharedSerde<K>) -> FilterFactory {
 struct NullKeyFilter<K, V> {
     parts: Parts<K, V>,
     key: SharedSerde<K>,
+    value: SharedSerde<V>,
     nulls_pass: bool,
 }
 
-impl<K: 'static, V> Downstream<K, V> for NullKeyFilter<K, V> {
+impl<K: 'static, V: 'static> Downstream<K, V> for NullKeyFilter<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if !self.nulls_pass && self.key.is_null(record.key) {
             let loss = Loss::new(&self.parts.name, DropReason::NullKey);
-            return lose(cx, loss.counted(Counter::Unpartitioned));
+            return lose_record(
+                cx,
+                loss.counted(Counter::Unpartitioned),
+                &*self.key,
+                &*self.value,
+                record,
+            );
         }
         self.parts.children.forward(cx, record)
     }

@@ -12,7 +12,7 @@ use streams_core::serde::SharedSerde;
 use streams_core::stores::JoinWindowStore;
 use streams_core::{ProcessResult, Record};
 
-use super::join_node::{Combine, HasNoResult, JoinType, forward_joined};
+use super::join_node::{Combine, JoinType, Outcome, forward_joined};
 use crate::windows::JoinWindows;
 
 /// The parameters of the node.
@@ -35,7 +35,7 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoin<K, V, V2> {
             store.start(builder.context(), &self.clock);
             Ok(AnyNode::new::<K, V>(Rc::new(SelfJoinNode {
                 name: builder.name(),
-                has_no_result: builder.shared(&self.clock),
+                outcome: builder.shared(&self.clock),
                 children: builder.children::<K, V2>()?,
                 windows: self.windows,
                 key: Arc::clone(&self.key),
@@ -49,7 +49,7 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoin<K, V, V2> {
 }
 
 struct SelfJoinNode<K, V, V2> {
-    has_no_result: Rc<HasNoResult>,
+    outcome: Rc<std::cell::Cell<Outcome>>,
     name: Arc<str>,
     children: Children<K, V2>,
     windows: JoinWindows,
@@ -98,7 +98,9 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             is_alone = false;
             self.emit(cx, record, time, Some(&partner), Some(record.value))?;
         }
-        self.has_no_result.0.set(is_alone && !has_result);
+        if is_alone && !has_result {
+            self.outcome.set(Outcome::NoResult);
+        }
         if to_itself {
             self.emit(cx, record, record.timestamp_ms, Some(record.value), Some(record.value))?;
         }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-use streams_core::__private::{RowBytes, forward_released, has_edition};
+use streams_core::__private::{RowBytes, forward_released, has_edition, repeat_user_code};
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::topology::TopologyError;
@@ -116,7 +116,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
     /// Builds the left side, which is connected to the right table's stores and forwards all results.
     fn left_side(self: &Arc<Self>, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
         let join = builder.shared::<Joining<K, V, VO, V2>>(&self.name);
-        let right = (self.right.view.open)(builder)?;
+        let right = Rc::new(Reported((self.right.view.open)(builder)?));
         let inputs = Vec::from_iter(self.clocks.iter().map(|clock| builder.shared::<Finals>(clock)));
         for input in &inputs {
             input.add_join(Rc::downgrade(&join) as Weak<dyn AwaitsFinals>);
@@ -153,7 +153,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
     /// Builds the right side, which is connected to the left table's stores.
     fn right_side(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
         let join = builder.shared::<Joining<K, V, VO, V2>>(&self.name);
-        let left = (self.left.view.open)(builder)?;
+        let left = Rc::new(Reported((self.left.view.open)(builder)?));
         join.left.get_or_init(|| left);
         Ok(AnyNode::new::<K, Change<VO>>(Rc::new(Side { _join: join })))
     }
@@ -165,6 +165,25 @@ impl<K, V> Input<K, V> {
             view: table.view.clone(),
             value: Arc::clone(&table.value),
         }
+    }
+}
+
+/// A view whose steps have already run for the row, and have reported their failures.
+struct Reported<K, V>(Rc<dyn TableView<K, V>>);
+
+impl<K, V> TableView<K, V> for Reported<K, V> {
+    fn read(&self, cx: &mut TaskContext, key: &K, read: &mut dyn FnMut(Option<(&V, i64)>)) -> ProcessResult {
+        let mut is_read = false;
+        repeat_user_code(cx, |cx| {
+            self.0.read(cx, key, &mut |row| {
+                is_read = true;
+                read(row);
+            })
+        })?;
+        if !is_read {
+            read(None);
+        }
+        Ok(())
     }
 }
 

@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::__private::has_edition;
 use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
 
 use super::Closing;
@@ -51,9 +52,15 @@ impl Readers {
             0 => i64::MAX,
             delay_ms => time_ms.saturating_sub(delay_ms),
         };
+        // Without an edition, a silent input must not make the store grow.
+        let lowest_ms = if has_edition(cx) {
+            -1
+        } else {
+            time_ms.saturating_sub(self.delay_ms.get())
+        };
         for (clock, closing) in self.clocks.borrow().iter().filter_map(|clock| clock.0.get()) {
             // The windows that close at exactly this time may not have been emitted yet.
-            end_ms = end_ms.min(closing.last_closed_end_ms(cx.observed(clock) - 1));
+            end_ms = end_ms.min(closing.last_closed_end_ms(cx.observed(clock).max(lowest_ms).saturating_sub(1)));
         }
         end_ms
     }

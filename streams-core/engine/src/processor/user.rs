@@ -57,6 +57,9 @@ impl TaskContext {
         if Error::is_of_a_store(&*error) || crate::external::has_report() {
             return Err(self.failed_for_good(node, &error));
         }
+        if self.repeats_user_code() {
+            return Ok(());
+        }
         let message = error.to_string();
         let failure = Failure {
             node: Some(node),

@@ -6,7 +6,6 @@ use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
 use crate::processor::context::source_time::FutureRow;
 use crate::processor::{RawRecord, TaskContext};
-use crate::topology::future_rows::FutureRows;
 
 /// In a repartition topic, when a versioned table's row from the future applies: 8 bytes, big-endian.
 pub(super) const VALID_FROM_HEADER: &str = "__streams.valid.from";
@@ -89,7 +88,7 @@ impl Task {
             cx.now_ms += 1;
             future_ms = again_ms?.filter(|again_ms| *again_ms == cx.now_ms);
         }
-        let valid_from_ms = future_ms.filter(|_| queue.future_rows != FutureRows::Dropped && !queue.is_changelog);
+        let valid_from_ms = future_ms.filter(|_| queue.future_rows.are_accepted() && !queue.is_changelog);
         if let Some(event_ms) = future_ms {
             let written_ms = cx.written_ms(batch, index);
             // A restore would bring a rejected row back, so the record is kept with a plausible time.
@@ -99,7 +98,7 @@ impl Task {
                 cx.current
                     .move_to_record(topic_partition, generation, batch, index, written_ms);
                 let source = cx.drops.rules.source_of(&topic_partition.topic);
-                cx.reject_future_record(source.as_deref(), event_ms)?;
+                cx.reject_future_record(source.as_deref(), event_ms, queue.future_rows)?;
             }
         }
         if let Some(event_ms) = time_ms.filter(|_| cx.screens_input) {

@@ -327,11 +327,11 @@ pub(super) fn make_stores(
             budget: Rc::clone(budget),
             meter: cx.meters.store(name, scope_of(&cx.state, id)),
         };
-        let store = match &cx.source.plan {
-            Some(order) if order.immediate_stores.contains(name) => {
-                definition.factory.build_forwarding_immediately(builder)
-            }
-            _ => definition.factory.build(builder),
+        let is_ordered = (cx.source.plan.as_ref()).is_some_and(|order| order.immediate_stores.contains(name));
+        let is_awaited = topology.edition.is_some() && topology.edition_rules.immediate_stores.contains(name);
+        let store = match is_ordered || is_awaited {
+            true => definition.factory.build_forwarding_immediately(builder),
+            false => definition.factory.build(builder),
         };
         store.open(cx);
         store.check_stored_keys(cx)?;

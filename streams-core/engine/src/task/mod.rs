@@ -246,7 +246,7 @@ impl Task {
         let source = sources.get(queue.source).ok_or_else(no_source)?;
         queue.pop();
         let future_row = match queue.future_rows {
-            FutureRows::Dropped => None,
+            FutureRows::Dropped | FutureRows::Unusable => None,
             FutureRows::Scheduled | FutureRows::Repartitioned => heads::take_future_row(queue, &record),
         };
         cx.source.future_row = future_row;

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use crate::topology::{ChangelogKind, Topology, TopologyLock, TopologyPlan};
 
-const MIN_LAG: &str = "min.compaction.lag.ms";
-const MAX_LAG: &str = "max.compaction.lag.ms";
+const LOWER_LAG_CONFIG: &str = "min.compaction.lag.ms";
+const UPPER_LAG_CONFIG: &str = "max.compaction.lag.ms";
 
 /// Returns the changelogs that must not be compacted: those of versioned stores whose own configs set no lag.
 #[must_use]
@@ -20,7 +20,7 @@ pub fn versioned_changelogs(topology: &Topology, plan: &TopologyPlan) -> BTreeSe
         if let Some(store) = topology.store(&planned.store)
             && let Some(changelog) = &store.changelog
             && matches!(changelog.kind, ChangelogKind::Versioned { .. })
-            && !changelog.configs.contains_key(MIN_LAG)
+            && !changelog.configs.contains_key(LOWER_LAG_CONFIG)
             && !planned.source_topic
         {
             topics.insert(Arc::clone(&planned.topic.name));
@@ -45,9 +45,9 @@ pub fn locked_versioned_changelogs(lock: &TopologyLock, application_id: &str) ->
 /// `setting` returns the topic's current values. Brokers reject a lag above `max.compaction.lag.ms`.
 pub fn raised_compaction_lag<'c>(setting: impl Fn(&str) -> Option<&'c str>) -> Option<(String, String)> {
     let number = |name| setting(name)?.trim().parse::<i64>().ok();
-    let longest_ms = number(MAX_LAG).unwrap_or(i64::MAX);
-    let is_shorter = number(MIN_LAG).is_some_and(|lag_ms| lag_ms < longest_ms);
-    is_shorter.then(|| (MIN_LAG.to_owned(), longest_ms.to_string()))
+    let longest_ms = number(UPPER_LAG_CONFIG).unwrap_or(i64::MAX);
+    let is_shorter = number(LOWER_LAG_CONFIG).is_some_and(|lag_ms| lag_ms < longest_ms);
+    is_shorter.then(|| (LOWER_LAG_CONFIG.to_owned(), longest_ms.to_string()))
 }
 
 #[cfg(test)]
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     fn raised(min: Option<&str>, max: Option<&str>) -> Option<String> {
-        raised_compaction_lag(|name| if name == MIN_LAG { min } else { max }).map(|(_, value)| value)
+        raised_compaction_lag(|name| if name == LOWER_LAG_CONFIG { min } else { max }).map(|(_, value)| value)
     }
 
     #[test]

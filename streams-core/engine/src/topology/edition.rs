@@ -16,6 +16,8 @@ use crate::config::{OnError, ProcessingOrder, StreamsConfig};
 pub struct EditionRules {
     /// Replaces the timings of these nodes.
     pub timings: BTreeMap<Arc<str>, Timing>,
+    /// The stores that forward every update at once, in any order of processing.
+    pub immediate_stores: BTreeSet<Arc<str>>,
     /// A message for each choice that the program has left open, although results depend on it.
     pub open_choices: Vec<String>,
     /// The nodes that must not skip an update, because a grouped table would later subtract what it never added.

@@ -2,7 +2,7 @@
 
 use streams_state::StoreKind;
 
-use super::timing::{ClosingRule, Delay};
+use super::timing::Delay;
 use super::{NodeDefinition, NodeKind, SinkTopic, Topology};
 
 /// What a source does with a record from the future.
@@ -15,6 +15,14 @@ pub(crate) enum FutureRows {
     Scheduled,
     /// The same, through a repartition topic.
     Repartitioned,
+    /// The record is a versioned table's row, but another step would apply it at once. It counts as unreadable.
+    Unusable,
+}
+
+impl FutureRows {
+    pub(crate) fn are_accepted(self) -> bool {
+        matches!(self, FutureRows::Scheduled | FutureRows::Repartitioned)
+    }
 }
 
 /// What the nodes downstream of a source do with a record.
@@ -22,41 +30,61 @@ pub(crate) enum FutureRows {
 struct Uses {
     has_versioned_table: bool,
     is_repartitioned: bool,
-    /// A node would take the record for one of the present.
+    /// The records are also events for something else, such as a window.
+    has_other_store: bool,
+    /// A store or a topic would receive the row as one of the present.
     is_applied_at_once: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Side {
+    BeforeTable,
+    AfterTable,
 }
 
 impl Topology {
     pub(crate) fn future_rows(&self, source: &NodeDefinition) -> FutureRows {
         let mut uses = Uses::default();
-        self.find_uses(source, &mut Vec::new(), &mut uses);
-        match (
-            uses.has_versioned_table && !uses.is_applied_at_once,
-            uses.is_repartitioned,
-        ) {
-            (false, _) => FutureRows::Dropped,
-            (true, false) => FutureRows::Scheduled,
-            (true, true) => FutureRows::Repartitioned,
+        self.find_uses(source, Side::BeforeTable, &mut Vec::new(), &mut uses);
+        if !uses.has_versioned_table || uses.has_other_store {
+            return FutureRows::Dropped;
+        }
+        // An instance of 0.1.4 would ignore the header that a repartition needs.
+        match (uses.is_applied_at_once, uses.is_repartitioned, self.edition) {
+            (false, false, _) => FutureRows::Scheduled,
+            (false, true, Some(_)) => FutureRows::Repartitioned,
+            (true, _, Some(_)) => FutureRows::Unusable,
+            (_, _, None) => FutureRows::Dropped,
         }
     }
 
-    fn find_uses<'t>(&'t self, node: &'t NodeDefinition, seen: &mut Vec<&'t str>, uses: &mut Uses) {
+    fn find_uses<'t>(&'t self, node: &'t NodeDefinition, side: Side, seen: &mut Vec<&'t str>, uses: &mut Uses) {
         if seen.contains(&&*node.name) {
             return;
         }
         seen.push(&node.name);
-        if self.is_versioned_table(node) {
-            uses.has_versioned_table = true;
-            uses.is_applied_at_once |= self.has_clock_downstream(node);
-            return;
+        let is_table = self.is_versioned_table(node);
+        let keeps_record = !is_table && (!node.stores.is_empty() || self.timing(node).delay != Delay::None);
+        uses.has_versioned_table |= is_table;
+        match (&node.kind, side) {
+            (
+                NodeKind::Sink {
+                    topic: SinkTopic::Static(topic),
+                    ..
+                },
+                Side::BeforeTable,
+            ) if topic.internal => {
+                uses.is_repartitioned = true;
+            }
+            (NodeKind::Sink { .. }, _) => uses.is_applied_at_once = true,
+            (_, Side::BeforeTable) => uses.has_other_store |= keeps_record,
+            (_, Side::AfterTable) => uses.is_applied_at_once |= keeps_record,
         }
-        uses.is_applied_at_once |= !node.stores.is_empty() || self.timing(node).delay != Delay::None;
-        uses.is_repartitioned |=
-            matches!(&node.kind, NodeKind::Sink { topic: SinkTopic::Static(topic), .. } if topic.internal);
+        let side = if is_table { Side::AfterTable } else { side };
         for reader in self.readers_of(node) {
             // The streams of late and bad records do not receive the record.
             if self.timing(reader).delay != Delay::DroppedRecords {
-                self.find_uses(reader, seen, uses);
+                self.find_uses(reader, side, seen, uses);
             }
         }
     }
@@ -65,20 +93,6 @@ impl Topology {
         let mut specs = node.stores.iter().filter_map(|store| self.store_spec(store));
         matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
             && specs.any(|spec| matches!(spec.kind, StoreKind::Versioned { .. }))
-    }
-
-    fn has_clock_downstream(&self, table: &NodeDefinition) -> bool {
-        let (mut seen, mut pending) = (Vec::new(), self.readers_of(table));
-        while let Some(node) = pending.pop() {
-            if self.timing(node).closing != ClosingRule::Never {
-                return true;
-            }
-            if !seen.contains(&&node.name) {
-                seen.push(&node.name);
-                pending.extend(self.readers_of(node));
-            }
-        }
-        false
     }
 
     /// Returns the nodes that receive a node's output, directly or through a repartition topic.

@@ -141,7 +141,7 @@ where
         let row = (self.adder)(how);
         let (key, value) = (Arc::clone(key), Arc::clone(&self.grouped.value));
         match &how.kind {
-            Kind::Plain => aggregate::factory::<K, V, A, _>(seed, value, Arc::new(row)),
+            Kind::Plain => aggregate::factory::<K, V, A, _>(seed, key, value, Arc::new(row)),
             Kind::Windows(windows, retention_ms) => {
                 let parts = Parts {
                     key,

@@ -24,7 +24,7 @@ mod examples {
     pub(super) fn drop_duplicates(b: &StreamsBuilder) {
         b.stream::<String, i64>("clicks").drop_duplicates(MINUTE, "seen").to("visits");
         b.stream::<String, String>("payments")
-            .drop_duplicates_by(HOUR, |_account, payment| payment[..2].to_owned(), "payments-seen")
+            .drop_duplicates_by(DuplicatesWithin::of(HOUR).per_key(), |_account, payment| payment[..2].to_owned(), "payments-seen")
             .to("once");
     }
 

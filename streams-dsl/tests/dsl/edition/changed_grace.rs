@@ -147,12 +147,9 @@ fn a_shorter_grace_makes_no_result_late_downstream() {
             "days",
         ))
     };
-    // Without an earlier result, the daily sums have no clock yet.
-    for (config, earlier) in [(edition(), 0), (edition(), 1), (released(), 1)] {
+    for config in [edition(), released()] {
         let mut driver = start(&config, topology(daily, 9));
-        for hour in 0..earlier {
-            pipe(&mut driver, "in", "acme", 0, time(hour, 10));
-        }
+        pipe(&mut driver, "in", "acme", 0, time(0, 10));
         pipe(&mut driver, "in", "acme", 7, time(23, 10));
         pipe(&mut driver, "in", "zeta", 0, time(30, 0));
         driver
@@ -167,4 +164,18 @@ fn a_shorter_grace_makes_no_result_late_downstream() {
         pipe(&mut driver, "in", "zeta", 0, time(97, 10));
         assert_eq!(results(&driver), [7, 5, 3]);
     }
+}
+
+#[test]
+fn a_task_without_a_clock_keeps_an_overdue_result_as_dropped() {
+    let again: Stage = |b, s, grace| units(&final_sums(hours(&FINAL[0](b, s, grace), 0), "again"));
+    let mut driver = start(&edition(), topology(again, 9));
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "in", "zeta", 0, time(18, 0));
+    driver
+        .restart_with(built(topology(again, 0)).with_time_settings(&edition()))
+        .unwrap();
+    pipe(&mut driver, "in", "zeta", 0, time(30, 0));
+    let dropped = dropped_units(&driver).into_iter().map(|(_, units)| units);
+    assert_eq!(dropped.chain(results(&driver)).sum::<i64>(), 7);
 }

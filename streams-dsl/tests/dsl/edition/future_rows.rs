@@ -39,6 +39,10 @@ fn a_price_of_tomorrow_applies_tomorrow() {
         edition().processing_order(ProcessingOrder::LogTime),
     ] {
         for (at, build) in TOPOLOGIES.into_iter().enumerate() {
+            // A repartition needs the edition.
+            if at == 2 && config.selected_edition().is_none() {
+                continue;
+            }
             let mut driver = start(&config, build);
             pipe(&mut driver, "prices", "acme", 7_203, time(72, 0));
             pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
@@ -77,4 +81,31 @@ fn a_table_without_versions_drops_a_future_row() {
     });
     pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
     assert_eq!(dropped_units(&driver), [(DropReason::InvalidTimestamp, 9_605)]);
+}
+
+#[test]
+fn a_future_row_that_a_step_would_apply_today_is_unreadable() {
+    let cases: [fn(&StreamsBuilder, &KTable<String, i64>); 3] = [
+        |_, prices| drop(prices.to_stream().to("out")),
+        |_, prices| drop(prices.map_values_with(|_, price| *price, "copy").to_stream().to("out")),
+        |b, prices| {
+            drop(
+                prices
+                    .join(&b.table::<String, i64>("other"), |_, price, _| *price)
+                    .to_stream()
+                    .to("out"),
+            )
+        },
+    ];
+    for case in cases {
+        let build = |b: &StreamsBuilder| case(b, &b.table_with("prices", by_hour(|price| *price), versions()));
+        let send = |driver: &mut _| TestInput::<String, i64>::of("prices").pipe(driver, "acme", 9_605, time(72, 0));
+        let error = send(&mut start(&edition(), build)).unwrap_err().to_string();
+        assert!(error.contains("scheduled_table"), "{error}");
+        for (config, letters) in [(with_dead_letters(edition()), 1), (released(), 0)] {
+            let mut driver = start(&config, build);
+            send(&mut driver).unwrap();
+            assert_eq!((results(&driver), dropped(&driver).len()), (vec![], letters));
+        }
+    }
 }

@@ -63,3 +63,18 @@ fn a_row_that_never_reaches_the_sum_can_be_skipped() {
     let stored = last_sum(|rows| sum_of(&rows.map_values_with(|_, text| number(text), "numbers")));
     assert_eq!(stored.unwrap(), 9);
 }
+
+#[test]
+fn a_final_result_can_be_skipped() {
+    let mut driver = start(&with_dead_letters(edition()), |b| {
+        let all = final_sums(hours(&b.stream("in"), 0), "hours").group_by(|_, units| ("all".to_owned(), *units));
+        let add = |_: &String, units: &i64, sum: &i64| Ok(sum + i64::from(u8::try_from(*units)?));
+        all.try_aggregate(|| 0, add, |_, units, sum| Ok(sum - units), "sum")
+            .to_stream()
+            .to("out");
+    });
+    for (hour, units) in [(1, 300), (2, 7), (3, 0)] {
+        crate::common::pipe(&mut driver, "in", "acme", units, time(hour, 0));
+    }
+    assert_eq!((results(&driver), dropped(&driver).len()), (vec![7], 1));
+}

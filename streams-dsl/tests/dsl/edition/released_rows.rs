@@ -189,3 +189,39 @@ fn a_late_record_from_a_processor_is_kept() {
         assert_eq!(dropped_units(&driver.unwrap()), [(DropReason::Late, 100)]);
     }
 }
+
+/// Forwards 100 units without a key from a punctuation.
+struct Anonymous;
+
+impl Processor<String, i64, Option<String>, i64> for Anonymous {
+    fn init(&mut self, cx: &mut ProcessorContext<'_, Option<String>, i64>) -> Result<(), BoxError> {
+        cx.schedule_every(MINUTE, PunctuationType::WallClockTime);
+        Ok(())
+    }
+
+    fn process(
+        &mut self,
+        _: &mut ProcessorContext<'_, Option<String>, i64>,
+        _: Record<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        Ok(())
+    }
+
+    fn punctuate(
+        &mut self,
+        cx: &mut ProcessorContext<'_, Option<String>, i64>,
+        _: PunctuatorId,
+        _: i64,
+    ) -> Result<(), BoxError> {
+        Ok(cx.forward(Record::new(&None, &100, T))?)
+    }
+}
+
+#[test]
+fn a_null_key_from_a_punctuation_is_kept() {
+    let mut driver = start(&edition(), |b| {
+        drop(b.stream("in").process(|| Anonymous).group_by_key().count("counts"))
+    });
+    driver.advance_wall_clock_ms(MINUTE_MS).unwrap();
+    assert_eq!(dropped_units(&driver), [(DropReason::NullKey, 100)]);
+}

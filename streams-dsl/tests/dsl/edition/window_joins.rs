@@ -76,12 +76,16 @@ fn a_row_waits_for_a_delayed_stream() {
 
 type Side = fn(&Stream, &str) -> Sums;
 
-const FINAL_SIDES: [Side; 6] = [
+const FINAL_SIDES: [Side; 7] = [
     |s, name| final_sums(hours(s, 0), name),
     |s, name| final_sums(hours(s, 3), name),
     |s, name| suppressed(&sums(s, 0, name)),
     |s, name| suppressed(&sums(s, 2, name)).map_values(|_, sum| *sum),
     |s, name| final_sums(hours(s, 1), name).filter_with(|_, _| true, &*format!("{name}-kept")),
+    |s, name| {
+        let kept = final_sums(hours(s, 4), name).filter_with(|_, _| true, &*format!("{name}-kept"));
+        kept.map_values_with(|_, sum| *sum, &*format!("{name}-copy"))
+    },
     |s, name| {
         final_sums(hours(s, 0), name).outer_join(
             &final_sums(hours(&s.filter(|_, _| true), 1), &format!("{name}-2")),
@@ -127,7 +131,7 @@ fn a_final_result_needs_no_record_on_the_other_side() {
             units(&joined).to("out");
         });
         pipe(&mut driver, "in", "acme", 7, time(10, 10));
-        pipe(&mut driver, "in", "acme", 0, time(14, 0));
+        pipe(&mut driver, "in", "acme", 0, time(16, 0));
         assert_eq!(results(&driver), [7]);
     }
 }
@@ -160,4 +164,38 @@ fn without_the_edition_each_side_emits() {
     pipe(&mut driver, "other", "acme", 100, time(10, 10));
     advance(&mut driver, 11..12);
     assert_eq!(results(&driver), [107, 107]);
+}
+
+#[test]
+fn a_row_that_fails_before_the_join_is_reported_once() {
+    for order in [ProcessingOrder::EventTime, ProcessingOrder::Arrival] {
+        let mut driver = start(&with_dead_letters(edition().processing_order(order)), |b| {
+            let [left, right] = ["in", "other"].map(|topic| FINAL_SIDES[0](&b.stream(topic), topic));
+            let checked = left.map_values(|_, sum| if *sum == 7 { panic!("no price") } else { *sum });
+            units(&checked.outer_join(&right, add)).to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        pipe(&mut driver, "other", "acme", 100, time(10, 10));
+        advance(&mut driver, 11..12);
+        assert_eq!(
+            (results(&driver), dropped_units(&driver)),
+            (vec![100], vec![(DropReason::Failed, 7)])
+        );
+    }
+}
+
+#[test]
+fn a_record_that_a_left_join_has_closed_is_in_one_result() {
+    for (config, expected, late) in [(edition(), &[7][..], 1), (released(), &[7, 107], 0)] {
+        let mut driver = start(&config, |b| {
+            let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
+            left.left_join(&right, |_, a, b| a + b.unwrap_or(&0), JoinWindows::of(10 * MINUTE))
+                .to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 0));
+        pipe(&mut driver, "other", "zeta", 0, time(10, 15));
+        pipe(&mut driver, "other", "acme", 100, time(10, 8));
+        assert_eq!(results(&driver), expected);
+        assert_eq!(dropped_units(&driver), vec![(DropReason::Late, 100); late]);
+    }
 }

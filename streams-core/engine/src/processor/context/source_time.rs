@@ -12,7 +12,10 @@ use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionBatch;
 use crate::processor::dropped::loss::{Counter, Failure};
+use crate::processor::user::ask_handler;
 use crate::processor::{Decision, DropReason, HandlerResponse, RecordContext};
+use crate::serde::SerdeError;
+use crate::topology::future_rows::FutureRows;
 use crate::topology::{OrderPlan, Timeline, UNBOUNDED};
 
 /// An operator that emits results when its event time reaches a certain point, such as the end of a window.
@@ -227,34 +230,21 @@ impl TaskContext {
         for follower in &mut followers {
             let (time_ms, clock_ms) = (self.source.time_of(follower.timeline), self.observed(follower.clock));
             if clock_ms >= 0 && time_ms.saturating_sub(clock_ms) > follower.hold_ms {
-                self.lengthen_hold(follower, time_ms - clock_ms, time_ms, time_ms.max(self.now_ms));
+                self.lengthen_hold(follower, time_ms - clock_ms, time_ms);
             }
         }
         self.source.followers = followers;
     }
 
-    /// The same for a task that has had no record, and so has no clocks to tell. Its first record is at `source_ms`. If that is
-    /// a result from behind a hold, the others can be of any age.
-    #[cold]
-    pub(crate) fn infer_earlier_holds(&mut self, source_ms: i64, timestamp_ms: i64) {
-        let mut followers = std::mem::take(&mut self.source.followers);
-        for follower in &mut followers {
-            if follower.hold_ms > 0 && source_ms.saturating_sub(timestamp_ms) > follower.hold_ms {
-                self.lengthen_hold(follower, source_ms, source_ms, source_ms);
-            }
-        }
-        self.source.followers = followers;
-    }
-
-    /// Applies `hold_ms` from source time `time_ms` on, until the results of a deploy at `deploy_ms` have arrived.
-    fn lengthen_hold(&mut self, follower: &mut Follower, hold_ms: i64, time_ms: i64, deploy_ms: i64) {
+    /// Applies `hold_ms` from source time `time_ms` on, until the results from before this start have arrived.
+    fn lengthen_hold(&mut self, follower: &mut Follower, hold_ms: i64, time_ms: i64) {
         /// Covers a rolling deploy.
         const MARGIN_MS: i64 = 3_600_000;
         let entry = self.operator_time(&self.entry_of(follower.clock, MetadataKey::EarlierHold.text()));
         if self.observed(entry) <= time_ms {
             // Adding the hold makes each operator wait for those upstream, which catch up when their own wait ends.
             let wait_ms = MARGIN_MS.saturating_add(follower.hold_ms);
-            self.set_clock(entry, deploy_ms.saturating_add(wait_ms));
+            self.set_clock(entry, time_ms.max(self.now_ms).saturating_add(wait_ms));
         }
         follower.shorter = Some(ShorterHold {
             hold_ms: follower.hold_ms,
@@ -431,9 +421,15 @@ impl TaskContext {
         }
     }
 
-    /// Sends the current record to the bad-record stream or else the dead-letter topic, and counts it as dropped.
+    /// Sends the current record to the bad-record stream or else the dead-letter topic, and counts it as dropped. The handler
+    /// decides about a versioned table's row, because later results would be wrong without it.
     #[cold]
-    pub(crate) fn reject_future_record(&mut self, source: Option<&str>, event_ms: i64) -> ProcessResult {
+    pub(crate) fn reject_future_record(
+        &mut self,
+        source: Option<&str>,
+        event_ms: i64,
+        rows: FutureRows,
+    ) -> ProcessResult {
         let message = format!(
             "the event time {event_ms} is more than max.time.ahead.ms ({}) after {}, the wall clock or the record's Kafka \
              timestamp; correct the sender's clock, or raise max.time.ahead.ms",
@@ -452,6 +448,24 @@ impl TaskContext {
         if self.divert_bad_record(failure, Counter::Dropped)? {
             return Ok(());
         }
-        self.follow_handler(failure, &HandlerResponse::from(Decision::Resume))
+        if rows != FutureRows::Unusable {
+            return self.follow_handler(failure, &HandlerResponse::from(Decision::Resume));
+        }
+        let error = SerdeError::Convert {
+            type_name: "a versioned table's row",
+            message: format!(
+                "{message}. To apply such rows when they are written, read the topic with `scheduled_table`"
+            ),
+        };
+        let (handlers, context) = (Arc::clone(self.handlers()), self.error_context(source));
+        let response = ask_handler(
+            || handlers.deserialization.handle(&context, "value", &error),
+            Decision::Fail.into(),
+        );
+        self.follow_handler(failure, &response)?;
+        match response.decision {
+            Decision::Resume => Ok(()),
+            Decision::Fail => Err(self.failed_for_good(source.unwrap_or_default(), &error)),
+        }
     }
 }

@@ -19,6 +19,8 @@ pub(crate) enum Origin {
     Released,
     /// Nowhere, because a user's processor has held the record.
     Unknown,
+    /// It is a row whose failures have already been reported.
+    Repeated,
 }
 
 /// A dead letter that may still lack its key and value.
@@ -88,7 +90,16 @@ pub fn forward_released<R: IntoIterator<Item = RowBytes>>(
     cx.write_released(earlier, released_by, &rows)
 }
 
+/// Runs `work`, which calls user code again for the same row. A failure there was reported the first time, and is now ignored.
+pub fn repeat_user_code<R>(cx: &mut TaskContext, work: impl FnOnce(&mut TaskContext) -> R) -> R {
+    cx.with_origin(Origin::Repeated, work)
+}
+
 impl TaskContext {
+    pub(crate) fn repeats_user_code(&self) -> bool {
+        self.drops.origin == Origin::Repeated
+    }
+
     #[inline]
     pub(crate) fn with_origin<R>(&mut self, origin: Origin, work: impl FnOnce(&mut Self) -> R) -> R {
         let outer = std::mem::replace(&mut self.drops.origin, origin);

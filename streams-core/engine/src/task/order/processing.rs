@@ -171,12 +171,6 @@ impl Task {
             return;
         };
         let (time_ms, reached_ms) = (queue.source_time_ms(), self.cx.source.time_ms);
-        if reached_ms < 0
-            && queue.is_repartition
-            && let Some((batch, index)) = queue.head()
-        {
-            self.cx.infer_earlier_holds(time_ms, batch.timestamp_ms(index));
-        }
         let is_passed = queue
             .reorder
             .as_ref()
