@@ -1,8 +1,9 @@
 //! A typed versioned store: each key's values with their validity intervals (KIP-889). Never cached, as in Java.
 
 use crate::processor::GuardedSerde;
-use crate::processor::dropped::loss::Loss;
+use crate::processor::dropped::loss::{Loss, has_edition};
 use crate::processor::dropped::released::RowBytes;
+use crate::restore::REPAIRED_HEADER;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -223,6 +224,10 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             cx.state().version_put(id, key, from_ms, bytes)
         };
         let put = put.map_err(|source| Error::state(task, source))?;
+        if cx.advance_history(&self.base.name, known_ms) && has_edition(cx) {
+            // A restore with a shorter history would otherwise reject it, although it can be its key's latest version.
+            headers.add(REPAIRED_HEADER, None);
+        }
         if put == VersionPut::Expired {
             let row = |_: &str| {
                 Some(RowBytes {
@@ -236,7 +241,6 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         } else if let Some(changelog) = &self.base.changelog {
             changelog.log(cx, key, bytes, known_ms, &headers)?;
         }
-        cx.note_version(&self.base.name, known_ms);
         *self.value_buffer.borrow_mut() = buffer;
         meter.done(StoreOp::Put, started);
         Ok(put)

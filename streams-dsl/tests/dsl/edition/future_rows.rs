@@ -109,3 +109,20 @@ fn a_future_row_that_a_step_would_apply_today_is_unreadable() {
         }
     }
 }
+
+#[test]
+fn a_shorter_history_keeps_a_backdated_price() {
+    let topology = |history| {
+        move |b: &StreamsBuilder| {
+            let versions = Materialized::named("versions").versioned(history);
+            bill(b, &b.table_with("prices", by_hour(|price| *price), versions));
+        }
+    };
+    let mut driver = start(&edition(), topology(DAY));
+    for (key, price) in [("acme", 1_003), ("zeta", 2_004), ("acme", 1_105)] {
+        pipe(&mut driver, "prices", key, price, time(72, 0));
+    }
+    driver.restart_with(built(topology(HOUR))).unwrap();
+    pipe(&mut driver, "in", "acme", 7, time(21, 0));
+    assert_eq!(results(&driver), [35]);
+}

@@ -35,12 +35,17 @@ impl TaskContext {
     /// Moves a versioned store's committed cutoff after a version was written; see
     /// [`add_late_cutoff`](Self::add_late_cutoff).
     pub fn note_version(&mut self, store: &str, from_ms: i64) {
-        if self.dead_letter_topic().is_some()
-            && let Some((_, history_ms)) = self.history_of(store)
-        {
-            let cutoff = self.operator_time(&format!("{LATE_BEFORE}{store}"));
-            self.advance_clock(cutoff, from_ms.saturating_sub(history_ms));
-        }
+        self.advance_history(store, from_ms);
+    }
+
+    /// Like [`note_version`](Self::note_version). Returns whether the cutoff shows that the store has a later version.
+    pub(crate) fn advance_history(&mut self, store: &str, from_ms: i64) -> bool {
+        let Some((_, history_ms)) = self.dead_letter_topic().and_then(|_| self.history_of(store)) else {
+            return false;
+        };
+        let cutoff = self.operator_time(&format!("{LATE_BEFORE}{store}"));
+        let cutoff_ms = from_ms.saturating_sub(history_ms);
+        self.advance_clock(cutoff, cutoff_ms) > cutoff_ms.max(-1)
     }
 
     /// Returns whether a committed entry is one that [`note_version`](Self::note_version) writes in this task.
