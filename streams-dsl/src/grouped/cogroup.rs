@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use streams_core::__private::MetadataKey;
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{SessionLayout, WindowLayout};
+use streams_core::stores::WindowLayout;
 use streams_core::{BoxError, Windowed};
 
 use self::input::{How, Input, Kind, Merge};
 use super::KGroupedStream;
 use super::emission::Clocks;
-use super::store::{Added, Seed, typed_view};
+use super::store::{Added, Seed, session_view, typed_view};
 use super::windowed::{WindowKind, sizes};
 use crate::config::Materialized;
 use crate::graph::{CogroupInputs, Companion, Graph, Lookups, NodeId, Processor, Timing, WindowSizes};
@@ -387,7 +387,7 @@ impl<K: Clone + 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
         let kind = Kind::Sessions(self.windows, shape.retention_ms(), merge);
         let how = How::of(init, materialized, kind);
         let (added, key) = self.cogrouped.add(materialized, shape, &how);
-        let view = typed_view::<SessionLayout<K>, A>(&added, Lookups::Tables);
+        let view = session_view::<K, A>(&added);
         let key: SharedSerde<Windowed<K>> = Arc::new(streams_core::serde::SessionWindowed(key));
         let table = self.cogrouped.table(added, key, how.nulls, view);
         for problem in self.windows.problem().iter().chain(&too_short) {

@@ -1,12 +1,13 @@
 //! Assembles an aggregation's store, node and table.
 
 use std::any::TypeId;
+use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::NodeFactory;
+use streams_core::processor::{NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{Serde, SessionWindowed, SharedSerde, TimeWindowed};
-use streams_core::stores::{Layout, SessionLayout, TypedStore, WindowEnds, WindowLayout};
-use streams_core::{Windowed, processor::NodeBuilder};
+use streams_core::stores::{Layout, SessionLayout, StoredBytes, TypedStore, WindowEnds, WindowLayout};
+use streams_core::{ProcessResult, Windowed};
 
 use super::KGroupedStream;
 use super::emission::{Clocks, EmitStrategy, Windowing};
@@ -173,7 +174,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         closing: Closing,
     ) -> KTable<Windowed<K>, A> {
         let key: SharedSerde<Windowed<K>> = Arc::new(SessionWindowed(self.store_key(materialized)));
-        let view = typed_view::<SessionLayout<K>, A>(&added, Lookups::Tables);
+        let view = session_view::<K, A>(&added);
         let table = made(self.stream.builder.clone(), added, key, value, view);
         KTable {
             closing: Some(closing),
@@ -214,8 +215,7 @@ pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added, lookups: Lookups)
     let store: Arc<str> = added.store.as_str().into();
     let name = Arc::clone(&store);
     let open = move |builder: &mut NodeBuilder<'_>| {
-        let view: std::rc::Rc<dyn TableView<L::Key, A>> =
-            std::rc::Rc::new(StoreView(builder.store::<TypedStore<L, A>>(&name)?));
+        let view: Rc<dyn TableView<L::Key, A>> = Rc::new(StoreView(builder.store::<TypedStore<L, A>>(&name)?));
         Ok(view)
     };
     View {
@@ -223,6 +223,29 @@ pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added, lookups: Lookups)
         stores: vec![store],
         lookups,
         open: Arc::new(open),
+    }
+}
+
+/// Returns a view of a session store.
+pub(super) fn session_view<K: 'static, A: 'static>(added: &Added) -> View<Windowed<K>, A> {
+    typed_view::<SessionLayout<K>, A>(added, Lookups::Tables).wrapped(|_, rows| Rc::new(SessionRows(rows)))
+}
+
+/// A session store has no timestamps. As in Java, a row has the time of its session's end.
+struct SessionRows<K, A>(Rc<dyn TableView<Windowed<K>, A>>);
+
+impl<K, A> TableView<Windowed<K>, A> for SessionRows<K, A> {
+    fn read(&self, cx: &mut TaskContext, key: &Windowed<K>, read: &mut dyn FnMut(Option<(&A, i64)>)) -> ProcessResult {
+        let mut read = |row: Option<(&A, i64)>| read(row.map(|(value, _)| (value, key.window.end_ms)));
+        self.0.read(cx, key, &mut read)
+    }
+
+    fn is_pending(&self, cx: &TaskContext, key: &Windowed<K>) -> ProcessResult<bool> {
+        self.0.is_pending(cx, key)
+    }
+
+    fn stored_bytes(&self, cx: &mut TaskContext, key: &Windowed<K>) -> ProcessResult<StoredBytes> {
+        self.0.stored_bytes(cx, key)
     }
 }
 

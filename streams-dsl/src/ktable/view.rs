@@ -113,6 +113,19 @@ impl<K: 'static, V: 'static> View<K, V> {
         Timing::immediate(self.lookups)
     }
 
+    /// Returns a view of the same stores, whose rows are read through `wrap`.
+    pub(crate) fn wrapped(
+        self,
+        wrap: impl Fn(&mut NodeBuilder<'_>, Rc<dyn TableView<K, V>>) -> Rc<dyn TableView<K, V>> + Send + Sync + 'static,
+    ) -> Self {
+        let inner = self.open;
+        let open = move |builder: &mut NodeBuilder<'_>| inner(builder).map(|rows| wrap(builder, rows));
+        View {
+            open: Arc::new(open),
+            ..self
+        }
+    }
+
     /// Returns the view of a table's store, versioned or not.
     pub(crate) fn of_store(stored_by: NodeId, store: &str) -> Self {
         let store: Arc<str> = store.into();
