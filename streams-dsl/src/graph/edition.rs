@@ -1,5 +1,7 @@
 //! Derives what changes for the steps under an edition.
 
+use std::sync::Arc;
+
 use streams_core::__private::EditionRules;
 
 use super::{Graph, GraphNode, Kind, NodeId, Timing};
@@ -26,12 +28,22 @@ impl Graph {
             if let Some(choice) = node.flags.open_choice {
                 rules.open_choices.push(format!("{} {choice}", node.name));
             }
+            if node.flags.is_table_join && !self.window_clocks(NodeId(at)).is_empty() {
+                rules.immediate_stores.extend(self.upstream_stores(NodeId(at)));
+            }
             if let (true, Kind::Repartition(repartition)) = (node.flags.regroups_table, &node.kind)
                 && !self.regroups_final_results(node)
             {
                 rules.unskippable.insert(repartition.sink_name.clone());
                 let aggregations = self.children(NodeId(at));
-                let steps = aggregations.chain(self.unstored_steps(NodeId(at)));
+                let unstored = self.unstored_steps(NodeId(at));
+                for join in unstored
+                    .iter()
+                    .filter(|id| self.node(**id).is_some_and(|node| node.flags.is_table_join))
+                {
+                    rules.immediate_stores.extend(self.upstream_stores(*join));
+                }
+                let steps = aggregations.chain(unstored);
                 rules.unskippable.extend(steps.map(|id| self.name(id)));
             }
         }
@@ -45,6 +57,22 @@ impl Graph {
         table.is_some_and(|table| self.final_clocks(*table).is_some())
     }
 
+    /// Returns the stores of the steps before `id` in its task.
+    fn upstream_stores(&self, id: NodeId) -> Vec<Arc<str>> {
+        let (mut stores, mut seen) = (Vec::new(), Vec::new());
+        let mut pending = self.node(id).map(|node| node.parents.clone()).unwrap_or_default();
+        while let Some(id) = pending.pop() {
+            if let Some(node) = self.node(id).filter(|_| !seen.contains(&id))
+                && let Some(processor) = node.processor()
+            {
+                seen.push(id);
+                stores.extend(processor.store.iter().map(|store| store.spec.name.as_str().into()));
+                pending.extend(&node.parents);
+            }
+        }
+        stores
+    }
+
     /// Returns `id`, and the steps before it that compute a row's old value instead of reading it from their own store.
     fn unstored_steps(&self, id: NodeId) -> Vec<NodeId> {
         let (mut steps, mut pending) = (Vec::new(), vec![id]);
@@ -53,6 +81,8 @@ impl Graph {
                 continue;
             };
             let is_unstored = match &node.kind {
+                // The steps before a cogroup process streams.
+                Kind::Processor(_) if node.flags.is_cogroup_input => false,
                 Kind::Processor(processor) => !processor.materialized || node.flags.is_suppress,
                 _ => node.flags.regroups_table,
             };

@@ -78,7 +78,7 @@ impl Graph {
     }
 
     /// Returns the clocks of the nearest operators upstream, in the same task, that close windows.
-    fn window_clocks(&self, id: NodeId) -> Vec<Arc<str>> {
+    pub(super) fn window_clocks(&self, id: NodeId) -> Vec<Arc<str>> {
         let (mut clocks, mut seen, mut pending) = (Vec::new(), Vec::new(), vec![id]);
         while let Some(id) = pending.pop() {
             let Some(node) = self.node(id).filter(|_| !seen.contains(&id)) else {

@@ -78,3 +78,23 @@ fn a_final_result_can_be_skipped() {
     }
     assert_eq!((results(&driver), dropped(&driver).len()), (vec![7], 1));
 }
+
+#[test]
+fn a_step_before_a_cogroup_can_skip_a_record() {
+    let mut driver = start(&with_dead_letters(edition()), |b| {
+        let add = |_: &String, units: &i64, sum: i64| sum + units;
+        let parsed = b.stream::<String, String>("in").try_map_values(|_, text| parse(text));
+        let other = b.stream::<String, i64>("other").group_by_key();
+        let rows = other
+            .cogroup(add)
+            .cogroup(&parsed.group_by_key(), add)
+            .aggregate(|| 0, "rows");
+        sum_of(&rows).to_stream().to("out");
+    });
+    for text in ["x", "3"] {
+        TestInput::<String, String>::of("in")
+            .pipe(&mut driver, "a", text.to_owned(), T)
+            .unwrap();
+    }
+    assert_eq!((results(&driver), dropped(&driver).len()), (vec![3], 1));
+}
