@@ -184,6 +184,7 @@ impl OpenClocks {
         let (first, last) = (self.first_open_end_ms(cx), self.closing.last_closed_end_at(now));
         cx.advance_clock(emitted, now);
         if first <= last {
+            self.finals.start(last);
             node.emit(cx, first, last, headers)?;
         }
         self.finals.advance(cx, last)

@@ -3,7 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, cache_values, forward_released, row_bytes, window_end_ms, without_backup};
+use streams_core::__private::{
+    Loss, cache_values, forward_released, has_edition, row_bytes, window_end_ms, without_backup,
+};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, OperatorTime, TaskContext, catch_user,
@@ -88,6 +90,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         if clocks.emits_on_close() {
             // No flush forwards anything, so the cache changes no result in any order.
             cache_values(&store);
+            clocks.finals.set_window_end(|key: &Windowed<K>| key.window.end_ms);
         } else {
             store.set_listener(Rc::new(listener(Rc::clone(&children))), seed.flags.sends_old());
             is_deferring = suppress_link::connect(builder, &store, Some(window_end_ms::<K, L>));
@@ -104,7 +107,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             {
                 from_ms = from_ms.min(end_ms.saturating_sub(span_ms));
             }
-            (time_ms >= 0).then_some(from_ms)
+            // An input of a cogroup that has had no record still accepts every window.
+            (time_ms >= 0 || has_edition(cx)).then_some(from_ms)
         };
         store.keep_from(keep_from.clone());
         serve_joins(builder, &store, observed, span_ms);
@@ -156,6 +160,18 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
             Rc::new(CloseTimer { node, clocks }) as Rc<dyn EventTimer>
         });
+        if clocks.emits_on_close() {
+            let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
+            // Until the windows are loaded, any of them can be overdue.
+            clocks.finals.set_overdue(Some(0));
+            builder.on_init(move |cx| {
+                let closed_ms = clocks.closing.last_closed_end_ms(cx.observed(clocks.observed));
+                clocks
+                    .finals
+                    .set_overdue(node.first_end_ms(cx)?.filter(|end_ms| *end_ms <= closed_ms));
+                Ok(())
+            });
+        }
         let name = builder.name();
         builder.context().follow_watermark(&name, clocks.observed, timer);
         if let Some(wall) = wall {

@@ -159,6 +159,46 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
     }
 }
 
+impl<K: 'static, V: 'static> KTable<K, V> {
+    /// Returns the view that a join with `other` reads. If only this table has final results, an edition hides its open windows:
+    /// their rows change without an update, so the join could never retract them.
+    pub(super) fn view_for_join<VO>(&self, other: &KTable<K, VO>) -> View<K, V> {
+        let other_clocks = other.builder.with(|graph| graph.final_clocks(other.node));
+        let (Some(clocks), None) = (self.builder.with(|graph| graph.final_clocks(self.node)), other_clocks) else {
+            return self.view.clone();
+        };
+        self.view
+            .clone()
+            .wrapped(move |builder, rows| match has_edition(builder.context()) {
+                true => Rc::new(FinalRows {
+                    rows,
+                    inputs: clocks.iter().map(|clock| builder.shared(clock)).collect(),
+                }),
+                false => rows,
+            })
+    }
+}
+
+/// A view of the windows that all `inputs` have emitted.
+struct FinalRows<K, V> {
+    rows: Rc<dyn TableView<K, V>>,
+    inputs: Vec<Rc<Finals>>,
+}
+
+impl<K: 'static, V> TableView<K, V> for FinalRows<K, V> {
+    fn read(&self, cx: &mut TaskContext, key: &K, read: &mut dyn FnMut(Option<(&V, i64)>)) -> ProcessResult {
+        if self.inputs.iter().any(|input| input.is_open(key)) {
+            read(None);
+            return Ok(());
+        }
+        self.rows.read(cx, key, read)
+    }
+
+    fn is_pending(&self, cx: &TaskContext, key: &K) -> ProcessResult<bool> {
+        self.rows.is_pending(cx, key)
+    }
+}
+
 impl<K, V> Input<K, V> {
     fn of(table: &KTable<K, V>) -> Self {
         Input {
@@ -205,10 +245,11 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> Joining<K, V, VO,
         inputs.map(|input| input.emitted_end_ms()).min().unwrap_or(-1)
     }
 
-    fn take_complete(&self) -> Option<BTreeSet<Vec<u8>>> {
+    /// Takes the keys of the first window that all inputs have emitted. Its entry stays, so that the stores keep its rows.
+    fn take_complete(&self) -> Option<(i64, BTreeSet<Vec<u8>>)> {
         let mut waiting = self.waiting.borrow_mut();
-        let first = waiting.first_entry()?;
-        (*first.key() <= self.emitted_end_ms()).then(|| first.remove())
+        let mut first = waiting.first_entry()?;
+        (*first.key() <= self.emitted_end_ms()).then(|| (*first.key(), std::mem::take(first.get_mut())))
     }
 
     fn emit(&self, cx: &mut TaskContext, key: &[u8]) -> ProcessResult {
@@ -284,10 +325,11 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> AwaitsFinals for 
     }
 
     fn release(&self, cx: &mut TaskContext) -> ProcessResult {
-        while let Some(keys) = self.take_complete() {
+        while let Some((end_ms, keys)) = self.take_complete() {
             for key in keys {
                 self.emit(cx, &key)?;
             }
+            self.waiting.borrow_mut().remove(&end_ms);
         }
         Ok(())
     }

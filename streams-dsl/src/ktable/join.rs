@@ -167,14 +167,15 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
         let turned = Arc::clone(&join);
         let turned: Arc<Combine<K, VO, V, V2>> = Arc::new(move |key, right, left| turned(key, left, right));
         let flags = Arc::new(TableFlags::default());
+        let (this_view, other_view) = (self.view_for_join(other), other.view_for_join(self));
         let this_side = side(
             &self.key,
-            &other.view,
+            &other_view,
             needs.right,
             Arc::clone(&join),
             Arc::clone(&flags),
         );
-        let other_side = side(&other.key, &self.view, needs.left, turned, Arc::clone(&flags));
+        let other_side = side(&other.key, &this_view, needs.left, turned, Arc::clone(&flags));
         let [this_side, other_side] = FinalJoin::replace(self, other, &join, [this_side, other_side]);
         // Java stores a join's result whenever a `Materialized` is given, under a generated name if it has none.
         let stored = materialized.name.clone().or_else(|| {
@@ -253,7 +254,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
         });
         let view = match stored {
             Some(store) => View::of_store(node, &store),
-            None => JoinedView::of(&self.view, &other.view, join),
+            None => JoinedView::of(&this_view, &other_view, join),
         };
         KTable {
             builder: self.builder.clone(),

@@ -212,8 +212,13 @@ impl<K: 'static> Parts<K> {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
             let finals = builder.shared::<Finals>(&clock);
-            if let Hold::Window(_, closing) = self.hold {
+            if let Hold::Window(window_of, closing) = self.hold {
                 publish_clock(builder, &clock, closing);
+                // Until the buffer is loaded, any window can be overdue.
+                finals.set_overdue(Some(0));
+                if finals.has_joins() {
+                    finals.set_window_end(move |key| window_of(key).end_ms);
+                }
             }
             let emitted = finals.has_joins().then(|| MetadataKey::Closed.with(&store));
             let name = builder.name();
@@ -339,6 +344,7 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
         if is_due() {
             return Ok(true);
         }
+        self.finals.set_overdue(None);
         if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
             let end_ms = closing.last_closed_end_ms(observed);
             cx.advance_clock(emitted, end_ms.saturating_add(1));
@@ -351,6 +357,8 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
 impl<K: 'static, V: 'static> Suppress<K, V> {
     fn load(&self, cx: &mut TaskContext) -> ProcessResult {
         self.buffer.load(cx)?;
+        let is_overdue = |time_ms: &i64| self.hold.is_over(*time_ms, cx.observed(self.clock));
+        self.finals.set_overdue(self.buffer.first_time_ms().filter(is_overdue));
         if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
             let mut open_from_ms = cx.observed(emitted);
             // The entry is missing before the first commit under an edition.

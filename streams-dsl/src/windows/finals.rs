@@ -25,7 +25,15 @@ pub(crate) struct Finals {
     /// Each join is before those that it reads.
     joins: RefCell<Vec<Weak<dyn AwaitsFinals>>>,
     emitted_end_ms: Cell<i64>,
+    /// The last end of the windows that are being emitted.
+    emitting_end_ms: Cell<i64>,
+    /// The first end of the windows that a shorter grace period closed at the start, until they are emitted.
+    overdue_end_ms: Cell<Option<i64>>,
+    /// Returns the end of a key's window. It is missing if the operator does not report its progress.
+    window_end: OnceCell<Box<WindowEnd>>,
 }
+
+type WindowEnd = dyn Fn(&dyn Any) -> Option<i64>;
 
 impl Finals {
     /// Nodes are built from the last to the first, so this happens before the operator is built.
@@ -42,6 +50,34 @@ impl Finals {
         self.emitted_end_ms.get()
     }
 
+    /// Declares that the operator reports its progress, and that its keys have the type `K`.
+    pub(crate) fn set_window_end<K: 'static>(&self, end_ms: impl Fn(&K) -> i64 + 'static) {
+        self.window_end
+            .get_or_init(|| Box::new(move |key| key.downcast_ref().map(&end_ms)));
+    }
+
+    /// Returns whether the operator has yet to start emitting the window of `key`.
+    pub(crate) fn is_open(&self, key: &dyn Any) -> bool {
+        let end_ms = self.window_end.get().and_then(|window_end| window_end(key));
+        end_ms.is_some_and(|end_ms| end_ms > self.emitted_end_ms.get().max(self.emitting_end_ms.get()))
+    }
+
+    /// Reports that the windows up to `end_ms` are about to be emitted.
+    pub(crate) fn start(&self, end_ms: i64) {
+        self.emitting_end_ms.set(end_ms);
+    }
+
+    pub(crate) fn set_overdue(&self, end_ms: Option<i64>) {
+        self.overdue_end_ms.set(end_ms);
+    }
+
+    /// Returns the first end of the closed windows that the operator, or a join of its results, has yet to emit.
+    pub(crate) fn first_waiting_end_ms(&self) -> Option<i64> {
+        let joins = self.joins.borrow();
+        let waiting = joins.iter().filter_map(|join| join.upgrade()?.first_end_after_ms(-1));
+        waiting.chain(self.overdue_end_ms.get()).min()
+    }
+
     /// Sets what was emitted before the task started.
     pub(crate) fn resume(&self, emitted_end_ms: i64) {
         self.emitted_end_ms.set(emitted_end_ms);
@@ -56,6 +92,7 @@ impl Finals {
 
     /// Reports that all windows up to `end_ms` have been emitted.
     pub(crate) fn advance(&self, cx: &mut TaskContext, end_ms: i64) -> ProcessResult {
+        self.overdue_end_ms.set(None);
         self.emitted_end_ms.set(end_ms.max(self.emitted_end_ms.get()));
         for join in self.joins.borrow().iter().rev().filter_map(Weak::upgrade) {
             join.release(cx)?;

@@ -8,6 +8,7 @@ use streams_core::__private::has_edition;
 use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
 
 use super::Closing;
+use super::finals::Finals;
 
 /// How old the windows can be that a node looks up.
 #[derive(Clone, Default)]
@@ -26,6 +27,7 @@ struct WindowClock(Cell<Option<(OperatorTime, Closing)>>);
 #[derive(Default)]
 pub(crate) struct Readers {
     clocks: RefCell<Vec<Rc<WindowClock>>>,
+    finals: RefCell<Vec<Rc<Finals>>>,
     delay_ms: Cell<i64>,
 }
 
@@ -41,6 +43,7 @@ impl Reader {
         readers.delay_ms.set(readers.delay_ms.get().max(self.delay_ms));
         for key in &self.clocks {
             readers.clocks.borrow_mut().push(builder.shared(key));
+            readers.finals.borrow_mut().push(builder.shared(key));
         }
     }
 }
@@ -62,6 +65,10 @@ impl Readers {
             // The windows that close at exactly this time may not have been emitted yet.
             end_ms = end_ms.min(closing.last_closed_end_ms(cx.observed(clock).max(lowest_ms).saturating_sub(1)));
         }
-        end_ms
+        let finals = self.finals.borrow();
+        finals
+            .iter()
+            .filter_map(|finals| finals.first_waiting_end_ms())
+            .fold(end_ms, i64::min)
     }
 }

@@ -199,3 +199,107 @@ fn a_record_that_a_left_join_has_closed_is_in_one_result() {
         assert_eq!(dropped_units(&driver), vec![(DropReason::Late, 100); late]);
     }
 }
+
+fn sessions(stream: &Stream, grace_hours: u32, emit: EmitStrategy, name: &str) -> Sums {
+    let windows = SessionWindows::of(HOUR).grace(grace_hours * HOUR);
+    let sessions = stream.group_by_key().windowed_by(windows).emit_strategy(emit);
+    sessions.reduce(|_, units, sum| sum + units, name)
+}
+
+#[test]
+fn a_joined_session_has_the_time_of_its_end() {
+    for config in [edition(), released()] {
+        let mut driver = start(&config, |b| {
+            let [left, right] =
+                ["in", "other"].map(|topic| sessions(&b.stream(topic), 0, EmitStrategy::OnWindowClose, topic));
+            units(&left.outer_join(&right, add)).to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        pipe(&mut driver, "other", "acme", 100, time(10, 10));
+        advance(&mut driver, 15..16);
+        let times = Vec::from_iter(driver.read_all("out").iter().map(|record| record.timestamp_ms));
+        assert_eq!(
+            (times.first(), times.last()),
+            (Some(&time(10, 10)), Some(&time(10, 10)))
+        );
+    }
+}
+
+#[test]
+fn updates_are_not_joined_with_an_unfinished_final_result() {
+    let mut driver = start(&edition(), |b| {
+        let finals = sessions(&b.stream("in"), 0, EmitStrategy::OnWindowClose, "left");
+        let updates = sessions(&b.stream("other"), 0, EmitStrategy::OnWindowUpdate, "right");
+        units(&suppressed(&finals.outer_join(&updates, add))).to("out");
+    });
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "other", "acme", 100, time(10, 10));
+    // This replaces the session of the 7 units, without an update.
+    pipe(&mut driver, "in", "acme", 5, time(10, 20));
+    advance(&mut driver, 20..21);
+    assert_eq!(results(&driver), [100, 12]);
+}
+
+#[test]
+fn a_shorter_grace_keeps_the_rows_that_a_join_waits_for() {
+    let topology = |grace_hours, emit| {
+        move |b: &StreamsBuilder| {
+            let left = sessions(&b.stream("in"), grace_hours, EmitStrategy::OnWindowClose, "left");
+            let right = sessions(&b.stream("other"), 0, emit, "right");
+            units(&left.outer_join(&right, add)).to("out");
+        }
+    };
+    for emit in [EmitStrategy::OnWindowClose, EmitStrategy::OnWindowUpdate] {
+        let mut driver = start(&edition(), topology(9, emit));
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        pipe(&mut driver, "other", "acme", 100, time(10, 10));
+        advance(&mut driver, 11..18);
+        driver.restart_with(built(topology(0, emit))).unwrap();
+        advance(&mut driver, 18..19);
+        assert_eq!(results(&driver).last(), Some(&107), "{emit:?}");
+    }
+}
+
+/// Starts a topology in arrival order, whose caches are flushed only after a whole backlog.
+fn start_cached(build: impl FnOnce(&StreamsBuilder)) -> TopologyTestDriver {
+    let config = edition().processing_order(ProcessingOrder::Arrival);
+    let mut options = DriverOptions::of(&config);
+    (options.commit_each, options.settings.cache_bytes) = (false, 1 << 20);
+    TopologyTestDriver::new(&built(build).with_time_settings(&config), options).unwrap()
+}
+
+#[test]
+fn caches_change_no_total_of_a_grouped_join() {
+    let mut driver = start_cached(|b| {
+        let [left, right] = ["left", "right"].map(|name| b.stream::<String, i64>(name).group_by_key().count(name));
+        let joined = left.outer_join(&right, |_, left, right| left.unwrap_or(&0) + right.unwrap_or(&0));
+        let all = joined.group_by(|_, count| ("all".to_owned(), *count));
+        let total = all.reduce(|_, count, sum| sum + count, |_, count, sum| sum - count, "total");
+        total.to_stream().to("out");
+    });
+    let write = |driver: &mut TopologyTestDriver| {
+        pipe(driver, "left", "acme", 7, T);
+        pipe(driver, "right", "acme", 7, T);
+        Ok(())
+    };
+    driver.with_backlog(write).unwrap();
+    driver.with_backlog(write).unwrap();
+    assert_eq!(results(&driver).last(), Some(&4));
+}
+
+#[test]
+fn a_cogroup_keeps_its_rows_for_an_input_without_records() {
+    let mut driver = start_cached(|b| {
+        let sum = |_: &String, units: &i64, sum: i64| sum + units;
+        let [left, right] = ["in", "other"].map(|topic| b.stream::<String, i64>(topic).group_by_key());
+        let both = left
+            .cogroup(sum)
+            .cogroup(&right, sum)
+            .windowed_by(TimeWindows::of(HOUR));
+        units(&both.aggregate(|| 0, "sums")).to("out");
+    });
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "in", "acme", 0, time(20, 0));
+    pipe(&mut driver, "other", "acme", 100, time(10, 10));
+    assert_eq!(results(&driver), [7, 107]);
+}
