@@ -6,7 +6,6 @@ use streams_state::{StoreSpec, TaskState};
 
 use super::driver::TopologyTestDriver;
 use super::shell::MemoryShell;
-use crate::TaskId;
 use crate::dead_letters::details::dropped_records_topic;
 use crate::error::ProcessResult;
 use crate::processor::ErrorHandlers;
@@ -14,7 +13,9 @@ use crate::query::QueryRegistry;
 use crate::runtime::{CoreParts, GroupIdentity, RuntimeSettings, StreamThreadCore};
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
+use crate::topics::versions::{raised_compaction_lag, versioned_changelogs};
 use crate::topology::{Topology, TopologyPlan};
+use crate::{TaskId, TopicPartition};
 
 /// Everything needed to start each incarnation of the driver's process.
 pub(super) struct ProcessSeed {
@@ -144,6 +145,33 @@ impl TopologyTestDriver {
         }
         (self.core, self.shell) = self.process.start(self.now_ms);
         self.run_until_idle()
+    }
+
+    /// Compacts each changelog as far as its `cleanup.policy` and `min.compaction.lag.ms` allow a broker to. Returns the
+    /// number of records removed.
+    #[doc(hidden)]
+    pub fn compact_changelogs(&mut self) -> usize {
+        let mut removed = 0;
+        let versioned = versioned_changelogs(&self.process.topology, &self.process.plan);
+        let changelogs = self.process.plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
+        for topic in changelogs.filter(|it| !it.source_topic).map(|it| &it.topic) {
+            let config = |name: &str| topic.configs.get(name).map_or("", String::as_str);
+            if !config("cleanup.policy").contains("compact") {
+                continue;
+            }
+            // An instance raises the lag of these topics when it starts.
+            let raised = raised_compaction_lag(|name| Some(config(name))).filter(|_| versioned.contains(&topic.name));
+            let lag = raised.as_ref().map_or(config("min.compaction.lag.ms"), |(_, lag)| lag);
+            let lag_ms: i64 = lag.parse().unwrap_or(0);
+            for partition in 0..self.broker.partitions(&topic.name).unwrap_or(0) {
+                if let Some(log) = self.broker.log_mut(&TopicPartition::new(&*topic.name, partition)) {
+                    // Brokers compare the lag with the records' timestamps.
+                    let young = log.offset_of_time(self.now_ms.saturating_sub(lag_ms).saturating_add(1));
+                    removed += log.compact(if lag_ms > 0 { young } else { i64::MAX }, false);
+                }
+            }
+        }
+        removed
     }
 
     /// Like [`restart`](Self::restart), but with other code. The topology must have the same nodes, stores and topics.

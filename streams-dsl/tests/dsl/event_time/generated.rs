@@ -7,6 +7,7 @@
 mod build;
 mod case;
 mod clock;
+mod conservation;
 mod coverage;
 mod joins;
 mod operator;
