@@ -31,7 +31,7 @@ const RARE: [u64; 7] = [329, 721, 1_855, 2_725, 4_227, 5_685, 5_692];
 
 #[test]
 fn every_unit_is_in_a_result_or_rightly_late() {
-    let (from, to) = seeds();
+    let (from, to) = seeds(SAMPLE);
     let (mut coverage, mut failures) = (Coverage::default(), 0);
     let rare = RARE.into_iter().filter(|_| (from, to) == (0, SAMPLE));
     for seed in (from..to).chain(rare) {
@@ -56,8 +56,8 @@ fn every_unit_is_in_a_result_or_rightly_late() {
 }
 
 /// Returns the first seed, and the one after the last.
-fn seeds() -> (u64, u64) {
-    let range = std::env::var("TOPOLOGY_SEEDS").unwrap_or(format!("0..{SAMPLE}"));
+fn seeds(sample: u64) -> (u64, u64) {
+    let range = std::env::var("TOPOLOGY_SEEDS").unwrap_or(format!("0..{sample}"));
     let (from, to) = range.split_once("..").unwrap();
     (from.parse().unwrap(), to.parse().unwrap())
 }

@@ -18,9 +18,12 @@ use case::Case;
 use coverage::Coverage;
 use run::Outcome;
 
+/// This many seeds cover every operator and situation.
+const SAMPLE: u64 = 150;
+
 #[test]
 fn every_unit_is_in_one_result_or_in_a_dropped_record() {
-    let (from, to) = seeds();
+    let (from, to) = seeds(SAMPLE);
     let (coverage, failures) = (Mutex::new(Coverage::default()), Mutex::new(Vec::new()));
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let check_all = |seeds: StepBy<Range<u64>>| {
@@ -44,7 +47,7 @@ fn every_unit_is_in_one_result_or_in_a_dropped_record() {
         }
     });
     assert_eq!(failures.into_inner().unwrap(), [0; 0], "failed seeds");
-    if to - from >= super::SAMPLE {
+    if to - from >= SAMPLE {
         coverage.into_inner().unwrap().assert_complete();
     }
 }

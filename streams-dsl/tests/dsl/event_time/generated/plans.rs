@@ -14,7 +14,7 @@ const BLOCK: u64 = 100;
 
 #[test]
 fn plans_and_lockfiles_equal_the_released_ones() {
-    let (from, to) = super::seeds();
+    let (from, to) = super::seeds(super::SAMPLE);
     let released = Vec::from_iter(include_str!("plans.txt").lines());
     for block in from / BLOCK..to.div_ceil(BLOCK).min(100) {
         let seeds = block * BLOCK..(block + 1) * BLOCK;
