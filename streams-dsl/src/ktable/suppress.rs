@@ -368,6 +368,8 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
                     .saturating_add(1)
                     .min(self.buffer.first_time_ms().unwrap_or(i64::MAX));
             }
+            // The next start must not infer the entry again: the clock can pass a window that the join has yet to emit.
+            cx.advance_clock(emitted, open_from_ms.max(0));
             self.finals.resume(open_from_ms.max(0) - 1);
         }
         Ok(())

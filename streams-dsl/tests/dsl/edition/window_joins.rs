@@ -303,3 +303,17 @@ fn a_cogroup_keeps_its_rows_for_an_input_without_records() {
     pipe(&mut driver, "other", "acme", 100, time(10, 10));
     assert_eq!(results(&driver), [7, 107]);
 }
+
+#[test]
+fn a_crash_loses_no_window_that_waits_for_a_silent_suppress() {
+    for records in 1..=4 {
+        let mut driver = start(&edition(), |b| {
+            let left = suppressed(&sums(&b.stream("other"), 0, "left"));
+            units(&left.outer_join(&final_sums(hours(&b.stream("in"), 3), "right"), add)).to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        driver.crash_after(records);
+        pipe(&mut driver, "in", "zeta", 0, time(20, 0));
+        assert_eq!(results(&driver), [7], "after {records} records");
+    }
+}
