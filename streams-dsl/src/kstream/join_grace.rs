@@ -238,7 +238,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
         let bytes = |_: &mut TaskContext| {
             Some(RowBytes {
                 key: Some(record_key(key)?.to_vec()),
-                value: BufferedValue::decode_grace(row).ok()?.new.map(Vec::from),
+                value: BufferedValue::decode_grace(row).ok()?.new,
                 window: None,
             })
         };

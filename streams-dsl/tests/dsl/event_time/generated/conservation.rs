@@ -22,6 +22,10 @@ use run::Outcome;
 const SAMPLE: u64 = 150;
 
 #[test]
+#[allow(
+    clippy::disallowed_methods,
+    reason = "the seeds are independent, and each runs on one thread"
+)]
 fn every_unit_is_in_one_result_or_in_a_dropped_record() {
     let (from, to) = seeds(SAMPLE);
     let (coverage, failures) = (Mutex::new(Coverage::default()), Mutex::new(Vec::new()));
