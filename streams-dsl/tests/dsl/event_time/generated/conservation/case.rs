@@ -1,5 +1,7 @@
 //! A generated case: settings, a tree of stages, and a script of writes and restarts.
 
+use std::cmp::Ordering;
+
 use fastrand::Rng;
 use streams_dsl::prelude::*;
 
@@ -79,13 +81,13 @@ pub(super) enum Table {
 }
 
 impl Table {
-    fn is_shortened(&self) -> bool {
+    fn changes_grace(&self, to: Ordering) -> bool {
         match self {
-            Table::Updating(grace) | Table::OnClose(grace) | Table::Cogroup(grace) => grace[1] < grace[0],
+            Table::Updating(grace) | Table::OnClose(grace) | Table::Cogroup(grace) => grace[1].cmp(&grace[0]) == to,
             Table::Suppressed(table) | Table::Mapped { table, .. } | Table::Filtered { table, .. } => {
-                table.is_shortened()
+                table.changes_grace(to)
             }
-            Table::Joined(left, right) => left.is_shortened() || right.is_shortened(),
+            Table::Joined(left, right) => left.changes_grace(to) || right.changes_grace(to),
         }
     }
 
@@ -175,11 +177,11 @@ impl Case {
         matches!(operator, Operator::Hold(_) | Operator::Windows { .. }) || inputs.iter().any(|at| self.is_delayed(*at))
     }
 
-    /// Returns whether the deploy shortens a grace period in a stage, or upstream of it.
-    pub(super) fn is_shortened(&self, at: usize) -> bool {
+    /// Returns whether the deploy makes a grace period `Less` or `Greater`, in a stage or upstream of it.
+    pub(super) fn changes_grace(&self, at: usize, to: Ordering) -> bool {
         let Stage { operator, inputs } = &self.stages[at];
-        matches!(operator, Operator::Windows { table, .. } if table.is_shortened())
-            || inputs.iter().any(|at| self.is_shortened(*at))
+        matches!(operator, Operator::Windows { table, .. } if table.changes_grace(to))
+            || inputs.iter().any(|at| self.changes_grace(*at, to))
     }
 
     pub(super) fn redeploy_step(&self) -> Option<usize> {

@@ -1,5 +1,6 @@
 //! What the user is owed: no unit is lost or counted twice, none is dropped without a cause, and each has its price.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
@@ -77,7 +78,8 @@ impl<'a> Flow<'a> {
 
     /// Excludes a known fault. After a deploy has shortened a grace period upstream, an operator must wait for the results that
     /// were delayed for longer. It infers that from its clock, which a deduplication does not advance, and which a task that
-    /// has had no record lacks. Those results are then dropped as late, so they are still not lost.
+    /// has had no record lacks. Another grace period that grows in the same deploy also hides the change. Those results are then
+    /// dropped as late, so they are still not lost.
     fn cannot_await_earlier_delay(&self, dropped: &Dropped) -> bool {
         let (case, stage) = (self.case, &self.case.stages[self.at]);
         let Some(redeploy) = case.redeploy_step() else {
@@ -90,9 +92,11 @@ impl<'a> Flow<'a> {
                 .iter()
                 .any(|sent| sent.step < redeploy && sent.value.contains(unit))
         };
-        stage.inputs.iter().any(|at| case.is_shortened(*at))
+        let changes_grace = |to| stage.inputs.iter().any(|at| case.changes_grace(*at, to));
+        changes_grace(Ordering::Less)
             && dropped.value.chars().any(is_earlier)
             && (matches!(stage.operator, Operator::Deduplicate { .. })
+                || changes_grace(Ordering::Greater)
                 || (0..case.partitions).any(|partition| !partitions.contains(&partition)))
     }
 
