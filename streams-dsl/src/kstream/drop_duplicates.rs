@@ -1,21 +1,19 @@
 //! `drop_duplicates`: keeps the first record of each key or id.
 
-use std::cell::Cell;
-use std::rc::Rc;
+mod node;
+
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{Loss, MetadataKey, keep_closed};
+use streams_core::__private::MetadataKey;
+use streams_core::BoxError;
 use streams_core::murmur2::partition_for_key;
 use streams_core::processor::Partitions;
-use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
-};
 use streams_core::serde::{DefaultSerde, SharedSerde};
-use streams_core::stores::{Direction, ValueAndTimestamp, WindowEnds, WindowStore};
+use streams_core::stores::WindowEnds;
 use streams_core::topology::Placement;
-use streams_core::{BoxError, ProcessResult, Record, Window};
 
+use self::node::Ids;
 use super::repartition::RepartitionParts;
 use super::{KStream, Keys};
 use crate::config::Materialized;
@@ -331,139 +329,5 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             node
         });
         stream.at(node, Keys::Kept(stream.key.clone()), stream.value.clone())
-    }
-}
-
-/// The parameters of the node.
-struct Ids<I, F> {
-    store: Arc<str>,
-    clock: Arc<str>,
-    serde: SharedSerde<I>,
-    within: DuplicatesWithin,
-    id: Arc<F>,
-}
-
-impl<I: 'static, F> Ids<I, F> {
-    fn factory<K: 'static, V: 'static>(self, key: SharedSerde<K>, value: SharedSerde<V>) -> Arc<dyn NodeFactory>
-    where
-        F: Fn(&str, &K, &V) -> Result<Option<I>, BoxError> + Send + Sync + 'static,
-    {
-        Arc::new(move |builder: &mut NodeBuilder<'_>| {
-            let store = builder.store::<WindowStore<I, bool>>(&self.store)?;
-            let (time, retention_ms) = (builder.context().operator_time(&self.clock), self.within.retention_ms());
-            store.keep_from(move |cx| Some(cx.observed(time).saturating_sub(retention_ms).saturating_add(1)));
-            let grace_ms = self.within.grace_ms;
-            builder.context().add_deduplication(time, grace_ms);
-            let node = DropDuplicates {
-                open_from_ms: keep_closed(builder.context(), time, move |time_ms| time_ms.saturating_sub(grace_ms)),
-                name: builder.name(),
-                children: builder.children::<K, V>()?,
-                late: builder.late_children::<K, V>()?,
-                key: Arc::clone(&key),
-                value: Arc::clone(&value),
-                store_name: Arc::clone(&self.store),
-                changelog: builder
-                    .context()
-                    .topics()
-                    .internal(&format!("{}-changelog", self.store)),
-                key_topic: builder.context().topics().internal(&self.store),
-                id_bytes: Cell::default(),
-                store,
-                time,
-                serde: Arc::clone(&self.serde),
-                within: self.within,
-                id: Arc::clone(&self.id),
-            };
-            Ok(AnyNode::new::<K, V>(Rc::new(node)))
-        })
-    }
-}
-
-struct DropDuplicates<K, V, I: 'static, F> {
-    name: Arc<str>,
-    children: Children<K, V>,
-    late: Children<K, V>,
-    key: SharedSerde<K>,
-    value: SharedSerde<V>,
-    store_name: Arc<str>,
-    /// The topic name that the store passes to the id's serde.
-    changelog: String,
-    /// The topic name for the key's serde. A schema registry needs one name for each type.
-    key_topic: String,
-    /// A buffer for the serialized id.
-    id_bytes: Cell<Vec<u8>>,
-    /// The ids of the kept records, by event time.
-    store: Rc<WindowStore<I, bool>>,
-    time: OperatorTime,
-    /// Earlier records were late before the task started, possibly with a shorter grace period.
-    open_from_ms: i64,
-    serde: SharedSerde<I>,
-    within: DuplicatesWithin,
-    id: Arc<F>,
-}
-
-impl<K: 'static, V: 'static, I: 'static, F> Downstream<K, V> for DropDuplicates<K, V, I, F>
-where
-    F: Fn(&str, &K, &V) -> Result<Option<I>, BoxError>,
-{
-    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let Some(id) = cx.try_user(&self.name, || (self.id)(&self.key_topic, record.key, record.value))? else {
-            return Ok(());
-        };
-        // A null id does not advance stream time.
-        let Some(id) = id.filter(|id| !self.serde.is_null(id)) else {
-            return self.lose(cx, Loss::new(&self.name, DropReason::NullKey), record);
-        };
-        let mut bytes = self.id_bytes.take();
-        bytes.clear();
-        let result = self.deduplicate(cx, (&id, &mut bytes), record);
-        self.id_bytes.set(bytes);
-        result
-    }
-}
-
-impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
-    fn lose(&self, cx: &mut TaskContext, loss: Loss<'_>, record: Record<'_, K, V>) -> ProcessResult {
-        crate::node::lose_record(cx, loss, &*self.key, &*self.value, record)
-    }
-
-    fn deduplicate(
-        &self,
-        cx: &mut TaskContext,
-        (id, bytes): (&I, &mut Vec<u8>),
-        record: Record<'_, K, V>,
-    ) -> ProcessResult {
-        let time_ms = record.timestamp_ms;
-        let open_from_ms = cx.observe(self.time, time_ms).saturating_sub(self.within.grace_ms);
-        let is_late = time_ms < open_from_ms.max(self.open_from_ms);
-        // The bytes only identify the record in dead letters. The store reports an id that cannot be serialized.
-        let _ = catch_user(|| self.serde.serialize(&self.changelog, id, bytes));
-        if !cx.bypasses_deduplication(&self.store_name, bytes) {
-            if is_late {
-                let loss = Loss::new(&self.name, DropReason::Late);
-                self.lose(cx, loss.unless_kept(!self.late.is_empty()), record)?;
-                return self.late.forward(cx, record);
-            }
-            let (from_ms, to_ms) = self.within.around(time_ms);
-            if !self
-                .store
-                .fetch_key(cx, id, from_ms, to_ms, Direction::Forward)?
-                .is_empty()
-            {
-                return Ok(());
-            }
-        }
-        if !is_late {
-            let window = Window::of_size(time_ms, self.within.within_ms);
-            self.store.update_window(cx, id, window, record, |_, _| {
-                Ok(Some(Some(ValueAndTimestamp {
-                    value: true,
-                    timestamp_ms: time_ms,
-                })))
-            })?;
-        }
-        cx.forward_deduplicated((&self.store_name, bytes), record, |cx, record| {
-            self.children.forward(cx, record)
-        })
     }
 }

@@ -4,7 +4,7 @@ use super::queue::PartitionQueue;
 use super::{Task, no_record, no_source};
 use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
-use crate::processor::context::source_time::FutureRow;
+use crate::processor::context::source_time::future::FutureRow;
 use crate::processor::{RawRecord, TaskContext};
 
 /// In a repartition topic, when a versioned table's row from the future applies: 8 bytes, big-endian.

@@ -1,0 +1,195 @@
+//! The operators' clocks and timers that follow source time.
+
+use std::rc::Rc;
+
+use streams_core_record::__private::MetadataKey;
+
+use super::EventTimer;
+use crate::error::{Error, ProcessResult};
+use crate::processor::{OperatorTime, RecordContext, TaskContext};
+use crate::topology::{Timeline, UNBOUNDED};
+
+/// An operator clock that stays at most `hold_ms` behind source time.
+pub(super) struct Follower {
+    timeline: Timeline,
+    clock: OperatorTime,
+    hold_ms: i64,
+    timer: Option<Rc<dyn EventTimer>>,
+    shorter: Option<ShorterHold>,
+}
+
+/// The hold of a changed topology, while results of the earlier one can still arrive.
+#[derive(Clone, Copy)]
+struct ShorterHold {
+    hold_ms: i64,
+    /// The source time from which it applies.
+    from_ms: i64,
+    /// The entry that commits that time.
+    entry: OperatorTime,
+}
+
+impl Follower {
+    /// Returns the source time at which the clock reaches `time_ms`.
+    fn reaches_at_ms(&self, time_ms: i64) -> i64 {
+        let at_ms = time_ms.saturating_add(self.hold_ms);
+        match self.shorter {
+            Some(shorter) => at_ms.min(time_ms.saturating_add(shorter.hold_ms).max(shorter.from_ms)),
+            None => at_ms,
+        }
+    }
+}
+
+impl TaskContext {
+    /// Advances `clock` with the watermark of `node`, and runs `timer` when it is due, even
+    /// if no record arrives. Does nothing in arrival order, or if the node has no [watermark](Self::watermark_of).
+    pub fn follow_watermark(&mut self, node: &str, clock: OperatorTime, timer: Option<Rc<dyn EventTimer>>) {
+        self.progress.add_timer(clock, timer.as_ref());
+        let Some(plan) = &self.source.plan else { return };
+        let timeline = self.source.timeline_of(node);
+        let (hold_ms, followers) = (plan.hold_ms(node), &mut self.source.followers);
+        // The two sides of a join share one clock.
+        match followers.iter_mut().find(|follower| follower.clock == clock) {
+            Some(shared) => {
+                (shared.hold_ms, shared.timer) = (hold_ms.max(shared.hold_ms), timer.or(shared.timer.take()))
+            }
+            // Nodes are built from the last to the first, and timers fire from the first to the last.
+            None => followers.insert(
+                0,
+                Follower {
+                    timeline,
+                    clock,
+                    hold_ms,
+                    timer,
+                    shorter: None,
+                },
+            ),
+        }
+    }
+
+    /// Finds the clocks that were further behind source time than their hold, because a delay upstream has been shortened.
+    /// They keep that distance until the results that were delayed for longer have arrived.
+    pub(crate) fn keep_earlier_holds(&mut self) {
+        let mut followers = std::mem::take(&mut self.source.followers);
+        for follower in &mut followers {
+            let (time_ms, clock_ms) = (self.source.time_of(follower.timeline), self.observed(follower.clock));
+            if clock_ms >= 0 && time_ms.saturating_sub(clock_ms) > follower.hold_ms {
+                self.lengthen_hold(follower, time_ms - clock_ms, time_ms);
+            }
+        }
+        self.source.followers = followers;
+    }
+
+    /// Applies `hold_ms` from source time `time_ms` on, until the results from before this start have arrived.
+    fn lengthen_hold(&mut self, follower: &mut Follower, hold_ms: i64, time_ms: i64) {
+        /// Covers a rolling deploy.
+        const MARGIN_MS: i64 = 3_600_000;
+        let entry = self.operator_time(&self.entry_of(follower.clock, MetadataKey::EarlierHold.text()));
+        if self.observed(entry) <= time_ms {
+            // Adding the hold makes each operator wait for those upstream, which catch up when their own wait ends.
+            let wait_ms = MARGIN_MS.saturating_add(follower.hold_ms);
+            self.set_clock(entry, time_ms.max(self.now_ms).saturating_add(wait_ms));
+        }
+        follower.shorter = Some(ShorterHold {
+            hold_ms: follower.hold_ms,
+            from_ms: self.observed(entry),
+            entry,
+        });
+        follower.hold_ms = hold_ms;
+        self.set_hold(follower.clock, hold_ms);
+    }
+
+    /// Advances the source time of the task and of `timeline`, and the clocks that follow them.
+    pub(crate) fn advance_source_time(&mut self, timeline: Timeline, time_ms: i64) {
+        if self.source.time_ms < 0 && time_ms >= 0 {
+            self.punctuations.skip_past(Timeline::Task, time_ms);
+        }
+        self.source.time_ms = time_ms.max(self.source.time_ms);
+        if let Some(own_ms) = self.source.own_times_ms.get_mut(&timeline) {
+            if *own_ms < 0 && time_ms >= 0 {
+                self.punctuations.skip_past(timeline, time_ms);
+            }
+            *own_ms = time_ms.max(*own_ms);
+        }
+        self.stream_time_ms = self.stream_time_ms.max(self.log_time_ms().unwrap_or(-1));
+        for at in 0..self.source.followers.len() {
+            let Some(follower) = self.source.followers.get(at) else {
+                break;
+            };
+            let (clock, time_ms) = (follower.clock, self.source.time_of(follower.timeline));
+            let hold_ms = match follower.shorter {
+                Some(shorter) if time_ms >= shorter.from_ms => self.shorten_hold(at, shorter),
+                _ => follower.hold_ms,
+            };
+            self.observe(clock, time_ms.saturating_sub(hold_ms));
+        }
+    }
+
+    /// Applies the shorter hold of the follower at an index, and returns it.
+    #[cold]
+    fn shorten_hold(&mut self, at: usize, shorter: ShorterHold) -> i64 {
+        if let Some(follower) = self.source.followers.get_mut(at) {
+            (follower.hold_ms, follower.shorter) = (shorter.hold_ms, None);
+            let clock = follower.clock;
+            self.set_hold(clock, shorter.hold_ms);
+            self.set_clock(shorter.entry, -1);
+        }
+        shorter.hold_ms
+    }
+
+    /// Returns the timer at an index and the source time at which it is due, if it belongs to `timeline`.
+    fn timer(&mut self, timeline: Timeline, at: usize) -> ProcessResult<Option<(i64, Rc<dyn EventTimer>)>> {
+        let follower = self
+            .source
+            .followers
+            .get(at)
+            .filter(|follower| follower.timeline == timeline && follower.hold_ms != UNBOUNDED);
+        let Some(timer) = follower.and_then(|follower| follower.timer.clone()) else {
+            return Ok(None);
+        };
+        let (Some(due_ms), Some(follower)) = (timer.due_ms(self)?, self.source.followers.get(at)) else {
+            return Ok(None);
+        };
+        Ok(Some((follower.reaches_at_ms(due_ms), timer)))
+    }
+
+    /// Returns the source time of the next timer or stream-time punctuation, or `i64::MAX`.
+    pub(crate) fn next_timer_ms(&mut self, timeline: Timeline) -> ProcessResult<i64> {
+        let time_ms = self.source.time_of(timeline);
+        if time_ms < 0 {
+            // Periodic schedules have not started. But history that is loaded first can set timers without advancing time.
+            return Ok(self.punctuations.next_alarm_ms(timeline).unwrap_or(i64::MAX).max(0));
+        }
+        let mut next_ms = self.punctuations.next_stream_time_ms(timeline).unwrap_or(i64::MAX);
+        for at in 0..self.source.followers.len() {
+            next_ms = self
+                .timer(timeline, at)?
+                .map_or(next_ms, |(due_ms, _)| due_ms.min(next_ms));
+        }
+        Ok(next_ms.max(time_ms))
+    }
+
+    /// Fires the operators' timers that are due at the current source time.
+    pub(crate) fn fire_timers(&mut self, timeline: Timeline) -> ProcessResult {
+        let time_ms = self.source.time_of(timeline);
+        for at in 0..self.source.followers.len() {
+            let Some((_, timer)) = self.timer(timeline, at)?.filter(|(due_ms, _)| *due_ms <= time_ms) else {
+                continue;
+            };
+            self.current = RecordContext::of_punctuation(time_ms);
+            // A punctuation of this time must follow all results, and would not run again after a restart.
+            let fired = match self.punctuations.is_empty() {
+                true => timer.fire_some(self),
+                false => timer.fire(self).map(|()| false),
+            };
+            let fired = fired.and_then(|has_more| self.forward_bad_records().map(|()| has_more));
+            self.unlogged()?;
+            if !fired? && self.timer(timeline, at)?.is_some_and(|(due_ms, _)| due_ms <= time_ms) {
+                return Err(Error::bug(format!(
+                    "a timer of task {} is still due after it fired",
+                    self.task
+                )));
+            }
+        }
+        Ok(())
+    }
+}
