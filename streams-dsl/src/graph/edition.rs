@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use streams_core::__private::EditionRules;
 
-use super::{Graph, GraphNode, Kind, NodeId, Timing};
+use super::{Graph, GraphNode, Kind, NodeId, Suppression, Timing};
 
 impl Graph {
     /// Replaces a node's timing under an edition.
@@ -28,7 +28,9 @@ impl Graph {
             if let Some(choice) = node.flags.open_choice {
                 rules.open_choices.push(format!("{} {choice}", node.name));
             }
-            if node.flags.is_table_join && !self.window_clocks(NodeId(at)).is_empty() {
+            // A cache can forward a later update first, which would close the window of an earlier one.
+            let joins_windows = node.flags.is_table_join && !self.window_clocks(NodeId(at)).is_empty();
+            if joins_windows || node.flags.suppression == Some(Suppression::WindowClose) {
                 rules.immediate_stores.extend(self.upstream_stores(NodeId(at)));
             }
             if let (true, Kind::Repartition(repartition)) = (node.flags.regroups_table, &node.kind)

@@ -317,3 +317,17 @@ fn a_crash_loses_no_window_that_waits_for_a_silent_suppress() {
         assert_eq!(results(&driver), [7], "after {records} records");
     }
 }
+
+#[test]
+fn a_cache_makes_no_suppress_emit_twice() {
+    let mut driver = start_cached(|b| drop(units(&suppressed(&sums(&b.stream("in"), 1, "sums"))).to("out")));
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    let write = |driver: &mut TopologyTestDriver| {
+        for (units, time_ms) in [(0, time(11, 10)), (100, time(10, 50)), (0, time(12, 0))] {
+            pipe(driver, "in", "acme", units, time_ms);
+        }
+        Ok(())
+    };
+    driver.with_backlog(write).unwrap();
+    assert_eq!(results(&driver), [107]);
+}
