@@ -21,16 +21,18 @@ const VERSIONS: &str = "versions";
 /// The topology of such a case.
 pub(crate) fn topology(work: Work, builder: &StreamsBuilder, input: &str, output: &str) {
     let grouped = || builder.stream::<String, String>(input).group_by_key();
+    // The event times are of 1970, so the broker would delete the changelog as soon as its cleaner runs.
+    let counts = || Materialized::named("counts").logging([("retention.ms", "-1")]);
     match work {
         Work::Sessions => {
             let windows = SessionWindows::of(10 * MILLISECOND).grace(1_000 * MILLISECOND);
-            write_counts(&grouped().windowed_by(windows).count("counts"), output);
+            write_counts(&grouped().windowed_by(windows).count(counts()), output);
         }
         Work::OnClose => {
             let windows = TimeWindows::of(10 * MILLISECOND).grace(Duration::ZERO);
             let windowed = grouped().windowed_by(windows);
             write_counts(
-                &windowed.emit_strategy(EmitStrategy::OnWindowClose).count("counts"),
+                &windowed.emit_strategy(EmitStrategy::OnWindowClose).count(counts()),
                 output,
             );
         }
