@@ -6,7 +6,7 @@ mod computed;
 mod consumer;
 mod driver;
 mod log;
-mod restart;
+pub(crate) mod restart;
 mod shell;
 mod stores;
 mod typed;

@@ -147,33 +147,6 @@ impl TopologyTestDriver {
         self.run_until_idle()
     }
 
-    /// Compacts each changelog as far as its `cleanup.policy` and `min.compaction.lag.ms` allow a broker to. Returns the
-    /// number of records removed.
-    #[doc(hidden)]
-    pub fn compact_changelogs(&mut self) -> usize {
-        let mut removed = 0;
-        let versioned = versioned_changelogs(&self.process.topology, &self.process.plan);
-        let changelogs = self.process.plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
-        for topic in changelogs.filter(|it| !it.source_topic).map(|it| &it.topic) {
-            let config = |name: &str| topic.configs.get(name).map_or("", String::as_str);
-            if !config("cleanup.policy").contains("compact") {
-                continue;
-            }
-            // An instance raises the lag of these topics when it starts.
-            let raised = raised_compaction_lag(|name| Some(config(name))).filter(|_| versioned.contains(&topic.name));
-            let lag = raised.as_ref().map_or(config("min.compaction.lag.ms"), |(_, lag)| lag);
-            let lag_ms: i64 = lag.parse().unwrap_or(0);
-            for partition in 0..self.broker.partitions(&topic.name).unwrap_or(0) {
-                if let Some(log) = self.broker.log_mut(&TopicPartition::new(&*topic.name, partition)) {
-                    // Brokers compare the lag with the records' timestamps.
-                    let young = log.offset_of_time(self.now_ms.saturating_sub(lag_ms).saturating_add(1));
-                    removed += log.compact(if lag_ms > 0 { young } else { i64::MAX }, false);
-                }
-            }
-        }
-        removed
-    }
-
     /// Like [`restart`](Self::restart), but with other code. The topology must have the same nodes, stores and topics.
     ///
     /// # Errors
@@ -191,4 +164,30 @@ impl TopologyTestDriver {
         self.process.topology = Arc::new(topology);
         self.restart()
     }
+}
+
+/// Compacts each changelog as far as its `cleanup.policy` and `min.compaction.lag.ms` allow a broker to. Returns the
+/// number of records removed.
+pub fn compact_changelogs(driver: &mut TopologyTestDriver) -> usize {
+    let mut removed = 0;
+    let versioned = versioned_changelogs(&driver.process.topology, &driver.process.plan);
+    let changelogs = driver.process.plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
+    for topic in changelogs.filter(|it| !it.source_topic).map(|it| &it.topic) {
+        let config = |name: &str| topic.configs.get(name).map_or("", String::as_str);
+        if !config("cleanup.policy").contains("compact") {
+            continue;
+        }
+        // An instance raises the lag of these topics when it starts.
+        let raised = raised_compaction_lag(|name| Some(config(name))).filter(|_| versioned.contains(&topic.name));
+        let lag = raised.as_ref().map_or(config("min.compaction.lag.ms"), |(_, lag)| lag);
+        let lag_ms: i64 = lag.parse().unwrap_or(0);
+        for partition in 0..driver.broker.partitions(&topic.name).unwrap_or(0) {
+            if let Some(log) = driver.broker.log_mut(&TopicPartition::new(&*topic.name, partition)) {
+                // Brokers compare the lag with the records' timestamps.
+                let young = log.offset_of_time(driver.now_ms.saturating_sub(lag_ms).saturating_add(1));
+                removed += log.compact(if lag_ms > 0 { young } else { i64::MAX }, false);
+            }
+        }
+    }
+    removed
 }

@@ -76,7 +76,11 @@ impl Outcome {
                     driver.advance_wall_clock_ms(now_ms - driver.now_ms())
                 })?,
                 Action::Restart { compacts } => {
-                    self.compacted += if compacts { driver.compact_changelogs() } else { 0 };
+                    self.compacted += if compacts {
+                        streams_core::__private::compact_changelogs(&mut driver)
+                    } else {
+                        0
+                    };
                     driver.restart()?;
                 }
                 Action::Redeploy => driver.restart_with(build::topology(case, 1)?.with_time_settings(&config))?,
