@@ -28,6 +28,34 @@ use crate::topology::{IntoTopology, Program};
 /// | `--events` | JSON Lines in and out | [`read_events`](Self::read_events), [`report`](Self::report), [`after_events`](Self::after_events) |
 /// | commands | `streams …` | [`extend`](Self::extend) |
 /// | exit | one line and an [`Exit`](crate::Exit) code | [`try_run`](Self::try_run) |
+///
+/// # Further options
+///
+/// - `without_rolling_deploys` turns off rolling deploys, and uses the streams group protocol.
+/// - `sample` runs built-in events in memory when no broker is named, or with `--crash` or `--topic`.
+///
+/// `examples/ledger` adds a flag and a relay, and `examples/saas-billing` reads CSV. For full control, use
+/// `KafkaStreams` directly. `Applications` then divides one memory limit among several applications, and
+/// `StateServer::application` serves them on one port.
+///
+/// # Running on a file
+///
+/// These rules apply to `--events`:
+///
+/// - A timestamp is RFC 3339, or milliseconds since 1970. The default is the current time.
+/// - Keys and values are converted for the topic's serde: text, JSON or a number. Write other formats as
+///   `{"hex": "00ff"}`.
+/// - Files can be UTF-8 or UTF-16, with any line ends and blank lines, up to 4 GiB. A bad line is reported with its
+///   file and number.
+/// - The stores are in memory. Large input and output are kept in a temporary file in `TMPDIR`, and show a progress
+///   bar.
+/// - An input topic stays in memory if the topology also writes it, reads it as a global table, or uses `to_dynamic`.
+///   So does input while a `read_events` function holds it.
+/// - Topics have one partition. `--topic NAME:4` changes that, and `--topic NAME` creates a topic that `to_dynamic`
+///   writes.
+/// - With `--log-time`, the timestamps are log times, so a dump of the input topics replays as it ran. Every record
+///   needs one.
+/// - The wall clock does not advance, and there is no async runtime for calls to other systems.
 #[must_use = "call `run` to start the application"]
 pub struct App {
     name: String,

@@ -9,6 +9,11 @@ use crate::{App, AppError};
 
 /// Flags and subcommands, with what they do to an [`App`]. `streams_billing::Billing` is one.
 ///
+/// Your own flags need clap 4, which `streams-app` does not re-export: run `cargo add clap@4 --features derive`.
+///
+/// If a later release adds a flag or command with the name of one of yours, yours keeps the name. The library's then
+/// has the prefix `builtin-`, as in `builtin-import` or `--builtin-log-time`.
+///
 /// ```no_run
 /// use streams_app::{Extension, prelude::*};
 ///

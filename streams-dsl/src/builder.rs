@@ -112,6 +112,40 @@ impl StreamsBuilder {
     /// ```
     ///
     /// Java counterpart: `stream(Pattern)`.
+    ///
+    /// # When the topics change
+    ///
+    /// - A matching topic is created. Each instance lists the topics every `pattern.refresh.interval.ms`, by default
+    ///   twice a second. After a rebalance, the topic is read from its beginning, even with `auto.offset.reset=latest`.
+    /// - It existed before the instance started. It starts by `auto.offset.reset`. Keep `earliest` if topics can appear
+    ///   while the application is stopped.
+    /// - It has another partition count. Before a repartition topic, any count works: a topic with 6 partitions raises
+    ///   4 reading tasks to 6, and the stores keep their 4 partitions. If the records reach a store directly, the
+    ///   application stops before it reads the topic.
+    /// - A matching topic is deleted. A warning is logged, and the other topics continue. A task that waits for a quiet
+    ///   partition can pause for 15 s. Wait for that warning and the rebalance before you create the same name again.
+    /// - No topic matches. A warning is logged. No task runs until a topic is created, and the instance is not ready.
+    /// - The application writes a matching topic. Its outputs, dead-letter topic and internal topics are skipped, as
+    ///   are names that start with `__`. Topics chosen by `to_dynamic` and those of other applications are read.
+    /// - Two patterns match one topic. The application stops.
+    /// - A bounded run starts. It reads the topics that match at that time.
+    ///
+    /// Let the application read a new topic before you delete the last old one. Otherwise no offset of the pattern
+    /// remains, and after a restart the start-up guards report lost offsets. The lockfile records the pattern, so a new
+    /// topic is not a topology change.
+    ///
+    /// # Order and latency
+    ///
+    /// In event-time and log-time order, a topic that does not exist yet counts as a quiet partition. A record
+    /// therefore waits for a listing that is 1 s newer than it, or `max.input.delay.ms` newer if that is less. A record
+    /// of 11:59:59 waits for the first listing after 12:00:00. That adds 1 to 1.5 s of latency by default.
+    ///
+    /// If a topic is created at 12:00:00, its records from 11:59:59 on are thus processed in order. Older ones can be
+    /// out of order, and dropped as `late`.
+    ///
+    /// A listing returns all topics that the application may describe. On a large cluster, raise
+    /// `pattern.refresh.interval.ms`. In those two orders, the latency grows by up to the same amount. Rebalances and
+    /// the group leader's periodic check also list the topics.
     #[must_use]
     pub fn stream_pattern<K: 'static, V: 'static>(&self, pattern: &str, consumed: Consumed<K, V>) -> KStream<K, V> {
         let pattern = TopicPattern::new(pattern);

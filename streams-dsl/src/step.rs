@@ -3,6 +3,9 @@
 use crate::graph::{NodeId, Shared};
 
 /// A terminal step, such as `to` or `for_each`. It has no output stream but can be named.
+///
+/// End such a call with a semicolon, also in an arm of a `match`. Otherwise the compiler may report "expected `Step`,
+/// found `()`".
 pub struct Step {
     pub(crate) builder: Shared,
     pub(crate) node: NodeId,

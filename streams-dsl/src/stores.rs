@@ -27,6 +27,13 @@ use timed::{Retention, TtlFactory, VersionedFactory};
 
 /// Constructors for the named stores that processors use. Add each store to the builder. Java counterpart: `Stores`.
 ///
+/// Key-value, window, session, TTL and LRU stores have `delete` and `all`. A versioned store has `delete` but no `all`:
+/// as in Java, it is read by key only.
+///
+/// Rows in `Stores::window` and `Stores::session` expire by the latest window start or session end in the store.
+/// Commits delete them in buckets of half the retention, at least one minute. Until then, a processor can still read
+/// them.
+///
 /// ```
 /// use streams_dsl::{prelude::*, testing::*};
 /// /// Forwards a value only if it differs from the last one of its key.

@@ -20,6 +20,8 @@ pub(crate) const CHECK_LIMIT_MS: u64 = 5_000;
 /// so they should be cheap and must not block. A check fails if it panics or [takes too
 /// long](crate::StateServer::check_timeout).
 ///
+/// Register it with `health_source("ledger", check)`. A probe passes when all sources pass.
+///
 /// ```
 /// use streams_core::BoxError;
 /// use streams_http::{HealthSource, StateServer, async_trait};

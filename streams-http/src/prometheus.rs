@@ -94,6 +94,9 @@ impl PrometheusOptions {
 ///
 /// The series of a task or stream thread are removed when it closes; all others remain. Clones share their series.
 ///
+/// The number of series does not depend on the data, except that a sink that chooses a topic per record has two per
+/// topic. Series beyond `PrometheusOptions::max_series` (50,000) are rejected with a warning.
+///
 /// ```
 /// use streams_http::{PrometheusRecorder, StateServer};
 /// # fn main() -> Result<(), streams_http::ServerError> {

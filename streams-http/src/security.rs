@@ -29,6 +29,13 @@ impl Scope {
 /// same settings.
 ///
 /// The default is plaintext HTTP without authentication.
+///
+/// In `App::http`, `server.security(…)` combines these settings with those from the environment:
+///
+/// - `.tls(certificate, key)`: Sets the certificate. All tokens stay.
+/// - `.bearer_token(token)`: Replaces `INSTANCE_TOKEN`. The tokens of the other variables stay.
+/// - `.scoped_token(token, scopes)`: Adds a token. It has only these scopes, even if a variable has the same token.
+/// - `.only_these_tokens()`: Discards all earlier tokens. Without a new one, the server requires none.
 #[derive(Clone, Default)]
 pub struct Security {
     token: Option<Arc<str>>,

@@ -45,6 +45,32 @@ const OPERATE: &[Scope] = &[Scope::Operate];
 /// println!("http://{}/ready", server.address());
 /// # Ok(()) }
 /// ```
+///
+/// # Order of calls
+///
+/// Install the `PrometheusRecorder` before `KafkaStreams::start`. Start the server before it too, because the probes
+/// must respond while `start` restores global stores.
+///
+/// # The status page
+///
+/// - Findings: Current problems with their runbooks, such as why the instance stopped, no broker response for 10 s, or
+///   a forgotten pause. You can add your own.
+/// - Dropped records: Totals by reason, with the time of the last drop and the remedy. They count from the instance's
+///   start and include global tables and migrated tasks.
+/// - Restores: Restoring tasks, with the time remaining. For a compacted changelog, the percentage is a lower bound.
+/// - Warm-ups: Standby tasks that have not caught up, with their progress and remaining time.
+/// - Topology: One lane per sub-topology. Each node shows its input rate over five seconds. Sources also show their
+///   lag, updated every `statistics.interval.ms`. Repartition topics have a dashed border, and nodes with recent errors
+///   are amber. The global thread is not measured.
+/// - Tasks: State, rate, lag and stream time. In event-time order, also the watermark, the partition that the task
+///   waits for, its reorder buffer and its out-of-order records.
+/// - Recent errors and dead letters: The last 50 failed records, with partition, offset and dead-letter topic, and the
+///   last 50 errors that ended a thread. A record appears twice if its transaction was aborted; `streams dlq list`
+///   shows only committed ones.
+/// - Stores: RocksDB's estimate of the row count, which includes every update of a key until compaction. Cache misses
+///   and the bytes read from files cover the last five seconds.
+///
+/// `StateServer::page` adds your own page, linked from the status page.
 #[derive(Clone, Default)]
 pub struct StateServer {
     pub(crate) security: Security,

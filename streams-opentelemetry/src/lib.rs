@@ -1,7 +1,40 @@
 //! OpenTelemetry spans for polling, processing, sending and committing, named after the messaging semantic conventions.
 //!
 //! This crate depends only on the OpenTelemetry API. The application's provider handles sampling, batching and export.
-//! The guide's chapter "Logs and traces" lists the spans and attributes and shows how to set up OTLP.
+//! The guide's chapter "Logs and traces" shows how to set up OTLP.
+//!
+//! # Spans
+//!
+//! - `poll TOPIC`, of kind client, is the moment when a task receives fetched records. It links to the sampled records,
+//!   and the first of them is its parent.
+//! - `process TOPIC`, of kind consumer, covers a record's path through its sub-topology. Its parent is the record's
+//!   `traceparent`.
+//! - `send TOPIC`, of kind producer, covers serializing and enqueuing an output record. It becomes that record's
+//!   `traceparent`. Its parent is the process span of the input record.
+//! - `commit`, of kind client, covers waiting for acknowledgements, committing and writing the stores. It links to the
+//!   sampled process spans, and the first of them is its parent.
+//!
+//! Spans have these attributes, and never contain record contents or error messages:
+//!
+//! - The OpenTelemetry messaging conventions: `messaging.system`, `.operation.name`, `.operation.type`,
+//!   `.destination.name`, `.destination.partition.id`, `.consumer.group.name`, `.kafka.offset` and
+//!   `.batch.message_count`.
+//! - The event ID as `messaging.message.id`, plus `kafka.streams.business_key` and `kafka.streams.task.id`.
+//! - On failure, `error.type`: `deserialization`, `processing`, `production`, `stopped`, or `unconfirmed` for a commit
+//!   that was aborted or whose response was lost.
+//!
+//! Traces have these limits:
+//!
+//! - **Spans are not transactional.** A record that is reprocessed after an abort has a second span, to which the
+//!   committed output refers.
+//! - **A result continues one trace**, that of the record whose headers it inherits. For an aggregate, this is the last
+//!   record that updated it; for a join, the record that triggered the result. Retries and dead-letter records continue
+//!   their record's trace.
+//! - **Only sampled records are modified.** A sampled record without a trace context gains a 68-byte header. An
+//!   unsampled record without a context is sampled again after each repartition topic, so a trace may start there.
+//! - **Some work has no spans:** punctuations, changelogs, restores and global tables.
+//!
+//! `DriverOptions::of(&config)` also passes the tracer to the test driver.
 #![forbid(unsafe_code)]
 
 use opentelemetry::global::BoxedTracer;

@@ -33,6 +33,25 @@ thread_local! {
 /// database.run(async |client| Ok::<_, BoxError>(client.execute("update orders set paid = true where id = 17", &[]).await?))?;
 /// # Ok::<(), BoxError>(())
 /// ```
+///
+/// # When PostgreSQL is unavailable
+///
+/// In a topology, call the database through `BlockingDatabase` or `BlockingInbox`, and let your processor fail with
+/// their error. If the server is down, starting, out of connections or has become read-only, no error handler is
+/// called. Instead:
+///
+/// 1. The stream thread logs a warning and rolls back to its last commit.
+/// 2. The sub-topology pauses. The others continue, and the application can still be closed.
+/// 3. A background thread tries to connect, with pauses of up to 5 s, and logs once a minute. It has no time limit, so
+///    alert on the lag.
+/// 4. The sub-topology processes the uncommitted records again. A sink or inbox skips those that the database already
+///    has.
+///
+/// If a processor's `init` needs the database, the thread is replaced every 5 s instead.
+///
+/// A rejected login or statement goes to the processing handler. So does a second timeout within ten minutes, if the
+/// server responds to a new connection. Outside a topology, every error is returned to the caller. The relay and
+/// `ProviderMapper` retry by themselves.
 #[derive(Debug)]
 pub struct BlockingDatabase {
     outages: OutageDetector,

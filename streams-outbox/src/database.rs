@@ -47,6 +47,36 @@ const SINK_TOPIC_ID: &str = "0004_sink_topic_id";
 /// database.migrate().await?;
 /// # Ok(()) }
 /// ```
+///
+/// # Differences from libpq
+///
+/// - `target_session_attrs`: `primary` means `read-write`, `standby` means `read-only`, and `prefer-standby` means
+///   `any`.
+/// - `service`, `require_auth`, `gssencmode=require`, `sslcertmode` other than `allow`, `requirepeer` on a Unix socket:
+///   Rejected, also as a variable. To override the variable, set the parameter to `''`.
+/// - Password files; `PGCLIENTENCODING`, `PGDATESTYLE`, `PGGEQO`, `PGTZ`: Not read.
+///
+/// # TLS
+///
+/// `sslmode` has libpq's meanings. The default, `prefer`, falls back to an unencrypted connection if the server has no
+/// TLS or fails verification. `allow`, `prefer` and `require` verify the certificate authority only if the root
+/// certificate file exists, and otherwise warn once.
+///
+/// In production, use `sslmode=verify-full` with `sslrootcert=FILE`, or `sslrootcert=system` for a public authority.
+/// The default file is `~/.postgresql/root.crt`. `sslcert`, `sslkey` and `sslpassword` select a client certificate, and
+/// `sslcrl` and `sslcrldir` the revocation lists.
+///
+/// # Connection poolers
+///
+/// The crate uses no named statements and changes no session settings, so it works behind PgBouncer in transaction mode
+/// (tested with 1.18):
+///
+/// - In your own SQL, use the driver's `query_typed` and `execute_typed`. Its other methods use named statements, which
+///   need PgBouncer 1.21 or later with `max_prepared_statements`.
+/// - A crashed relay's claimed events wait until its lease expires, because the server does not see it disconnect.
+/// - The server aborts the idle transactions of a frozen relay or `BlockingInbox`, but not those that you begin in
+///   `BlockingDatabase::run`. Set `idle_in_transaction_session_timeout` on the role.
+/// - Set the schema with `ALTER ROLE … SET search_path`, because PgBouncer rejects `options`.
 #[derive(Clone)]
 pub struct Database {
     config: Config,

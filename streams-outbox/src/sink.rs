@@ -38,6 +38,36 @@ use crate::sql;
 /// # drop((begin, written));
 /// # Ok(()) }
 /// ```
+///
+/// # When the sink stops
+///
+/// No error handler can skip these cases:
+///
+/// - The topic was recreated or truncated, or is on a new cluster. The topic's ID differs from the stored one, or a
+///   partition ends before its stored offset. If all records are new, delete the sink's rows in `streams_sink_offset`.
+///   For a copy of the old topic, set their `next_offset` to the first unwritten record and `topic_id` to null.
+/// - The database was restored, or a lagging replica took over. The group's offset metadata records a later write than
+///   the database has. Stop all instances and set the group's offsets to the database's.
+/// - A cache or an event-time repartition reorders the records. An offset is lower than the previous one. Write the
+///   records to a topic and read that, or use an inbox.
+///
+/// A packed repartition topic has offsets that the sink rejects. Write its input to an ordinary topic.
+///
+/// Each write checks its own partition, and all partitions at most every 10 s. To detect a restore while no records
+/// arrive, call `OffsetSink::verify` from a wall-clock punctuation.
+///
+/// The checks have limits:
+///
+/// - Migration 0004 adds the column for the topic ID, which the next write fills. Until then, a recreated topic that
+///   has grown past every stored offset looks like a replay, which the sink skips with a warning.
+/// - Offsets that were set by a tool, restored from their copy or committed by a version before 0.1.2 have no record of
+///   the sink's writes. If they are ahead of the database, the sink can only warn. After restoring a database, always
+///   use its offsets.
+/// - A consumer of your own has no checks. Start it at `OffsetSink::positions`, also after each reconnection to the
+///   database.
+///
+/// If the sink's topic has other offsets after the restore of a savepoint, as on another cluster, the sink stops until
+/// you set `streams_sink_offset` as the error describes.
 #[derive(Clone, Debug)]
 pub struct OffsetSink {
     sink: String,

@@ -11,6 +11,21 @@
 //! All serdes here reject null (use `Option<T>` for nullable data) and trailing bytes. Their errors never quote data.
 //! No input can make them overflow the stack or allocate more than a megabyte or two for a false length. They read back
 //! each value that they write, and fail the write if that fails. See the guide's chapter "Formats and versions".
+//!
+//! Input that is truncated, has trailing bytes, declares a wrong length or is nested too deeply causes a
+//! deserialization error. The message never quotes the data, but points out bytes that look like Schema Registry
+//! framing.
+//!
+//! # Round-trip checks
+//!
+//! The binary serdes read back every value (Protobuf only from 200 bytes), so each write costs a read. They preserve
+//! all floats exactly, including NaN and the infinities. They reject:
+//!
+//! - `Some(None)`, `Some(())` and `Some(Value::Null)`. Only postcard accepts these.
+//! - A field that `skip_serializing_if` omits, unless it has a default or is an `Option`. Postcard always rejects it.
+//! - A flattened map's key that equals a field name.
+//! - A 128-bit integer in a flattened struct, or in an untagged or internally tagged enum.
+//! - More than 128 levels of nesting, or 100 in Protobuf. Avro counts records, arrays and maps.
 #![forbid(unsafe_code)]
 
 #[cfg(feature = "avro")]

@@ -30,6 +30,10 @@ pub enum OldMarkers {
 ///
 /// The broker must have been started with [`Aging::broker`]. All of its producer ids expire, so tests cannot share it.
 ///
+/// A test's topics are minutes old, and production's are not. `Aging` lets the broker compact a stopped application's
+/// topics, delete its inputs and outputs by retention, and expire its producer ids. Start the broker with
+/// `Aging::broker()`, and call `Aging::default().compact(changelogs).cut(inputs).apply(&kafka)` between two runs.
+///
 /// # Example
 /// ```no_run
 /// use streams_testkit::{Aging, Kafka};

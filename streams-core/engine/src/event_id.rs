@@ -23,6 +23,13 @@ use crate::{BoxError, TopicPartition};
 /// The string form is `<topic>-<partition>@<offset>`, followed by `#<part>` unless the part is 0. A
 /// [generation](Self::generation) other than 0 precedes the offset, with a colon. The serialized form is that string in UTF-8.
 ///
+/// In a processor, call `EventId::of_record(cx.record_context())`; elsewhere, `EventId::of(topic, partition, offset)`.
+///
+/// The restore of a savepoint gives other offsets to repartition topics, and to inputs on another cluster. Their IDs
+/// then have a *generation*, the time of that restore: `orders-3@1798761600000:1041`. An inbox therefore never takes a
+/// new record for an old one. But a record that was processed after the savepoint and is processed again has two IDs.
+/// Use an ID from the record's content if that matters.
+///
 /// ```
 /// use streams_core::EventId;
 /// let id = EventId::of("orders", 3, 1041);

@@ -112,8 +112,12 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
     /// dropped. The latest version is kept indefinitely.
     ///
     /// Table joins and `group_by` skip updates older than the latest version. A stream-table join uses the version at
-    /// the record's event time. Versioned stores are not cached and do not support windowed or global tables. The
-    /// changelog keeps all versions for `history` plus one day (`min.compaction.lag.ms`).
+    /// the record's event time. Versioned stores are not cached and do not support windowed or global tables.
+    ///
+    /// The table's changelog keeps every version, because compaction would remove old ones that a restore needs. The
+    /// application raises the topic's `min.compaction.lag.ms` for that, or logs the command if it lacks the permission.
+    /// To let it be compacted, set that config in the store's `logging`. Until it is raised, the config is `history`
+    /// plus one day.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -49,6 +49,9 @@ impl<K> Suppressed<K> {
     /// first buffered update.
     ///
     /// The buffer is unbounded by default; exceeding a limit emits updates early.
+    ///
+    /// The limit counts from the event time of a key's first buffered update. In log-time order, it counts from when
+    /// that update was written.
     #[must_use]
     pub fn until_time_limit(limit: Duration) -> Self {
         Self::of(Until::TimeLimit(limit))

@@ -44,6 +44,10 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// same partition count. Records with a null key or value are dropped and counted, as in other non-windowed
     /// aggregations.
     ///
+    /// Each input whose keys may have changed has its own repartition topic. Unless `Grouped::named` names it, the
+    /// first is `<store>-repartition`. The others are `<store>-<position>-repartition`, where the cogroup's first input
+    /// has position 0.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

@@ -54,6 +54,16 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
     /// Each value is one row in the store `<name>-values`, so a record costs the same however many values its window has. The
     /// store `<name>` has their number. Late records, and those with a null key or value, are dropped and counted.
     ///
+    /// The iterator reads one row at a time. A result that you write to a topic must still fit into one Kafka record,
+    /// about 1 MB.
+    ///
+    /// Prefer this to a list in an `aggregate`. That list is a single row with the same limit. If a handler or
+    /// `bad_records` can skip failures, it is also serialized before every update, so that it survives a panic.
+    /// `try_aggregate` avoids that copy in tumbling, hopping and calendar windows.
+    ///
+    /// This works with all windows that close by time. Sliding windows cost more, because a record updates every one
+    /// that it is in.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
@@ -109,6 +119,8 @@ impl<K: Clone + 'static, V: Clone + 'static> SessionWindowedKStream<K, V> {
     ///
     /// Merging sessions moves no value. Once its result is committed, a session's values are deleted when the next session
     /// closes, with one tombstone each.
+    ///
+    /// The commit that deletes them holds those tombstones in memory.
     #[must_use]
     pub fn collect<R: 'static>(
         &self,

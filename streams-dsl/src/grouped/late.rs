@@ -23,6 +23,8 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     ///
     /// `table` must be the direct result of an aggregation of this stream.
     ///
+    /// This adds no state. Count windows and `suppress` never drop records as late.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

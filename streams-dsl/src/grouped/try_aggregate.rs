@@ -90,6 +90,9 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
     ///
     /// If either fails, the group keeps its aggregate. The table's row has changed nonetheless, so its next update subtracts a
     /// value that was never added. Filter out invalid rows before `group_by`, or let the error stop the application.
+    ///
+    /// Under an edition, the application stops even if the handler skips the error. So it does after a failure in
+    /// `group_by`, or in a step before it that has no store.
     pub fn try_aggregate<A: 'static>(
         &self,
         init: impl Fn() -> A + Send + Sync + 'static,

@@ -16,6 +16,8 @@ impl<K: 'static, V: Clone + 'static> KGroupedStream<K, V> {
     /// Combines values like [`reduce`](Self::reduce), with a closure that can fail as in [`try_aggregate`](Self::try_aggregate).
     /// `combine` takes the key, the new value and the current result. It is not called for a key's first value.
     ///
+    /// A grouped table and `spread_over` have only `try_aggregate`.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

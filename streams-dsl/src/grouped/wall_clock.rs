@@ -39,6 +39,27 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// ```
     ///
     /// Not in Java.
+    ///
+    /// # Records that can still be late
+    ///
+    /// Each stream thread polls the brokers for waiting records every 100 ms to 1 s. It sees pending retries too. The
+    /// poll cannot see:
+    ///
+    /// - records that a producer holds for longer than the duration plus the grace period;
+    /// - records that your own processor holds for longer than it has declared with `Connect::with_max_delay`;
+    /// - under at-most-once, records that an upstream task has claimed but not yet processed.
+    ///
+    /// # After other windows, `suppress` or a join
+    ///
+    /// These operators delay records, so a window downstream waits for them, also in another task:
+    ///
+    /// - It waits for their delay instead of its own grace period, if that delay is longer. It uses the longest idle
+    ///   duration on the way. Take hours with 5 minutes of grace that are summed into days, both with
+    ///   `close_when_idle(10 * SECOND)`. The last hour closes at 00:05:10, and the day at 01:05:10.
+    /// - It stays open while one of them holds a record that belongs in it. If only the days close by the wall clock
+    ///   and input stops at 23:30, the last hour and its day both wait for the next record.
+    /// - In arrival order, it does not wait for a task whose held records are all late already. A quiet partition can
+    ///   hold those indefinitely.
     #[must_use]
     pub fn close_when_idle(mut self, idle: Duration) -> Self {
         self.wall = Some(WallClock::of(idle, true, self.windows.grace_ms()));

@@ -36,6 +36,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// A [`Windowed`](crate::Windowed) key matches the row of its inner key, so the result of a windowed aggregation
     /// can be joined directly. Java requires a new key and a repartition for that.
     ///
+    /// In arrival order, the task picks records by event time only while both topics have some available, and
+    /// `max.task.idle.ms` sets how long it waits for an empty one.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

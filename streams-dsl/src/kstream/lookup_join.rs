@@ -22,6 +22,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// not the record's event time. Ordering, failures, guarantees and repartitioning are as for
     /// [`map_async`](Self::map_async).
     ///
+    /// The cache stores missing rows, but never errors.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// async fn price(product: String) -> Result<Option<i64>, BoxError> {

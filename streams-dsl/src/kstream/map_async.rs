@@ -52,6 +52,31 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     ///
     /// Not in Java (KIP-408 proposes it).
+    ///
+    /// # Waiting records
+    ///
+    /// The closure owns its key and value, because its future outlives the call. `map_async_with` takes an
+    /// `Arc<dyn AsyncMapper>` instead. To share a client here or in `lookup_join`, clone it yourself:
+    /// `move |product| { let pool = pool.clone(); async move { price(&pool, product).await } }`.
+    ///
+    /// A waiting record has not affected any store, output or stream time. Commits, rebalances and shutdowns therefore
+    /// never wait for a call, and a call may take longer than `transaction.timeout.ms`.
+    ///
+    /// Records can wait only in a topic, so even a `filter` before this step causes the repartition:
+    ///
+    /// - It costs a write, a read and one commit of latency. In arrival order, the other side of a downstream join may
+    ///   be ahead by that much.
+    /// - Upstream operators keep running during an outage of the external system. Under exactly-once, no call is made
+    ///   for a record that is later aborted.
+    ///
+    /// A pending call blocks its entire task. The task's other inputs wait so that a table cannot advance past a record
+    /// that will be joined with it; in arrival order, `max.task.idle.ms=-1` lets them continue. Under `at_most_once`, a
+    /// waiting task that migrates or stops loses the records that it has claimed from its other inputs.
+    ///
+    /// # Testing
+    ///
+    /// Advancing the test driver's clock by zero also polls the futures. Timeouts, retries and the cache of a lookup
+    /// use that clock. `std::future::pending()` simulates a service that never responds.
     pub fn map_async<V2, E, F>(
         &self,
         calls: impl Into<AsyncCalls>,

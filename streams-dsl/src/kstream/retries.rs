@@ -42,6 +42,10 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// counts the records written to them. Null keys and values are passed to `map`. A record from a punctuation has no
     /// event id: the step fails and calls the handler.
     ///
+    /// A retry topic has a name such as `<application.id>-charge-retry-1-repartition`. Its records keep their key,
+    /// value and headers, and gain the headers `__streams.retry.due` (milliseconds since the Unix epoch, as text),
+    /// `__streams.retry.event` and `__streams.retry.error`.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// use std::sync::atomic::{AtomicBool, Ordering};

@@ -16,6 +16,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins like [`join_table`](Self::join_table), with a closure that can fail. An error goes to the processing handler and the
     /// dead-letter topic, and nothing is forwarded for that record. Nodes and stores are the same as those of `join_table`.
     ///
+    /// The `try_` forms of joins have the same nodes and stores, so you can switch to them in a running application.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

@@ -20,6 +20,9 @@ impl<K: DefaultSerde, V: Clone + 'static> KTable<K, V> {
     /// latency. In the default arrival order, newer rows may have arrived too. To join a backlog with the rows of its
     /// own time, use [`Materialized::versioned`] or set `processing.order=event_time`.
     ///
+    /// In event-time order, a repartitioned table is ordered like any other. In arrival order under at-most-once, a
+    /// stream record can still overtake a row whose offset is committed but which is not yet written.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

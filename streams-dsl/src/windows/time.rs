@@ -12,6 +12,12 @@ use super::{Calendar, Closing, Enumerable, millis};
 /// A window closes when the operator's stream time (the highest event time it has seen) reaches its end plus the grace
 /// period. Records for a closed window are dropped and counted in `dropped-records-total`.
 ///
+/// A record is dropped and counted, without advancing stream time, if its window would overflow an `i64` or is a
+/// calendar window in the year 9999 or later.
+///
+/// A windowed result's key, `Windowed<K>`, is serialized as in Java: the key's bytes followed by the window start, or
+/// by end and start for sessions. Only the inner key determines the partition.
+///
 /// ```
 /// use streams_dsl::{HOUR, MINUTE, TimeWindows};
 /// let hourly = TimeWindows::of(HOUR).grace(5 * MINUTE);
@@ -58,6 +64,8 @@ impl TimeWindows {
 
     /// Keeps each window open until the end of the day, week, month or year in which it ends, plus the grace period.
     /// Use this to accept records until an accounting period closes.
+    ///
+    /// `OnWindowClose`, `suppress`, `late` and the store's retention all use this closing time.
     ///
     /// ```
     /// use streams_dsl::{Calendar, DAY, HOUR, TimeWindows};

@@ -78,6 +78,13 @@ const ZONED: &str = "zoned ";
 /// They work like [`CalendarWindows`](crate::CalendarWindows). The zone usually comes from a join with a table of
 /// customers. The keys must use [`ZonedSerde`], which is their default.
 ///
+/// A row with an unknown zone is a bad record for the error handlers. A customer who moves to another zone gets a new
+/// key, and so two windows for that month. With `OnWindowClose`, the keys of the open windows are kept in memory, as
+/// for sessions.
+///
+/// A serialized key consists of the zone's name, a zero byte, the key and the window start. `ZonedWindows::key_serde`
+/// recovers the window end.
+///
 /// ```
 /// use streams_dsl::{Zone, Zoned, ZonedWindows, prelude::*, testing::*};
 /// let (india, utc): (Zone, Zone) = ("+05:30".parse()?, "UTC".parse()?);

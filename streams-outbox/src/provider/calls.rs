@@ -98,6 +98,8 @@ pub enum CallError {
 /// `ProviderMapper` does both. The gauge `kafka_streams_provider_breaker` reports the state (0 closed, 1 half open, 2
 /// open).
 ///
+/// Do not fail the Kafka transaction while the breaker is open, because its successful work would be repeated too.
+///
 /// # Example
 /// ```no_run
 /// use async_trait::async_trait;

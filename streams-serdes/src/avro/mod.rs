@@ -43,7 +43,7 @@ type Name = &'static str;
 pub struct AvroSchemaError(String);
 
 /// A serde for bare Avro data with a fixed schema, for any type that implements `Serialize` and `Deserialize`. Fields
-/// and union branches are matched by name, and null is rejected. The guide lists the Rust type for each Avro type.
+/// and union branches are matched by name, and null is rejected.
 ///
 /// The bytes do not identify their schema, so the lockfile records its fingerprint. To evolve the schema, pass this
 /// serde to `SchemaRegistry::avro` or wrap it in [`Versioned`](crate::Versioned).
@@ -60,6 +60,26 @@ pub struct AvroSchemaError(String);
 /// ```
 ///
 /// Java counterpart: a `DatumWriter` and a `DatumReader` over the binary encoding.
+///
+/// # The Rust type for each Avro type
+///
+/// - `record`: A struct. Fields match by name; missing ones are written with their defaults.
+/// - `enum`: An enum with unit variants, or `String`.
+/// - A union with `null`: `Option<T>`, which also reads a type that is not a union.
+/// - Any other union: An enum with one variant per branch; `Option<Enum>` if a branch is `null`.
+/// - `bytes`, `fixed`: `Vec<u8>`, or a type that serializes as bytes.
+/// - `decimal`, `big-decimal`: `streams_serdes::BigDecimal` or `String`; an integer if the scale is 0. Floats are
+///   rejected.
+/// - `uuid`: `Uuid` or `String`.
+/// - Dates, times, timestamps: `i32` or `i64`, in the schema's unit.
+///
+/// A decimal that exceeds its schema's precision or scale is rejected, never rounded.
+///
+/// **Name each variant after its branch**: `Refund` for the record `shop.Refund`, `Long` for `long`. Case and
+/// underscores are ignored, and `#[serde(rename)]` applies. A branch that no variant is named after takes the variant
+/// whose struct is named after it, or else the variant at its position. `avro_as_written` fails instead of choosing
+/// between similar records by position. Do not use `#[serde(untagged)]` for records with the same fields: `serde` takes
+/// the first variant that fits.
 pub struct Avro<T> {
     definition: Arc<Definition>,
     matches: Arc<Matches>,

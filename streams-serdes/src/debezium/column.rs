@@ -23,6 +23,11 @@ const COLUMN: &str = "$streams_serdes::debezium::Column";
 /// PostgreSQL stores values above about 2 KB separately (TOAST) and omits them from the log if they did not change.
 /// Debezium then sends a placeholder, unless the table has `REPLICA IDENTITY FULL`.
 ///
+/// `Column::Unchanged` cannot be serialized, so it never reaches a store.
+///
+/// Reading the placeholder into a field of another type is an error. The check covers `Envelope::after` and the default
+/// `unavailable.value.placeholder`. For rows that `ExtractNewRecordState` has flattened, only a `Column` detects it.
+///
 /// ```
 /// use streams_serdes::debezium::Column;
 /// let bio: Column<String> = serde_json::from_str(r#""__debezium_unavailable_value""#)?;

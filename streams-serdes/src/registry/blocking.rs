@@ -26,6 +26,46 @@ const MAX_REFERENCES: usize = 1_000;
 /// outside an async runtime. The [module](super) has an example.
 ///
 /// Java counterpart: `CachedSchemaRegistryClient`.
+///
+/// # Subjects and schemas
+///
+/// - **Writing** looks up the schema under the subject `TOPIC-value`, once per topic, and registers it unless you set
+///   `auto_register_schemas(false)`. This includes changelogs and repartition topics, and some joins use a store or
+///   operator name as the topic. To detect an incompatible schema at start-up, call the serde's `id_for(topic)`.
+/// - **Reading** Avro fetches the writer's schema once per topic and resolves each record against yours. As in
+///   Confluent's clients, the names and defaults of that schema are not validated. Protobuf and JSON are read without
+///   contacting the registry.
+/// - **Logical types** that only one schema has are ignored. Times and timestamps are converted to your unit if that is
+///   exact. Decimals must have the same scale.
+/// - **References.** Create the serde with `Avro::schema_with` and `registry.avro_with_references`.
+/// - **Contexts.** An ID is looked up together with the topic's subject, so the registry can find it in another
+///   context, as after Schema Linking. `registry.context(".staging")` selects a context for reading and writing.
+/// - **Confluent Cloud with OAuth** needs `HttpRegistry::header` for `target-sr-cluster` and
+///   `Confluent-Identity-Pool-Id`.
+/// - **Keys** need `.subject(SubjectNameStrategy::TopicKey)`. A new schema changes the key, which the lockfile does not
+///   detect.
+/// - **Custom clients.** For client certificates, expiring tokens or a registry with another API, implement the five
+///   async methods of `RegistryClient`.
+/// - **Not supported:** schema GUIDs, schema IDs in headers, and data contract rules.
+///
+/// The Avro serde is tested in both directions with Confluent's Python client 2.16.2, through Apicurio Registry 3.3.3.
+/// Contexts, extra headers and Karapace's permissions are tested only against a mock. Confluent's own server is not
+/// tested.
+///
+/// # Failures
+///
+/// - No connection, no response, status 5xx or 429, or a proxy's error page: Retried, then the thread fails.
+/// - Authentication fails, or the schema is incompatible or not registered: The thread fails. The error gives the
+///   subject, the rule and the remedy.
+/// - The bytes lack the framing, or do not match the writer's schema or yours: A deserialization error.
+/// - The registry reports neither the schema ID nor the topic's subject: The thread fails.
+/// - The registry has the subject, and reports twice that the schema ID does not exist: A deserialization error.
+///
+/// An empty registry reports neither, and so does Karapace to a user who may not read the subject. If a topic has no
+/// `TOPIC-value` subject, set its strategy with `.subject(…)`, or use `HttpRegistry::trust_not_found` to treat unknown
+/// IDs as bad records. Another environment's registry can still make valid records look corrupt.
+///
+/// A custom serde gets the same outage handling by returning `SerdeError::Unavailable`.
 #[derive(Clone)]
 pub struct SchemaRegistry {
     client: Arc<dyn RegistryClient>,

@@ -99,6 +99,22 @@ impl StreamsConfig {
     /// ```
     ///
     /// Java counterpart: `sasl.login.callback.handler.class`.
+    ///
+    /// # Token sources
+    ///
+    /// The callback takes precedence over the other sources. It is called again after 80 % of the token's lifetime, and
+    /// after a rejected login. Client assertions (`sasl.oauthbearer.assertion.…`) need it.
+    ///
+    /// For OIDC client credentials, set `sasl.oauthbearer.token.endpoint.url` to an `https://` URL, or use Java's
+    /// `OAuthBearerLoginModule` in `sasl.jaas.config`. To trust another authority, set `https.ca.location` to a PEM
+    /// file, or a PEM `ssl.truststore.…` in the JAAS line. To URL-encode the secret, set
+    /// `sasl.oauthbearer.header.urlencode=true`. The clients of a process share a token for up to a minute. If the
+    /// endpoint fails, they use the last token until it expires.
+    ///
+    /// With a `file://` URL, the file is read again at least once a minute.
+    ///
+    /// A failure to get a token is logged and retried. Clients re-authenticate on the same connection before the
+    /// brokers' `connections.max.reauth.ms` expires.
     #[must_use]
     pub fn oauthbearer_token(
         mut self,

@@ -24,6 +24,97 @@ pub enum ProcessingGuarantee {
 }
 
 /// The order in which a task processes the records of its inputs.
+///
+/// The guide's chapter "Time and order" explains how to choose one. The sections below have the edge cases.
+///
+/// # Requirements
+///
+/// Event-time and log-time order do not start with `at_most_once` or `group.protocol=consumer`. Nor do they start if a
+/// window, `suppress` or a stream join is downstream of a cycle other than retry topics.
+///
+/// Log-time order has three requirements. If one is not met, `out-of-order-records-total` counts the affected records.
+///
+/// - The brokers' clocks must agree within `max.input.delay.ms`.
+/// - An instance that cannot read the brokers' clock uses its own, which must not be ahead by more than the delay.
+/// - The brokers must report records that are written but not yet replicated, so that tasks wait for them. If a hosted
+///   service does not, the delay must also cover replication.
+///
+/// # Loading history
+///
+/// In log-time order, the cut-over is stored with the committed offsets. `reset`, `reshard`, `upgrade` and
+/// `restore-offsets` keep it. You can move it until it has passed, but not to a time before input that was already
+/// processed. `--events` treats its files as history, unless you pass `--log-time`.
+///
+/// In event-time order, a task assumes that a partition's next record is recent only after that partition has been
+/// quiet for `max.input.delay.ms`. Write historical data before you start the application, which then does not wait the
+/// whole delay. To load it while the application runs, set the delay to 9223372036854775807 and write to every input
+/// partition regularly.
+///
+/// An output topic with the default retention would delete the results of old history at once. With
+/// `stop.on.expired.output`, which the edition sets, the application stops instead.
+///
+/// # Inputs that close a window
+///
+/// In event-time order with `windows.follow.own.inputs`, a window is closed only by the topics whose records flow into
+/// it. Suppose that hourly usage is joined with prices. The usage stops at 07:09, and a price changes at 10:50. The
+/// hour from 07:00 stays open. Without the setting, the price would close it, and the sender's records would be late.
+///
+/// - Inputs that flow into one window or stream join close all of each other's windows. With `web.merge(&mobile)`, a
+///   web record of 10:50 closes the hour from 07:00 if `mobile` is quiet.
+/// - So do inputs that meet its final results in a store, a processor or a repartition topic. Orders that look up a
+///   suppressed table also release that table's rows.
+/// - Timers and `watermark_ms` follow all inputs of the task. The price of 10:50 fires a timer of 09:00. A record that
+///   the timer forwards closes windows like any other.
+/// - They follow the window's inputs instead if the processor receives final results, or feeds the window's repartition
+///   topic. A timer of 09:00 that adds up hours waits for the hour from 07:00.
+///
+/// A final result still finds a table as it was when the result was due. **An update of that table therefore waits
+/// while an earlier window is open.** The price of 10:50 waits for the hour from 07:00, and so do the later records and
+/// timers of its task. The output of a processor that follows the window's inputs counts as a final result in these
+/// rules. To avoid the wait, use a versioned table. With 30 days of history, an update waits only if it is backdated,
+/// or if the usage has been quiet for about 30 days.
+///
+/// No update waits for a quiet input in a bounded run, or in a topology with `close_when_idle` or
+/// `close_by_wall_clock`. If that can change a result, `out-of-order-records-total` counts it.
+///
+/// You can turn the setting off if a separate heartbeat topic closes your windows. Change the setting with a rolling
+/// restart while no sender is delayed. An instance without it would emit overdue results too late for the windows
+/// downstream. Closed windows stay closed.
+///
+/// # Timestamps from the future
+///
+/// A record is rejected if its event time is more than `max.time.ahead.ms` (5 minutes) ahead of its Kafka timestamp. A
+/// timestamp that a sender has set ahead of the present counts as the present. In arrival order, this check is off
+/// unless you set the limit.
+///
+/// It is dropped as `invalid-timestamp`, or goes to the `bad_records` stream if you have one. A table whose source
+/// topic is also its changelog keeps it instead, with a corrected timestamp.
+///
+/// A versioned table accepts such a row, which then advances no clock. The guide lists two exceptions.
+///
+/// # Timers and watermarks
+///
+/// In arrival order, event-time timers follow the task's stream time, so they need a later record in the same
+/// partition.
+///
+/// `cx.watermark_ms()` returns the processor's watermark. An operator that buffers records, such as a window with final
+/// results, holds back the watermarks downstream by its longest delay. A processor declares its delay. Downstream of an
+/// unknown or unbounded delay, `watermark_ms` returns `None`.
+///
+/// # Outputs that another application reads
+///
+/// If the key changes before an output, a backlog reaches that topic out of order. Call `repartition()` before `to`.
+/// The application warns at its start if `select_key`, `map` or `flat_map` leads to an output without a repartition.
+/// Ignore the warning if no application reads that output by time. There is no warning if a processor changes the key,
+/// or if the output has another number of partitions than the input.
+///
+/// # Costs
+///
+/// - Each repartition topic adds to the latency, so `commit.interval.ms` defaults to 100 even under at-least-once.
+/// - Repartition records get a header of about 35 bytes, unless they are packed.
+/// - A store emits every update if a repartition topic, a window, a join or a processor is downstream of it. The cache
+///   still merges the writes to RocksDB and the changelog. An aggregation with `OnWindowClose`, or one that only feeds
+///   a `suppress`, keeps the full benefit of its cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum ProcessingOrder {

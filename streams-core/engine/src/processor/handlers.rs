@@ -115,6 +115,27 @@ pub trait ProcessingHandler: Send + Sync {
 }
 
 /// A handler for records that cannot be serialized or sent. Java: `ProductionExceptionHandler`.
+///
+/// # Records that a topic does not accept
+///
+/// - A record is too large for `max.message.bytes` or `producer.max.request.size`. The error code is
+///   `MSG_SIZE_TOO_LARGE`, and the drop reason is `too-large`.
+/// - Its timestamp is outside `message.timestamp.before.max.ms` or `message.timestamp.after.max.ms`. The latter is one
+///   hour by default since Kafka 4.0. The code is `INVALID_TIMESTAMP`, and the reason is `invalid-timestamp`.
+/// - It has a null key, and the topic is compacted. The code is `INVALID_RECORD`, and the reason is `null-key`.
+/// - It fails another broker validation. The code is `INVALID_RECORD`, and the reason is `unwritable`.
+///
+/// Tasks check each record before sending, and a raised limit needs no restart. They leave the check to the broker when
+/// the application lacks DescribeConfigs permission, the batch is compressed, or the timestamp is within a minute of
+/// the limit. A rejection aborts the transaction, and the record goes to the handler when the input is processed again.
+/// Under at-least-once, that duplicates the uncommitted output. Under at-most-once, the rejected batch is lost; it is
+/// counted but not dead-lettered.
+///
+/// If a changelog rejects a timestamp, the input record with that timestamp goes to the handler before it changes a
+/// store or stream time. After three such rejections, each within a minute of the last, the affected tasks do this for
+/// every input record outside the limit. A row that is too large for its changelog stops the thread.
+///
+/// Timestamp 0 is written as 1 to every topic, because librdkafka interprets 0 as the current time.
 pub trait ProductionHandler: Send + Sync {
     /// Handles a key or value that fails to serialize.
     fn handle_serialization(&self, context: &ErrorContext, topic: &str, error: &SerdeError) -> HandlerResponse;
@@ -211,6 +232,47 @@ impl ProductionHandler for LogAndContinue {
 }
 
 /// An application's error handlers and dead-letter topic.
+///
+/// # Dead letters
+///
+/// An application that cannot write to its dead-letter topic stops. The closure `ErrorHandlers::event_id` adds a
+/// business ID to the header `__streams.errors.event.id`.
+///
+/// - **Retention.** As in Java, a dead-letter record keeps its original timestamp, by which brokers expire it. Set the
+///   topic's `retention.ms` to -1, or at least to the age of your oldest input plus your time to react.
+///   `message.timestamp.type=LogAppendTime` also works, but redriven records then have the time of their failure.
+/// - **Global tables** write no dead-letter records, because every instance reads their records, and again at each
+///   restore. The handlers still apply, and a skipped record is counted and logged.
+/// - **Size.** A dead-letter record that exceeds its topic's limit is truncated: first the error message, then the
+///   value, the key and the original headers. If the record itself is cut, the header `__streams.errors.truncated`
+///   gives the original key and value lengths. It then cannot be redriven, and its `FailedRecord` has no key or value;
+///   the input topic still has both. To avoid truncation, set the dead-letter topic's `max.message.bytes` 2 kB above
+///   that of the inputs.
+/// - **Timestamps.** A record whose timestamp the topic rejects, or that is already older than its retention, gets the
+///   current time. `FailedRecord` and redrives use the original, from the header `__streams.errors.timestamp`.
+/// - **Other rejections** stop the thread: for example, a null key for a compacted dead-letter topic, or a record that
+///   is too large even when truncated.
+///
+/// # Panics
+///
+/// A panic goes to its stage's handler, like a returned error. Aggregators, joiners, partitioners, topic name and
+/// timestamp extractors, and punctuations count as processing. A panic in one of these places is an exception:
+///
+/// - A store's serde: The thread fails, even if a processor accessed the store.
+/// - A processor's or transformer's `init`: The thread fails.
+/// - An error handler: It counts as `Fail`.
+/// - The uncaught exception handler: The client stops.
+/// - A state listener or restore listener: The panic is logged and the instance continues.
+/// - A serde during a query: Only the calling thread panics.
+///
+/// # Errors that no handler can skip
+///
+/// - A store error that a processor propagates with `?` ends the thread without calling a handler, because the next
+///   record would hit the same disk or row. Unwrapped or converted to a string, it counts as a processing error.
+/// - An unavailable PostgreSQL pauses the sub-topology, and a sink that would lose records ends the thread. Neither
+///   calls a handler.
+/// - A full `suppress` buffer that is configured to shut down ends the thread. So does a missing Write permission on a
+///   topic, under every guarantee.
 #[derive(Clone)]
 pub struct ErrorHandlers {
     /// The handler for keys and values that fail to deserialize.

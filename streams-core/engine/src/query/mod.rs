@@ -8,6 +8,35 @@
 //! A [`StoreRequest`] is the byte-level query of one partition ([`LocalStores::ask`]), which servers forward.
 //!
 //! Java counterparts: KIP-67, KIP-535 (standby replicas and lag), KIP-796 (positions), KIP-960 and KIP-968 (versions).
+//!
+//! # Locating a key
+//!
+//! A row is in the partition of the records that produced it. A store's *placement* derives that partition from the
+//! row's key. For a DSL store, it is Kafka's default partitioner. A processor can store rows under any key, so its
+//! store has no placement unless you declare one with `partitioned_by_key` or `partitioned_by`.
+//!
+//! A query by key reads the expected partition, and the others only if it has no row. Without a placement, or with a
+//! custom partitioner, it reads all partitions.
+//!
+//! An HTTP query covers all instances. An unreachable partition is an error, unless the query is for a single row and
+//! finds it elsewhere.
+//!
+//! A local query reads only this instance's partitions; a scan's `is_whole()` returns whether those are all. A query
+//! that finds nothing returns `None`, even if other instances have partitions. It returns `QueryError::Unplaced`
+//! instead if it cannot rule those out: the store has no placement, or a sample of its rows is not where the placement
+//! puts them. Versioned stores are not sampled.
+//!
+//! In a store without a placement, a key can have rows in several partitions. Scans and the JSON route return all of
+//! them, and `get` fails until you select one with `in_partition`.
+//!
+//! The group distributes each instance's query endpoint (`application.server`) and partitions. Read them with
+//! `query_metadata_for_key`, `streams_metadata_for_store` and `metadata_for_all_streams_clients`. They are not
+//! available with `group.protocol=consumer`.
+//!
+//! # Scans and uncommitted state
+//!
+//! A scan does not block its task. After one minute, or when the task closes or migrates, it returns
+//! `QueryError::TakenBack`. The stream thread runs a query of uncommitted state between two batches of records.
 
 mod about;
 mod age;

@@ -64,6 +64,12 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
 
     /// Allows local standby replicas to serve queries if they were caught up at most `at_most` ago. Java:
     /// `enableStaleStores`, which has no bound.
+    ///
+    /// The reported staleness is an estimate, because a disconnected instance cannot know what it has missed.
+    ///
+    /// A disconnected instance keeps its tasks even after the group has reassigned them. After `session.timeout.ms`
+    /// without a response from the group, it returns `Moving` for every query whose `stale_by` is shorter than the
+    /// outage. If you change a streams group's session timeout on the brokers, set the same value in the application.
     #[must_use]
     pub fn stale_by(mut self, at_most: Duration) -> Self {
         self.freshness.max_staleness_ms = Some(i64::try_from(at_most.as_millis()).unwrap_or(i64::MAX));

@@ -98,6 +98,11 @@ impl DriverOptions {
 /// The driver commits after each record ([`DriverOptions::commit_each`]). A failure in user code is returned by the
 /// call that piped the record.
 ///
+/// `DriverOptions::default()` uses arrival order. To test with an application's settings, pass them to
+/// `Topology::with_time_settings` and `DriverOptions::of`. The wall clock starts at 0. Except in log-time order, the
+/// driver checks `max.time.ahead.ms` only if you set `DriverOptions::now_ms`. Internal topics are accessible by their
+/// full names, `<application.id>-…`.
+///
 /// Java counterpart: `TopologyTestDriver`.
 pub struct TopologyTestDriver {
     pub(super) core: StreamThreadCore,
@@ -378,6 +383,21 @@ impl TopologyTestDriver {
     }
 
     /// Returns the number of records dropped by all tasks, including global tables (`dropped-records-total`).
+    ///
+    /// Java does not count the following cases as dropped, so this leaves them out. Each is listed with its reason.
+    ///
+    /// - A repartition, for a record with a null key: `unpartitioned`, in `unpartitioned-records-total`.
+    /// - The producer, for a record that the client rejects before sending and the production handler skips, under
+    ///   at-most-once or without an edition: `refused`, in `refused-records-total`; logged as
+    ///   `records that could not be sent were dropped`.
+    /// - A stream-stream join, for a record whose window has closed on the other stream: `late`.
+    /// - A join with a versioned table, for an unmatched record older than the table's history: `late`.
+    /// - Unlimited windows, for a record before their start: `invalid-timestamp`.
+    /// - A table's `group_by`, for a null group or value, or an older version of a row: `null-key`, `null-value` or
+    ///   `outdated`.
+    ///
+    /// Records that await a retry (`retried-records-total`) or are read again after an abort (`outdated-records-total`)
+    /// are not dropped.
     #[must_use]
     pub fn dropped_records(&self) -> u64 {
         self.dropped_by_tasks() + self.global.as_ref().map_or(0, GlobalCore::dropped_records)

@@ -69,6 +69,8 @@ impl Topology {
 
     /// Turns off the check that `topic` is partitioned like the topics it is joined with. Records whose match is in another
     /// partition then miss it. Name a repartition topic without the application id.
+    ///
+    /// A table that has the same rows in every partition needs this only if it is empty at start-up.
     pub fn assume_copartitioned(&mut self, topic: &str) -> &mut Self {
         self.joins.unchecked.push(topic.into());
         self

@@ -31,6 +31,29 @@ use super::{Serde, SerdeError};
 /// assert_eq!(usage, Usage { project: "a".into(), bytes: 7 });
 /// # Ok::<(), streams_core::SerdeError>(())
 /// ```
+///
+/// # Round-trip checks
+///
+/// A serde rejects a value that it could not read back, and the error identifies the field. For an output topic, the
+/// production handler decides. For a store, the thread stops with `Error::Serialize` before anything is committed.
+/// `Json` rejects:
+///
+/// - `Some(None)`, `Some(())` and `Some(Value::Null)`.
+/// - A field that `skip_serializing_if` omits, unless it has a default or is an `Option`.
+/// - A flattened map's key that equals a field name.
+///
+/// For the values of an output topic, `Json` allows omitted fields and nested nulls, because other applications read
+/// them.
+///
+/// The `serde` crate buffers flattened structs and untagged or internally tagged enums, and cannot read 128-bit
+/// integers inside them. In JSON, the same applies to NaN, infinity and non-string map keys. Such values are rejected
+/// only there.
+///
+/// `Json` reads a value back only if it contains one of the constructs above. It does not detect these mistakes:
+///
+/// - `skip_serializing` on a required field. Such a type is still usable as an output.
+/// - `skip_serializing_if` without a default, in or next to a flattened struct.
+/// - Untagged variants that have the same JSON.
 pub struct Json<T>(PhantomData<fn() -> T>);
 
 impl<T> Json<T> {

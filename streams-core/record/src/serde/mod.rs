@@ -159,6 +159,51 @@ pub trait Serde<T>: Send + Sync + 'static {
 pub type SharedSerde<T> = Arc<dyn Serde<T>>;
 
 /// The serde that a type uses unless another one is passed.
+///
+/// # Types that have one
+///
+/// These types work as keys, values and aggregates without a declaration. Each is listed with its bytes.
+///
+/// - `String`, `Vec<u8>`, `bool`, `i16`, `i32`, `i64`, `f32`, `f64`, `Uuid`: Those of Java's `Serdes`.
+/// - The other integers, except `u8`: Big-endian. `usize` and `isize` have 8 bytes.
+/// - `Option<T>`: Those of `T`, or null.
+/// - Tuples of up to 12 fields: For each field, its length in 4 bytes (-1 for null), then its bytes.
+/// - `Vec<T>`, `VecDeque<T>`, `[T; N]`, `BTreeSet<T>`: The layout of Java's `ListSerde`.
+/// - `BTreeMap<K, V>`: A list of the tuples `(K, V)`, in key order.
+/// - `HashSet<T>`, `HashMap<K, V>`: Like the ordered ones, but sorted by the bytes of the keys.
+/// - `serde_json::Value`: JSON, with the fields of each object sorted by name.
+/// - `Decimal`, `BigDecimal`: Text without an exponent or trailing zeros: 1.50 is `1.5`.
+///
+/// The decimals need the feature `rust_decimal` or `bigdecimal` of `streams-app` or `streams-dsl`. They are never
+/// rounded.
+///
+/// Each field or element is written by its own default serde. So with decimals, `("ann", 1.0)` and `("ann", 1.00)` are
+/// the same key.
+///
+/// `--events`, HTTP queries and the commands that show stores convert tuples and collections to and from JSON, such as
+/// `["ann","eu"]`. HTTP queries and `streams read` show integers wider than 64 bits as strings.
+///
+/// A vector of untyped integers, such as `vec![1, 2]`, is a `Vec<u8>` and so plain bytes. For a list, write
+/// `vec![1_i64, 2]`.
+///
+/// # Dates and times
+///
+/// These are written as ISO 8601 text:
+///
+/// | jiff | chrono | time | Bytes |
+/// |---|---|---|---|
+/// | `Timestamp` | `DateTime<Utc>` | `OffsetDateTime` | `2027-01-31T10:30:05.250000000Z` |
+/// | `civil::DateTime` | `NaiveDateTime` | `PrimitiveDateTime` | `2027-01-31T10:30:05.250000000` |
+/// | `civil::Date` | `NaiveDate` | `Date` | `2027-01-31` |
+/// | `civil::Time` | `NaiveTime` | `Time` | `10:30:05.250000000` |
+/// | `SignedDuration` | | | `PT1H30M` |
+///
+/// The types of chrono and time need the feature `chrono` or `time` of `streams-app` or `streams-dsl`. The types in one
+/// row have the same bytes, so you can switch between them. From the year 0 on, the bytes of dates and times sort in
+/// time order.
+///
+/// Reading also accepts other ISO 8601 spellings, such as `2027-01-31T11:30:05+01:00`. An `OffsetDateTime` is written
+/// in UTC, and loses its offset. A leap second cannot be written, and neither can a year outside -9999 to 9999.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` has no default serde",
     label = "this type cannot be written to a topic",

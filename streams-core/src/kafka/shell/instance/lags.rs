@@ -41,6 +41,12 @@ impl KafkaStreams {
 
     /// Sets the listener for store restores, before [`start`](Self::start). Java: `setGlobalStateRestoreListener`.
     ///
+    /// It is notified of the start, the batches and the end of every store's restore.
+    ///
+    /// With or without a listener, every ten seconds the log reports `restored`, `remaining`, `per_second` and
+    /// `left_ms`. `KafkaStreams::threads()` returns the same figures in `restores`, and sets `waiting` if another
+    /// producer's open transaction blocks the changelog.
+    ///
     /// # Errors
     /// [`Error::Config`] if the instance has already started.
     pub fn set_global_state_restore_listener(&self, listener: impl StateRestoreListener + 'static) -> ProcessResult {

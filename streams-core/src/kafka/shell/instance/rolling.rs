@@ -75,6 +75,64 @@ impl KafkaStreams {
     ///
     /// # Errors
     /// [`Error::Config`] if the instance has already started, or `group.protocol` is neither `auto` nor `classic`.
+    ///
+    /// # Which changes are applied
+    ///
+    /// - Change only the code, not the lockfile: An ordinary rolling restart.
+    /// - Add a store, a repartition topic, an input or a value version; remove a store; change a retention; switch from
+    ///   event-time to log-time order: Applied.
+    /// - Any change with the verdict "rename" or "needs reset": Rejected.
+    /// - Change `processing.order` in another way, or turn off a changelog: Rejected.
+    /// - Reorder sources so that one writer of a repartition topic gets another's sub-topology number: Rejected; add
+    ///   new sources after the existing ones.
+    /// - Remove a repartition topic: Applied in a rollback, or if the group is empty and the topic is drained;
+    ///   otherwise rejected.
+    /// - Remove one store and add another, which may be a rename: Rejected, unless `allow.lost.stores` lists the old
+    ///   store.
+    /// - Add a store whose changelog has rows from an earlier deploy: Rejected, unless `allow.lost.stores` lists that
+    ///   store.
+    /// - An input is missing, a partition count does not fit, or an internal topic has an unsafe setting: Rejected.
+    ///
+    /// # Switching at half
+    ///
+    /// With `deploy.switch.at.half`, a new instance prefers the tasks whose state is on its disk. The remaining old
+    /// instances run all tasks until the switch. Before it:
+    ///
+    /// - The rollout stalls or is undone: The old version keeps processing, without a time limit.
+    /// - A new instance dies: It resumes its share when it restarts. If it does not, a later instance takes the share.
+    /// - All old instances stop: The new ones take over after 10 s, and restore the state that they lack.
+    ///
+    /// A new instance that is replaced under another identity counts twice, which can postpone the switch beyond half.
+    /// An old instance that is down is not counted, so start a deploy only while all instances run. With three of four,
+    /// the first new one takes all tasks.
+    ///
+    /// Old instances without the setting do not report cold standbys. The deploy still switches at half, but a task may
+    /// wait for a restore when the next old instance stops.
+    ///
+    /// A task moves only to a warm copy. If the standbys do not allow an even split when an instance stops, another one
+    /// exceeds its share until a warm-up has finished. Have more tasks than instances to make that unlikely. A new
+    /// instance restores as fast as it can; `standby.update.max.bytes.per.second` does not apply before the switch.
+    ///
+    /// # The pause at the switch
+    ///
+    /// If the group becomes empty, the brokers' `group.initial.rebalance.delay.ms` adds 3 s by default. An old instance
+    /// that dies and does not restart delays the switch by the session timeout. A new one that dies just before the
+    /// switch delays it by 10 s, and its tasks wait for a restore.
+    ///
+    /// # Rolling back
+    ///
+    /// A rollback switches at half of the instances that are processing. If those are fewer than four, the first one
+    /// warms up all tasks. If none is left, it switches immediately.
+    ///
+    /// If the new version has added a repartition topic, it must first drain it, because the old version cannot:
+    ///
+    /// - **New instances are still running.** The old version requests the drain when it starts. They hold back their
+    ///   input, process the remaining records and leave the group. If that takes more than 60 s, they resume, and the
+    ///   old version exits with code 2.
+    /// - **The last new instance stops.** `App` drains the topic on SIGTERM, for up to half of `--stop-timeout`.
+    ///   Without `App`, call `KafkaStreams::drain_for_rollback` before `close`.
+    /// - **The last new instance has crashed.** The rollback is rejected if records remain. Start the new version again
+    ///   first, or discard them with `streams upgrade --give-up TOPIC`.
     pub fn enable_rolling_deploys(&self) -> ProcessResult {
         self.check_not_started()?;
         if !matches!(

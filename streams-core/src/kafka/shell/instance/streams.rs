@@ -228,6 +228,17 @@ impl KafkaStreams {
     /// client stops, as in Java. It runs on the failing thread after the transaction is aborted, and receives a panic
     /// in a user closure as [`Error::Processing`]. Java: `setUncaughtExceptionHandler` (KIP-671).
     ///
+    /// With `ReplaceThread`, the first replacement starts after half a second, and the delay doubles each time, up to
+    /// one minute. The global thread is never replaced.
+    ///
+    /// Regardless of the handler, the client stops on the fifth failure of:
+    ///
+    /// - the same offset within an hour (the error identifies the record);
+    /// - a store that is unreadable or inconsistent with its changelog;
+    /// - a punctuator, unless it succeeds in between or an hour passes without a failure.
+    ///
+    /// Broker outages do not count.
+    ///
     /// ```no_run
     /// # use streams_core::{Error, kafka::{KafkaStreams, StreamThreadExceptionResponse}};
     /// # fn set(streams: &KafkaStreams) -> Result<(), Box<Error>> {
