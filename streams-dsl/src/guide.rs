@@ -48,12 +48,8 @@ chapters! {
     ErrorReference: "error-reference.md";
     Limits: "limits.md";
     Glossary: "glossary.md";
-    BeyondJava: "beyond-java.md";
     JavaDifferences: "java-differences.md";
-    JavaOperators: "java-operators.md";
-    Simulation: "simulation.md";
+    EarlierReleases: "earlier-releases.md";
     Compatibility: "compatibility.md";
     Performance: "performance.md";
-    Verification: "verification.md";
-    Internals: "internals.md";
 }

@@ -20,7 +20,6 @@ mod metadata_keys;
 mod new_operator;
 mod optional_keys;
 mod orders;
-mod page;
 mod released;
 mod retries;
 mod seen_rows;

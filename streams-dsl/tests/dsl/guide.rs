@@ -124,7 +124,7 @@ fn programs_with_crates_above_this_one_are_the_tested_examples_of_those() {
             found += 1;
         }
     }
-    assert_eq!(found, 4, "programs with other crates");
+    assert_eq!(found, 2, "programs with other crates");
 }
 
 /// A table of a chapter, below a comment with its name.

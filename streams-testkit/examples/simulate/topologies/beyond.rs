@@ -1,4 +1,4 @@
-//! Operators that Java lacks (`docs/beyond-java.md`), checked against an independent recomputation.
+//! Operators that Java lacks, checked against an independent recomputation.
 
 use std::collections::BTreeMap;
 
