@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, lose};
+use streams_core::__private::Loss;
 use streams_core::processor::{Downstream, DropReason, TaskContext};
 use streams_core::serde::{Part, PartOfKey, PartOfValue, Parts, PartsList, SharedSerde};
 use streams_core::{ProcessResult, Record};
@@ -186,8 +186,10 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
     /// Adds the part number to each key. Null keys are dropped and counted here, before they are salted.
     fn salted(&self, key: &SharedSerde<K>) -> KStream<Part<K>, V> {
         let (parts, key) = (i64::from(self.parts), Arc::clone(key));
+        let value = Arc::clone(&self.grouped.value);
         let factory = node::factory::<K, V, Part<K>, V, _>(move |node| Salt {
             node,
+            value: Arc::clone(&value),
             key: Arc::clone(&key),
             parts,
         });
@@ -241,13 +243,15 @@ fn with_part<K, A: Clone>(_: &K, update: &Part<Option<A>>, parts: Option<Parts<A
 struct Salt<K, V> {
     node: node::Parts<Part<K>, V>,
     key: SharedSerde<K>,
+    value: SharedSerde<V>,
     parts: i64,
 }
 
-impl<K: Clone + 'static, V> Downstream<K, V> for Salt<K, V> {
+impl<K: Clone + 'static, V: 'static> Downstream<K, V> for Salt<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.key.is_null(record.key) {
-            return lose(cx, Loss::new(&self.node.name, DropReason::NullKey));
+            let loss = Loss::new(&self.node.name, DropReason::NullKey);
+            return node::lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         // A record from a punctuation has offset -1.
         let number = cx.record_context().offset.rem_euclid(self.parts);

@@ -64,7 +64,8 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let (null_key, null_value) = (self.key.is_null(record.key), self.value.is_null(record.value));
         if null_value || null_key && !self.join_type.keeps_left() {
-            return lose(cx, Loss::new(&self.name, DropReason::null(null_key)));
+            let loss = Loss::new(&self.name, DropReason::null(null_key));
+            return crate::node::lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         if null_key {
             self.emit_unstored(cx, record, JoinSide::Left)?;

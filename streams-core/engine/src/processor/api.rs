@@ -105,8 +105,24 @@ pub struct ProcessorContext<'a, KOut, VOut> {
     me: &'a std::rc::Weak<dyn Punctuated>,
     /// The error of a failed child. It is stored outside the processor's call, so that a panic cannot lose it.
     failure: &'a mut Option<Box<Error>>,
-    /// A forwarded record with an earlier timestamp comes from the processor's buffer, and not from the current input.
-    buffered_before_ms: i64,
+    /// Set if the processor can buffer records. Any other record that it forwards may then stem from its stores.
+    input: Option<RecordIdentity>,
+}
+
+/// Tells whether a forwarded record has the very value that the processor was passed.
+#[derive(Clone, Copy, PartialEq)]
+struct RecordIdentity {
+    value_address: usize,
+    timestamp_ms: i64,
+}
+
+impl RecordIdentity {
+    fn of<K, V>(record: Record<'_, K, V>) -> Self {
+        RecordIdentity {
+            value_address: std::ptr::from_ref(record.value).addr(),
+            timestamp_ms: record.timestamp_ms,
+        }
+    }
 }
 
 struct NodeParts {
@@ -145,13 +161,17 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
             node: self.node,
             me: self.me,
             failure: self.failure,
-            buffered_before_ms: self.buffered_before_ms,
+            input: self.input,
         }
     }
 
     #[inline]
-    fn send(&mut self, timestamp_ms: i64, forward: impl FnOnce(&mut TaskContext) -> ProcessResult) -> ProcessResult {
-        if timestamp_ms < self.buffered_before_ms {
+    fn send<K, V>(
+        &mut self,
+        record: Record<'_, K, V>,
+        forward: impl FnOnce(&mut TaskContext) -> ProcessResult,
+    ) -> ProcessResult {
+        if self.input.is_some_and(|input| input != RecordIdentity::of(record)) {
             return self.cx.with_origin(Origin::Unknown, forward);
         }
         forward(self.cx)
@@ -168,11 +188,10 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     /// Fails if a child fails fatally. Propagate the error with `?`.
     pub fn forward(&mut self, record: Record<'_, KOut, VOut>) -> Result<(), ForwardFailed> {
         let children = self.children;
-        self.send(record.timestamp_ms, |cx| children.forward(cx, record))
-            .map_err(|error| {
-                self.failure.get_or_insert(error);
-                ForwardFailed
-            })
+        self.send(record, |cx| children.forward(cx, record)).map_err(|error| {
+            self.failure.get_or_insert(error);
+            ForwardFailed
+        })
     }
 
     /// Forwards a record to the named child only and returns when it is done. Java: `forward(record, childName)`.
@@ -188,7 +207,7 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
             }));
         };
         let children = self.children;
-        let forwarded = self.send(record.timestamp_ms, |cx| children.forward_to(index, cx, record));
+        let forwarded = self.send(record, |cx| children.forward_to(index, cx, record));
         Ok(forwarded.map_err(|error| {
             self.failure.get_or_insert(error);
             ForwardFailed
@@ -359,7 +378,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
             node: &self.parts,
             me: &self.me,
             failure,
-            buffered_before_ms: i64::MIN,
+            input: None,
         }
     }
 
@@ -410,7 +429,7 @@ where
     fn process(&self, cx: &mut TaskContext, record: Record<'_, KIn, VIn>) -> ProcessResult {
         self.node.call(cx, |processor, context| {
             if self.node.parts.may_buffer {
-                context.buffered_before_ms = record.timestamp_ms;
+                context.input = Some(RecordIdentity::of(record));
             }
             processor.process(context, record)
         })

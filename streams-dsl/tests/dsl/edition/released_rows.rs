@@ -111,6 +111,8 @@ struct Replay(Trigger);
 enum Trigger {
     Punctuation,
     Record,
+    /// With the next record, and under its timestamp.
+    Batch,
 }
 
 impl Replay {
@@ -135,6 +137,7 @@ impl Processor<String, i64, String, i64> for Replay {
         cx.forward(record)?;
         match self.0 {
             Trigger::Record => Replay::forward(cx),
+            Trigger::Batch => Ok(cx.forward(record.with_value(&100))?),
             Trigger::Punctuation => Ok(()),
         }
     }
@@ -175,11 +178,22 @@ fn a_failed_record_without_bytes_stops_the_application() {
         };
         stream.try_map_values(price).to("out");
     };
-    for trigger in [Trigger::Punctuation, Trigger::Record] {
+    for trigger in [Trigger::Punctuation, Trigger::Record, Trigger::Batch] {
         let error = replay(edition(), trigger, fail).err().unwrap().to_string();
         assert!(error.contains("no price") && error.contains("repartition()"), "{error}");
         assert_eq!(dropped(&replay(released(), trigger, fail).unwrap()).len(), 1);
     }
+}
+
+#[test]
+fn a_record_that_passes_a_buffering_processor_keeps_its_bytes() {
+    let driver = replay(edition(), Trigger::Batch, |stream| {
+        let passed = stream.filter(|_, units| *units == 7);
+        passed
+            .try_map_values(|_, _| Err::<i64, _>(BoxError::from("no price")))
+            .to("out");
+    });
+    assert_eq!(dropped_units(&driver.unwrap()), [(DropReason::Failed, 7)]);
 }
 
 #[test]
@@ -219,9 +233,13 @@ impl Processor<String, i64, Option<String>, i64> for Anonymous {
 
 #[test]
 fn a_null_key_from_a_punctuation_is_kept() {
-    let mut driver = start(&edition(), |b| {
-        drop(b.stream("in").process(|| Anonymous).group_by_key().count("counts"))
-    });
-    driver.advance_wall_clock_ms(MINUTE_MS).unwrap();
-    assert_eq!(dropped_units(&driver), [(DropReason::NullKey, 100)]);
+    let steps: [fn(&KStream<Option<String>, i64>); 2] = [
+        |stream| drop(stream.group_by_key().count("counts")),
+        |stream| drop(stream.group_by_key().spread_over(2).count("counts")),
+    ];
+    for step in steps {
+        let mut driver = start(&edition(), |b| step(&b.stream("in").process(|| Anonymous)));
+        driver.advance_wall_clock_ms(MINUTE_MS).unwrap();
+        assert_eq!(dropped_units(&driver), [(DropReason::NullKey, 100)]);
+    }
 }

@@ -44,9 +44,7 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
         let named = self.node.side_children.iter().filter(|(name, _)| *name == output.name);
         let mut readers = named.filter_map(|(_, child)| child.typed::<K, V>()).peekable();
         let forwarded = match readers.peek() {
-            Some(_) => self.send(record.timestamp_ms, |cx| {
-                readers.try_for_each(|child| child.process(cx, record))
-            }),
+            Some(_) => self.send(record, |cx| readers.try_for_each(|child| child.process(cx, record))),
             None => Err(Box::new(Error::from(TopologyError::Invalid(format!(
                 "the side output `{}` of {} is not read by any node; call `side_output` on the processor's stream",
                 output.name, self.node.name

@@ -387,7 +387,8 @@ impl TaskContext {
             place: self.place(),
             message: format!(
                 "{cause}; the record cannot be skipped, because it has no serialized form to keep in {}. Handle the case in \
-                 your code, or call `repartition()` between the processor that forwards it and this step",
+                 your code, or call `repartition()` between the processor that forwards it and this step. If that processor never \
+                 holds a record back, declare `Connect::with_max_delay(Duration::ZERO)` instead",
                 unwritten.letter.topic
             ),
         })
