@@ -1,6 +1,7 @@
 //! The application with the DSL's formats of 0.1.4, which `cargo xtask` builds against commit bd0ac24a (docs/compatibility.md).
 //!
 //! - `release-operators write-fixtures DIRECTORY` writes the files that the compatibility tests read.
+//! - `release-operators hours` runs the application that then adopts the edition.
 //! - With any other arguments, it runs as an `App`.
 //!
 //! It must use only the API of that commit.
@@ -9,6 +10,7 @@
 #[allow(dead_code, reason = "only its helpers are used, not the metering service")]
 #[path = "../release-metering/fixtures.rs"]
 mod fixtures;
+mod hours;
 mod program;
 #[allow(dead_code, reason = "only its helpers are used, not the metering service")]
 #[path = "../release-metering/service.rs"]
@@ -29,6 +31,7 @@ fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     match &args[..] {
         [command, directory] if command == "write-fixtures" => write_fixtures(Path::new(directory)),
+        [command] if command == "hours" => return hours::app().run(),
         _ => return program::app().run(),
     }
     ExitCode::SUCCESS

@@ -23,7 +23,7 @@ mod resume;
 #[path = "../../examples/release-metering/service.rs"]
 mod service;
 #[path = "compatibility/upgrade.rs"]
-mod upgrade;
+pub(crate) mod upgrade;
 #[path = "compatibility/verify.rs"]
 mod verify;
 

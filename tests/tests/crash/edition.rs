@@ -1,19 +1,20 @@
 //! An `App` under the edition: its dropped records, and its adoption by an application with state.
 
+#[path = "../../examples/release-operators/hours.rs"]
+mod hours;
+
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-use clap::Parser as _;
-use streams_app::{App, AppArgs};
-use streams_dsl::prelude::*;
 use streams_testkit::{ChildApp, Exit, NewRecord, Record, RunningApp, is_child_of_test, wait_until};
 use streams_tests::log_time::now_ms;
 use streams_tests::{broker, unique};
 use tempfile::TempDir;
 
 use crate::application::{LIMIT, assert_exits};
+use crate::compatibility::upgrade::program;
 use crate::kills::kill_at_work;
 
 const APP: &str = "edition::app";
@@ -25,25 +26,13 @@ const PEAK: &str = "peak memory in kB: ";
 const OLD_MS: i64 = 1_577_836_800_000;
 const KEYS: usize = 10;
 
-/// Counts records by key and hour. An id that starts with `repartitioned` has a repartition topic before the window.
 #[test]
 #[ignore = "run by drops_are_exactly_once_through_sigkills"]
 fn app() {
     if !is_child_of_test(APP) {
         return;
     }
-    let [id, words] = ["ID", "WORDS"].map(|name| std::env::var(name).unwrap());
-    let builder = StreamsBuilder::new();
-    let mut usage = builder.stream::<String, String>(&format!("{id}.in"));
-    if id.starts_with("repartitioned") {
-        usage = usage.repartition_with(Repartitioned::named("all"));
-    }
-    let hours = usage.group_by_key().windowed_by(TimeWindows::of(HOUR).grace(HOUR));
-    let counts = hours.count("hours").to_stream();
-    let counts = counts.map(|hour, count| (hour.key.clone(), count.unwrap().to_string()));
-    counts.to(&format!("{id}.out"));
-    let args = AppArgs::parse_from(["app"].into_iter().chain(words.split_whitespace()));
-    let result = App::new(&id, builder.build()).args(args).try_run();
+    let result = hours::app().try_run();
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     if let Some(peak) = status.lines().find_map(|line| line.strip_prefix("VmHWM:")) {
         eprintln!("{PEAK}{}", peak.trim().trim_end_matches(" kB"));
@@ -52,6 +41,13 @@ fn app() {
         eprintln!("{error}");
         std::process::exit(error.exit() as i32);
     }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Version {
+    Current,
+    /// The program of 0.1.4.
+    Released,
 }
 
 struct Service {
@@ -86,17 +82,29 @@ impl Service {
         format!("{}-dropped-records", self.id)
     }
 
-    fn run(&self, words: &str) -> RunningApp {
-        let child = ChildApp::this_test(APP).unwrap().current_dir(self.disk.path());
-        child.env("ID", &self.id).env("WORDS", words).start().unwrap()
+    fn run(&self, version: Version, words: &str) -> RunningApp {
+        let child = match version {
+            Version::Current => ChildApp::this_test(APP).unwrap(),
+            Version::Released => ChildApp::new(program("release-operators-bd0ac24a")).args(["hours"]),
+        };
+        child
+            .current_dir(self.disk.path())
+            .env("ID", &self.id)
+            .env("WORDS", words)
+            .start()
+            .unwrap()
     }
 
     fn start(&self, instance: &str, words: &str) -> RunningApp {
+        self.start_version(Version::Current, instance, words)
+    }
+
+    fn start_version(&self, version: Version, instance: &str, words: &str) -> RunningApp {
         let (servers, state) = (broker().bootstrap(), self.disk.path().join(instance));
-        self.run(&format!(
-            "--bootstrap {servers} --state-dir {} {words}",
-            state.display()
-        ))
+        self.run(
+            version,
+            &format!("--bootstrap {servers} --state-dir {} {words}", state.display()),
+        )
     }
 
     /// Sends records whose values are their numbers.
@@ -161,7 +169,7 @@ impl Service {
             .unwrap();
         }
         std::fs::write(self.disk.path().join("usage.jsonl"), text).unwrap();
-        let mut running = self.run(&format!("--events usage.jsonl {words}"));
+        let mut running = self.run(Version::Current, &format!("--events usage.jsonl {words}"));
         assert_eq!(
             running.wait(10 * LIMIT).unwrap(),
             Exit::Code(1),
@@ -224,9 +232,13 @@ fn drops_are_exactly_once_through_sigkills() {
 
 #[test]
 fn a_rolling_deploy_from_event_time_order_adopts_the_edition() {
+    adopt_by_rolling_deploy(Version::Current);
+}
+
+fn adopt_by_rolling_deploy(from: Version) {
     let service = Service::new("repartitioned", 3);
     service.send(0..1_000, |_| false);
-    let mut old = service.start("a", "");
+    let mut old = service.start_version(from, "a", "");
     service.wait_for_total(&mut old, 1_000);
     let mut new = service.start("b", EDITION);
     service.send(1_000..2_000, |_| false);
@@ -235,18 +247,31 @@ fn a_rolling_deploy_from_event_time_order_adopts_the_edition() {
     })
     .unwrap();
     service.send(2_000..3_000, |_| false);
-    assert_eq!(warnings(&stop(old)), 1);
+    assert_eq!(warnings(&stop(old)), usize::from(from == Version::Current));
     service.send(3_000..4_000, |_| false);
     service.assert_adopted(new, 4_000);
 }
 
 #[test]
 fn a_stop_and_an_upgrade_from_arrival_order_adopt_the_edition() {
+    adopt_from_arrival_order(Version::Current);
+}
+
+mod upgrade {
+    #[test]
+    #[ignore = "run by cargo xtask nightly release-upgrade"]
+    fn bd0ac24a_adopts_the_edition_from_both_orders() {
+        super::adopt_by_rolling_deploy(super::Version::Released);
+        super::adopt_from_arrival_order(super::Version::Released);
+    }
+}
+
+fn adopt_from_arrival_order(from: Version) {
     let service = Service::new("repartitioned", 3);
     service.send(0..1_000, |_| false);
-    let mut old = service.start("a", ARRIVAL);
+    let mut old = service.start_version(from, "a", ARRIVAL);
     service.wait_for_total(&mut old, 1_000);
-    assert_eq!(warnings(&stop(old)), 1);
+    assert_eq!(warnings(&stop(old)), usize::from(from == Version::Current));
     service.send(1_000..2_000, |_| false);
     assert_exits(
         &mut service.start("a", &format!("{EDITION} streams upgrade --apply")),

@@ -182,7 +182,7 @@ fn assert_same(results: &Results, expected: &Results) {
     assert_eq!(results.len(), expected.len(), "there are extra keys");
 }
 
-fn program(name: &str) -> PathBuf {
+pub(crate) fn program(name: &str) -> PathBuf {
     let directory = std::env::var_os("RELEASE_PROGRAMS").expect("run `cargo xtask nightly release-upgrade`");
     Path::new(&directory).join(name)
 }
