@@ -100,9 +100,6 @@ impl RedriveCheck {
         headers.remove(BYPASS_HEADER);
         headers.remove(GENERATION_HEADER);
         headers.remove(RESTORE_HEADER);
-        for name in streams_core_engine::__private::DETAIL_HEADERS {
-            headers.remove(name);
-        }
         let ids = self.passed_ids(letter);
         let steps: BTreeSet<&str> = ids.iter().filter_map(|id| id.split('/').next()).collect();
         let duplicate = steps
