@@ -44,7 +44,7 @@ pub use crate::test_driver::broker::repair::MemoryRepair;
 pub use crate::test_driver::restart::compact_changelogs;
 pub use crate::topics::versions::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
 pub use crate::topology::collisions::{ReservedKey, key_collisions};
-pub use crate::topology::edition::{EditionRules, edition_rules, edition_warning};
+pub use crate::topology::edition::{EditionRules, awaited_clocks, edition_rules, edition_warning};
 pub use crate::topology::history::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,

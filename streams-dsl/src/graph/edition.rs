@@ -20,11 +20,7 @@ impl Graph {
             if let Some(timing) = &node.edition_timing {
                 rules.timings.insert(node.name.clone(), timing.clone());
             }
-            if let Some(store) = node.processor().and_then(|processor| processor.store.as_ref())
-                && node.flags.precedes_final_join
-            {
-                rules.immediate_stores.insert(store.spec.name.as_str().into());
-            }
+            self.add_final_rules(NodeId(at), &mut rules);
             if let Some(choice) = node.flags.open_choice {
                 rules.open_choices.push(format!("{} {choice}", node.name));
             }
@@ -50,6 +46,28 @@ impl Graph {
             }
         }
         rules
+    }
+
+    /// Adds what a `suppress`, or a join of final results, needs to emit each window once.
+    fn add_final_rules(&self, id: NodeId, rules: &mut EditionRules) {
+        let inputs = self.final_inputs(id);
+        if inputs.aggregations.len() > 1 {
+            let steps = inputs.aggregations.iter().chain(&inputs.suppressors);
+            rules.follow_watermark.extend(steps.map(|id| self.name(*id)));
+        }
+        if self.is_final_join(id) {
+            for aggregation in inputs.aggregations.iter().filter_map(|id| self.node(*id)?.processor()) {
+                let Some(store) = &aggregation.store else { continue };
+                let clocks = rules.awaited_clocks.entry(store.spec.name.clone()).or_default();
+                clocks.extend(self.final_clocks(id).unwrap_or_default());
+            }
+        } else if inputs.has_unknown_progress {
+            rules.arrival_errors.push(format!(
+                "in arrival order, {} cannot tell when a window is complete, because its updates pass a topic or a time limit; \
+                 move it before that step, or set processing.order=event_time",
+                self.name(id)
+            ));
+        }
     }
 
     /// Returns whether a grouped table's rows are never updated, so that nothing is ever subtracted.

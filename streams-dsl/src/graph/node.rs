@@ -85,8 +85,6 @@ pub(crate) struct NodeFlags {
     pub(crate) is_table_join: bool,
     /// A join that is not connected to its store reads the keys there.
     pub(crate) has_shared_store: bool,
-    /// It is between final results and their join, which reads its row as soon as the result is emitted.
-    pub(crate) precedes_final_join: bool,
     /// It is any `suppress`.
     pub(crate) is_suppress: bool,
     /// It is the repartition of a grouped table, whose records subtract old values.

@@ -8,6 +8,18 @@ use streams_core::processor::NodeBuilder;
 
 use super::{Graph, GraphNode, Kind, Lookups, NodeId, Processor, Suppression};
 use crate::windows::readers::Reader;
+use crate::windows::silent_inputs::{self, Aggregation};
+
+/// The steps that lead up to a table of final results in its task.
+#[derive(Default)]
+pub(super) struct FinalInputs {
+    /// The nearest windowed aggregations, and inputs of cogroups.
+    pub(super) aggregations: Vec<NodeId>,
+    /// The `suppress` steps after them that wait until a window closes.
+    pub(super) suppressors: Vec<NodeId>,
+    /// Updates also come from a topic, or from a buffer with a time limit.
+    pub(super) has_unknown_progress: bool,
+}
 
 impl Graph {
     /// Returns the clocks of the operators that emit a table's rows as final results, or `None` if a row can still change.
@@ -41,10 +53,7 @@ impl Graph {
                 }
                 // Another input of the cogroup has the store.
                 Some(_) if node.flags.is_cogroup_input => {}
-                _ => {
-                    node.flags.precedes_final_join = node.flags.is_row_function || node.flags.is_table_join;
-                    pending.extend(&node.parents);
-                }
+                _ => pending.extend(&node.parents),
             }
         }
         stores
@@ -65,20 +74,80 @@ impl Graph {
                 clocks: self.window_clocks(NodeId(at)),
                 delay_ms: self.upstream_delay_ms(NodeId(at), &mut delays_ms),
             };
-            if let Some(Kind::Processor(processor)) = self.node_mut(NodeId(at)).map(|node| &mut node.kind) {
-                let (factory, stores) = (Arc::clone(&processor.factory), processor.uses.clone());
-                processor.factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
-                    for store in &stores {
-                        reader.register(builder, store);
-                    }
-                    factory.build(builder)
-                });
+            let stores = processor.uses.clone();
+            self.before_build(NodeId(at), move |builder| {
+                for store in &stores {
+                    reader.register(builder, store);
+                }
+            });
+        }
+    }
+
+    /// Makes each step that combines the windows of several aggregations into final results watch them for silence.
+    pub(super) fn watch_silent_inputs(&mut self) {
+        let mut delays_ms = BTreeMap::new();
+        for id in (0..self.nodes.len()).map(NodeId) {
+            let mut aggregations = Vec::new();
+            for input in self.final_inputs(id).aggregations {
+                let clock = self.window_clocks(input).pop();
+                let delay_ms = self.upstream_delay_ms(input, &mut delays_ms);
+                aggregations.extend(clock.map(|clock| Aggregation { clock, delay_ms }));
+            }
+            if aggregations.len() > 1 {
+                self.before_build(id, move |builder| silent_inputs::watch(builder, &aggregations));
             }
         }
     }
 
+    fn before_build(&mut self, id: NodeId, prepare: impl Fn(&mut NodeBuilder<'_>) + Send + Sync + 'static) {
+        if let Some(Kind::Processor(processor)) = self.node_mut(id).map(|node| &mut node.kind) {
+            let factory = Arc::clone(&processor.factory);
+            processor.factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
+                prepare(builder);
+                factory.build(builder)
+            });
+        }
+    }
+
+    /// Returns whether a node merges the two sides of a join of final results.
+    pub(super) fn is_final_join(&self, id: NodeId) -> bool {
+        let is_join = |node: &GraphNode| node.flags.is_table_join && node.parents.len() > 1;
+        self.node(id).is_some_and(is_join) && self.final_clocks(id).is_some()
+    }
+
+    /// Returns the steps whose windows a `suppress`, or a join of final results, waits for. Other nodes have none.
+    pub(super) fn final_inputs(&self, id: NodeId) -> FinalInputs {
+        let is_suppress = |node: &GraphNode| node.flags.suppression == Some(Suppression::WindowClose);
+        let (mut inputs, mut seen, mut pending) = (FinalInputs::default(), Vec::new(), Vec::new());
+        if self.node(id).is_some_and(is_suppress) || self.is_final_join(id) {
+            pending.push(id);
+        }
+        while let Some(id) = pending.pop() {
+            let Some(node) = self.node(id).filter(|_| !seen.contains(&id)) else {
+                continue;
+            };
+            seen.push(id);
+            let Some(processor) = node.processor() else {
+                inputs.has_unknown_progress = true;
+                continue;
+            };
+            let is_aggregation = node.flags.windows.is_some() || node.flags.is_cogroup_input;
+            if is_aggregation && !processor.timing.clocks.is_empty() {
+                inputs.aggregations.push(id);
+                continue;
+            }
+            if is_suppress(node) {
+                inputs.suppressors.push(id);
+            } else if node.flags.is_suppress {
+                inputs.has_unknown_progress = true;
+            }
+            pending.extend(&node.parents);
+        }
+        inputs
+    }
+
     /// Returns the clocks of the nearest operators upstream, in the same task, that close windows.
-    pub(super) fn window_clocks(&self, id: NodeId) -> Vec<Arc<str>> {
+    pub(crate) fn window_clocks(&self, id: NodeId) -> Vec<Arc<str>> {
         let (mut clocks, mut seen, mut pending) = (Vec::new(), Vec::new(), vec![id]);
         while let Some(id) = pending.pop() {
             let Some(node) = self.node(id).filter(|_| !seen.contains(&id)) else {

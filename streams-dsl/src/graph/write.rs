@@ -25,6 +25,7 @@ impl Graph {
         let Optimizer { mut graph, merged } = optimizer;
         graph.name_cogroup_topics(&merged);
         graph.register_readers();
+        graph.watch_silent_inputs();
         graph.assign_roles();
         let mut topology = Topology::new();
         topology.built_with(config);

@@ -11,8 +11,7 @@ use streams_core::{Headers, ProcessResult};
 
 use crate::graph::{Delay, Graph, Lookups, Timing, WindowSizes};
 use crate::stores::Shape;
-use crate::windows::finals::Finals;
-use crate::windows::readers::publish_clock;
+use crate::windows::finals::{Finals, WindowClock};
 use crate::windows::{Closing, millis};
 
 /// When a windowed aggregation emits its results. Java counterpart: `EmitStrategy` (KIP-825).
@@ -81,9 +80,12 @@ impl Clocks {
     }
 
     pub(super) fn open(&self, builder: &mut NodeBuilder<'_>, closing: Closing) -> OpenClocks {
-        publish_clock(builder, &self.observed, closing);
-        let (finals, cx) = (builder.shared(&self.observed), builder.context());
+        let (finals, cx) = (builder.shared::<Finals>(&self.observed), builder.context());
         let observed = cx.operator_time(&self.observed);
+        finals.clock.get_or_init(|| WindowClock {
+            time: observed,
+            closing,
+        });
         let open_from = move |time_ms| closing.last_closed_end_ms(time_ms).saturating_add(1);
         let mut clocks = OpenClocks {
             observed,
@@ -157,7 +159,7 @@ impl OpenClocks {
 
     #[inline]
     pub(super) fn is_closed(&self, window_end_ms: i64, stream_time_ms: i64) -> bool {
-        window_end_ms <= self.last_closed_end_ms(stream_time_ms)
+        window_end_ms < self.open_from_ms || self.closing.is_closed(window_end_ms, stream_time_ms)
     }
 
     /// Notes the arrival of a record and returns the operator's stream time, which includes that record.
@@ -166,14 +168,16 @@ impl OpenClocks {
         cx.observe(self.observed, timestamp_ms)
     }
 
-    /// Emits the windows that have closed since the last call, if the operator emits on close.
+    /// Emits the windows that have closed since the last call, or lets a `suppress` downstream do so.
     pub(super) fn emit_closed(
         &self,
         cx: &mut TaskContext,
         node: &impl EmitsClosed,
         headers: &Headers,
     ) -> ProcessResult {
-        let Some(emitted) = self.emitted else { return Ok(()) };
+        let Some(emitted) = self.emitted else {
+            return self.finals.release_suppressed(cx);
+        };
         let (before, now) = (
             cx.observed(emitted),
             self.closing.close_time_ms(cx.observed(self.observed)),

@@ -160,7 +160,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
             Rc::new(CloseTimer { node, clocks }) as Rc<dyn EventTimer>
         });
-        if clocks.emits_on_close() {
+        if let Some(timer) = &timer {
+            clocks.finals.timer.get_or_init(|| Rc::downgrade(timer));
             let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
             // Until the windows are loaded, any of them can be overdue.
             clocks.finals.set_overdue(Some(0));

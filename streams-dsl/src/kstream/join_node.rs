@@ -6,7 +6,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Counter, Loss, RowBytes, first_unmatched_ms, forward_released, has_edition};
+use streams_core::__private::{
+    Counter, Loss, RowBytes, first_unmatched_ms, forward_released, has_edition, keep_closed,
+};
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
@@ -75,7 +77,7 @@ impl<K: 'static, V: 'static> Storing<K, V> {
                 JoinSide::Left => windows.close_times(time_ms).left_ms,
                 JoinSide::Right => windows.close_times(time_ms).right_ms,
             };
-            let open_from_ms = streams_core::__private::keep_closed(cx, other_time, cutoff);
+            let open_from_ms = keep_closed(cx, other_time, cutoff);
             cx.add_late_cutoff(other_time, move |time_ms| cutoff(time_ms).max(open_from_ms));
             let node = Rc::new(StoreAfter {
                 open_from_ms,
@@ -182,11 +184,22 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
             other.start(builder.context(), &self.other_clock);
             let waiting = match &self.waiting {
                 None => None,
-                Some(waiting) => Some(OpenWaiting {
-                    store: builder.store::<UnmatchedStore<K>>(&waiting.store)?,
-                    clock: builder.context().operator_time(&waiting.clock),
-                    emit: Arc::clone(&waiting.emit),
-                }),
+                Some(waiting) => {
+                    let (clock, grace_ms) = (builder.context().operator_time(&waiting.clock), self.windows.grace_ms());
+                    let closed_ms = keep_closed(builder.context(), clock, move |time_ms| {
+                        time_ms.saturating_sub(grace_ms)
+                    });
+                    Some(OpenWaiting {
+                        store: builder.store::<UnmatchedStore<K>>(&waiting.store)?,
+                        clock,
+                        earlier_time_ms: if closed_ms > 0 {
+                            closed_ms.saturating_add(grace_ms)
+                        } else {
+                            0
+                        },
+                        emit: Arc::clone(&waiting.emit),
+                    })
+                }
             };
             let node = Rc::new(JoinNode {
                 outcome: builder.shared(&self.other_clock),
@@ -216,6 +229,8 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
 struct OpenWaiting<K, V2> {
     store: Rc<UnmatchedStore<K>>,
     clock: OperatorTime,
+    /// The stream time at which this grace period would have closed what earlier runs have.
+    earlier_time_ms: i64,
     emit: Arc<CombineBytes<K, V2>>,
 }
 
@@ -333,8 +348,11 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         let Some(waiting) = self.waiting.as_ref().filter(|_| self.other_keeps && has_edition(cx)) else {
             return false;
         };
-        self.windows
-            .is_closed(opposite(self.side), partner_ms, cx.observed(waiting.clock))
+        self.windows.is_closed(
+            opposite(self.side),
+            partner_ms,
+            cx.observed(waiting.clock).max(waiting.earlier_time_ms),
+        )
     }
 
     /// Emits an unmatched record if its window has closed, and buffers it otherwise.

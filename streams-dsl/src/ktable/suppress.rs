@@ -1,6 +1,6 @@
 //! `suppress`: buffers a table's updates. Java counterpart: `KTableSuppressProcessorSupplier`.
 
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
 use streams_core::__private::{
@@ -20,8 +20,8 @@ use crate::graph::{Graph, Lookups, Processor, Suppression, Timing};
 use crate::grouped::SuppressLink;
 use crate::names::Step;
 use crate::stores::suppress_buffer;
-use crate::windows::finals::Finals;
-use crate::windows::readers::publish_clock;
+use crate::windows::finals::{Finals, WindowClock};
+use crate::windows::silent_inputs::awaits_inputs;
 use crate::windows::{Closing, millis};
 
 impl<K: 'static, V: 'static> KTable<K, V> {
@@ -31,7 +31,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     /// A key's latest update replaces the buffered one, keeps its position, and is emitted with its own event time and
     /// headers. In the default arrival order, updates are released only while another update of the table is processed.
     /// Stream time here is the highest event time of the table's updates and survives restarts. A downstream lookup,
-    /// such as a join, sees the last emitted row.
+    /// such as a join, sees the last emitted row. Under an [`Edition`](crate::Edition), a window of a join or cogroup is
+    /// emitted once all inputs have closed it.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -54,7 +55,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     /// Java counterpart: `KTable.suppress`.
     #[must_use]
     pub fn suppress(&self, suppressed: Suppressed<K>) -> KTable<K, V> {
-        let parts = Parts {
+        let mut parts = Parts {
+            inputs: Vec::new(),
             key: Arc::clone(&self.key),
             hold: Hold::of(&suppressed, self.closing),
             max_records: suppressed.max_records,
@@ -84,6 +86,9 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                 ),
                 Hold::Limit(limit_ms) => (limit_ms, 1),
             };
+            if matches!(parts.hold, Hold::Window(..)) {
+                parts.inputs = graph.window_clocks(self.node);
+            }
             let factory = parts.factory(Arc::clone(&store), Arc::clone(&clock), Arc::clone(&self.value));
             let timing = Timing {
                 closing: ClosingRule::Never,
@@ -185,16 +190,18 @@ impl<K> Hold<K> {
         }
     }
 
-    /// Returns whether an update buffered at `time_ms` is due at a stream time.
-    fn is_over(&self, time_ms: i64, stream_time_ms: i64) -> bool {
+    /// The updates that are buffered at or before the returned time are due at a stream time.
+    fn last_due_ms(&self, stream_time_ms: i64) -> i64 {
         match self {
-            Hold::Window(_, closing) => closing.is_closed(time_ms, stream_time_ms),
-            Hold::Limit(limit_ms) => time_ms <= stream_time_ms.saturating_sub(*limit_ms),
+            Hold::Window(_, closing) => closing.last_closed_end_ms(stream_time_ms),
+            Hold::Limit(limit_ms) => stream_time_ms.saturating_sub(*limit_ms),
         }
     }
 }
 
 struct Parts<K> {
+    /// The clocks of the operators whose windows it buffers.
+    inputs: Vec<Arc<str>>,
     key: SharedSerde<K>,
     hold: Hold<K>,
     max_records: usize,
@@ -213,7 +220,8 @@ impl<K: 'static> Parts<K> {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
             let finals = builder.shared::<Finals>(&clock);
             if let Hold::Window(window_of, closing) = self.hold {
-                publish_clock(builder, &clock, closing);
+                let time = builder.context().operator_time(&clock);
+                finals.clock.get_or_init(|| WindowClock { time, closing });
                 // Until the buffer is loaded, any window can be overdue.
                 finals.set_overdue(Some(0));
                 if finals.has_joins() {
@@ -222,7 +230,12 @@ impl<K: 'static> Parts<K> {
             }
             let emitted = finals.has_joins().then(|| MetadataKey::Closed.with(&store));
             let name = builder.name();
+            let mut inputs = Vec::new();
+            if awaits_inputs(builder.context()) {
+                inputs.extend(self.inputs.iter().map(|clock| builder.shared::<Finals>(clock)));
+            }
             let node = Suppress {
+                inputs,
                 link: builder.shared(&name),
                 finals,
                 emitted: emitted.map(|key| builder.context().operator_time(&key)),
@@ -243,6 +256,11 @@ impl<K: 'static> Parts<K> {
             let loaded = Rc::clone(&node);
             builder.on_init(move |cx| loaded.load(cx));
             node.link.set_suppressor(&node);
+            let timer = Rc::downgrade(&node) as Weak<dyn EventTimer>;
+            for input in &node.inputs {
+                input.add_suppressor(Weak::clone(&timer));
+            }
+            node.finals.timer.get_or_init(|| timer);
             builder
                 .context()
                 .follow_watermark(&node.name, node.clock, Some(node.clone()));
@@ -255,6 +273,8 @@ struct Suppress<K, V> {
     name: Arc<str>,
     link: Rc<SuppressLink<K>>,
     finals: Rc<Finals>,
+    /// The operators that must complete a window first. It is empty if the clock alone decides.
+    inputs: Vec<Rc<Finals>>,
     /// For a join downstream: one more than the last window end that has been emitted.
     emitted: Option<OperatorTime>,
     meter: Rc<NodeMeter>,
@@ -295,7 +315,9 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
 
 impl<K: 'static, V: 'static> Suppressor for Suppress<K, V> {
     fn observe(&self, cx: &mut TaskContext, timestamp_ms: i64) {
-        cx.observe(self.clock, timestamp_ms);
+        if self.inputs.is_empty() {
+            cx.observe(self.clock, timestamp_ms);
+        }
     }
 
     fn release(&self, cx: &mut TaskContext) -> ProcessResult {
@@ -328,13 +350,11 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
 
     fn fire_some(&self, cx: &mut TaskContext) -> ProcessResult<bool> {
         const KEYS_PER_STEP: usize = 16;
-        let observed = cx.observed(self.clock);
-        if let Hold::Window(_, closing) = self.hold
-            && let Some(rows) = self.link.rows()
-        {
-            rows.forward_until(cx, closing.last_closed_end_ms(observed))?;
+        let last_ms = self.last_due_ms(cx);
+        if let (Hold::Window(..), Some(rows)) = (&self.hold, self.link.rows()) {
+            rows.forward_until(cx, last_ms)?;
         }
-        let is_due = || (self.buffer.first_time_ms()).is_some_and(|time| self.hold.is_over(time, observed));
+        let is_due = || self.buffer.first_time_ms().is_some_and(|time_ms| time_ms <= last_ms);
         for _ in 0..KEYS_PER_STEP {
             if !is_due() {
                 break;
@@ -344,21 +364,32 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
         if is_due() {
             return Ok(true);
         }
-        self.finals.set_overdue(None);
-        if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
-            let end_ms = closing.last_closed_end_ms(observed);
-            cx.advance_clock(emitted, end_ms.saturating_add(1));
-            self.finals.advance(cx, end_ms)?;
+        if let Some(emitted) = self.emitted {
+            cx.advance_clock(emitted, last_ms.saturating_add(1));
+        }
+        self.finals.advance(cx, last_ms)?;
+        if let Some(time_ms) = self.inputs.iter().map(|input| input.time_ms(cx)).min() {
+            cx.advance_clock(self.clock, time_ms);
+            // An input's clock can be ahead of its results, so the stores must not go by this clock alone.
+            self.finals.set_overdue(Some(last_ms.max(0)));
         }
         Ok(false)
     }
 }
 
 impl<K: 'static, V: 'static> Suppress<K, V> {
+    /// The updates that are buffered at or before this time are due.
+    fn last_due_ms(&self, cx: &TaskContext) -> i64 {
+        let complete_ms = self.inputs.iter().map(|input| input.complete_end_ms(cx)).min();
+        complete_ms.unwrap_or_else(|| self.hold.last_due_ms(cx.observed(self.clock)))
+    }
+
     fn load(&self, cx: &mut TaskContext) -> ProcessResult {
         self.buffer.load(cx)?;
-        let is_overdue = |time_ms: &i64| self.hold.is_over(*time_ms, cx.observed(self.clock));
-        self.finals.set_overdue(self.buffer.first_time_ms().filter(is_overdue));
+        let is_overdue = |time_ms: &i64| *time_ms <= self.hold.last_due_ms(cx.observed(self.clock));
+        if self.inputs.is_empty() {
+            self.finals.set_overdue(self.buffer.first_time_ms().filter(is_overdue));
+        }
         if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
             let mut open_from_ms = cx.observed(emitted);
             // The entry is missing before the first commit under an edition.

@@ -1,11 +1,13 @@
-//! Tells a join of final results which windows its inputs have emitted.
+//! Tells the joins and `suppress` steps downstream of an operator which windows it has closed and emitted.
 
 use std::any::Any;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Weak;
 
 use streams_core::ProcessResult;
-use streams_core::processor::TaskContext;
+use streams_core::processor::{EventTimer, OperatorTime, TaskContext};
+
+use super::Closing;
 
 /// A join that emits a window once all its inputs have.
 pub(crate) trait AwaitsFinals {
@@ -19,12 +21,26 @@ pub(crate) trait AwaitsFinals {
     fn release(&self, cx: &mut TaskContext) -> ProcessResult;
 }
 
-/// The progress of an operator that emits final results. A task's nodes share it under the key of the operator's clock.
+/// An operator's clock, and the rule by which it closes windows.
+#[derive(Clone, Copy)]
+pub(crate) struct WindowClock {
+    pub(crate) time: OperatorTime,
+    pub(crate) closing: Closing,
+}
+
+/// The progress of an operator that closes windows. A task's nodes share it under the key of the operator's clock.
 #[derive(Default)]
 pub(crate) struct Finals {
+    pub(crate) clock: OnceCell<WindowClock>,
+    /// Emits the closed windows. It is missing if the operator emits every update.
+    pub(crate) timer: OnceCell<Weak<dyn EventTimer>>,
     /// Each join is before those that it reads.
     joins: RefCell<Vec<Weak<dyn AwaitsFinals>>>,
+    /// The `suppress` steps that wait for [`Finals::complete_end_ms`].
+    suppressors: RefCell<Vec<Weak<dyn EventTimer>>>,
     emitted_end_ms: Cell<i64>,
+    /// The last end of the emitted windows that the joins have handled too.
+    joined_end_ms: Cell<i64>,
     /// The last end of the windows that are being emitted.
     emitting_end_ms: Cell<i64>,
     /// The first end of the windows that a shorter grace period closed at the start, until they are emitted.
@@ -39,6 +55,43 @@ impl Finals {
     /// Nodes are built from the last to the first, so this happens before the operator is built.
     pub(crate) fn add_join(&self, join: Weak<dyn AwaitsFinals>) {
         self.joins.borrow_mut().push(join);
+    }
+
+    pub(crate) fn add_suppressor(&self, suppressor: Weak<dyn EventTimer>) {
+        self.suppressors.borrow_mut().push(suppressor);
+    }
+
+    /// Returns the operator's stream time.
+    pub(crate) fn time_ms(&self, cx: &TaskContext) -> i64 {
+        self.clock.get().map_or(-1, |clock| cx.observed(clock.time))
+    }
+
+    /// The operator forwards nothing more for the windows that end at or before this time.
+    pub(crate) fn complete_end_ms(&self, cx: &TaskContext) -> i64 {
+        match (self.timer.get(), self.clock.get()) {
+            (None, Some(clock)) => clock.closing.last_closed_end_ms(cx.observed(clock.time)),
+            _ => self.joined_end_ms.get(),
+        }
+    }
+
+    /// Advances the operator's stream time without a record, and emits the windows that this closes.
+    pub(crate) fn close_until(&self, cx: &mut TaskContext, time_ms: i64) -> ProcessResult {
+        if let Some(clock) = self.clock.get() {
+            cx.advance_clock(clock.time, time_ms);
+        }
+        match self.timer.get().and_then(Weak::upgrade) {
+            Some(timer) => timer.fire(cx),
+            None => self.release_suppressed(cx),
+        }
+    }
+
+    /// Lets the `suppress` steps downstream emit the windows that are complete.
+    #[inline]
+    pub(crate) fn release_suppressed(&self, cx: &mut TaskContext) -> ProcessResult {
+        for suppressor in self.suppressors.borrow().iter().filter_map(Weak::upgrade) {
+            suppressor.fire(cx)?;
+        }
+        Ok(())
     }
 
     pub(crate) fn has_joins(&self) -> bool {
@@ -81,6 +134,7 @@ impl Finals {
     /// Sets what was emitted before the task started.
     pub(crate) fn resume(&self, emitted_end_ms: i64) {
         self.emitted_end_ms.set(emitted_end_ms);
+        self.joined_end_ms.set(emitted_end_ms);
     }
 
     pub(crate) fn note(&self, cx: &mut TaskContext, key: &dyn Any, end_ms: i64) -> ProcessResult {
@@ -97,7 +151,8 @@ impl Finals {
         for join in self.joins.borrow().iter().rev().filter_map(Weak::upgrade) {
             join.release(cx)?;
         }
-        Ok(())
+        self.joined_end_ms.set(self.emitted_end_ms.get());
+        self.release_suppressed(cx)
     }
 
     /// Returns the first end that the operator must close: that of its own first window, or of one that a join waits for.

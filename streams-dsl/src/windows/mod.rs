@@ -7,6 +7,7 @@ pub(crate) mod finals;
 mod join;
 pub(crate) mod readers;
 mod session;
+pub(crate) mod silent_inputs;
 mod sliding;
 mod time;
 mod unlimited;

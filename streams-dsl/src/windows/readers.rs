@@ -5,9 +5,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::__private::has_edition;
-use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
+use streams_core::processor::{NodeBuilder, TaskContext};
 
-use super::Closing;
 use super::finals::Finals;
 
 /// How old the windows can be that a node looks up.
@@ -19,22 +18,11 @@ pub(crate) struct Reader {
     pub(crate) delay_ms: i64,
 }
 
-/// An operator's clock, and the rule by which it closes windows. A task's nodes share it under the clock's key.
-#[derive(Default)]
-struct WindowClock(Cell<Option<(OperatorTime, Closing)>>);
-
 /// The readers of one store in a task. Its nodes share them under the store's name.
 #[derive(Default)]
 pub(crate) struct Readers {
-    clocks: RefCell<Vec<Rc<WindowClock>>>,
     finals: RefCell<Vec<Rc<Finals>>>,
     delay_ms: Cell<i64>,
-}
-
-/// Tells the readers downstream by which clock and rule an operator closes its windows.
-pub(crate) fn publish_clock(builder: &mut NodeBuilder<'_>, key: &str, closing: Closing) {
-    let clock = builder.context().operator_time(key);
-    builder.shared::<WindowClock>(key).0.set(Some((clock, closing)));
 }
 
 impl Reader {
@@ -42,7 +30,6 @@ impl Reader {
         let readers = builder.shared::<Readers>(store);
         readers.delay_ms.set(readers.delay_ms.get().max(self.delay_ms));
         for key in &self.clocks {
-            readers.clocks.borrow_mut().push(builder.shared(key));
             readers.finals.borrow_mut().push(builder.shared(key));
         }
     }
@@ -61,14 +48,13 @@ impl Readers {
         } else {
             time_ms.saturating_sub(self.delay_ms.get())
         };
-        for (clock, closing) in self.clocks.borrow().iter().filter_map(|clock| clock.0.get()) {
+        for finals in self.finals.borrow().iter() {
+            let Some(clock) = finals.clock.get() else { continue };
             // The windows that close at exactly this time may not have been emitted yet.
-            end_ms = end_ms.min(closing.last_closed_end_ms(cx.observed(clock).max(lowest_ms).saturating_sub(1)));
+            let before_ms = cx.observed(clock.time).max(lowest_ms).saturating_sub(1);
+            end_ms = end_ms.min(clock.closing.last_closed_end_ms(before_ms));
+            end_ms = end_ms.min(finals.first_waiting_end_ms().unwrap_or(i64::MAX));
         }
-        let finals = self.finals.borrow();
-        finals
-            .iter()
-            .filter_map(|finals| finals.first_waiting_end_ms())
-            .fold(end_ms, i64::min)
+        end_ms
     }
 }

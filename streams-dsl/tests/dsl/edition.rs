@@ -3,11 +3,13 @@
 mod changed_grace;
 mod drops;
 mod duplicates;
+mod formats;
 mod future_rows;
 mod grouped_tables;
 mod processors;
 mod released_rows;
 mod selection;
+mod slow_inputs;
 mod window_joins;
 
 use streams_dsl::prelude::*;

@@ -13,6 +13,7 @@ use crate::codec::{CodecError, CommitMetadata};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::processor::Schedules;
+use crate::processor::dropped::loss::has_edition;
 use crate::stores::postponed::Batches;
 use crate::topology::STANDING;
 
@@ -135,6 +136,15 @@ impl Task {
             entries: clocks.map(|(key, time)| (key.into(), time)).collect(),
         };
         metadata.before_reports(|metadata| {
+            // Under an edition, the start has checked that these entries fit.
+            for (key, time) in self.cx.operator_times().filter(|_| has_edition(&self.cx)) {
+                if MetadataKey::FOR_DEPLOYS
+                    .iter()
+                    .any(|prefix| key.starts_with(prefix.text()))
+                {
+                    metadata.raise(key, time);
+                }
+            }
             if let Some(marks) = queue.lineage.restore {
                 marks.add_to(metadata);
             }

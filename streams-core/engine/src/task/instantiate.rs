@@ -145,7 +145,7 @@ impl Task {
         let (stores, changelogs, source_changelogs) = make_stores(topology, plan, &mut cx, first_slot, &budget)?;
         let mut graph = BuiltGraph::default();
         let sources = make_nodes(topology, plan, &stores, &mut cx, &mut graph)?;
-        cx.keep_earlier_holds();
+        let has_new_delays = cx.start_extra_holds(plan.operator_clocks.iter().map(|key| &**key));
         let begun = begun(&inputs);
         let mut queues = make_queues(topology, plan, inputs.clone(), &partition_times, &cx.meters)?;
         if let (Some(order), Some((_, whole))) = (&mut order, order_plan) {
@@ -192,7 +192,7 @@ impl Task {
         }
         let committed_schedules = cx.punctuations.next_times();
         // Writes and forwards made by `init` belong to the next commit, with this task's offsets.
-        let touched = !cx.outbox.is_empty() || cx.state.is_dirty() || stores.is_dirty();
+        let touched = !cx.outbox.is_empty() || cx.state.is_dirty() || stores.is_dirty() || has_new_delays;
         let purge = ChangelogPurge::restore(topology.time.changelog_margin_ms, &cx, &inputs);
         drop(entered);
         Ok(Task {

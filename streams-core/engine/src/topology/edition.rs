@@ -20,6 +20,12 @@ pub struct EditionRules {
     pub immediate_stores: BTreeSet<Arc<str>>,
     /// A message for each choice that the program has left open, although results depend on it.
     pub open_choices: Vec<String>,
+    /// A message for each step whose results would be wrong in arrival order.
+    pub arrival_errors: Vec<String>,
+    /// The nodes that follow the watermark even after a delay without a bound, because one result waits for them all.
+    pub follow_watermark: BTreeSet<Arc<str>>,
+    /// By store: the clocks of the operators that must all emit a window before a join emits its rows.
+    pub awaited_clocks: BTreeMap<String, BTreeSet<Arc<str>>>,
     /// The nodes that must not skip an update, because a grouped table would later subtract what it never added.
     pub unskippable: BTreeSet<Arc<str>>,
 }
@@ -27,6 +33,12 @@ pub struct EditionRules {
 /// Returns the rules that apply to a topology if an edition is selected.
 pub fn edition_rules(topology: &mut Topology) -> &mut EditionRules {
     &mut topology.edition_rules
+}
+
+/// Returns the entry of [`EditionRules::awaited_clocks`] for a store, if an edition is selected.
+pub fn awaited_clocks<'t>(topology: &'t Topology, store: &str) -> impl Iterator<Item = &'t Arc<str>> + use<'t> {
+    let clocks = topology.edition.and(topology.edition_rules.awaited_clocks.get(store));
+    clocks.into_iter().flatten()
 }
 
 impl Topology {
@@ -37,6 +49,9 @@ impl Topology {
         }
         let mut messages = key_collisions(self, plan);
         messages.extend(self.edition_rules.open_choices.iter().cloned());
+        if self.time.order == ProcessingOrder::Arrival {
+            messages.extend(self.edition_rules.arrival_errors.iter().cloned());
+        }
         for (processor, window) in self.undeclared_delays() {
             messages.push(format!(
                 "{window} cannot tell how long to wait for the processor {processor}. Declare how far the timestamps that it \

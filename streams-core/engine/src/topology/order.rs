@@ -11,6 +11,8 @@ pub(crate) mod timelines;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKey;
+
 use self::timelines::Timelines;
 use super::timing::delays::{Delays, Hold, Reference};
 use super::{
@@ -91,6 +93,8 @@ pub(crate) struct OrderPlan {
     holds: BTreeMap<Arc<str>, Hold>,
     /// The same by operator clock.
     clock_holds: BTreeMap<Arc<str>, Hold>,
+    /// By operator clock: the delays that make up its hold, by their keys in the offset metadata.
+    pub(crate) clock_delays: BTreeMap<Arc<str>, BTreeMap<String, i64>>,
     /// The windowed stores whose changelogs are purged by their tasks. Brokers would expire them by the wall clock, which on a
     /// backlog deletes the rows of open windows.
     pub(crate) purged_stores: BTreeSet<Arc<str>>,
@@ -238,11 +242,24 @@ impl Topology {
             .collect();
         let mut delays = Delays::new(self, Reference::SourceTime { cyclic: &cyclic });
         for node in self.in_order(plan, &order.subtopologies) {
-            let hold = delays.hold(node);
+            let mut hold = delays.hold(node);
+            if self.edition.is_some() && self.edition_rules.follow_watermark.contains(&node.name) {
+                hold.is_unbounded = false;
+            }
             order.holds.insert(Arc::clone(&node.name), hold);
             for clock in &self.timing(node).clocks {
                 let known = order.clock_holds.entry(Arc::clone(clock)).or_default();
                 *known = hold.max(*known);
+                if MetadataKey::Clock.suffix_of(clock).is_none() {
+                    continue;
+                }
+                for (key, delay_ms) in delays.entries(node) {
+                    order
+                        .clock_delays
+                        .entry(Arc::clone(clock))
+                        .or_default()
+                        .insert(key, delay_ms);
+                }
             }
         }
         order.lookup_stages = self.lookup_stages(plan);
@@ -271,14 +288,15 @@ impl Topology {
         plan: &mut TopologyPlan,
         defaults: &InternalTopicDefaults,
     ) -> Result<(), TopologyError> {
-        let Some(order) = self.order_plan(plan) else {
-            return Ok(());
-        };
+        let order = self.order_plan(plan);
+        for sub in &plan.subtopologies {
+            self.check_metadata_size(sub, order.as_ref())?;
+        }
+        let Some(order) = order else { return Ok(()) };
         self.check_cycles(plan, &order)?;
         let is_omitted = defaults.topic_configs.get(ORDER_MARK.0).is_some_and(String::is_empty);
         let mark = if is_omitted { "" } else { ORDER_MARK.1 };
         for sub in &mut plan.subtopologies {
-            checks::check_metadata_size(sub, self.time.order, &order)?;
             let topics = sub.repartition_sources.iter_mut();
             for topic in topics.filter(|topic| order.ordered_topics.contains(&topic.name)) {
                 topic.configs.insert(ORDER_MARK.0.to_owned(), mark.to_owned());

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core_engine::__private::inputs_of_state;
-use streams_core_record::__private::{HistoryMark, MetadataKind, RestoreMarks};
+use streams_core_engine::__private::{awaited_clocks, inputs_of_state};
+use streams_core_record::__private::{HistoryMark, MetadataKey, MetadataKind, RestoreMarks};
 
 use super::{Counts, Move, ReshardBlocker};
 use crate::TopicPartition;
@@ -282,14 +282,27 @@ impl Planner<'_> {
             _ => None,
         };
         // The progress of final results is stored under the store's name, as in Java.
-        let emitted = |clocks: &CommitMetadata| clocks.entries.get(name).copied().unwrap_or(-1);
+        let mut keys = vec![name.to_owned()];
+        for clock in awaited_clocks(self.topology, name) {
+            let store = MetadataKey::Clock.suffix_of(clock).unwrap_or(clock);
+            keys.extend([MetadataKey::Emitted.with(store), MetadataKey::Closed.with(store)]);
+        }
+        let mut emitted_ms = Vec::new();
+        for key in keys {
+            emitted_ms.push(
+                old_clocks
+                    .iter()
+                    .map(|clocks| clocks.entries.get(&*key).copied())
+                    .collect(),
+            );
+        }
         self.plan.moves.push(Move {
             store: store.clone(),
             from: from.clone(),
             to: log.topic.name.to_string(),
             counts,
             answers,
-            emitted_ms: old_clocks.iter().map(emitted).collect(),
+            emitted_ms,
         });
     }
 }

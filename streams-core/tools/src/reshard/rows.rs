@@ -26,8 +26,8 @@ pub struct Move {
     pub counts: Counts,
     /// The partition counts of a foreign-key join's response topic.
     pub(super) answers: Option<Counts>,
-    /// Up to which close time each old task has emitted final results; -1 = none.
-    pub(super) emitted_ms: Vec<i64>,
+    /// For each operator that the store's final results wait for: up to which close time each old task has emitted.
+    pub(super) emitted_ms: Vec<Vec<Option<i64>>>,
 }
 
 /// The destination of a record.
@@ -63,9 +63,11 @@ impl Move {
 
     /// Whether a window with this end may be unemitted in its old task, and would count as emitted in the new one.
     fn skips_final_result(&self, old: i32, new: i32, end_ms: i64) -> bool {
-        let emitted = |task: i32| self.emitted_ms.get(usize::try_from(task).ok()?).copied();
-        let (own, latest) = (emitted(old), self.counts.parents_of(new).filter_map(emitted).max());
-        own < latest && (own..=latest).contains(&Some(end_ms))
+        self.emitted_ms.iter().any(|by_task| {
+            let emitted = |task: i32| *by_task.get(usize::try_from(task).ok()?)?;
+            let (own, latest) = (emitted(old), self.counts.parents_of(new).filter_map(emitted).max());
+            own < latest && (own..=latest).contains(&Some(end_ms))
+        })
     }
 }
 

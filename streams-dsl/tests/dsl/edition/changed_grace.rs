@@ -167,15 +167,82 @@ fn a_shorter_grace_makes_no_result_late_downstream() {
 }
 
 #[test]
-fn a_task_without_a_clock_keeps_an_overdue_result_as_dropped() {
-    let again: Stage = |b, s, grace| units(&final_sums(hours(&FINAL[0](b, s, grace), 0), "again"));
-    let mut driver = start(&edition(), topology(again, 9));
-    pipe(&mut driver, "in", "acme", 7, time(10, 10));
-    pipe(&mut driver, "in", "zeta", 0, time(18, 0));
+fn an_overdue_result_is_late_for_no_operator() {
+    let stages: [Stage; 3] = [
+        // The second task has had no record before the deploy.
+        |b, s, grace| units(&final_sums(hours(&FINAL[0](b, s, grace), 0), "again")),
+        |b, s, grace| {
+            let merged = FINAL[0](b, s, grace).merge(&s.filter(|key, _| key == "zeta"));
+            merged.drop_duplicates(DuplicatesWithin::of(MINUTE), "seen")
+        },
+        // The sum of the grace periods stays the same.
+        |b, s, grace| {
+            let again = units(&final_sums(hours(&FINAL[0](b, s, grace), 9 - grace), "again"));
+            units(&final_sums(hours(&again, 0), "third"))
+        },
+    ];
+    for (at, stage) in stages.into_iter().enumerate() {
+        for config in [edition(), released()] {
+            let mut driver = start(&config, topology(stage, 9));
+            pipe(&mut driver, "in", "acme", 7, time(10, 10));
+            pipe(&mut driver, "in", "zeta", 0, time(18, 0));
+            let shorter = built(topology(stage, 0)).with_time_settings(&config);
+            driver.restart_with(shorter).unwrap();
+            for hour in [19, 25, 60] {
+                pipe(&mut driver, "in", "zeta", 0, time(hour, 0));
+                driver.restart().unwrap();
+            }
+            assert_eq!((results(&driver), driver.dropped_records()), (vec![7], 0), "stage {at}");
+        }
+    }
+}
+
+#[test]
+fn long_store_names_reopen_no_window() {
+    let topology = |length: usize, grace| {
+        move |b: &StreamsBuilder| {
+            let input = b.stream("in");
+            for number in 0..8 {
+                units(&hours(&input, grace).reduce(sum, &*format!("{number:x>length$}"))).to("out");
+            }
+        }
+    };
+    for config in [edition(), edition().processing_order(ProcessingOrder::Arrival)] {
+        let mut started = 0;
+        for length in (100..220).step_by(10) {
+            let mut driver = match try_start(&config, 1, topology(length, 0)) {
+                Ok(driver) => driver,
+                Err(error) if error.to_string().contains("metadata") => continue,
+                Err(error) => panic!("{error}"),
+            };
+            pipe(&mut driver, "in", "acme", 0, time(11, 10));
+            let longer = built(topology(length, 2)).with_time_settings(&config);
+            driver.restart_with(longer).unwrap();
+            pipe(&mut driver, "in", "acme", 100, time(10, 30));
+            assert_eq!(results(&driver), [0; 0], "{length} characters");
+            started += 1;
+        }
+        assert!(started > 0);
+    }
+}
+
+#[test]
+fn a_longer_grace_pairs_no_record_that_was_emitted_alone() {
+    let join: Stage = |b, s, grace| {
+        let windows = JoinWindows::of(10 * MINUTE).grace(grace * HOUR);
+        s.left_join(
+            &b.stream::<String, i64>("other"),
+            |_, a, b| a + b.unwrap_or(&0),
+            windows,
+        )
+    };
+    let mut driver = start(&edition(), topology(join, 0));
+    pipe(&mut driver, "in", "acme", 7, time(10, 0));
+    pipe(&mut driver, "other", "zeta", 0, time(10, 15));
     driver
-        .restart_with(built(topology(again, 0)).with_time_settings(&edition()))
+        .restart_with(built(topology(join, 2)).with_time_settings(&edition()))
         .unwrap();
-    pipe(&mut driver, "in", "zeta", 0, time(30, 0));
-    let dropped = dropped_units(&driver).into_iter().map(|(_, units)| units);
-    assert_eq!(dropped.chain(results(&driver)).sum::<i64>(), 7);
+    pipe(&mut driver, "other", "acme", 100, time(10, 8));
+    assert_eq!(results(&driver), [7]);
+    assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
 }

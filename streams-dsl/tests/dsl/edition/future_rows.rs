@@ -19,7 +19,7 @@ fn bill(b: &StreamsBuilder, prices: &KTable<String, i64>) {
         .to("out");
 }
 
-const TOPOLOGIES: [fn(&StreamsBuilder); 3] = [
+pub(super) const TOPOLOGIES: [fn(&StreamsBuilder); 3] = [
     |b| bill(b, &b.table_with("prices", by_hour(|price| *price), versions())),
     |b| {
         let prices = b.stream_with("prices", by_hour::<Option<i64>>(|price| price.unwrap()));

@@ -3,15 +3,15 @@
 use super::*;
 use crate::common::pipe;
 
-fn add(_: &Windowed<String>, left: Option<&i64>, right: Option<&i64>) -> i64 {
+pub(super) fn add(_: &Windowed<String>, left: Option<&i64>, right: Option<&i64>) -> i64 {
     left.unwrap_or(&0) + right.unwrap_or(&0)
 }
 
-fn sums(stream: &Stream, grace_hours: u32, name: &str) -> Sums {
+pub(super) fn sums(stream: &Stream, grace_hours: u32, name: &str) -> Sums {
     hours(stream, grace_hours).reduce(|_, units, sum| sum + units, name)
 }
 
-fn suppressed(sums: &Sums) -> Sums {
+pub(super) fn suppressed(sums: &Sums) -> Sums {
     sums.suppress(Suppressed::until_window_closes())
 }
 

@@ -91,10 +91,10 @@ impl TaskContext {
     /// Returns an operator's clock: the highest event time it has seen. It starts at the value committed under `key`,
     /// so it migrates with the task and rolls back on abort. Keep `key` short: it is stored in the commit metadata.
     pub fn operator_time(&mut self, key: &str) -> OperatorTime {
-        let Clocks { operators, known, .. } = &mut self.clocks;
-        if let Some(index) = operators.iter().position(|clock| &*clock.key == key) {
-            return OperatorTime(index);
+        if let Some(clock) = self.open_clock(key) {
+            return clock;
         }
+        let Clocks { operators, known, .. } = &mut self.clocks;
         let time_ms = known.get(key).copied().unwrap_or(-1);
         operators.push(OperatorClock {
             key: key.into(),
@@ -104,6 +104,12 @@ impl TaskContext {
             timeline: (self.source.plan.as_ref()).map_or(Timeline::Task, |plan| plan.timelines.of_clock(key)),
         });
         OperatorTime(operators.len() - 1)
+    }
+
+    /// Returns a clock if a node has already asked for it.
+    pub(super) fn open_clock(&self, key: &str) -> Option<OperatorTime> {
+        let mut clocks = self.clocks.operators.iter();
+        clocks.position(|clock| &*clock.key == key).map(OperatorTime)
     }
 
     /// Sets the clocks from the group's commit, before the nodes are created. `repeats` means that records processed

@@ -1,11 +1,13 @@
 //! The source time of a task that processes in event-time or log-time order.
 
+mod extra_holds;
 mod followers;
 pub(crate) mod future;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use self::extra_holds::ExtraHold;
 use self::followers::Follower;
 use self::future::FutureRow;
 use super::TaskContext;
@@ -72,6 +74,7 @@ pub(crate) struct SourceClock {
     /// See [`TaskContext::restamp_rejected_outputs`].
     restamps_outputs: bool,
     followers: Vec<Follower>,
+    extra_holds: Vec<ExtraHold>,
 }
 
 impl Default for SourceClock {
@@ -90,6 +93,7 @@ impl Default for SourceClock {
             has_results: false,
             restamps_outputs: false,
             followers: Vec::new(),
+            extra_holds: Vec::new(),
         }
     }
 }

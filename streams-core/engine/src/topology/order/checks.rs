@@ -1,9 +1,9 @@
-//! Rejects the topologies that cannot run in event-time or log-time order.
+//! Rejects the topologies that cannot run in their order of processing.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core_record::__private::set_task_progress;
+use streams_core_record::__private::{MetadataKey, set_task_progress};
 
 use super::{OrderPlan, read_topics, written_topic};
 use crate::TaskId;
@@ -13,6 +13,42 @@ use crate::config::ProcessingOrder;
 use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 
 impl Topology {
+    /// Checks that the entries which a task must commit fit into the offset metadata.
+    pub(super) fn check_metadata_size(
+        &self,
+        sub: &SubtopologyPlan,
+        plan: Option<&OrderPlan>,
+    ) -> Result<(), TopologyError> {
+        let mut metadata = plan
+            .map(|plan| order_entries(self.time.order, plan))
+            .unwrap_or_default();
+        for clock in sub.operator_clocks.iter().filter(|_| self.edition.is_some()) {
+            let Some(store) = MetadataKey::Clock.suffix_of(clock) else {
+                continue;
+            };
+            metadata.raise(&MetadataKey::Closed.with(store), 0);
+            let Some(delays) = plan.and_then(|plan| plan.clock_delays.get(clock)) else {
+                continue;
+            };
+            let waits = [MetadataKey::EarlierHold, MetadataKey::ExtraHold].map(|key| key.with(store));
+            for key in delays.keys().chain(&waits) {
+                metadata.raise(key, 0);
+            }
+        }
+        let keys = sub.operator_clocks.iter().chain(metadata.entries.keys());
+        let length = CommitMetadata::encoded_length(keys.map(|key| &**key).chain([STANDING]));
+        if length <= CommitMetadata::MAX_CHARACTERS {
+            return Ok(());
+        }
+        Err(TopologyError::Invalid(format!(
+            "with processing.order={}, the offset metadata of sub-topology {} needs {length} characters, but brokers accept \
+             {}; use shorter names for its windowed stores",
+            self.time.order.name(),
+            sub.id,
+            CommitMetadata::MAX_CHARACTERS
+        )))
+    }
+
     /// Rejects event-time operators downstream of a cycle. Retries only get a warning: their records are late by design.
     pub(super) fn check_cycles(&self, plan: &TopologyPlan, order: &OrderPlan) -> Result<(), TopologyError> {
         // The nodes and topics downstream of a cyclic topic, each with that topic.
@@ -45,11 +81,8 @@ impl Topology {
     }
 }
 
-pub(super) fn check_metadata_size(
-    sub: &SubtopologyPlan,
-    order: ProcessingOrder,
-    plan: &OrderPlan,
-) -> Result<(), TopologyError> {
+/// Returns the entries that an order needs in every commit.
+fn order_entries(order: ProcessingOrder, plan: &OrderPlan) -> CommitMetadata {
     let mut metadata = CommitMetadata::default();
     let progress = TaskProgress {
         time_ms: 0,
@@ -71,16 +104,5 @@ pub(super) fn check_metadata_size(
     if order == ProcessingOrder::LogTime {
         metadata.set_cutover_ms(0);
     }
-    let keys = sub.operator_clocks.iter().chain(metadata.entries.keys());
-    let length = CommitMetadata::encoded_length(keys.map(|key| &**key).chain([STANDING]));
-    if length <= CommitMetadata::MAX_CHARACTERS {
-        return Ok(());
-    }
-    Err(TopologyError::Invalid(format!(
-        "with processing.order={}, the offset metadata of sub-topology {} needs {length} characters, but brokers accept \
-         {}; use shorter names for its windowed stores",
-        order.name(),
-        sub.id,
-        CommitMetadata::MAX_CHARACTERS
-    )))
+    metadata
 }

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKey;
+
 use super::{Buffer, ClosingRule, Delay};
 use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, UNBOUNDED};
 
@@ -102,6 +104,22 @@ impl<'t> Delays<'t> {
         }
         self.known.insert(&node.name, hold);
         hold
+    }
+
+    /// Returns the bounded delays upstream of a node, by their keys in the offset metadata.
+    pub(crate) fn entries(&self, node: &'t NodeDefinition) -> BTreeMap<String, i64> {
+        let mut entries = BTreeMap::new();
+        for ancestor in self.ancestors(node).into_values() {
+            let delay_ms = match self.topology.timing(ancestor).delay {
+                Delay::UpTo(delay_ms) if delay_ms != UNBOUNDED => delay_ms,
+                _ => continue,
+            };
+            // A deploy can renumber nodes, but not stores.
+            let key = MetadataKey::UpstreamDelay.with(ancestor.stores.first().unwrap_or(&ancestor.name));
+            let sum_ms: &mut i64 = entries.entry(key).or_default();
+            *sum_ms = sum_ms.saturating_add(delay_ms);
+        }
+        entries
     }
 
     /// Returns the nodes whose records can reach `node`, by name.

@@ -37,6 +37,10 @@ keys! {
     Closed = "closed~",
     /// `<store>`: up to this source time, the clock still waits for a longer delay that an earlier deploy had upstream.
     EarlierHold = "hold~",
+    /// `<store>`: by how much that delay was longer.
+    ExtraHold = "extra~",
+    /// `<store>`, or a node without one: its declared delay, which a clock of this task waits for.
+    UpstreamDelay = "delay~",
     /// The number of commits that advanced no offset.
     Standing = "standing",
     /// Under at-most-once, the number of the claim that committed the offset.
@@ -154,6 +158,9 @@ keys! {
 }
 
 impl MetadataKey {
+    /// The entries that keep results right when a deploy changes a grace period.
+    pub const FOR_DEPLOYS: [MetadataKey; 4] = [Self::Closed, Self::EarlierHold, Self::ExtraHold, Self::UpstreamDelay];
+
     /// Returns the key with this suffix.
     #[must_use]
     pub fn with(self, suffix: &str) -> String {
@@ -173,7 +180,7 @@ mod tests {
 
     #[test]
     fn released_keys_keep_their_text() {
-        let released = " ~ held deleted~ closed~ hold~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
+        let released = " ~ held deleted~ closed~ hold~ extra~ delay~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: rows: input: ~usage ~compared ~horizon ~shorter ~grown \

@@ -46,6 +46,7 @@ impl<'a> ClusterState<'a> {
         let topics = topics.filter(|topic| !is_reserved(&asked.topology, &config, topic));
         let topology = with_cluster_topics(&asked.topology, &asked.config, topics);
         let planned = topology.plan(&asked.new_id, &InternalTopicDefaults::default())?;
+        let topology = topology.with_time_settings(&asked.config);
         let inputs = planned.subtopologies.iter().flat_map(SubtopologyPlan::external_sources);
         let mut actual = Vec::new();
         for (topic, count) in inputs.filter_map(|topic| Some((topic.to_string(), partitions?))) {

@@ -2,8 +2,6 @@
 
 use std::rc::Rc;
 
-use streams_core_record::__private::MetadataKey;
-
 use super::EventTimer;
 use crate::error::{Error, ProcessResult};
 use crate::processor::{OperatorTime, RecordContext, TaskContext};
@@ -12,31 +10,9 @@ use crate::topology::{Timeline, UNBOUNDED};
 /// An operator clock that stays at most `hold_ms` behind source time.
 pub(super) struct Follower {
     timeline: Timeline,
-    clock: OperatorTime,
+    pub(super) clock: OperatorTime,
     hold_ms: i64,
     timer: Option<Rc<dyn EventTimer>>,
-    shorter: Option<ShorterHold>,
-}
-
-/// The hold of a changed topology, while results of the earlier one can still arrive.
-#[derive(Clone, Copy)]
-struct ShorterHold {
-    hold_ms: i64,
-    /// The source time from which it applies.
-    from_ms: i64,
-    /// The entry that commits that time.
-    entry: OperatorTime,
-}
-
-impl Follower {
-    /// Returns the source time at which the clock reaches `time_ms`.
-    fn reaches_at_ms(&self, time_ms: i64) -> i64 {
-        let at_ms = time_ms.saturating_add(self.hold_ms);
-        match self.shorter {
-            Some(shorter) => at_ms.min(time_ms.saturating_add(shorter.hold_ms).max(shorter.from_ms)),
-            None => at_ms,
-        }
-    }
 }
 
 impl TaskContext {
@@ -60,42 +36,9 @@ impl TaskContext {
                     clock,
                     hold_ms,
                     timer,
-                    shorter: None,
                 },
             ),
         }
-    }
-
-    /// Finds the clocks that were further behind source time than their hold, because a delay upstream has been shortened.
-    /// They keep that distance until the results that were delayed for longer have arrived.
-    pub(crate) fn keep_earlier_holds(&mut self) {
-        let mut followers = std::mem::take(&mut self.source.followers);
-        for follower in &mut followers {
-            let (time_ms, clock_ms) = (self.source.time_of(follower.timeline), self.observed(follower.clock));
-            if clock_ms >= 0 && time_ms.saturating_sub(clock_ms) > follower.hold_ms {
-                self.lengthen_hold(follower, time_ms - clock_ms, time_ms);
-            }
-        }
-        self.source.followers = followers;
-    }
-
-    /// Applies `hold_ms` from source time `time_ms` on, until the results from before this start have arrived.
-    fn lengthen_hold(&mut self, follower: &mut Follower, hold_ms: i64, time_ms: i64) {
-        /// Covers a rolling deploy.
-        const MARGIN_MS: i64 = 3_600_000;
-        let entry = self.operator_time(&self.entry_of(follower.clock, MetadataKey::EarlierHold.text()));
-        if self.observed(entry) <= time_ms {
-            // Adding the hold makes each operator wait for those upstream, which catch up when their own wait ends.
-            let wait_ms = MARGIN_MS.saturating_add(follower.hold_ms);
-            self.set_clock(entry, time_ms.max(self.now_ms).saturating_add(wait_ms));
-        }
-        follower.shorter = Some(ShorterHold {
-            hold_ms: follower.hold_ms,
-            from_ms: self.observed(entry),
-            entry,
-        });
-        follower.hold_ms = hold_ms;
-        self.set_hold(follower.clock, hold_ms);
     }
 
     /// Advances the source time of the task and of `timeline`, and the clocks that follow them.
@@ -111,29 +54,17 @@ impl TaskContext {
             *own_ms = time_ms.max(*own_ms);
         }
         self.stream_time_ms = self.stream_time_ms.max(self.log_time_ms().unwrap_or(-1));
+        if !self.source.extra_holds.is_empty() {
+            self.end_extra_holds();
+        }
         for at in 0..self.source.followers.len() {
             let Some(follower) = self.source.followers.get(at) else {
                 break;
             };
             let (clock, time_ms) = (follower.clock, self.source.time_of(follower.timeline));
-            let hold_ms = match follower.shorter {
-                Some(shorter) if time_ms >= shorter.from_ms => self.shorten_hold(at, shorter),
-                _ => follower.hold_ms,
-            };
-            self.observe(clock, time_ms.saturating_sub(hold_ms));
+            // `observe` applies an extra hold.
+            self.observe(clock, time_ms.saturating_sub(follower.hold_ms));
         }
-    }
-
-    /// Applies the shorter hold of the follower at an index, and returns it.
-    #[cold]
-    fn shorten_hold(&mut self, at: usize, shorter: ShorterHold) -> i64 {
-        if let Some(follower) = self.source.followers.get_mut(at) {
-            (follower.hold_ms, follower.shorter) = (shorter.hold_ms, None);
-            let clock = follower.clock;
-            self.set_hold(clock, shorter.hold_ms);
-            self.set_clock(shorter.entry, -1);
-        }
-        shorter.hold_ms
     }
 
     /// Returns the timer at an index and the source time at which it is due, if it belongs to `timeline`.
@@ -149,7 +80,8 @@ impl TaskContext {
         let (Some(due_ms), Some(follower)) = (timer.due_ms(self)?, self.source.followers.get(at)) else {
             return Ok(None);
         };
-        Ok(Some((follower.reaches_at_ms(due_ms), timer)))
+        let due_ms = due_ms.saturating_add(follower.hold_ms);
+        Ok(Some((self.source.with_extra_hold_ms(follower.clock, due_ms), timer)))
     }
 
     /// Returns the source time of the next timer or stream-time punctuation, or `i64::MAX`.

@@ -82,6 +82,11 @@ impl Stages<'_> {
             Operator::Rekey(keys) => {
                 inputs[0].select_key(move |key, _| KEYS[keys[KEYS.iter().position(|it| it == key).unwrap()]].to_owned())
             }
+            Operator::StreamJoin { grace } => {
+                let windows = JoinWindows::of(duration(1)).grace(self.duration(grace));
+                let joined = StreamJoined::default().with_name(&name).store_named(&name);
+                inputs[0].outer_join_with(&inputs[1], both, windows, joined)
+            }
             Operator::Forward => inputs[0].process_values(|| Forward),
             Operator::Hold(delay) => self.hold(&inputs[0], delay, name),
             Operator::Fail(remainder) => {
@@ -241,12 +246,14 @@ impl Stages<'_> {
             },
             Table::Joined(left, right) => {
                 let [left, right] = [left, right].map(|table| self.table(shape, table, inputs));
-                left.outer_join(&right, |_, left, right| {
-                    concat(left.map_or("", String::as_str), right.map_or("", String::as_str))
-                })
+                left.outer_join(&right, both)
             }
         }
     }
+}
+
+fn both<K>(_: &K, left: Option<&String>, right: Option<&String>) -> String {
+    concat(left.map_or("", String::as_str), right.map_or("", String::as_str))
 }
 
 fn regroup(rows: &Rows, name: &str) {

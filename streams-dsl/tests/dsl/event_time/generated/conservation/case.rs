@@ -1,7 +1,5 @@
 //! A generated case: settings, a tree of stages, and a script of writes and restarts.
 
-use std::cmp::Ordering;
-
 use fastrand::Rng;
 use streams_dsl::prelude::*;
 
@@ -44,6 +42,10 @@ pub(super) enum Operator {
         is_rekeyed: bool,
         is_left: bool,
     },
+    /// An outer join of two streams, whose records match within one tick. No stage reads it.
+    StreamJoin {
+        grace: Ticks,
+    },
     /// With `is_regrouped`, a grouped table also adds up the rows.
     Windows {
         shape: Shape,
@@ -81,16 +83,6 @@ pub(super) enum Table {
 }
 
 impl Table {
-    fn changes_grace(&self, to: Ordering) -> bool {
-        match self {
-            Table::Updating(grace) | Table::OnClose(grace) | Table::Cogroup(grace) => grace[1].cmp(&grace[0]) == to,
-            Table::Suppressed(table) | Table::Mapped { table, .. } | Table::Filtered { table, .. } => {
-                table.changes_grace(to)
-            }
-            Table::Joined(left, right) => left.changes_grace(to) || right.changes_grace(to),
-        }
-    }
-
     pub(super) fn is_final(&self) -> bool {
         match self {
             Table::Updating(_) | Table::Cogroup(_) => false,
@@ -157,7 +149,13 @@ impl Case {
             is_redeployed: random.u8(..3) == 0,
         };
         let depth = random.u8(1..=3);
-        case.add_windows(random, depth, true);
+        let last = case.add_windows(random, depth, true);
+        if random.u8(..5) == 0 {
+            let mut inputs = vec![random.usize(..last), case.add_stream(random, 0)];
+            random.shuffle(&mut inputs);
+            let grace = case.ticks(random, &[0, 1, 4]);
+            case.add(Operator::StreamJoin { grace }, inputs);
+        }
         case.add_traffic(random);
         case.add_ending();
         case
@@ -175,13 +173,6 @@ impl Case {
     pub(super) fn is_delayed(&self, at: usize) -> bool {
         let Stage { operator, inputs } = &self.stages[at];
         matches!(operator, Operator::Hold(_) | Operator::Windows { .. }) || inputs.iter().any(|at| self.is_delayed(*at))
-    }
-
-    /// Returns whether the deploy makes a grace period `Less` or `Greater`, in a stage or upstream of it.
-    pub(super) fn changes_grace(&self, at: usize, to: Ordering) -> bool {
-        let Stage { operator, inputs } = &self.stages[at];
-        matches!(operator, Operator::Windows { table, .. } if table.changes_grace(to))
-            || inputs.iter().any(|at| self.changes_grace(*at, to))
     }
 
     pub(super) fn redeploy_step(&self) -> Option<usize> {
@@ -202,12 +193,8 @@ impl Case {
         [first, if self.is_redeployed { second } else { first }]
     }
 
-    fn rekey(&self, random: &mut Rng) -> Operator {
-        Operator::Rekey(match self.order {
-            // There, a join of final results waits for later records of both sides, in each partition.
-            ProcessingOrder::Arrival => [1, 2, 0],
-            _ => [(); 3].map(|()| random.usize(..3)),
-        })
+    fn rekey(random: &mut Rng) -> Operator {
+        Operator::Rekey([(); 3].map(|()| random.usize(..3)))
     }
 
     fn add_stream(&mut self, random: &mut Rng, depth: u8) -> usize {
@@ -226,7 +213,7 @@ impl Case {
             }
             5 => Operator::Forward,
             6 => Operator::Hold(random.i64(1..=3)),
-            7 => self.rekey(random),
+            7 => Self::rekey(random),
             8 | 9 => Operator::Fail(random.u8(..5)),
             10 | 11 => Operator::Deduplicate {
                 scope: pick(random, &[Scope::Key, Scope::PerKey, Scope::AcrossKeys]),
@@ -255,11 +242,7 @@ impl Case {
         };
         let mut count = 0;
         let mut table = self.table(random, joins, &mut count);
-        while !table.is_final() && !is_last && !self.can_suppress(&table) {
-            count = 0;
-            table = self.table(random, joins, &mut count);
-        }
-        if !table.is_final() && self.can_suppress(&table) && (!is_last || random.u8(..3) == 0) {
+        if !table.is_final() && (!is_last || random.u8(..3) == 0) {
             table = Table::Suppressed(Box::new(table));
         }
         let mut inputs = vec![self.add_stream(random, depth)];
@@ -281,7 +264,7 @@ impl Case {
             inputs,
         );
         match random.u8(..4) {
-            0 if !is_last => self.add(self.rekey(random), vec![at]),
+            0 if !is_last => self.add(Self::rekey(random), vec![at]),
             _ => at,
         }
     }
@@ -301,7 +284,7 @@ impl Case {
                 _ => Table::OnClose(grace),
             }
         };
-        if !table.is_final() && self.can_suppress(&table) && random.u8(..3) == 0 {
+        if !table.is_final() && random.u8(..3) == 0 {
             table = Table::Suppressed(Box::new(table));
         }
         let is_stored = random.bool();
@@ -315,16 +298,6 @@ impl Case {
                 is_stored,
             },
             _ => table,
-        }
-    }
-
-    /// Excludes a known fault of arrival order, which Java shares. There, each input of a join or cogroup closes its own windows,
-    /// but `suppress` follows the fastest. So it emits a window again if a slower input updates it.
-    fn can_suppress(&self, table: &Table) -> bool {
-        match table {
-            _ if self.order != ProcessingOrder::Arrival => true,
-            Table::Mapped { table, .. } | Table::Filtered { table, .. } => self.can_suppress(table),
-            _ => !matches!(table, Table::Cogroup(_) | Table::Joined(..)),
         }
     }
 
@@ -431,6 +404,10 @@ impl Case {
                 self.sent.extend((0..keys).map(closing));
             }
             self.steps.push((Action::Write, now_ms));
+            // A silent input of a join or cogroup follows the others after a minute.
+            for minutes in (1..=3).filter(|_| self.order == ProcessingOrder::Arrival) {
+                self.steps.push((Action::Write, now_ms + minutes * 60_000));
+            }
         }
     }
 

@@ -11,7 +11,7 @@ const REQUIRED: &str = "EventTime, LogTime, Arrival, Tumbling, Hopping, Sliding,
     Hold, corrected group, duplicate Key, duplicate PerKey, duplicate AcrossKeys, old price, future price, rekeyed price, \
     priced result, Source invalid-timestamp, Fail failed, failed result, Windows late, Deduplicate late, Price late, \
     Price expired, other partitions, crash, compaction, longer grace, shorter grace, longer history, shorter history, \
-    longer interval, shorter interval";
+    longer interval, shorter interval, StreamJoin";
 
 #[derive(Default)]
 pub(super) struct Coverage(BTreeSet<String>);

@@ -1,6 +1,5 @@
 //! What the user is owed: no unit is lost or counted twice, none is dropped without a cause, and each has its price.
 
-use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
@@ -31,8 +30,12 @@ pub(super) fn check(case: &Case, outcome: &Outcome) -> Verdict {
 }
 
 pub(super) fn check_same_totals(case: &Case, one: &Outcome, other: &Outcome) -> Verdict {
+    let last = case
+        .stages
+        .iter()
+        .rposition(|it| matches!(it.operator, Operator::Windows { .. }));
     let [one, other] = [one, other].map(|outcome| {
-        let rows = last_rows(outcome, case.stages.len() - 1).into_iter();
+        let rows = last_rows(outcome, last.unwrap()).into_iter();
         Vec::from_iter(rows.map(|row| (row.key, row.window, &row.units)))
     });
     same("the totals", &one, &other)
@@ -76,30 +79,6 @@ impl<'a> Flow<'a> {
         sent.any(|(at, it)| it.value == value && !self.case.is_punctual(at))
     }
 
-    /// Excludes a known fault. After a deploy has shortened a grace period upstream, an operator must wait for the results that
-    /// were delayed for longer. It infers that from its clock, which a deduplication does not advance, and which a task that
-    /// has had no record lacks. Another grace period that grows in the same deploy also hides the change. Those results are then
-    /// dropped as late, so they are still not lost.
-    fn cannot_await_earlier_delay(&self, dropped: &Dropped) -> bool {
-        let (case, stage) = (self.case, &self.case.stages[self.at]);
-        let Some(redeploy) = case.redeploy_step() else {
-            return false;
-        };
-        let earlier = self.inputs.iter().filter(|input| input.step < redeploy);
-        let partitions = BTreeSet::from_iter(earlier.map(|input| case.partition(input.key)));
-        let is_earlier = |unit| {
-            case.sent
-                .iter()
-                .any(|sent| sent.step < redeploy && sent.value.contains(unit))
-        };
-        let changes_grace = |to| stage.inputs.iter().any(|at| case.changes_grace(*at, to));
-        changes_grace(Ordering::Less)
-            && dropped.value.chars().any(is_earlier)
-            && (matches!(stage.operator, Operator::Deduplicate { .. })
-                || changes_grace(Ordering::Greater)
-                || (0..case.partitions).any(|partition| !partitions.contains(&partition)))
-    }
-
     /// Checks that each dropped record deserved it.
     fn check_causes(&self) -> Verdict {
         for dropped in &self.dropped {
@@ -113,9 +92,7 @@ impl<'a> Flow<'a> {
                 (DropReason::InvalidTimestamp, Operator::Source) => self
                     .sent()
                     .any(|(_, it)| it.value == dropped.value && it.event_ms > it.written_ms),
-                (DropReason::Late | DropReason::Expired, _) => {
-                    values.iter().all(|value| self.may_be_late(value)) || self.cannot_await_earlier_delay(dropped)
-                }
+                (DropReason::Late | DropReason::Expired, _) => values.iter().all(|value| self.may_be_late(value)),
                 _ => false,
             };
             if !has_cause {
@@ -138,6 +115,7 @@ impl<'a> Flow<'a> {
             Operator::Merge | Operator::Forward | Operator::Hold(_) => {
                 same("the records", &records(&self.inputs), &records(&self.outputs))
             }
+            Operator::StreamJoin { .. } => self.check_matches(),
             Operator::Rekey(_) => self.check_balance(),
             Operator::Fail(remainder) => {
                 let passing = Vec::from_iter(self.inputs.iter().copied().filter(|it| !fails(&it.units, remainder)));
@@ -178,6 +156,33 @@ impl<'a> Flow<'a> {
             &units(&self.inputs),
             &[units(&self.outputs), self.dropped_units()].concat(),
         )
+    }
+
+    /// Checks that each record is either in pairs, or alone in one result, or dropped. Punctual records must find each other.
+    fn check_matches(&self) -> Verdict {
+        let count = |units: &str| self.outputs.iter().filter(|it| it.units == units).count();
+        let is_punctual = |it: &Output| !it.units.chars().any(|unit| self.may_be_late(&unit.to_string()));
+        // Equal units cannot be told apart.
+        let is_unique = |it: &Output| self.inputs.iter().filter(|other| other.units == it.units).count() == 1;
+        for one in self.inputs.iter().filter(|it| is_unique(it)) {
+            let mut is_paired = false;
+            for other in self.inputs.iter().filter(|it| it.stage != one.stage) {
+                let pairs = count(&concat(&one.units, &other.units));
+                let owed = usize::from(one.key == other.key && (one.time_ms - other.time_ms).abs() <= TICK_MS);
+                if is_unique(other) && (pairs > owed || pairs < owed && is_punctual(one) && is_punctual(other)) {
+                    return Err(format!("{one:?} and {other:?} are in {pairs} pairs"));
+                }
+                is_paired |= pairs > 0;
+            }
+            let places = usize::from(is_paired) + count(&one.units);
+            let dropped = self.dropped.iter().filter(|it| it.value == one.units).count();
+            if places + dropped != 1 {
+                return Err(format!(
+                    "{one:?} is in {places} kinds of results, and in {dropped} dropped records"
+                ));
+            }
+        }
+        Ok(())
     }
 
     fn check_duplicates(&self, scope: Scope, within: Ticks) -> Verdict {

@@ -1,0 +1,67 @@
+//! The fixtures of what 0.1.5 adds to the stored formats. Never change an expected value.
+
+use streams_core::TopicPartition;
+use streams_core::codec::CommitMetadata;
+
+use super::*;
+use crate::common::pipe;
+
+#[test]
+fn the_entries_of_a_changed_grace_keep_their_format() {
+    let topology = |grace_hours| {
+        move |b: &StreamsBuilder| {
+            let hourly = units(&final_sums(hours(&b.stream("in"), grace_hours), "first"));
+            units(&final_sums(hours(&hourly, 0), "second")).to("out");
+        }
+    };
+    let mut driver = start(&edition(), topology(9));
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    pipe(&mut driver, "in", "acme", 0, time(20, 0));
+    driver
+        .restart_with(built(topology(2)).with_time_settings(&edition()))
+        .unwrap();
+    pipe(&mut driver, "in", "acme", 0, time(21, 0));
+    let entry = |topic: &str, key: &str| {
+        let (_, text) = driver.broker().committed(&TopicPartition::new(topic, 0)).unwrap();
+        CommitMetadata::decode(text).unwrap().entries.get(key).copied()
+    };
+    assert_eq!(entry("in", "closed~first"), Some(time(19, 0) + 1));
+    assert_eq!(
+        ["delay~first", "extra~second", "hold~second"].map(|key| entry("app-second-repartition", key)),
+        [180 * MINUTE_MS, 420 * MINUTE_MS, time(76, 0)].map(Some)
+    );
+}
+
+#[test]
+fn an_id_per_key_keeps_its_format() {
+    let mut driver = start(&edition(), |b| {
+        let (usage, within) = (b.stream::<String, i64>("in"), DuplicatesWithin::of(HOUR).per_key());
+        usage.drop_duplicates_by(within, |_, id| *id, "seen").to("out");
+    });
+    pipe(&mut driver, "in", "acme", 7, T);
+    let key = [
+        &b"\0\0\0\x04acme\x01"[..],
+        &7_i64.to_be_bytes(),
+        &T.to_be_bytes(),
+        &[0; 4],
+    ]
+    .concat();
+    assert_eq!(driver.read_all("app-seen-changelog")[0].key, Some(key));
+}
+
+#[test]
+fn a_repartitioned_future_row_keeps_its_format() {
+    let (config, build) = (edition().repartition_packing(false), future_rows::TOPOLOGIES[2]);
+    let plan = built(build).plan("app", &Default::default()).unwrap();
+    let topic = plan
+        .subtopologies
+        .iter()
+        .find_map(|sub| sub.repartition_sinks.first())
+        .unwrap();
+    let mut driver = start(&config, build);
+    pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
+    let record = &driver.read_all(topic)[0];
+    let header = record.headers.last("__streams.valid.from").unwrap();
+    assert_eq!(header.value.as_deref(), Some(&time(96, 0).to_be_bytes()[..]));
+    assert_eq!(record.timestamp_ms, time(72, 0));
+}
