@@ -108,3 +108,5 @@ mod uncaught;
 mod until;
 #[path = "broker/upgrade.rs"]
 mod upgrade;
+#[path = "broker/window_clocks.rs"]
+mod window_clocks;

@@ -198,11 +198,16 @@ impl Comparison {
     }
 }
 
-/// Compares only the clocks. The saved offsets lack the marks of stores that the upgrade renames or drops, and that
-/// difference is not progress.
+/// Compares only the values of the clocks. The saved offsets have the new names of renamed stores, and lack the marks of
+/// those and of dropped ones. That difference is not progress.
 fn has_same_clocks(one: &GroupOffset, other: &GroupOffset) -> bool {
-    let clocks = |offset: &GroupOffset| CommitMetadata::decode(&offset.metadata).map(CommitMetadata::without_marks);
-    one.metadata == other.metadata || matches!((clocks(one), clocks(other)), (Ok(one), Ok(other)) if one == other)
+    let clocks = |offset: &GroupOffset| {
+        let metadata = CommitMetadata::decode(&offset.metadata).ok()?.without_marks();
+        let mut values = Vec::from_iter(metadata.entries.into_values());
+        values.sort_unstable();
+        Some((metadata.partition_time_ms, values))
+    };
+    one.metadata == other.metadata || matches!((clocks(one), clocks(other)), (Some(one), Some(other)) if one == other)
 }
 
 #[cfg(test)]

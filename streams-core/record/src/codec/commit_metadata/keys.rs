@@ -161,6 +161,21 @@ impl MetadataKey {
     /// The entries that keep results right when a deploy changes a grace period.
     pub const FOR_DEPLOYS: [MetadataKey; 4] = [Self::Closed, Self::EarlierHold, Self::ExtraHold, Self::UpstreamDelay];
 
+    /// Returns whether `key` has one of the prefixes [`FOR_DEPLOYS`](Self::FOR_DEPLOYS).
+    #[must_use]
+    pub fn is_for_deploys(key: &str) -> bool {
+        Self::FOR_DEPLOYS.iter().any(|prefix| key.starts_with(prefix.text()))
+    }
+
+    /// Splits an operator's entry into its prefix and its store. Any other key is returned in place of the store.
+    #[must_use]
+    pub fn split_store(key: &str) -> (&str, &str) {
+        let mut cutoffs = [Self::LateBefore, Self::DeduplicatesFrom].into_iter();
+        let store = cutoffs.find_map(|prefix| prefix.suffix_of(key));
+        let store = store.or(key.rsplit(Self::Clock.text()).next()).unwrap_or(key);
+        (key.strip_suffix(store).unwrap_or_default(), store)
+    }
+
     /// Returns the key with this suffix.
     #[must_use]
     pub fn with(self, suffix: &str) -> String {

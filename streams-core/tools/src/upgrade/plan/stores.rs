@@ -1,6 +1,6 @@
 //! What an upgrade can know about stores without lockfiles, and what it records about them in the offsets.
 
-use streams_core_record::__private::MetadataKind;
+use streams_core_record::__private::{MetadataKey, MetadataKind};
 
 use super::{CHANGELOG, ClusterFacts, Kind, Plan, TopicAction, UpgradeBlocker, Versions};
 use crate::codec::CommitMetadata;
@@ -75,7 +75,7 @@ impl Plan {
     }
 
     /// Returns the offsets without the marks of stores that this plan copies or knowingly drops. The new version would
-    /// not start with those marks.
+    /// not start with those marks. The clocks of a copied store get its new name, so that its closed windows stay closed.
     pub(crate) fn offsets_for_new_version(
         &self,
         versions: Versions<'_>,
@@ -91,6 +91,10 @@ impl Plan {
         let mut all: Vec<Option<CommitMetadata>> = offsets.iter().map(decoded).collect();
         for metadata in all.iter_mut().flatten() {
             metadata.forget_changelogs(is_gone);
+            for (key, value) in std::mem::take(&mut metadata.entries) {
+                let renamed = self.renamed_entry(versions.application_id, &key);
+                metadata.raise(renamed.as_deref().unwrap_or(&key), value);
+            }
         }
         if !gone.is_empty() && !all.iter().flatten().any(CommitMetadata::accounts_for_stores) {
             all.iter_mut().flatten().for_each(CommitMetadata::account_for_stores);
@@ -104,6 +108,20 @@ impl Plan {
             }
         };
         offsets.iter().zip(all).map(edited).collect()
+    }
+
+    /// Returns the new key of an operator's entry in the offset metadata, if its store is copied.
+    fn renamed_entry(&self, application_id: &str, key: &str) -> Option<String> {
+        let changelog_of = |store: &str| format!("{application_id}-{store}{CHANGELOG}");
+        let (prefix, name) = MetadataKey::split_store(key);
+        let mut store = name;
+        if !self.changelogs.iter().any(|log| log.topic == changelog_of(name)) {
+            // Each input of a cogroup has a number after the store.
+            store = name.trim_end_matches(|c: char| c.is_ascii_digit()).strip_suffix('-')?;
+        }
+        let copy = self.carried.iter().find(|copy| copy.from == changelog_of(store))?;
+        let renamed = copy.to.get(application_id.len() + 1..)?.strip_suffix(CHANGELOG)?;
+        Some([prefix, renamed, name.strip_prefix(store)?].concat())
     }
 
     /// Returns whether the offsets or the topics must change before the new version starts, even in a group that has

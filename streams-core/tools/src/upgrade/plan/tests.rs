@@ -219,3 +219,31 @@ fn group_acceptance_does_not_imply_compatible_state() {
     assert_eq!(allows(&OLD.replace("by-name", "by-mail")), [false, true]);
     assert_eq!(allows(&OLD.replace("key-value", "window")), [false, false]);
 }
+
+#[test]
+fn every_clock_of_a_renamed_store_gets_its_new_name() {
+    let offsets = |store: &str| {
+        let keys = "S ~S ~S-0 closed~S-12 held~S delay~S ~late/S ~dedupe/S ~counts-x ~problem/0_0/counts @time log:";
+        let mut metadata = crate::codec::CommitMetadata::default();
+        for (value, key) in (0..).zip(keys.replace('S', store).split(' ')) {
+            metadata.raise(key, value);
+        }
+        vec![crate::upgrade::GroupOffset {
+            topic: "orders".into(),
+            partition: 0,
+            offset: 1,
+            leader_epoch: -1,
+            metadata: metadata.encode().unwrap(),
+        }]
+    };
+    let renamed = plan(Some(OLD), Some(&OLD.replace("counts", "totals")), &facts(TOPICS, &[]));
+    let versions = Versions {
+        application_id: "app",
+        old: None,
+        new: None,
+    };
+    assert_eq!(
+        renamed.offsets_for_new_version(versions, |_| false, &offsets("counts")),
+        offsets("totals")
+    );
+}
