@@ -138,10 +138,7 @@ impl Task {
         metadata.before_reports(|metadata| {
             // Under an edition, the start has checked that these entries fit.
             for (key, time) in self.cx.operator_times().filter(|_| has_edition(&self.cx)) {
-                if MetadataKey::FOR_DEPLOYS
-                    .iter()
-                    .any(|prefix| key.starts_with(prefix.text()))
-                {
+                if MetadataKey::is_for_deploys(key) {
                     metadata.raise(key, time);
                 }
             }

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use streams_core_record::__private::MetadataKey;
+
 use super::{Task, TaskInput};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -27,7 +29,8 @@ impl ChangelogPurge {
             let mark = inputs
                 .iter()
                 .find_map(|input| input.metadata()?.purge_mark(store, topic_id))?;
-            Some((Arc::clone(store), VecDeque::from([mark])))
+            // 0.1.4 could take a `held` entry for a time, and such a mark never expires.
+            (mark.1 < i64::MAX / 2).then(|| (Arc::clone(store), VecDeque::from([mark])))
         };
         let stores = cx.source.plan.iter().flat_map(|order| &order.purged_stores);
         ChangelogPurge {
@@ -57,6 +60,13 @@ pub(super) struct WindowTimes {
     needed_from_ms: BTreeMap<Arc<str>, i64>,
 }
 
+/// Returns whether an entry of the offset metadata can be an event time. Those with a slash are reports for tools.
+fn is_event_time(key: &str) -> bool {
+    let clock = MetadataKey::Held.suffix_of(key);
+    let is_held = clock.is_some_and(|clock| clock.starts_with(MetadataKey::Clock.text()));
+    !key.contains('/') && !is_held && !MetadataKey::is_for_deploys(key)
+}
+
 impl Task {
     pub(super) fn window_times(&mut self) -> ProcessResult<WindowTimes> {
         let Some(order) = self
@@ -70,8 +80,7 @@ impl Task {
         };
         let mut needed_from_ms = self.stores.needed_from(&mut self.cx);
         needed_from_ms.retain(|store, _| order.purged_stores.contains(store));
-        // Entries with a slash are reports for tools.
-        let clocks = self.cx.operator_times().filter(|(key, _)| !key.contains('/'));
+        let clocks = self.cx.operator_times().filter(|(key, _)| is_event_time(key));
         let mut latest_ms = clocks.fold(self.cx.stream_time_ms, |latest_ms, (_, time_ms)| latest_ms.max(time_ms));
         // In log-time order, the clocks do not follow a record that is ahead.
         for store in needed_from_ms.keys().filter(|_| self.cx.source.cutover_ms.is_some()) {

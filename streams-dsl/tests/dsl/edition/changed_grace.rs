@@ -246,3 +246,23 @@ fn a_longer_grace_pairs_no_record_that_was_emitted_alone() {
     assert_eq!(results(&driver), [7]);
     assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
 }
+
+#[test]
+fn only_event_times_delay_the_purge_of_a_changelog() {
+    let again: Stage = |b, s, grace| {
+        let hourly = hours(&FINAL[0](b, s, grace), 0).close_by_wall_clock(10 * DAY);
+        units(&final_sums(hourly, "again"))
+    };
+    let mut driver = start(&edition(), topology(again, 1));
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    driver
+        .restart_with(built(topology(again, 0)).with_time_settings(&edition()))
+        .unwrap();
+    for hour in 11..20 {
+        pipe(&mut driver, "in", "acme", 7, time(hour, 10));
+    }
+    for (topic, key) in [("in", "purge-time:sums"), ("app-again-repartition", "purge-time:again")] {
+        let time_ms = formats::entry(&driver, topic, key).unwrap();
+        assert!(time_ms < time(20, 0), "{key} is {time_ms}");
+    }
+}

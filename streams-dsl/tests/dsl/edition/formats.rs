@@ -6,6 +6,11 @@ use streams_core::codec::CommitMetadata;
 use super::*;
 use crate::common::pipe;
 
+pub(super) fn entry(driver: &TopologyTestDriver, topic: &str, key: &str) -> Option<i64> {
+    let (_, text) = driver.broker().committed(&TopicPartition::new(topic, 0)).unwrap();
+    CommitMetadata::decode(text).unwrap().entries.get(key).copied()
+}
+
 #[test]
 fn the_entries_of_a_changed_grace_keep_their_format() {
     let topology = |grace_hours| {
@@ -21,13 +26,9 @@ fn the_entries_of_a_changed_grace_keep_their_format() {
         .restart_with(built(topology(2)).with_time_settings(&edition()))
         .unwrap();
     pipe(&mut driver, "in", "acme", 0, time(21, 0));
-    let entry = |topic: &str, key: &str| {
-        let (_, text) = driver.broker().committed(&TopicPartition::new(topic, 0)).unwrap();
-        CommitMetadata::decode(text).unwrap().entries.get(key).copied()
-    };
-    assert_eq!(entry("in", "closed~first"), Some(time(19, 0) + 1));
+    assert_eq!(entry(&driver, "in", "closed~first"), Some(time(19, 0) + 1));
     assert_eq!(
-        ["delay~first", "extra~second", "hold~second"].map(|key| entry("app-second-repartition", key)),
+        ["delay~first", "extra~second", "hold~second"].map(|key| entry(&driver, "app-second-repartition", key)),
         [180 * MINUTE_MS, 420 * MINUTE_MS, time(76, 0)].map(Some)
     );
 }
