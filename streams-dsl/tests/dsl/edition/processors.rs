@@ -77,3 +77,19 @@ fn a_join_waits_for_results_that_pass_a_processor() {
     }
     assert_eq!(results(&driver), [107]);
 }
+
+/// A missing entry would be taken from the disk, and each start would lengthen the wait again.
+#[test]
+fn a_delay_that_falls_to_zero_stays_committed() {
+    let topology =
+        |delay| move |b: &StreamsBuilder| hourly_then_daily(&with_store(b, Connect::default().with_max_delay(delay)));
+    let mut driver = start(&edition(), topology(2 * HOUR));
+    pipe(&mut driver, "in", "acme", 7, time(10, 10));
+    driver
+        .restart_with(built(topology(Duration::ZERO)).with_time_settings(&edition()))
+        .unwrap();
+    driver.restart().unwrap();
+    pipe(&mut driver, "in", "acme", 7, time(10, 20));
+    let entries = ["delay~notes", "extra~hours"].map(|key| formats::entry(&driver, "in", key));
+    assert_eq!(entries, [Some(0), Some(120 * MINUTE_MS)]);
+}

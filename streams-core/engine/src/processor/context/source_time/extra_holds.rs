@@ -61,8 +61,10 @@ impl TaskContext {
         }
         let mut have_changed = false;
         for (key, delay_ms) in delays {
-            have_changed |= self.committed_entry(key, "").unwrap_or(0) != delay_ms;
-            if delay_ms > 0 {
+            let committed_ms = self.committed_entry(key, "");
+            have_changed |= committed_ms.unwrap_or(0) != delay_ms;
+            // The next start would take a missing entry from the copy on disk.
+            if delay_ms > 0 || committed_ms.is_some() {
                 let entry = self.operator_time(key);
                 self.set_clock(entry, delay_ms);
             }
