@@ -34,6 +34,9 @@ pub fn config(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path)
         ("application.id", names.prefix().to_owned()),
         ("bootstrap.servers", bootstrap.to_owned()),
         ("processing.guarantee", guarantee.to_owned()),
+        ("edition", "2027".to_owned()),
+        // At-most-once supports no other order.
+        ("processing.order", "arrival".to_owned()),
         ("state.dir", state_dir.display().to_string()),
         ("auto.offset.reset", "earliest".to_owned()),
         // The default is 100 ms under exactly-once and 30 s otherwise. Use one value to make the runs comparable.

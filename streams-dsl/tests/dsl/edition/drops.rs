@@ -262,3 +262,24 @@ fn a_handler_cannot_discard_a_record() {
     pipe(&mut driver, "in", "acme", 12, 0);
     assert_eq!(dropped_units(&driver), [(DropReason::Failed, 12)]);
 }
+
+#[test]
+fn a_late_record_is_kept_under_at_least_once() {
+    let mut driver = start(
+        &edition().processing_guarantee(streams_core::config::ProcessingGuarantee::AtLeastOnce),
+        hourly,
+    );
+    send_late(&mut driver);
+    assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
+}
+
+#[test]
+fn a_global_table_only_counts_its_drops() {
+    let mut driver = start(&with_dead_letters(edition()), |b| {
+        drop(b.global_table::<String, i64>("prices"));
+        hourly(b);
+    });
+    let prices = TestInput::<String, String>::of("prices");
+    prices.pipe(&mut driver, "acme", "no number".to_owned(), T).unwrap();
+    assert_eq!((driver.dropped_records(), dropped(&driver)), (1, vec![]));
+}
