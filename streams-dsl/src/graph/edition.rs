@@ -53,7 +53,7 @@ impl Graph {
         let inputs = self.final_inputs(id);
         if inputs.aggregations.len() > 1 {
             let steps = inputs.aggregations.iter().chain(&inputs.suppressors);
-            rules.follow_watermark.extend(steps.map(|id| self.name(*id)));
+            rules.combined.extend(steps.map(|id| self.name(*id)));
         }
         if self.is_final_join(id) {
             for aggregation in inputs.aggregations.iter().filter_map(|id| self.node(*id)?.processor()) {

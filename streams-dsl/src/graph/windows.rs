@@ -85,13 +85,12 @@ impl Graph {
 
     /// Makes each step that combines the windows of several aggregations into final results watch them for silence.
     pub(super) fn watch_silent_inputs(&mut self) {
-        let mut delays_ms = BTreeMap::new();
         for id in (0..self.nodes.len()).map(NodeId) {
             let mut aggregations = Vec::new();
             for input in self.final_inputs(id).aggregations {
                 let clock = self.window_clocks(input).pop();
-                let delay_ms = self.upstream_delay_ms(input, &mut delays_ms);
-                aggregations.extend(clock.map(|clock| Aggregation { clock, delay_ms }));
+                let node = self.name(input);
+                aggregations.extend(clock.map(|clock| Aggregation { node, clock }));
             }
             if aggregations.len() > 1 {
                 self.before_build(id, move |builder| silent_inputs::watch(builder, &aggregations));

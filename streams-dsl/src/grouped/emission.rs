@@ -1,6 +1,5 @@
 //! When a windowed aggregation emits: its strategy, its stream time, and closing by the wall clock.
 
-use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
@@ -92,7 +91,6 @@ impl Clocks {
             emitted: self.emitted.as_deref().map(|key| cx.operator_time(key)),
             closing,
             open_from_ms: keep_closed(cx, observed, open_from),
-            last_record_ms: Cell::new(0),
             finals,
         };
         // Releases before 0.1.5 committed only what they had emitted.
@@ -109,8 +107,6 @@ pub(super) struct OpenClocks {
     pub(super) closing: Closing,
     /// Windows that end earlier were closed before the task started, possibly with a shorter grace period.
     pub(super) open_from_ms: i64,
-    /// The wall-clock time at which the last record arrived.
-    last_record_ms: Cell<i64>,
     pub(super) finals: Rc<Finals>,
 }
 
@@ -164,7 +160,7 @@ impl OpenClocks {
 
     /// Notes the arrival of a record and returns the operator's stream time, which includes that record.
     pub(super) fn observe(&self, cx: &mut TaskContext, timestamp_ms: i64) -> i64 {
-        self.last_record_ms.set(cx.now_ms());
+        self.finals.last_record_ms.set(cx.now_ms());
         cx.observe(self.observed, timestamp_ms)
     }
 
@@ -238,10 +234,10 @@ impl WallClock {
         node: Rc<N>,
         clocks: Rc<OpenClocks>,
     ) {
-        let upstream = Upstream::watch(builder);
+        let upstream = Upstream::watch(builder, &builder.name());
         builder.on_init(move |cx| {
             // The arrival time of the last record does not survive a restart, so the idle period starts again.
-            clocks.last_record_ms.set(cx.now_ms());
+            clocks.finals.last_record_ms.set(cx.now_ms());
             let interval_ms = (self.lag_ms / 4).clamp(100, 10_000);
             cx.track_input_progress(interval_ms.min(1_000));
             cx.schedule(PunctuationType::WallClockTime, interval_ms, move |cx, _, _| {
@@ -265,7 +261,7 @@ impl WallClock {
         };
         // Before the first record there is nothing to close, and no time to be late for.
         let observed = cx.observed(clocks.observed);
-        let is_busy = self.when_idle && drained_ms.saturating_sub(self.lag_ms) < clocks.last_record_ms.get();
+        let is_busy = self.when_idle && drained_ms.saturating_sub(self.lag_ms) < clocks.finals.last_record_ms.get();
         let wall_ms = drained_ms.saturating_sub(clock_lead_ms(cx));
         let time_ms = self.stream_time_ms(cx, wall_ms, upstream, node.late_before_ms(observed));
         if observed < 0 || time_ms <= observed || is_busy {

@@ -32,6 +32,8 @@ pub(crate) struct WindowClock {
 #[derive(Default)]
 pub(crate) struct Finals {
     pub(crate) clock: OnceCell<WindowClock>,
+    /// The wall-clock time at which the last record arrived at an aggregation.
+    pub(crate) last_record_ms: Cell<i64>,
     /// Emits the closed windows. It is missing if the operator emits every update.
     pub(crate) timer: OnceCell<Weak<dyn EventTimer>>,
     /// Each join is before those that it reads.

@@ -22,8 +22,9 @@ pub struct EditionRules {
     pub open_choices: Vec<String>,
     /// A message for each step whose results would be wrong in arrival order.
     pub arrival_errors: Vec<String>,
-    /// The nodes that follow the watermark even after a delay without a bound, because one result waits for them all.
-    pub follow_watermark: BTreeSet<Arc<str>>,
+    /// The nodes whose windows become part of the final results of a join or cogroup. They follow the watermark even after a
+    /// delay without a bound, and in arrival order they follow each other when they are silent.
+    pub combined: BTreeSet<Arc<str>>,
     /// By store: the clocks of the operators that must all emit a window before a join emits its rows.
     pub awaited_clocks: BTreeMap<String, BTreeSet<Arc<str>>>,
     /// The nodes that must not skip an update, because a grouped table would later subtract what it never added.
@@ -42,6 +43,11 @@ pub fn awaited_clocks<'t>(topology: &'t Topology, store: &str) -> impl Iterator<
 }
 
 impl Topology {
+    /// See [`EditionRules::combined`].
+    pub(super) fn is_combined(&self, node: &NodeDefinition) -> bool {
+        self.edition.is_some() && self.edition_rules.combined.contains(&node.name)
+    }
+
     /// Under an edition, fails if results would depend on something that the topology leaves open.
     pub(super) fn check_edition(&self, plan: &TopologyPlan) -> Result<(), TopologyError> {
         if self.edition.is_none() {

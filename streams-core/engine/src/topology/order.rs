@@ -243,7 +243,7 @@ impl Topology {
         let mut delays = Delays::new(self, Reference::SourceTime { cyclic: &cyclic });
         for node in self.in_order(plan, &order.subtopologies) {
             let mut hold = delays.hold(node);
-            if self.edition.is_some() && self.edition_rules.follow_watermark.contains(&node.name) {
+            if self.is_combined(node) {
                 hold.is_unbounded = false;
             }
             order.holds.insert(Arc::clone(&node.name), hold);

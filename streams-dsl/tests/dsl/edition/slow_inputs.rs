@@ -48,8 +48,8 @@ fn a_slower_input_repeats_no_final_result() {
         pipe(&mut driver, "in", "acme", 7, time(10, 10));
         pipe(&mut driver, "in", "acme", 0, time(20, 0));
         driver.restart().unwrap();
-        for minute in 0..10 {
-            pipe(&mut driver, "other", "acme", 10, time(10, minute));
+        for _ in 0..10 {
+            pipe(&mut driver, "other", "acme", 10, time(10, 0));
             wait(&mut driver, 50);
         }
         pipe(&mut driver, "other", "acme", 0, time(20, 0));
@@ -70,6 +70,30 @@ fn a_silent_input_blocks_no_final_result() {
         wait(&mut driver, 120);
         assert_eq!(results(&driver), [7], "combination {at}");
         assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)], "combination {at}");
+    }
+}
+
+#[test]
+fn a_silent_input_is_awaited_while_it_holds_units_upstream() {
+    for held in [Some(100), None] {
+        let mut driver = start(&arrival(), |b| {
+            let delayed = units(&final_sums(hours(&b.stream("other"), 0), "first"));
+            units(&COMBINATIONS[0](&b.stream("in"), &delayed)).to("out");
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        if let Some(units) = held {
+            pipe(&mut driver, "other", "acme", units, time(10, 10));
+        }
+        pipe(&mut driver, "in", "acme", 0, time(20, 0));
+        wait(&mut driver, 120);
+        if held.is_some() {
+            pipe(&mut driver, "other", "acme", 0, time(20, 0));
+            wait(&mut driver, 120);
+        }
+        assert_eq!(
+            (results(&driver), driver.dropped_records()),
+            (vec![7 + held.unwrap_or(0)], 0)
+        );
     }
 }
 

@@ -138,11 +138,10 @@ pub(crate) fn report_held(builder: &mut NodeBuilder<'_>) {
 }
 
 impl Upstream {
-    /// Returns what the window that is being built waits for, and makes progress polls read what other tasks hold.
-    pub fn watch(builder: &mut NodeBuilder<'_>) -> Self {
-        let name = builder.name();
+    /// Returns what the windows of `node` wait for, and makes progress polls read what other tasks hold.
+    pub fn watch(builder: &mut NodeBuilder<'_>, node: &str) -> Self {
         let holders = &mut builder.context().progress.holders;
-        let upstream = holders.waits.get(&name).cloned().unwrap_or_default();
+        let upstream = holders.waits.get(node).cloned().unwrap_or_default();
         if !upstream.holders.is_empty() {
             holders.others.get_or_insert_default();
         }
