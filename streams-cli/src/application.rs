@@ -66,6 +66,9 @@ pub(crate) struct Target {
     /// The suffix of a second application id that runs in the same process, and reads the outputs.
     #[arg(long, global = true, hide = true)]
     pub(crate) also_runs: Option<String>,
+    /// The application has the command `reconcile`, which follows a restore.
+    #[arg(long, global = true, hide = true)]
+    pub(crate) reconciles: bool,
 }
 
 /// The application id used by commands that inspect topics without an application.
@@ -106,6 +109,7 @@ impl Target {
             also_writes: Vec::new(),
             also_reads: Vec::new(),
             also_runs: None,
+            reconciles: false,
             rolling_deploys: self.rolling_deploys,
         };
         offline.config(application)

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use streams_core::__private::{examine_recovery, torn_commits};
 use streams_core::text::Printable;
 use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspector, Severity};
+use streams_dsl::savepoint::Savepoints;
 
 use crate::application::{Application, Target, ask_instance};
 use crate::report::{Failure, Report};
@@ -40,6 +41,9 @@ pub(crate) struct Args {
     /// Dropped records are a warning or an error if the last one is more recent than this, otherwise a note
     #[arg(long, value_name = "HOURS", default_value_t = DroppedRecords::RECENT_MS / 3_600_000)]
     drops_within: i64,
+    /// Where the savepoints are, to list the risks of restoring the newest
+    #[arg(long, value_name = "PLACE", env = "SAVEPOINT_LOCATION", hide_env_values = true)]
+    location: Option<String>,
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
@@ -58,7 +62,19 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     for count in inspector.problems(facts.now_ms).unwrap_or_default() {
         findings.push(Finding::of_problem(&count, examination.topology.as_ref(), facts.now_ms));
     }
-    findings.extend(examine_recovery(&inspector, &examination, &facts, &mut skipped));
+    let mut savepoints = None;
+    match args.location.as_deref().map(streams_snapshots::savepoint_storage) {
+        Some(Ok(storage)) => savepoints = Some(Savepoints::new(storage, &facts.application_id)),
+        Some(Err(error)) => skipped.push(format!("the savepoints: {error}")),
+        None => {}
+    }
+    findings.extend(examine_recovery(
+        &inspector,
+        &examination,
+        &facts,
+        savepoints.as_ref(),
+        &mut skipped,
+    ));
     // Mirrored manifests describe the transactions of another cluster.
     if findings
         .iter()

@@ -89,7 +89,7 @@ const TOTALS: Kind = Kind {
         ("SENDING", ""),
         (
             "TOPICS",
-            "create --topic usage --config message.timestamp.type=LogAppendTime;\n        create --topic totals",
+            "create --topic usage --config retention.ms=-1 --config message.timestamp.type=LogAppendTime;\n        create --topic totals",
         ),
     ],
 };

@@ -1,18 +1,24 @@
 //! `streams savepoint`: creates, lists, checks, removes and restores savepoints.
 
+mod list;
 mod restore;
 
+use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
+
 use serde_json::json;
-use streams_dsl::savepoint::{Progress, Save, SavepointError, SavepointInfo, SavepointKind, Savepoints};
+use streams_dsl::savepoint::{Keep, Progress, Save, SavepointError, SavepointInfo, Savepoints};
 
 use crate::application::{Application, Target, own};
 use crate::report::{Console, Failure, Report};
-use crate::table::table;
+
+const RETIRED: &str = "The application is retired, so turn off its scheduled savepoints. It cannot start here until a savepoint is \
+                       restored.";
 
 /// Backs up the application's state and offsets, and restores them
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
-  billing streams savepoint create --location /backups --keep 14
+  billing streams savepoint create --location /backups --keep-daily 14 --keep-monthly 3
   billing streams savepoint list --location /backups
   billing streams savepoint restore --location /backups --replace --apply")]
 pub(crate) struct Args {
@@ -36,9 +42,11 @@ enum Command {
         /// Also retire the stopped application, because it moves elsewhere
         #[arg(long)]
         retire: bool,
-        /// Then remove all but this many savepoints
-        #[arg(long, value_name = "COUNT")]
-        keep: Option<std::num::NonZeroUsize>,
+        /// Pin it
+        #[arg(long)]
+        pin: bool,
+        #[command(flatten)]
+        keep: KeepArgs,
     },
     /// Lists the savepoints, oldest first
     List,
@@ -47,11 +55,23 @@ enum Command {
         /// The savepoint [default: the newest]
         name: Option<String>,
     },
-    /// Removes old savepoints, except those of replaced state. Dry run unless --apply is given
+    /// Keeps a savepoint from being pruned or removed
+    Pin {
+        /// The savepoint
+        name: String,
+    },
+    /// Lets a pinned savepoint be removed again
+    Unpin {
+        /// The savepoint
+        name: String,
+    },
+    /// Removes this cluster's old savepoints, except pinned ones and those of replaced state. Dry run unless --apply is given
     Prune {
-        /// How many savepoints to keep
-        #[arg(long, value_name = "COUNT")]
-        keep: std::num::NonZeroUsize,
+        #[command(flatten)]
+        keep: KeepArgs,
+        /// Prune the savepoints of the cluster with this id, which `list` shows
+        #[arg(long, value_name = "ID", allow_hyphen_values = true)]
+        cluster: Option<String>,
         /// Remove them
         #[arg(long)]
         apply: bool,
@@ -65,6 +85,27 @@ enum Command {
         apply: bool,
     },
     Restore(restore::Args),
+}
+
+#[derive(Debug, clap::Args)]
+struct KeepArgs {
+    /// Keep this many of the newest savepoints, and remove those that no --keep flag selects
+    #[arg(long, value_name = "COUNT")]
+    keep: Option<NonZeroUsize>,
+    /// Keep the newest savepoint of each of the last DAYS, in UTC
+    #[arg(long, value_name = "DAYS")]
+    keep_daily: Option<NonZeroUsize>,
+    /// Keep the newest savepoint of each of the last MONTHS; 3 is enough to redo last month
+    #[arg(long, value_name = "MONTHS")]
+    keep_monthly: Option<NonZeroUsize>,
+}
+
+impl KeepArgs {
+    fn rules(&self) -> Option<Keep> {
+        let counts = [self.keep, self.keep_daily, self.keep_monthly];
+        let [last, days, months] = counts.map(|count| count.map_or(0, NonZeroUsize::get));
+        (counts != [None; 3]).then(|| Keep::last(last).daily(days).monthly(months))
+    }
 }
 
 impl From<SavepointError> for Failure {
@@ -86,19 +127,23 @@ pub(crate) fn run(
     let savepoints = Savepoints::new(storage, &application_id);
     let mut progress = progress_bars(console);
     match &args.command {
-        Command::Create { retire, keep } => {
+        Command::Create { retire, pin, keep } => {
             let topology = own(application, "savepoint create")?.topology();
             let save = Save::new(&savepoints, topology, &target.config(application)?);
-            let info = if *retire { save.retire() } else { save }.run(&mut progress)?;
+            let mut info = if *retire { save.retire() } else { save }.run(&mut progress)?;
+            if *pin {
+                savepoints.pin(&info.name)?;
+                info.is_pinned = true;
+            }
             let mut lines = vec![format!("Saved {}.", summary(&info))];
             lines.extend(info.left_out.clone());
-            if *retire {
-                lines
-                    .push("The application is retired. It cannot start here until a savepoint is restored.".to_owned());
+            if *retire || info.is_retired {
+                lines.push(RETIRED.to_owned());
             }
             let mut removed = Vec::new();
-            if let Some(keep) = keep {
-                removed = savepoints.prune(keep.get(), progress)?;
+            if let Some(keep) = keep.rules() {
+                let own = info.cluster.as_ref().map(|id| savepoints.on_cluster(id));
+                removed = own.unwrap_or(savepoints).prune_with(keep, progress)?;
                 lines.extend(removed.iter().map(|name| format!("Removed {name}.")));
             }
             Report::of(
@@ -107,7 +152,15 @@ pub(crate) fn run(
                 true,
             )
         }
-        Command::List => list(&savepoints),
+        Command::List => list::run(&savepoints, target.config(application).ok()),
+        Command::Pin { name } => {
+            savepoints.pin(&plain_name(name))?;
+            Report::of(&json!({ "pinned": true }), format!("Pinned {name}."), true)
+        }
+        Command::Unpin { name } => {
+            savepoints.unpin(&plain_name(name))?;
+            Report::of(&json!({ "pinned": false }), format!("Unpinned {name}."), true)
+        }
         Command::Check { name } => {
             match name_or_newest(name.as_deref(), &savepoints).and_then(|name| savepoints.check(&name, progress)) {
                 Ok(info) => Report::of(
@@ -121,11 +174,18 @@ pub(crate) fn run(
                 Err(error) => Err(error.into()),
             }
         }
-        Command::Prune { keep, apply } => {
+        Command::Prune { keep, cluster, apply } => {
+            let keep = keep
+                .rules()
+                .ok_or_else(|| Failure::of("pass --keep, --keep-daily or --keep-monthly"))?;
+            let savepoints = match cluster {
+                Some(id) => savepoints.on_cluster(id),
+                None => of_this_cluster(savepoints, target, application)?,
+            };
             let names = if *apply {
-                savepoints.prune(keep.get(), progress)?
+                savepoints.prune_with(keep, progress)?
             } else {
-                savepoints.prunable(keep.get())?
+                savepoints.prunable_with(keep)?
             };
             removal(&names, *apply)
         }
@@ -140,6 +200,27 @@ pub(crate) fn run(
         }
         Command::Restore(args) => restore::run(args, &savepoints, target, application, progress),
     }
+}
+
+/// Needs no brokers if all savepoints are from one cluster.
+fn of_this_cluster(
+    savepoints: Savepoints,
+    target: &Target,
+    application: Option<&Application>,
+) -> Result<Savepoints, Failure> {
+    if let Ok(config) = target.config(application)
+        && let Ok(own) = savepoints.on_cluster_of(&config)
+    {
+        return Ok(own);
+    }
+    let clusters = BTreeSet::from_iter(savepoints.list()?.into_iter().filter_map(|info| info.cluster));
+    if clusters.len() > 1 {
+        return Err(Failure::of(format!(
+            "the location has savepoints of several clusters, and no broker was reached; pass --cluster with one of {}",
+            Vec::from_iter(clusters).join(", ")
+        )));
+    }
+    Ok(savepoints)
 }
 
 fn removal(names: &[String], is_applied: bool) -> Result<Report, Failure> {
@@ -164,35 +245,6 @@ fn name_or_newest(name: Option<&str>, savepoints: &Savepoints) -> Result<String,
         Some(name) => Ok(plain_name(name)),
         None => Ok(savepoints.newest()?.name),
     }
-}
-
-fn list(savepoints: &Savepoints) -> Result<Report, Failure> {
-    let (mut unusable, complete) = (savepoints.names()?, savepoints.list()?);
-    unusable.retain(|name| complete.iter().all(|info| info.name != *name));
-    let mut rows = Vec::new();
-    for info in &complete {
-        let kind = match info.kind {
-            SavepointKind::Replaced => "replaced state",
-            SavepointKind::Superseded => "superseded",
-            _ => "regular",
-        };
-        rows.push([
-            info.name.clone(),
-            time(info),
-            info.records.to_string(),
-            info.bytes.to_string(),
-            kind.to_owned(),
-        ]);
-    }
-    for name in &unusable {
-        rows.push([name, "-", "-", "-", "incomplete or damaged"].map(str::to_owned));
-    }
-    let text = if rows.is_empty() {
-        "This location has no savepoints of the application.".to_owned()
-    } else {
-        table(["NAME", "TIME", "RECORDS", "BYTES", "KIND"], &rows)
-    };
-    Report::of(&json!({ "savepoints": complete, "unusable": unusable }), text, true)
 }
 
 fn time(info: &SavepointInfo) -> String {

@@ -162,7 +162,8 @@ impl Simulation {
                 if self.at_once {
                     profile.preload_inputs();
                 }
-                world = world.recover(recovery, profile);
+                let keeps_inputs = !self.laws.is_empty() || world.scenario.is_log_time();
+                world = world.recover(recovery, profile, keeps_inputs);
                 world.run();
             }
             None => world.run(),

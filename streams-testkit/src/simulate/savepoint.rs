@@ -2,6 +2,7 @@
 //!
 //! The new cluster starts with the outputs from before the cut. Its run must then end like one that was never interrupted.
 
+mod changes;
 mod cluster;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,13 +13,15 @@ use streams_core::codec::{CommitMetadata, offset_copy};
 use streams_core::savepoint::__private::{
     InputStart, Layout, MemoryStorage, Purpose, RestoreOptions, RestorePlan, save,
 };
-use streams_core::savepoint::{SavepointError, Savepoints};
+use streams_core::savepoint::{RestoreReport, SavepointError, Savepoints};
 use streams_core::test_driver::{Log, LogRecord};
+use streams_core::topology::TopologyLock;
 use streams_core::{Headers, TopicPartition};
 
 use super::fault_profile::FaultProfile;
 use super::scenario::APPLICATION_ID;
 use super::world::{Event, World};
+use changes::{Attempt, Operator};
 use cluster::{Application, SimulatedCluster, batches};
 
 /// A transaction number that no broker reaches.
@@ -47,6 +50,9 @@ pub(super) enum Backup {
 
 pub(super) struct Saved {
     savepoints: Savepoints,
+    storage: Arc<MemoryStorage>,
+    /// The number of records in global topics when saving began.
+    global_records: usize,
     name: String,
     /// The end of the manifests that it includes.
     cut: i64,
@@ -142,10 +148,8 @@ impl<'s> World<'s> {
             application = Application::Stopped;
             self.stop_for_savepoint();
         }
-        let (savepoints, layout) = (
-            Savepoints::new(Arc::new(MemoryStorage::default()), APPLICATION_ID),
-            self.layout(),
-        );
+        let (storage, global_records) = (Arc::new(MemoryStorage::default()), self.global_records());
+        let (savepoints, layout) = (Savepoints::new(storage.clone(), APPLICATION_ID), self.layout());
         let mut cluster = SimulatedCluster::new(self, application);
         let saved = layout.and_then(|layout| save(&mut cluster, &layout, &savepoints, Purpose::Backup, &mut |_| {}));
         let (cut, has_met_fault) = (cluster.cut, cluster.has_met_fault);
@@ -159,6 +163,8 @@ impl<'s> World<'s> {
                 });
                 self.backup = Backup::Saved(Saved {
                     savepoints,
+                    storage,
+                    global_records,
                     name: info.name,
                     cut,
                 });
@@ -186,7 +192,7 @@ impl<'s> World<'s> {
     }
 
     /// Returns the new cluster with the restored application, or this world if it has no savepoint.
-    pub(super) fn recover(mut self, recovery: Recovery, mut profile: FaultProfile) -> World<'s> {
+    pub(super) fn recover(mut self, recovery: Recovery, mut profile: FaultProfile, keeps_inputs: bool) -> World<'s> {
         let Backup::Saved(saved) = std::mem::take(&mut self.backup) else {
             return self;
         };
@@ -197,21 +203,29 @@ impl<'s> World<'s> {
         self.hand_over_history(&mut new, saved.cut);
         self.hand_over_inputs(&mut new, recovery);
         new.continue_after(&mut self);
-        let mut restored = new.restore_savepoint(&saved, recovery);
-        if self.may_be_ambiguous()
-            && restored
-                .as_ref()
-                .is_err_and(|error| error.to_string().contains("ambiguous"))
-        {
-            new.profile.count("ambiguous position in a mirror");
-            self.hand_over_inputs(&mut new, Recovery::SameInputs);
-            restored = new.restore_savepoint(&saved, Recovery::SameInputs);
-        }
-        match restored {
+        let attempt = Attempt {
+            recovery,
+            options: RestoreOptions::default(),
+            compacted: None,
+        };
+        let mut operator = Operator {
+            old: &self,
+            new: &mut new,
+            saved: &saved,
+            attempt,
+        };
+        match operator.run(keeps_inputs) {
             Ok(()) => new.count_what_is_restored(),
-            Err(error) => new.fail(format!("the restore fails: {error}").replace(&saved.name, "the savepoint")),
+            Err(error) => new.fail(error.replace(&saved.name, "the savepoint")),
         }
         new
+    }
+
+    fn global_records(&self) -> usize {
+        let mut partitions = self.all_partitions();
+        partitions.retain(|at| self.scenario.plan.global.iter().any(|global| global.topic == at.topic));
+        let logs = partitions.iter().filter_map(|at| self.broker.log(at));
+        logs.map(|log| log.read_committed(0, usize::MAX).0.len()).sum()
     }
 
     /// Nothing identifies a position among equal records, or in a partition whose records are all gone.
@@ -321,8 +335,9 @@ impl<'s> World<'s> {
     }
 
     /// Restores the savepoint, after an attempt that is killed at a random request.
-    fn restore_savepoint(&mut self, saved: &Saved, recovery: Recovery) -> Result<(), SavepointError> {
-        let (layout, mut options) = (self.layout()?, RestoreOptions::default());
+    fn restore_savepoint(&mut self, saved: &Saved, attempt: &Attempt) -> Result<RestoreReport, SavepointError> {
+        let (layout, mut options) = (self.layout()?, attempt.options.clone());
+        let lock = TopologyLock::of(&self.scenario.topology).ok();
         for topic in self
             .scenario
             .sources
@@ -336,7 +351,8 @@ impl<'s> World<'s> {
         let mut requests_left = Some(self.rng.below(60));
         loop {
             let mut cluster = SimulatedCluster::new(self, Application::Stopped);
-            (cluster.recovery, cluster.requests_left) = (recovery, requests_left.take());
+            (cluster.recovery, cluster.requests_left) = (attempt.recovery, requests_left.take());
+            cluster.compacted.clone_from(&attempt.compacted);
             let plan = RestorePlan::new(
                 &mut cluster,
                 &saved.savepoints,
@@ -347,7 +363,10 @@ impl<'s> World<'s> {
             )?;
             let result = plan.apply(&mut cluster, &mut |_| {});
             if result.is_ok() || cluster.requests_left != Some(0) {
-                return result.map(drop);
+                if result.is_ok() && cluster.deployed != lock {
+                    self.fail("the restored version does not count as deployed".to_owned());
+                }
+                return result;
             }
             self.profile.count("restore killed");
             self.check_half_restore();

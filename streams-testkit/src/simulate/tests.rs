@@ -343,15 +343,22 @@ fn restored_runs_equal_uninterrupted_ones() {
         ("ordered-live", 0..8),
         ("logged-metering", 0..2),
         ("reused-table", 0..2),
+        ("global-join", 0..6),
+        ("count", 0..6),
     ] {
         for seed in seeds {
-            let report = topologies::with_recovery(name, entry(name, seed)).run(seed..seed + 1);
+            let simulation = topologies::in_group_of(seed, entry(name, seed));
+            let report = topologies::with_recovery(name, simulation).run(seed..seed + 1);
             faults.extend(report.unwrap_or_else(|failure| panic!("{name}: {failure}")).faults);
         }
     }
     for name in [
         "savepoint of a running application",
         "restore killed",
+        "restore stopped: compacted input",
+        "restore stopped: changed global table",
+        "restore stopped: renamed input",
+        "restore stopped: incompatible version",
         "restored: records in flight",
     ] {
         assert!(faults.contains_key(name), "no run met {name}");

@@ -1,5 +1,7 @@
 //! Start-up guards: an application stops before it commits a wrong result, and each remedy that the error prints works.
 
+#[path = "guards/backups.rs"]
+mod backups;
 #[path = "guards/changelogs.rs"]
 mod changelogs;
 #[path = "guards/compaction.rs"]
@@ -20,6 +22,8 @@ mod offsets;
 mod redriven;
 #[path = "guards/restored.rs"]
 mod restored;
+#[path = "guards/risks.rs"]
+mod risks;
 #[path = "guards/service.rs"]
 mod service;
 #[path = "guards/versions.rs"]

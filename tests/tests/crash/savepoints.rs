@@ -127,7 +127,16 @@ fn a_lost_changelog_is_restored_despite_kills() {
     site.command("restore --apply", 0, "Done");
     site.run("a");
     let replaced = site.spec.savepoints().list().unwrap().pop().unwrap();
-    site.command(&format!("restore {} --replace", replaced.name), 2, "--accept-damage");
+    site.command(
+        &format!("restore {} --replace", replaced.name),
+        2,
+        "--accept damaged-state",
+    );
+    site.command(
+        &format!("restore {} --replace --accept-damage", replaced.name),
+        0,
+        "already damaged",
+    );
     for command in ["remove missing", "remove missing --apply"] {
         site.command(command, 2, &format!("no savepoint missing of {}", site.spec.id));
     }

@@ -2,10 +2,11 @@
 
 use streams_core::__private::repeated_drops_note;
 use streams_dsl::TopicPartition;
-use streams_dsl::savepoint::{Progress, Restore, RestoreReport, Savepoints};
+use streams_dsl::savepoint::{Progress, Restore, RestoreReport, RiskKind, SavepointKind, Savepoints};
 
 use super::{name_or_newest, summary, time};
 use crate::application::{Application, Target, own};
+use crate::commands::reprocess::old_and_new;
 use crate::commands::reset::moves;
 use crate::report::{Failure, Report};
 
@@ -15,7 +16,7 @@ use crate::report::{Failure, Report};
 /// instance starts until it is run again.
 #[derive(Debug, clap::Args)]
 pub(super) struct Args {
-    /// The savepoint [default: the newest]
+    /// The savepoint [default: this cluster's newest, or else the newest]
     name: Option<String>,
     /// Continue under this application.id
     #[arg(long = "as", value_name = "ID")]
@@ -26,6 +27,12 @@ pub(super) struct Args {
     /// Continue at this offset, instead of searching for the position; may be repeated
     #[arg(long, value_name = "TOPIC:PARTITION=OFFSET", value_parser = chosen_offset)]
     offset: Vec<ChosenOffset>,
+    /// This binary reads a copy of the saved input OLD under the name NEW; may be repeated
+    #[arg(long, value_name = "OLD=NEW", value_parser = old_and_new)]
+    input: Vec<(String, String)>,
+    /// Restore despite this risk, which the dry run names; may be repeated
+    #[arg(long, value_name = "RISK", value_delimiter = ',', value_parser = risk)]
+    accept: Vec<RiskKind>,
     /// This input was lost without a mirror, and all its records are new; may be repeated
     #[arg(long, value_name = "TOPIC")]
     new_input: Vec<String>,
@@ -64,6 +71,13 @@ fn chosen_offset(text: &str) -> Result<ChosenOffset, &'static str> {
     parse().ok_or("expected a topic, a partition and an offset, such as usage:3=1500")
 }
 
+fn risk(name: &str) -> Result<RiskKind, String> {
+    let names = Vec::from_iter(RiskKind::STOPPING.iter().map(|kind| kind.name()));
+    let kind = RiskKind::STOPPING.iter().find(|kind| kind.name() == name);
+    kind.copied()
+        .ok_or_else(|| format!("only these risks stop a restore: {}", names.join(", ")))
+}
+
 pub(super) fn run(
     args: &Args,
     savepoints: &Savepoints,
@@ -76,6 +90,7 @@ pub(super) fn run(
     if let Some(id) = &args.id {
         config.application_id.clone_from(id);
     }
+    let savepoints = &savepoints.on_cluster_of(&config)?;
     let mut restore = Restore::new(
         savepoints,
         &name_or_newest(args.name.as_deref(), savepoints)?,
@@ -84,6 +99,10 @@ pub(super) fn run(
     );
     restore = args.new_input.iter().fold(restore, Restore::new_input);
     restore = args.own.iter().fold(restore, Restore::own);
+    restore = args.accept.iter().copied().fold(restore, Restore::accept);
+    for (old, new) in &args.input {
+        restore = restore.input(old, new);
+    }
     for chosen in &args.offset {
         restore = restore.offset(chosen.at.clone(), chosen.offset);
     }
@@ -99,16 +118,40 @@ pub(super) fn run(
     if args.accept_redriven {
         restore = restore.accept_redriven();
     }
+    let mut foreign = savepoints.list()?;
+    foreign.retain(|info| info.is_foreign && !info.is_retired && info.kind == SavepointKind::Regular);
     let mut report = if args.apply {
         restore.apply(progress)?
     } else {
         restore.plan(progress)?
     };
     report.notes.extend(repeated_drops_note(&config));
-    Report::of(&report, text(&report), report.precondition.is_none())
+    if let Some(newer) = foreign.last().filter(|info| info.time_ms > report.savepoint.time_ms) {
+        let name = &newer.name;
+        report.notes.push(format!(
+            "Another cluster has a newer savepoint, {name}. Name it to restore it instead."
+        ));
+    }
+    Report::of(&report, text(&report, target), report.precondition.is_none())
 }
 
-fn text(report: &RestoreReport) -> String {
+fn next_step(report: &RestoreReport, target: &Target) -> String {
+    let id = &report.application_id;
+    if !target.reconciles {
+        format!("Start the application as {id}.")
+    } else if report.needs_reconcile {
+        format!(
+            "The mirror may lack statements that were invoiced, so {id} does not start yet. Save the invoiced statements in a \
+             file, as JSON or as a CSV copy of the export's table. Then run `reconcile --invoiced FILE` with this cluster and id."
+        )
+    } else {
+        format!("Run `reconcile` before you start the service as {id}.")
+    }
+}
+
+fn text(report: &RestoreReport, target: &Target) -> String {
+    let ends = report.repeated_from.iter();
+    let ends = Vec::from_iter(ends.map(|end| format!("{}-{}@{}", end.topic, end.partition, end.offset)));
     let mut lines = vec![
         format!("Savepoint {}.", summary(&report.savepoint)),
         moves(&report.offsets),
@@ -123,11 +166,14 @@ fn text(report: &RestoreReport) -> String {
             &format!("Results since {} will be written again to", time(&report.savepoint)),
             &report.repeated_outputs,
         ),
+        ("The repeated results start at these offsets", &ends),
     ] {
         if !names.is_empty() {
             lines.push(format!("{title}: {}", names.join(", ")));
         }
     }
+    lines.push("Risks that can make the results differ from the original ones:".to_owned());
+    lines.extend(report.risks.iter().map(|risk| format!("- {risk}")));
     lines.extend(report.savepoint.left_out.iter().chain(&report.notes).cloned());
     if let Some(name) = &report.replaced {
         lines.push(format!(
@@ -135,7 +181,7 @@ fn text(report: &RestoreReport) -> String {
         ));
     }
     lines.push(match &report.precondition {
-        _ if report.applied => format!("Done. Start the application as {}.", report.application_id),
+        _ if report.applied => format!("Done. {}", next_step(report, target)),
         Some(precondition) => format!("Nothing was changed, and --apply would be refused: {precondition}."),
         None => "Nothing was changed. Run again with --apply to restore the savepoint.".to_owned(),
     });

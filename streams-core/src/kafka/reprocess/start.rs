@@ -10,7 +10,7 @@ use crate::codec::CommitMetadata;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::offsets_so_far;
-use crate::kafka::savepoint::{Progress, Restore, SavepointError, Savepoints};
+use crate::kafka::savepoint::{Progress, Restore, RiskKind, SavepointError, Savepoints};
 use crate::record::GroupOffset;
 use crate::topology::Topology;
 
@@ -56,7 +56,11 @@ impl Start {
         progress: impl FnMut(&Progress),
     ) -> ProcessResult {
         if self.restored(config)?.is_none() {
-            self.restore(topology, config).apply(progress).map_err(failed)?;
+            for risk in self.restore(topology, config).apply(progress).map_err(failed)?.risks {
+                if matches!(risk.kind, RiskKind::CompactedInput | RiskKind::ChangedGlobalTable) {
+                    tracing::warn!(%risk, "the results can differ from the original ones");
+                }
+            }
         }
         Ok(())
     }
@@ -66,6 +70,8 @@ impl Start {
         Restore::new(&self.savepoints, &self.name, topology, config)
             .copy_complete()
             .accept_redriven()
+            .accept(RiskKind::CompactedInput)
+            .accept(RiskKind::ChangedGlobalTable)
     }
 
     /// Returns the run's offsets if it has already restored this savepoint.

@@ -29,6 +29,7 @@ pub mod __private {
     pub use super::newest_savepoint::NewestSavepoint;
     pub use super::redrive::replay::{redriven_after_reset, redriven_in};
     pub use super::repair::repair_cluster;
+    pub use super::savepoint::inspect::expired_savepoints;
     pub use super::transaction_logs::ClusterTransactions;
     pub use super::upgrade::claims::ClaimLog;
     pub use super::writer::{NewRecord, WriteError, Writer, Written};

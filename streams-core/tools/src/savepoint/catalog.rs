@@ -4,40 +4,28 @@
 //! <application.id>/<name>/000000.lz4   the chunks
 //! <application.id>/<name>/index        written last, and deleted first
 //! <application.id>/<name>/superseded   empty; see `SavepointKind::Superseded`
+//! <application.id>/<name>/pinned       empty; see `Savepoints::pin`
 //! ```
 
+mod prune;
+
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use jiff::Timestamp;
+pub use prune::Keep;
 use serde::{Deserialize, Serialize};
+use streams_core_record::__private::MOVED;
 
 use super::index::Index;
-use super::{Progress, Result, SavepointError, chunks};
-use crate::BoxError;
+use super::layout::Layout;
+use super::{Progress, Result, SavepointError, SavepointStorage, chunks};
 
 const INDEX: &str = "index";
 const SUPERSEDED: &str = "superseded";
+const PINNED: &str = "pinned";
 /// A name is the time at which saving began, in this format, then a dash and random digits.
 const NAME_FORMAT: &str = "%Y%m%dT%H%M%SZ";
-/// How long before the newest savepoint an incomplete one must have begun to count as abandoned, in milliseconds.
-const ABANDONED_MS: i64 = 86_400_000;
-
-/// A place for files. `streams_snapshots::savepoint_storage` opens a directory or object storage. Paths are separated by `/`.
-#[allow(clippy::missing_errors_doc, reason = "the implementation decides")]
-pub trait SavepointStorage: Send + Sync {
-    /// Writes a file durably. A reader sees all of it or nothing.
-    fn put(&self, path: &str, bytes: Vec<u8>) -> std::result::Result<(), BoxError>;
-
-    /// Reads a file, if it exists.
-    fn get(&self, path: &str) -> std::result::Result<Option<Vec<u8>>, BoxError>;
-
-    /// Returns the names of the files and directories directly in a directory, which may not exist.
-    fn list(&self, directory: &str) -> std::result::Result<Vec<String>, BoxError>;
-
-    /// Deletes a file, or a directory with its files. It may not exist.
-    fn delete(&self, path: &str) -> std::result::Result<(), BoxError>;
-}
 
 /// Why a savepoint was created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,6 +56,14 @@ pub struct SavepointInfo {
     pub bytes: u64,
     /// A sentence for each thing that it does not contain.
     pub left_out: Vec<String>,
+    /// The id of the cluster on which it was created. Release 0.1.4 has not recorded it.
+    pub cluster: Option<String>,
+    /// Whether it is from another cluster than the [selected one](Savepoints::on_cluster).
+    pub is_foreign: bool,
+    /// Whether it is [pinned](Savepoints::pin).
+    pub is_pinned: bool,
+    /// Whether the application had already been retired, so that its state is older than `time_ms`.
+    pub is_retired: bool,
 }
 
 impl SavepointInfo {
@@ -79,6 +75,10 @@ impl SavepointInfo {
             records: index.chunks.iter().map(|chunk| chunk.records).sum(),
             bytes: index.chunks.iter().map(|chunk| chunk.bytes).sum(),
             left_out: index.left_out.clone(),
+            cluster: index.cluster.clone(),
+            is_foreign: false,
+            is_pinned: false,
+            is_retired: index.metadata().any(|metadata| metadata.successor() == Some(MOVED)),
         }
     }
 }
@@ -88,6 +88,9 @@ impl SavepointInfo {
 pub struct Savepoints {
     storage: Arc<dyn SavepointStorage>,
     application_id: String,
+    cluster: Option<String>,
+    /// Ids of that cluster's topics. They identify its savepoints of release 0.1.4.
+    pub(crate) topic_ids: BTreeSet<[u8; 16]>,
 }
 
 impl std::fmt::Debug for Savepoints {
@@ -103,23 +106,42 @@ impl Savepoints {
         Savepoints {
             storage,
             application_id: application_id.into(),
+            cluster: None,
+            topic_ids: BTreeSet::new(),
+        }
+    }
+
+    /// Selects the cluster whose savepoints are pruned, and are preferred by [`newest`](Self::newest). Without it, pruning applies
+    /// to the cluster that has saved last.
+    #[must_use]
+    pub fn on_cluster(&self, cluster_id: impl Into<String>) -> Self {
+        Savepoints {
+            cluster: Some(cluster_id.into()),
+            ..Savepoints::new(Arc::clone(&self.storage), &self.application_id)
         }
     }
 
     /// Returns the complete savepoints, oldest first. Only [`check`](Self::check) reads their records.
     pub fn list(&self) -> Result<Vec<SavepointInfo>> {
-        let mut complete = Vec::new();
-        for name in self.names()? {
-            match self.index(&name) {
-                Ok(mut index) => {
-                    if self.get(&name, SUPERSEDED)?.is_some() {
-                        index.kind = SavepointKind::Superseded;
-                    }
-                    complete.push(SavepointInfo::of(&name, &index));
-                }
-                Err(SavepointError::Damaged { .. } | SavepointError::NotFound(_)) => {}
-                Err(error) => return Err(error),
+        let (indexes, cluster) = (self.indexes()?, self.cluster.as_deref());
+        let (mut own_topics, mut complete) = (self.topic_ids.clone(), Vec::new());
+        for index in indexes
+            .values()
+            .filter(|index| index.is_foreign(cluster) == Some(false))
+        {
+            own_topics.extend(index.topic_ids());
+        }
+        for (name, mut index) in indexes {
+            if self.get(&name, SUPERSEDED)?.is_some() {
+                index.kind = SavepointKind::Superseded;
             }
+            let topics = index.topic_ids();
+            let has_other_topics = cluster.is_some() && !topics.is_empty() && topics.is_disjoint(&own_topics);
+            complete.push(SavepointInfo {
+                is_foreign: index.is_foreign(cluster).unwrap_or(has_other_topics),
+                is_pinned: self.get(&name, PINNED)?.is_some(),
+                ..SavepointInfo::of(&name, &index)
+            });
         }
         complete.sort_by_key(|info| info.time_ms);
         Ok(complete)
@@ -136,17 +158,25 @@ impl Savepoints {
         Ok(names)
     }
 
-    /// Returns the newest complete savepoint that is [regular](SavepointKind::Regular). Fails if a later one has a damaged index.
+    /// Returns the newest complete savepoint that is [regular](SavepointKind::Regular). It takes one of another cluster, or of
+    /// a retired application, only if there is no other. Fails if a later one has a damaged index.
     pub fn newest(&self) -> Result<SavepointInfo> {
-        let newest = self.regular()?.pop();
+        let newest = self
+            .regular()?
+            .into_iter()
+            .max_by_key(|info| (!info.is_foreign, !info.is_retired));
+        self.require_indexes_from(newest.as_ref())?;
+        newest.ok_or_else(|| SavepointError::NotFound(format!("of {}", self.application_id)))
+    }
+
+    /// Fails if this savepoint or a later one has a damaged index.
+    fn require_indexes_from(&self, first: Option<&SavepointInfo>) -> Result<()> {
         for name in self.names()? {
-            if begun_ms(&name) >= newest.as_ref().and_then(|newest| begun_ms(&newest.name))
-                && self.get(&name, INDEX)?.is_some()
-            {
+            if begun_ms(&name) >= first.and_then(|first| begun_ms(&first.name)) && self.get(&name, INDEX)?.is_some() {
                 self.index(&name)?;
             }
         }
-        newest.ok_or_else(|| SavepointError::NotFound(format!("of {}", self.application_id)))
+        Ok(())
     }
 
     /// Reads a whole savepoint, and compares it with its checksums.
@@ -156,51 +186,53 @@ impl Savepoints {
         Ok(SavepointInfo::of(name, &index))
     }
 
-    /// Returns the savepoints that [`prune`](Self::prune) would remove.
-    pub fn prunable(&self, keep: usize) -> Result<Vec<String>> {
-        let regular = self.regular()?;
-        let [newest_ms, oldest_kept_ms] =
-            [1, keep.max(1)].map(|count| regular.iter().nth_back(count - 1).map_or(0, |info| info.time_ms));
-        let mut names = Vec::new();
-        for info in self.list()? {
-            if info.time_ms < oldest_kept_ms && info.kind != SavepointKind::Replaced {
-                names.push(info.name);
-            }
-        }
-        for name in self.names()? {
-            if begun_ms(&name) < Some(newest_ms - ABANDONED_MS) && self.get(&name, INDEX)?.is_none() {
-                names.push(name);
-            }
-        }
-        Ok(names)
-    }
-
-    /// Keeps the newest `keep` regular savepoints, at least one, and removes the older ones. Also removes incomplete ones that began a
-    /// day before the newest. Nothing is removed unless the newest passes its [`check`](Self::check). Returns the removed names.
-    pub fn prune(&self, keep: usize, progress: impl FnMut(&Progress)) -> Result<Vec<String>> {
-        let names = self.prunable(keep)?;
-        if !names.is_empty() {
-            self.check(&self.newest()?.name, progress)?;
-        }
-        for name in &names {
-            self.discard(name)?;
-        }
-        Ok(names)
-    }
-
-    /// Removes a savepoint.
+    /// Removes a savepoint. Fails if it is pinned.
     pub fn remove(&self, name: &str) -> Result<()> {
         self.require(name)?;
+        if self.get(name, PINNED)?.is_some() {
+            return Err(SavepointError::Refused(format!(
+                "{name} is pinned; run `streams savepoint unpin {name}` first"
+            )));
+        }
         self.discard(name)
     }
 
-    /// Records that the application goes back to this savepoint, so that no later one is restored by default.
+    /// Keeps a savepoint from being pruned or removed.
+    pub fn pin(&self, name: &str) -> Result<()> {
+        self.index(name)?;
+        self.put(name, PINNED, Vec::new())
+    }
+
+    /// Undoes [`pin`](Self::pin).
+    pub fn unpin(&self, name: &str) -> Result<()> {
+        self.require(name)?;
+        self.delete(name, PINNED)
+    }
+
+    /// Records that the application goes back to this savepoint, so that no later one of its cluster is restored by default.
     pub(super) fn supersede_after(&self, name: &str, time_ms: i64) -> Result<()> {
-        for later in self.regular()?.iter().filter(|info| info.time_ms > time_ms) {
-            self.put(&later.name, SUPERSEDED, Vec::new())?;
+        for info in self.list()?.iter().filter(|info| !info.is_foreign) {
+            if info.name == name {
+                self.delete(name, SUPERSEDED)?;
+            } else if is_regular(&info) && info.time_ms > time_ms {
+                self.put(&info.name, SUPERSEDED, Vec::new())?;
+            }
         }
-        let own_mark = format!("{}/{SUPERSEDED}", self.directory(name));
-        self.storage.delete(&own_mark).map_err(SavepointError::Storage)
+        Ok(())
+    }
+
+    /// Writes and deletes a file of this size. If it stays, it is pruned like an incomplete savepoint.
+    pub(super) fn probe(&self, now_ms: i64, bytes: usize) -> Result<()> {
+        let name = new_name(now_ms);
+        let written = self.put(&name, "probe", vec![0; bytes]);
+        // A restore works without the permission to delete.
+        let _ = self.discard(&name);
+        written
+    }
+
+    fn delete(&self, name: &str, file: &str) -> Result<()> {
+        let path = format!("{}/{file}", self.directory(name));
+        self.storage.delete(&path).map_err(SavepointError::Storage)
     }
 
     pub(super) fn discard(&self, name: &str) -> Result<()> {
@@ -225,8 +257,31 @@ impl Savepoints {
     }
 
     /// Returns the savepoints of another application in the same storage.
-    pub(super) fn of(&self, application_id: &str) -> Self {
-        Savepoints::new(Arc::clone(&self.storage), application_id)
+    pub(super) fn of(&self, application: &Layout) -> Self {
+        Savepoints {
+            cluster: application.cluster.clone(),
+            ..Savepoints::new(Arc::clone(&self.storage), &application.application_id)
+        }
+    }
+
+    /// Returns the indexes of the complete savepoints, by name.
+    pub(super) fn indexes(&self) -> Result<BTreeMap<String, Index>> {
+        let mut indexes = BTreeMap::new();
+        for name in self.names()? {
+            match self.index(&name) {
+                Ok(index) => drop(indexes.insert(name, index)),
+                Err(SavepointError::Damaged { .. } | SavepointError::NotFound(_)) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(indexes)
+    }
+
+    /// Returns the topics of the savepoints that lack their cluster's id.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn topics_without_cluster(&self) -> Result<BTreeSet<String>> {
+        let indexes = self.indexes()?.into_values().filter(|index| index.cluster.is_none());
+        Ok(indexes.flat_map(|index| index.topics).map(|topic| topic.name).collect())
     }
 
     pub(super) fn index(&self, name: &str) -> Result<Index> {
@@ -267,6 +322,10 @@ impl Savepoints {
     }
 }
 
+fn is_regular(info: &&SavepointInfo) -> bool {
+    info.kind == SavepointKind::Regular
+}
+
 pub(super) fn new_name(now_ms: i64) -> String {
     let time = Timestamp::from_millisecond(now_ms).unwrap_or_default();
     let (random, ..) = uuid::Uuid::new_v4().as_fields();
@@ -278,43 +337,4 @@ fn begun_ms(name: &str) -> Option<i64> {
     let (time, random) = name.split_once('-')?;
     u32::from_str_radix(random, 16).ok()?;
     Some(time.parse::<Timestamp>().ok()?.as_millisecond())
-}
-
-/// A storage for tests.
-#[derive(Debug, Default)]
-pub struct MemoryStorage(Mutex<BTreeMap<String, Vec<u8>>>);
-
-impl MemoryStorage {
-    /// Returns the files by path.
-    pub fn files(&self) -> MutexGuard<'_, BTreeMap<String, Vec<u8>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl SavepointStorage for MemoryStorage {
-    fn put(&self, path: &str, bytes: Vec<u8>) -> std::result::Result<(), BoxError> {
-        self.files().insert(path.to_owned(), bytes);
-        Ok(())
-    }
-
-    fn get(&self, path: &str) -> std::result::Result<Option<Vec<u8>>, BoxError> {
-        Ok(self.files().get(path).cloned())
-    }
-
-    fn list(&self, directory: &str) -> std::result::Result<Vec<String>, BoxError> {
-        let mut names = BTreeSet::new();
-        for path in self.files().keys() {
-            if let Some(rest) = path.strip_prefix(&format!("{directory}/")) {
-                names.extend(rest.split('/').next().map(str::to_owned));
-            }
-        }
-        Ok(names.into_iter().collect())
-    }
-
-    fn delete(&self, path: &str) -> std::result::Result<(), BoxError> {
-        let directory = format!("{path}/");
-        self.files()
-            .retain(|known, _| known != path && !known.starts_with(&directory));
-        Ok(())
-    }
 }

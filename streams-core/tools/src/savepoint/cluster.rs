@@ -11,6 +11,7 @@ use super::index::TopicSettings;
 use crate::fetch::FetchedRecord;
 use crate::membership::codec::fetch::BatchHead;
 use crate::runtime::Ranges;
+use crate::topology::TopologyLock;
 use crate::{GroupOffset, TopicPartition};
 
 pub(super) type Offsets = BTreeMap<TopicPartition, i64>;
@@ -45,6 +46,15 @@ pub struct ClusterTopic {
 impl ClusterTopic {
     fn config(&self, name: &str) -> &str {
         self.configs.get(name).map_or("", String::as_str)
+    }
+
+    /// Returns whether it is known to be the topic with this id.
+    pub(super) fn has_id(&self, id: [u8; 16]) -> bool {
+        self.id == id && id != [0; 16]
+    }
+
+    pub(super) fn compaction_lag_ms(&self) -> i64 {
+        self.config("min.compaction.lag.ms").parse().unwrap_or(0)
     }
 
     pub(super) fn is_compacted(&self) -> bool {
@@ -120,8 +130,8 @@ pub trait RestoreCluster: SaveCluster {
     /// Deletes the group with its offsets.
     fn delete_group(&mut self) -> Result<()>;
 
-    /// Deletes the copy of the offsets, and clears the topology history.
-    fn forget_history(&mut self) -> Result<()>;
+    /// Deletes the copy of the offsets, and leaves only this version in the topology history.
+    fn restart_history(&mut self, deployed: Option<&TopologyLock>) -> Result<()>;
 
     /// Sends a record to its partition of a topic.
     fn append(&mut self, topic: &str, record: &SavedRecord<'_>) -> Result<()>;

@@ -2,14 +2,16 @@
 //!
 //! Its first line is `streams-savepoint <version> <CRC-32 of the rest>`, and the rest is JSON.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use super::SavepointKind;
 use super::anchor::Anchor;
 use super::cluster::partitions_of;
+use super::globals::SavedGlobal;
 use crate::TopicPartition;
+use crate::codec::CommitMetadata;
 
 const MAGIC: &str = "streams-savepoint";
 const VERSION: &str = "1";
@@ -27,6 +29,11 @@ pub(super) struct Index {
     /// Why the state was already wrong when a restore replaced it.
     pub(super) defects: Vec<String>,
     pub(super) chunks: Vec<Chunk>,
+    /// The id of the cluster. Release 0.1.4 has written neither this nor `globals`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) cluster: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) globals: Vec<SavedGlobal>,
 }
 
 /// What the application uses a topic for.
@@ -127,6 +134,28 @@ pub(super) struct Chunk {
 }
 
 impl Index {
+    pub(super) fn inputs(&self) -> impl Iterator<Item = &SavedTopic> {
+        self.topics.iter().filter(|topic| !topic.role.is_internal())
+    }
+
+    pub(super) fn metadata(&self) -> impl Iterator<Item = CommitMetadata> {
+        let positions = self.topics.iter().flat_map(|topic| &topic.positions);
+        positions.filter_map(|position| CommitMetadata::decode(&position.metadata).ok())
+    }
+
+    /// Returns whether it was created on another cluster, if both ids are known.
+    pub(super) fn is_foreign(&self, cluster: Option<&str>) -> Option<bool> {
+        Some(self.cluster.as_deref()? != cluster?)
+    }
+
+    pub(super) fn topic_ids(&self) -> BTreeSet<[u8; 16]> {
+        self.topics
+            .iter()
+            .map(|topic| topic.id)
+            .filter(|id| *id != [0; 16])
+            .collect()
+    }
+
     pub(super) fn encode(&self) -> serde_json::Result<Vec<u8>> {
         Ok(with_header(&serde_json::to_string(self)?))
     }

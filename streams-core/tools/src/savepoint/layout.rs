@@ -16,7 +16,10 @@ pub struct Layout {
     pub(super) lock: TopologyLock,
     pub(super) topics: BTreeMap<String, Role>,
     pub(super) outputs: Vec<String>,
-    pub(super) left_out: Vec<String>,
+    pub(super) unlogged_stores: Vec<String>,
+    pub(super) global_topics: Vec<String>,
+    /// The id of the cluster, if it has one.
+    pub(crate) cluster: Option<String>,
 }
 
 impl Layout {
@@ -35,7 +38,9 @@ impl Layout {
             lock: TopologyLock::of(topology).map_err(invalid)?,
             topics: BTreeMap::new(),
             outputs: outputs.iter().map(ToString::to_string).collect(),
-            left_out: Vec::new(),
+            unlogged_stores: Vec::new(),
+            global_topics: plan.global.iter().map(|global| global.topic.to_string()).collect(),
+            cluster: None,
         };
         for sink in matched.dynamic_sinks() {
             layout.outputs.push(format!("the topics of the sink {sink}"));
@@ -51,15 +56,9 @@ impl Layout {
             }
             for store in &sub.stores {
                 if sub.changelogs.iter().all(|log| log.store != *store) {
-                    let note = format!("The store {store} has no changelog, so it is empty after a restore.");
-                    layout.left_out.push(note);
+                    layout.unlogged_stores.push(store.to_string());
                 }
             }
-        }
-        for global in &plan.global {
-            let (store, topic) = (&global.store, &global.topic);
-            let note = format!("The global table {store} is loaded from {topic}, with the rows that it has by then.");
-            layout.left_out.push(note);
         }
         Ok(layout.clone().with_version(layout.lock))
     }

@@ -7,26 +7,34 @@ mod catalog;
 mod chunks;
 mod cluster;
 mod error;
+mod expiry;
+mod globals;
 mod index;
 mod layout;
 mod restore;
+mod risk;
 mod save;
+mod storage;
+mod table;
 #[cfg(test)]
 mod tests;
 
-pub use catalog::{SavepointInfo, SavepointKind, SavepointStorage, Savepoints};
+pub use catalog::{Keep, SavepointInfo, SavepointKind, Savepoints};
 pub use error::SavepointError;
-pub use restore::RestoreReport;
+pub use restore::{OutputOffset, RestoreReport};
+pub use risk::{Risk, RiskKind};
+pub use storage::SavepointStorage;
 
 /// Items that are public only for the other crates of this workspace. They may change in any release.
 #[doc(hidden)]
 pub mod __private {
-    pub use super::catalog::MemoryStorage;
     pub use super::cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
+    pub use super::expiry::expired;
     pub use super::index::{TopicSettings, rewrite_index};
     pub use super::layout::Layout;
     pub use super::restore::{InputStart, RestoreOptions, RestorePlan};
     pub use super::save::{Purpose, save};
+    pub use super::storage::MemoryStorage;
 }
 
 /// How far a step of a long operation has come.

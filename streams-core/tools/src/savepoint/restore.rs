@@ -1,25 +1,31 @@
 //! Restores a savepoint. The plan reads all of it and changes nothing; [`write`] then replaces the application's state.
 
+mod compacted;
 mod inputs;
 mod redriven;
+mod renames;
 mod report;
+mod risks;
 mod tables;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use report::RestoreReport;
+pub use report::{OutputOffset, RestoreReport};
 use streams_core_record::__private::UNFINISHED_RESTORE;
 
-use super::cluster::{ClusterGroup, ClusterTopic, Edge, RestoreCluster, partitions_of};
+use super::cluster::{ClusterGroup, ClusterTopic, Edge, RestoreCluster, SaveCluster, partitions_of};
+use super::globals::{self, GlobalState};
 use super::index::{Index, Role, SavedTopic, TopicSettings};
 use super::layout::Layout;
 use super::save::require_stopped;
-use super::{OnProgress, Result, SavepointError, Savepoints};
+use super::{OnProgress, Result, Risk, RiskKind, SavepointError, Savepoints};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::config::ProcessingOrder;
 use crate::topology::{InternalTopicDefaults, LockVerdict, TopologyLock};
 use inputs::Start;
+use redriven::Redrives;
 use tables::{Contents, TableRows};
 
 /// How far the clock may be behind the savepoint's time, in milliseconds.
@@ -43,8 +49,14 @@ pub struct RestoreOptions {
     pub is_subset: bool,
     /// Whether to wait for proof that a mirror has stopped, because time passes at the end of an input.
     pub needs_complete_copy: bool,
-    /// Whether state that was damaged when a restore replaced it may be restored.
-    pub accepts_defects: bool,
+    /// The risks that do not stop the restore.
+    pub accepted: BTreeSet<RiskKind>,
+    /// The new names of inputs, by their saved names.
+    pub renames: BTreeMap<String, String>,
+    /// The application's processing order.
+    pub order: ProcessingOrder,
+    /// Whether it runs without exactly-once.
+    pub lacks_transactions: bool,
     /// The dead-letter topic to check for redriven records.
     pub dead_letters: Option<String>,
     /// Decisions for whole inputs.
@@ -66,6 +78,17 @@ struct Route {
     in_flight: Option<String>,
 }
 
+/// What has changed since the savepoint.
+#[derive(Default)]
+struct Evidence {
+    /// The compatible changes of the lockfile.
+    lock_changes: Vec<String>,
+    /// The number of records that compaction may have removed, by input.
+    compacted: BTreeMap<String, i64>,
+    globals: BTreeMap<String, GlobalState>,
+    redrives: Redrives,
+}
+
 /// A restore that is checked and ready.
 pub struct RestorePlan<'r> {
     savepoints: &'r Savepoints,
@@ -84,7 +107,11 @@ pub struct RestorePlan<'r> {
     created: BTreeMap<String, TopicSettings>,
     starts: BTreeMap<TopicPartition, Start>,
     blockers: Vec<String>,
-    notes: Vec<String>,
+    evidence: Evidence,
+    output_ends: Vec<OutputOffset>,
+    /// Why the state that the restore replaces could not be stored.
+    location_error: Option<SavepointError>,
+    now_ms: i64,
 }
 
 impl<'r> RestorePlan<'r> {
@@ -94,6 +121,33 @@ impl<'r> RestorePlan<'r> {
     /// Fails if the savepoint is damaged, something blocks the restore, or a request fails.
     pub fn new(
         cluster: &mut dyn RestoreCluster,
+        savepoints: &'r Savepoints,
+        name: &'r str,
+        target: &'r Layout,
+        options: &'r RestoreOptions,
+        progress: OnProgress<'_>,
+    ) -> Result<Self> {
+        let mut plan = Self::examine(cluster, savepoints, name, target, options, progress)?;
+        plan.blockers.extend(cluster.validate(&plan.created)?);
+        plan.refuse_if_blocked()?;
+        let contents = Contents::read(&plan, progress)?;
+        plan.blockers = contents.compare(&plan, cluster)?;
+        plan.refuse_if_blocked()?;
+        plan.offsets(&write::Written::default(), cluster.now_ms())?;
+        match report::output_ends(cluster, target) {
+            Ok(ends) => plan.output_ends = ends,
+            Err(error) => tracing::warn!(%error, "failed to list the output offsets from which results repeat"),
+        }
+        if plan.has_state {
+            let chunk_bytes = plan.index.chunks.first().map_or(1, |chunk| chunk.bytes as usize);
+            plan.location_error = savepoints.of(target).probe(plan.now_ms, chunk_bytes).err();
+        }
+        Ok(plan)
+    }
+
+    /// Gathers the facts for the [risks](Self::risks), without reading the saved records.
+    pub(crate) fn examine(
+        cluster: &mut dyn SaveCluster,
         savepoints: &'r Savepoints,
         name: &'r str,
         target: &'r Layout,
@@ -114,32 +168,59 @@ impl<'r> RestorePlan<'r> {
             created: BTreeMap::new(),
             starts: BTreeMap::new(),
             blockers: Vec::new(),
-            notes: Vec::new(),
+            evidence: Evidence::default(),
+            output_ends: Vec::new(),
+            location_error: None,
+            now_ms: cluster.now_ms(),
         };
-        plan.check_savepoint(cluster.now_ms())?;
+        plan.rename_inputs()?;
+        plan.check_savepoint(plan.now_ms)?;
         for topic in plan.index.topics.clone() {
-            let route = plan.route(&topic, cluster.now_ms());
+            let route = plan.route(&topic, plan.now_ms);
             plan.routes.push(route);
         }
         plan.find_current_state(cluster)?;
-        plan.blockers.extend(cluster.validate(&plan.created)?);
         plan.find_starts(cluster, progress)?;
-        plan.check_redriven(cluster);
-        plan.refuse_if_blocked()?;
-        let contents = Contents::read(&plan, progress)?;
-        plan.blockers = contents.compare(&plan, cluster)?;
-        plan.refuse_if_blocked()?;
-        plan.offsets(&write::Written::default(), cluster.now_ms())?;
+        plan.find_compacted(cluster)?;
+        plan.evidence.redrives = plan.find_redrives(cluster);
+        for topic in &target.global_topics {
+            let state = globals::compare(cluster, topic, &plan.index);
+            let state = state.unwrap_or_else(|error| GlobalState::Unknown(error.to_string()));
+            plan.evidence.globals.insert(topic.clone(), state);
+        }
         Ok(plan)
     }
 
+    /// Returns the ways in which the run after the restore can differ from the original.
+    #[must_use]
+    pub fn risks(&self) -> Vec<Risk> {
+        risks::list(self)
+    }
+
+    /// Returns what makes the restore impossible.
+    #[must_use]
+    pub fn blockers(&self) -> &[String] {
+        &self.blockers
+    }
+
+    /// Returns an input that exists, and that the application reads.
+    fn input(&self, name: &str) -> Option<&ClusterTopic> {
+        self.existing
+            .get(name)
+            .filter(|_| self.target.topics.contains_key(name))
+    }
+
     fn refuse_if_blocked(&self) -> Result<()> {
-        if self.blockers.is_empty() {
+        let (mut blockers, mut others) = (self.blockers.clone(), Vec::new());
+        for risk in self.risks() {
+            if risk.stops { &mut blockers } else { &mut others }.push(risk.to_string());
+        }
+        if blockers.is_empty() {
             return Ok(());
         }
-        let (name, blockers) = (self.name, self.blockers.join("\n- "));
+        let (name, blockers, others) = (self.name, blockers.join("\n- "), others.join("\n- "));
         Err(SavepointError::Refused(format!(
-            "cannot restore {name}; nothing was changed:\n- {blockers}"
+            "cannot restore {name}; nothing was changed:\n- {blockers}\nOther risks, which do not stop it:\n- {others}"
         )))
     }
 
@@ -148,11 +229,6 @@ impl<'r> RestorePlan<'r> {
             let behind_ms = self.index.time_ms - now_ms;
             self.blockers.push(format!(
                 "this host's clock is {behind_ms} ms behind the savepoint; correct it, or wait"
-            ));
-        }
-        for defect in self.index.defects.iter().filter(|_| !self.options.accepts_defects) {
-            self.blockers.push(format!(
-                "its state was already damaged when a restore replaced it ({defect}). Pass --accept-damage to restore it anyway"
             ));
         }
         if self.options.is_subset {
@@ -165,9 +241,15 @@ impl<'r> RestorePlan<'r> {
                 continue;
             }
             match finding.verdict {
-                LockVerdict::Compatible => self.notes.push(format!("Since the savepoint, {}.", finding.what)),
-                LockVerdict::Rename | LockVerdict::NeedsReset => self.blockers.push(format!(
-                    "this version cannot use the saved state: {}. Restore with the version that has saved it, and then upgrade",
+                LockVerdict::Compatible => self.evidence.lock_changes.push(finding.what),
+                LockVerdict::Rename => self.blockers.push(format!(
+                    "this version cannot use the saved state: {}. Restore with the version that has saved it, and then run \
+                     `streams upgrade` with this one. Otherwise {}",
+                    finding.what, finding.advice
+                )),
+                LockVerdict::NeedsReset => self.blockers.push(format!(
+                    "this version cannot use the saved state: {}. Restore and run the version that has saved it. If only a \
+                     topic has another name, pass --input OLD=NEW",
                     finding.what
                 )),
             }
@@ -232,7 +314,7 @@ impl<'r> RestorePlan<'r> {
     }
 
     /// Finds all internal topics of the target, also those that only a later version has used.
-    fn find_current_state(&mut self, cluster: &mut dyn RestoreCluster) -> Result<()> {
+    fn find_current_state(&mut self, cluster: &mut dyn SaveCluster) -> Result<()> {
         if let Some(deployed) = &self.options.deployed {
             self.current = self.target.clone().with_version(deployed.clone());
         }
@@ -287,6 +369,11 @@ impl<'r> RestorePlan<'r> {
     /// Fails unless the target may be changed. A dry run is possible without that.
     fn check_target(&self) -> Result<()> {
         let id = &self.target.application_id;
+        if let Some(error) = &self.location_error {
+            return Err(SavepointError::Refused(format!(
+                "cannot keep the present state: {error}. Make room or allow writing there, or restore with --as to a new id"
+            )));
+        }
         require_stopped(id, &self.group)?;
         if self.has_state && !self.options.replaces {
             return Err(SavepointError::Refused(format!(

@@ -13,6 +13,7 @@ use super::anchor::Anchor;
 use super::catalog::new_name;
 use super::chunks::ChunkWriter;
 use super::cluster::{ClusterGroup, ClusterTopic, Edge, Offsets, SaveCluster, offset_in};
+use super::globals::{self, SavedGlobal};
 use super::index::{Index, Position, SavedTopic};
 use super::layout::Layout;
 use super::{OnProgress, Result, SavepointError, SavepointInfo, SavepointKind, Savepoints};
@@ -85,12 +86,18 @@ fn write(
     if purpose != Purpose::Backup {
         require_stopped(&layout.application_id, &group)?;
     }
-    let mut left_out = layout.left_out.clone();
+    let mut left_out = Vec::new();
+    for store in &layout.unlogged_stores {
+        left_out.push(format!(
+            "The store {store} has no changelog, so it is empty after a restore."
+        ));
+    }
     let defects = health::defects(cluster, layout, &group, &described, &mut left_out)?;
     if purpose != Purpose::Replace && !defects.is_empty() {
         let (id, defects) = (&layout.application_id, defects.join(". "));
         return Err(SavepointError::Refused(format!("cannot save {id}: {defects}")));
     }
+    let globals = saved_globals(cluster, layout, &mut left_out);
     let mut topics = saved_topics(layout, &described);
     let inputs = topics.iter().filter(|topic| !topic.role.is_internal());
     let starts = cluster.list(&Vec::from_iter(inputs.flat_map(SavedTopic::partitions)), Edge::Start)?;
@@ -133,7 +140,23 @@ fn write(
         left_out,
         defects,
         chunks,
+        cluster: layout.cluster.clone(),
+        globals,
     })
+}
+
+fn saved_globals(cluster: &mut dyn SaveCluster, layout: &Layout, left_out: &mut Vec<String>) -> Vec<SavedGlobal> {
+    let mut saved = Vec::new();
+    for topic in &layout.global_topics {
+        left_out.push(format!(
+            "The global table of {topic} is not saved, and is loaded from that topic."
+        ));
+        match globals::save(cluster, topic) {
+            Ok(global) => saved.push(global),
+            Err(error) => left_out.push(format!("A restore may miss changes of {topic}: {error}.")),
+        }
+    }
+    saved
 }
 
 pub(super) fn require_stopped(application_id: &str, group: &ClusterGroup) -> Result<()> {

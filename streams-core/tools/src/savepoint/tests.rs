@@ -5,9 +5,10 @@ use std::sync::Arc;
 use proptest::prelude::*;
 
 use super::anchor::{Anchor, Digest, Miss, Search, Target};
-use super::catalog::{MemoryStorage, new_name};
+use super::catalog::new_name;
 use super::chunks::ChunkWriter;
 use super::index::{Index, Role, SavedTopic, TopicSettings};
+use super::storage::MemoryStorage;
 use super::*;
 use crate::fetch::{PartitionBatch, PartitionId};
 
@@ -195,6 +196,8 @@ fn write(savepoints: &Savepoints, day: i64, kind: Option<SavepointKind>) -> Stri
         left_out: Vec::new(),
         defects: Vec::new(),
         chunks,
+        cluster: None,
+        globals: Vec::new(),
     };
     savepoints.put_index(&name, &index).unwrap();
     name
@@ -244,6 +247,42 @@ fn pruning_keeps_what_may_be_needed() {
     storage.files().extend([newest]);
     assert_eq!(savepoints.prune(2, |_| {}).unwrap(), names[1..3]);
     assert_eq!(savepoints.names().unwrap(), [&names[..1], &names[3..]].concat());
+}
+
+#[test]
+fn monthly_savepoints_reach_back_before_last_month() {
+    let savepoints = Savepoints::new(Arc::new(MemoryStorage::default()), "app");
+    // From 2 January to 11 April, twice a day.
+    for day in (1..=100).flat_map(|day| [day; 2]) {
+        let name = write(&savepoints, day, Some(SavepointKind::Regular));
+        if day == 5 {
+            savepoints.pin(&name).unwrap();
+        }
+        savepoints
+            .prune_with(Keep::last(2).daily(3).monthly(3), |_| {})
+            .unwrap();
+    }
+    let days = Vec::from_iter(savepoints.names().unwrap().iter().map(|name| name[4..8].to_owned()));
+    assert_eq!(days.join(" "), "0106 0106 0228 0331 0409 0410 0411 0411");
+}
+
+#[test]
+fn the_additions_of_0_1_5_keep_their_format() {
+    const STORED: &str = concat!(
+        r#"{"application_id":"app","kind":"regular","time_ms":1,"lock":"","topics":[],"left_out":[],"defects":[],"chunks":[],"#,
+        r#""cluster":"east","globals":[{"topic":"prices","id":[0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,1],"digest":1833924397997807973,"#,
+        r#""ends":{"0":{"offset":7,"timestamp_ms":9}}}]}"#
+    );
+    let written = String::from_utf8(index::rewrite_index(STORED.as_bytes()).unwrap()).unwrap();
+    assert_eq!(written.lines().nth(1), Some(STORED));
+    let mut prices = table::Table::default();
+    prices.update(Some(b"a"), Some(b"3"));
+    prices.update(Some(b"b"), Some(b"4"));
+    assert!(
+        STORED.contains(&format!(":{},", prices.digest())),
+        "{}",
+        prices.digest()
+    );
 }
 
 #[test]

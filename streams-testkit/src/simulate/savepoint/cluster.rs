@@ -15,6 +15,7 @@ use streams_core::savepoint::__private::{
 };
 use streams_core::savepoint::SavepointError;
 use streams_core::test_driver::{Log, LogRecord, MemoryBroker};
+use streams_core::topology::TopologyLock;
 
 use super::{Recovery, copy_partition};
 use crate::simulate::retention::DELETE_RETENTION_MS;
@@ -60,6 +61,10 @@ pub(super) struct SimulatedCluster<'w, 's> {
     /// The time that has passed while the world stood still.
     waited_ms: i64,
     pub(super) recovery: Recovery,
+    /// An input with `cleanup.policy=compact`.
+    pub(super) compacted: Option<std::sync::Arc<str>>,
+    /// The version in the topology history.
+    pub(super) deployed: Option<TopologyLock>,
     /// The number of changes after which the process is killed.
     pub(super) requests_left: Option<u64>,
     /// The end of the copy of the offsets, as it was last listed.
@@ -100,6 +105,8 @@ impl<'w, 's> SimulatedCluster<'w, 's> {
             application,
             waited_ms: 0,
             recovery: Recovery::SameInputs,
+            compacted: None,
+            deployed: None,
             requests_left: None,
             cut: i64::MAX,
             has_met_fault: false,
@@ -207,6 +214,9 @@ impl SaveCluster for SimulatedCluster<'_, '_> {
             } else if self.recovery == Recovery::Mirror {
                 topic.id = [9; 16];
             }
+            if self.compacted.as_deref() == Some(name) {
+                topic.configs.insert("cleanup.policy".to_owned(), "compact".to_owned());
+            }
             described.insert((*name).to_owned(), topic);
         }
         Ok(described)
@@ -266,7 +276,7 @@ impl SaveCluster for SimulatedCluster<'_, '_> {
 
     fn batches(&mut self, at: &TopicPartition, range: Range<i64>) -> std::result::Result<Vec<BatchHead>, Missing> {
         self.delay();
-        if *at != copy_partition() {
+        if *at != copy_partition() && self.compacted.is_none() {
             self.world.profile.count("cut among interleaved transactions");
         }
         batches(&mut self.world.broker, at, range)
@@ -312,8 +322,10 @@ impl RestoreCluster for SimulatedCluster<'_, '_> {
         Ok(())
     }
 
-    fn forget_history(&mut self) -> Result<()> {
-        self.change().map(drop)
+    fn restart_history(&mut self, deployed: Option<&TopologyLock>) -> Result<()> {
+        self.change()?;
+        self.deployed = deployed.cloned();
+        Ok(())
     }
 
     fn append(&mut self, topic: &str, record: &SavedRecord<'_>) -> Result<()> {

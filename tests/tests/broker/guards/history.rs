@@ -25,14 +25,14 @@ fn counted(build: Build) -> Service {
     app
 }
 
-fn cut(app: &Service) {
+pub(super) fn cut(app: &Service, offset: i64) {
     let admin = AdminClient::new(vec![(
         "bootstrap.servers".to_owned(),
         app.kafka().bootstrap().to_owned(),
     )]);
     admin
         .unwrap()
-        .delete_records(&[(TopicPartition::new(app.name("in"), 0), 1)], 60_000)
+        .delete_records(&[(TopicPartition::new(app.name("in"), 0), offset)], 60_000)
         .unwrap();
 }
 
@@ -41,7 +41,7 @@ fn a_reset_keeps_state_that_cannot_be_recomputed() {
     let app = counted(cumulative);
     assert_succeeds(app.own("reset"));
     app.savepoint("create");
-    cut(&app);
+    cut(&app, 1);
     let offsets = offsets_of(&app);
     assert_fails(app.own("reset --apply"), CUT);
     assert_fails(app.plain("reset --apply"), CUT);
@@ -75,7 +75,7 @@ fn a_stateless_replay_reports_missing_history() {
             .to(&format!("{id}.out"));
     });
     send(&app, 0, &["a", "a"]);
-    cut(&app);
+    cut(&app, 1);
     let (exit_code, output) = app.own(&format!("reprocess --as {}2 --apply", app.id));
     assert!(
         exit_code == 1 && output.contains("history that may be lost"),
@@ -86,7 +86,7 @@ fn a_stateless_replay_reports_missing_history() {
 #[test]
 fn only_metering_is_kept_without_a_declaration() {
     let app = counted(count);
-    cut(&app);
+    cut(&app, 1);
     assert_succeeds(app.plain("reset"));
     assert_succeeds(app.own("reset"));
     app.kafka()

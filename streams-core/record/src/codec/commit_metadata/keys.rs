@@ -131,6 +131,8 @@ keys! {
     RestoredFrom = "restored-from:",
     /// The partition's offsets are unrelated to those from before the restore at this time.
     Generation = "generation:",
+    /// A restore has moved the application to this cluster, and its results were not compared with the old cluster's yet.
+    Unreconciled = "unreconciled:",
 
     // Only in the copy of the offsets.
     /// `<store>`: the number of changelog records in the transaction.
@@ -198,7 +200,7 @@ mod tests {
         let released = " ~ held deleted~ closed~ hold~ extra~ delay~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
-            history: restored: restored-from: generation: rows: input: ~usage ~compared ~horizon ~shorter ~grown \
+            history: restored: restored-from: generation: unreconciled: rows: input: ~usage ~compared ~horizon ~shorter ~grown \
             ~set-horizon ~set-grace ~set-rule";
         let texts = Vec::from_iter(MetadataKey::ALL.iter().map(|key| key.text()));
         assert_eq!(texts.join(" "), released);

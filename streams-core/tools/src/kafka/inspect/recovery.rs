@@ -10,16 +10,20 @@ use crate::inspect::doctor::{Role, TopicFacts};
 use crate::kafka::group::offsets_so_far;
 use crate::kafka::mirrored::{Mirrored, metadata_of};
 use crate::kafka::newest_savepoint::NewestSavepoint;
+use crate::kafka::savepoint::inspect::restore_risks;
+use crate::savepoint::Savepoints;
 use crate::topology::{InternalTopicDefaults, is_repartition_name};
 use crate::upgrade::GroupOffset;
 
 const HOUR_MS: i64 = 3_600_000;
+const RISKS: &str = "the risks of restoring the newest savepoint";
 
 /// Returns those findings, and adds what cannot be checked to `skipped`.
 pub fn examine_recovery(
     inspector: &Inspector,
     options: &DoctorOptions,
     facts: &Facts,
+    savepoints: Option<&Savepoints>,
     skipped: &mut Vec<String>,
 ) -> Vec<Finding> {
     let (clients, id) = (&inspector.clients, &facts.application_id);
@@ -44,12 +48,21 @@ pub fn examine_recovery(
         Some(topology) => cumulative_inputs(topology).collect(),
         None => marked.map(|offset| &*offset.topic).collect(),
     };
+    if let Some((savepoints, topology)) = savepoints.zip(topology) {
+        match restore_risks(clients, savepoints, topology) {
+            Ok(notes) => findings.extend(notes),
+            Err(error) => skipped.push(format!("{RISKS}: {error}")),
+        }
+    }
     let mut newest = NewestSavepoint::default();
     if let Err(error) = newest.refresh(&clients.admin, &clients.config, clients.timeout_ms) {
         skipped.push(format!("the age of the newest savepoint: {error}"));
         return findings;
     }
     let age_ms = newest.time_ms.map(|time_ms| facts.now_ms - time_ms);
+    if age_ms.is_some() && savepoints.and(topology).is_none() {
+        skipped.push(format!("{RISKS}. Pass --location to the application's own binary"));
+    }
     for topic in &facts.topics {
         let is_global = plan
             .iter()

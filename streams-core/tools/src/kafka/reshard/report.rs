@@ -122,7 +122,8 @@ impl fmt::Display for ReshardReport {
         match self.applied {
             true => write!(
                 f,
-                "Done. Start the application with application.id={}. The old id is retired.",
+                "Done. Start the application with application.id={}. The old id is retired. Run `streams savepoint create` \
+                 with the new id, because earlier savepoints have the old partition count.",
                 self.application_id
             ),
             false if self.obstacles.is_empty() => f.write_str(

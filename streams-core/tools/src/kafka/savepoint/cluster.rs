@@ -21,7 +21,7 @@ use crate::savepoint::__private::{
     ClusterGroup, ClusterTopic, Edge, Layout, RecordVisitor, RestoreCluster, SaveCluster, TopicSettings,
 };
 use crate::savepoint::{SavepointError, SavepointInfo};
-use crate::topology::Topology;
+use crate::topology::{Topology, TopologyLock};
 use crate::{GroupOffset, TopicPartition};
 
 type Result<T> = std::result::Result<T, SavepointError>;
@@ -69,7 +69,9 @@ impl<'c> KafkaCluster<'c> {
         let listed = admin.list_topics(*timeout_ms)?;
         let mut matched = with_cluster_topics(topology, config, listed.iter().map(|(name, _)| &**name));
         matched.time.max_time_ahead_ms = config.effective_max_time_ahead_ms();
-        Layout::new(&config.application_id, topology, &matched)
+        let mut layout = Layout::new(&config.application_id, topology, &matched)?;
+        layout.cluster = super::inspect::cluster_id(config)?;
+        Ok(layout)
     }
 
     /// Fails if the offsets were copied from another cluster, without the state that belongs to them.
@@ -268,8 +270,11 @@ impl RestoreCluster for KafkaCluster<'_> {
         }
     }
 
-    fn forget_history(&mut self) -> Result<()> {
-        self.clients.clear_history()?;
+    fn restart_history(&mut self, deployed: Option<&TopologyLock>) -> Result<()> {
+        match deployed {
+            Some(lock) => self.clients.restart_history(lock)?,
+            None => self.clients.clear_history()?,
+        }
         Ok(self.clients.delete_saved_offsets()?)
     }
 

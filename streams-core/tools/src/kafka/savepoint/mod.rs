@@ -18,19 +18,21 @@
 //! Not in Java.
 
 mod cluster;
+pub(super) mod inspect;
 
 use streams_core_record::__private::MOVED;
 
 use super::upgrade::Clients;
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
-use crate::config::StreamsConfig;
+use crate::config::{ProcessingGuarantee, StreamsConfig};
 use crate::savepoint::__private::{InputStart, Purpose, RestoreOptions, RestorePlan, save};
 use crate::topology::Topology;
 use cluster::KafkaCluster;
 
 pub use crate::savepoint::{
-    Progress, RestoreReport, SavepointError, SavepointInfo, SavepointKind, SavepointStorage, Savepoints,
+    Keep, OutputOffset, Progress, RestoreReport, Risk, RiskKind, SavepointError, SavepointInfo, SavepointKind,
+    SavepointStorage, Savepoints,
 };
 
 /// Creates a savepoint. Under exactly-once, the application can keep running.
@@ -135,6 +137,8 @@ impl Restore {
             options: RestoreOptions {
                 needs_complete_copy: config.processing_order.is_ordered(),
                 dead_letters: config.effective_dead_letter_topic(),
+                order: config.processing_order,
+                lacks_transactions: config.processing_guarantee != ProcessingGuarantee::ExactlyOnceV2,
                 ..RestoreOptions::default()
             },
         }
@@ -175,11 +179,24 @@ impl Restore {
         self
     }
 
+    /// Declares that the application reads a copy of the saved input `old` under the name `new`. The other options use the new name.
+    #[must_use]
+    pub fn input(mut self, old: impl Into<String>, new: impl Into<String>) -> Self {
+        self.options.renames.insert(old.into(), new.into());
+        self
+    }
+
+    /// Restores despite evidence of this risk. The report still lists it.
+    #[must_use]
+    pub fn accept(mut self, risk: RiskKind) -> Self {
+        self.options.accepted.insert(risk);
+        self
+    }
+
     /// Allows state that was already damaged when an earlier restore replaced it.
     #[must_use]
-    pub fn accept_damage(mut self) -> Self {
-        self.options.accepts_defects = true;
-        self
+    pub fn accept_damage(self) -> Self {
+        self.accept(RiskKind::DamagedState)
     }
 
     /// Skips the check for records that failed after the savepoint and were redriven. The replay processes them twice.
@@ -194,14 +211,17 @@ impl Restore {
     #[must_use]
     pub fn subset(mut self) -> Self {
         self.options.is_subset = true;
+        self.options
+            .accepted
+            .extend([RiskKind::CompactedInput, RiskKind::ChangedGlobalTable]);
         self.copy_complete().accept_redriven()
     }
 
     /// Checks the whole savepoint and returns what [`apply`](Self::apply) would do, without changing anything.
     ///
     /// # Errors
-    /// Fails if the savepoint is damaged or does not fit the topology, an input lacks its position or has
-    /// [redriven records](Self::accept_redriven), or a request fails.
+    /// Fails if the savepoint is damaged or does not fit the topology, an input lacks its position, a
+    /// [risk](Risk::stops) stops it, or a request fails.
     pub fn plan(&self, mut progress: impl FnMut(&Progress)) -> Result<RestoreReport, SavepointError> {
         self.with_plan(&mut progress, |plan, _, _| Ok(plan.report()))
     }

@@ -12,7 +12,12 @@ use crate::TopicPartition;
 use crate::codec::drain_request::Request;
 use crate::config::StreamsConfig;
 use crate::kafka::admin::{Isolation, OffsetSpec, TopicSpec};
+use crate::kafka::errors::ClientErrorKind;
 use crate::topology::{LockError, TopologyLock};
+
+/// The last line of a version that a restore has recorded for an application which may not use rolling deploys. Without them,
+/// nothing records its later versions.
+const RESTORED: &str = "# restored\n";
 
 /// The processing order on the first line, followed by the lockfile without its comments.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,6 +59,11 @@ pub(super) struct History {
 }
 
 impl History {
+    /// Returns the last version, if rolling deploys keep it up to date.
+    fn activated(&self) -> Option<&Version> {
+        self.versions.last().filter(|last| !last.0.ends_with(RESTORED))
+    }
+
     fn key(&self) -> String {
         self.head.unwrap_or(-1).to_string()
     }
@@ -176,19 +186,33 @@ impl Clients {
     /// Reads the history of an application that may not use rolling deploys.
     fn history_if_any(&self) -> Result<History, UpgradeError> {
         match self.history() {
-            // A principal that may not see the topic has not created it either.
-            Err(UpgradeError::Topics(error))
-                if matches!(error.kind, crate::kafka::errors::ClientErrorKind::Denied(_)) =>
-            {
-                Ok(History::default())
-            }
+            Err(error) if is_denied(&error) => Ok(History::default()),
             history => history,
         }
     }
 
     /// Returns the lockfile of the topology that a rolling deploy activated last.
     pub(in crate::kafka) fn deployed_lock(&self) -> Result<Option<TopologyLock>, UpgradeError> {
+        Ok(self.history_if_any()?.activated().and_then(|last| last.lock().ok()))
+    }
+
+    /// Returns the lockfile that a rolling deploy or a restore recorded last.
+    pub(super) fn recorded_lock(&self) -> Result<Option<TopologyLock>, UpgradeError> {
         Ok(self.history_if_any()?.versions.last().and_then(|last| last.lock().ok()))
+    }
+
+    /// Leaves only the restored version in the history.
+    pub(in crate::kafka) fn restart_history(&self, lock: &TopologyLock) -> Result<(), UpgradeError> {
+        let history = match self.history() {
+            Err(error) if is_denied(&error) => return Ok(()),
+            history => history?,
+        };
+        let mut version = Version::new(lock, &self.config);
+        if history.activated().is_none() {
+            version.0.push_str(RESTORED);
+        }
+        self.clear_history()?;
+        self.append_to_history(&self.history()?, Some(&version))
     }
 
     /// Clears the history, so that the next instance starts with any topology.
@@ -199,6 +223,11 @@ impl Clients {
             false => self.append_to_history(&history, None),
         }
     }
+}
+
+/// A principal that may not see the topic has not created it either.
+fn is_denied(error: &UpgradeError) -> bool {
+    matches!(error, UpgradeError::Topics(error) if matches!(error.kind, ClientErrorKind::Denied(_)))
 }
 
 #[cfg(test)]

@@ -153,7 +153,7 @@ impl Upgrade {
         }
     }
 
-    /// Sets the old version's lockfile. The default is the topology that a rolling deploy activated last. Without either,
+    /// Sets the old version's lockfile. The default is the topology that a rolling deploy or a restore recorded last. Without either,
     /// stores and topics are known only by name.
     #[must_use]
     pub fn from(mut self, old: TopologyLock) -> Self {
@@ -250,7 +250,7 @@ impl Upgrade {
                     .is_some_and(|verdict| verdict != LockVerdict::Compatible);
                 is_unsafe || topics(&old.outline(id)) != topics(&new.outline(id))
             };
-            upgrade.old = clients.deployed_lock()?.filter(differs);
+            upgrade.old = clients.recorded_lock()?.filter(differs);
         }
         Ok(upgrade)
     }

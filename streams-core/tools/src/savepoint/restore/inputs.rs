@@ -37,16 +37,10 @@ impl RestorePlan<'_> {
             match self.existing.get(name).cloned() {
                 Some(found) if self.target.topics.contains_key(name) => self.find_in(cluster, saved, &found, progress)?,
                 _ if self.target.topics.contains_key(name) || matches_pattern(&self.target.declared, name) => self.blockers.push(format!(
-                    "the input {name} does not exist. Mirror it or, if it is lost, create it and pass --new-input {name}"
+                    "the input {name} does not exist. Mirror it, or read its copy and pass --input {name}=COPY. If it is \
+                     lost, create it and pass --new-input {name}"
                 )),
-                _ => self.notes.push(format!("The application no longer reads {name}.")),
-            }
-        }
-        for (name, _) in self.target.topics.iter().filter(|(_, role)| !role.is_internal()) {
-            if inputs.iter().all(|saved| saved.name != *name) {
-                self.notes.push(format!(
-                    "The savepoint has no offsets of {name}, so auto.offset.reset applies."
-                ));
+                _ => {}
             }
         }
         for (name, start) in &self.options.inputs {
@@ -67,8 +61,10 @@ impl RestorePlan<'_> {
                     .push(format!("{at} is not a partition of an input; check --offset"));
             }
             if self.starts.is_empty() {
-                self.blockers
-                    .push("the application reads none of the savepoint's inputs; mirror them first".to_owned());
+                self.blockers.push(
+                    "the application reads none of the savepoint's inputs; name their copies with --input OLD=NEW"
+                        .to_owned(),
+                );
             }
         }
         Ok(())
@@ -82,21 +78,13 @@ impl RestorePlan<'_> {
         progress: OnProgress<'_>,
     ) -> Result<()> {
         let (name, count) = (&saved.name, found.settings.partitions);
-        let (is_original, decision) = (
-            found.id == saved.id && found.id != [0; 16],
-            self.options.inputs.get(name),
-        );
+        let (is_original, decision) = (found.has_id(saved.id), self.options.inputs.get(name));
         if count < saved.settings.partitions {
             let had = saved.settings.partitions;
             self.blockers.push(format!(
                 "{name} has {count} partitions instead of {had}; copy it with the same partitions"
             ));
             return Ok(());
-        }
-        if count > saved.settings.partitions {
-            self.notes.push(format!(
-                "{name} has gained partitions, so the application may need `streams reshard`."
-            ));
         }
         if is_original && decision == Some(&InputStart::Beginning) {
             self.blockers.push(format!("{name} is the original topic, whose records would be counted twice. Remove --new-input, or check --bootstrap"));

@@ -14,62 +14,58 @@ use crate::runtime::Ranges;
 use crate::savepoint::Result;
 use crate::savepoint::cluster::{Edge, SaveCluster, list_one};
 
+/// What the dead-letter topic shows.
+#[derive(Default)]
+pub(super) struct Redrives {
+    pub(super) doubled: Originals,
+    /// Those whose copies are in a topic that only the application writes.
+    pub(super) skipped: Originals,
+    /// Why the topic may lack some redrives.
+    pub(super) incomplete: Option<&'static str>,
+    /// Why it cannot be read.
+    pub(super) failure: Option<String>,
+}
+
 impl RestorePlan<'_> {
-    pub(super) fn check_redriven(&mut self, cluster: &mut dyn SaveCluster) {
-        let Some(topic) = &self.options.dead_letters else {
-            return;
-        };
-        if let Err(error) = self.read_notes(cluster, topic) {
-            self.blockers.push(format!(
-                "cannot check {topic} for redriven records, which would be processed twice: {error}. The check needs Read and \
-                 DescribeConfigs; pass --accept-redriven to skip it"
-            ));
+    pub(super) fn find_redrives(&self, cluster: &mut dyn SaveCluster) -> Redrives {
+        let mut redrives = Redrives::default();
+        if let Some(topic) = &self.options.dead_letters
+            && let Err(error) = self.read_notes(cluster, topic, &mut redrives)
+        {
+            redrives.failure = Some(error.to_string());
         }
+        redrives
     }
 
-    fn read_notes(&mut self, cluster: &mut dyn SaveCluster, topic: &str) -> Result<()> {
+    fn read_notes(&self, cluster: &mut dyn SaveCluster, topic: &str, redrives: &mut Redrives) -> Result<()> {
         let Some(found) = cluster.describe(&[topic])?.remove(topic) else {
-            self.note_unknown(topic, "does not exist here");
+            redrives.incomplete = Some("does not exist here");
             return Ok(());
         };
         let at = TopicPartition::new(topic, 0);
         let log = list_one(cluster, &at, Edge::Start)?..list_one(cluster, &at, Edge::End)?;
-        let age_ms = cluster.now_ms() - self.index.time_ms;
+        let age_ms = self.now_ms - self.index.time_ms;
         if self.starts.values().any(|start| start.is_renumbered) {
-            self.note_unknown(topic, "has only the records that were mirrored");
+            redrives.incomplete = Some("has only the records that were mirrored");
         } else if log.start > 0 && found.retention_ms().is_none_or(|retention_ms| retention_ms < age_ms) {
-            self.note_unknown(topic, "has lost records");
+            redrives.incomplete = Some("has lost records");
         }
-        let (mut doubled, mut skipped) = (Originals::default(), Originals::default());
         cluster.read(&Ranges::from([(at, log)]), Reach::Stable, &mut |_, record| {
-            let Some(note) = Note::of(record) else { return Ok(()) };
+            let Some(mut note) = Note::of(record) else {
+                return Ok(());
+            };
+            if let Some(new) = self.options.renames.get(&*note.at.topic) {
+                note.at.topic = new.as_str().into();
+            }
             if self.options.inputs.get(&*note.at.topic) != Some(&InputStart::Own) {
-                doubled.add(&note, &self.replayed(&note).unwrap_or_default());
+                redrives.doubled.add(&note, &self.replayed(&note).unwrap_or_default());
             } else if record.timestamp_ms >= self.index.time_ms {
-                skipped.add(&note, &(0..self.unprocessed_from(&note).unwrap_or(i64::MAX)));
+                redrives
+                    .skipped
+                    .add(&note, &(0..self.unprocessed_from(&note).unwrap_or(i64::MAX)));
             }
             Ok(())
-        })?;
-        if !doubled.is_empty() {
-            self.blockers.push(format!(
-                "these records failed after the savepoint and were redriven, so the replay would process both them and their \
-                 copies: {doubled}. Restore a savepoint from after the redrive, or pass --accept-redriven"
-            ));
-        }
-        if !skipped.is_empty() {
-            self.blockers.push(format!(
-                "these records failed before the savepoint and were redriven after it, so --own would skip their copies: \
-                 {skipped}. Restore a savepoint from after the redrive, or pass --accept-redriven and send them again"
-            ));
-        }
-        Ok(())
-    }
-
-    fn note_unknown(&mut self, topic: &str, cause: &str) {
-        self.notes.push(format!(
-            "The dead-letter topic {topic} {cause}, so a redrive can go unnoticed. Any record that failed after the savepoint and \
-             was redriven is processed twice."
-        ));
+        })
     }
 
     /// Returns the first offset that the savepoint has not processed, in the note's generation, unless none is replayed.

@@ -4,7 +4,9 @@ use serde::Serialize;
 
 use super::RestorePlan;
 use crate::inspect::MovedOffset;
-use crate::savepoint::SavepointInfo;
+use crate::savepoint::cluster::{Edge, SaveCluster, partitions_of};
+use crate::savepoint::layout::Layout;
+use crate::savepoint::{Result, Risk, SavepointInfo};
 
 /// The changes that a restore makes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -28,8 +30,44 @@ pub struct RestoreReport {
     pub replaced: Option<String>,
     /// What the operator must still do before the restore is applied.
     pub precondition: Option<String>,
-    /// Sentences about differences from the saved application.
+    /// Further sentences for the operator.
     pub notes: Vec<String>,
+    /// The ways in which the results after the restore can differ from the original ones.
+    pub risks: Vec<Risk>,
+    /// The ends of the outputs. The repeated results start there.
+    pub repeated_from: Vec<OutputOffset>,
+    /// Whether a billing service must run `reconcile` before it can start.
+    pub needs_reconcile: bool,
+}
+
+/// An offset in an output partition.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct OutputOffset {
+    /// The topic.
+    pub topic: String,
+    /// The partition.
+    pub partition: i32,
+    /// The offset.
+    pub offset: i64,
+}
+
+pub(super) fn output_ends(cluster: &mut dyn SaveCluster, layout: &Layout) -> Result<Vec<OutputOffset>> {
+    let (outputs, mut ends) = (layout.topology.outputs(), Vec::new());
+    if outputs.is_empty() {
+        return Ok(ends);
+    }
+    for (name, found) in cluster.describe(&Vec::from_iter(outputs.iter().map(|name| &**name)))? {
+        let partitions = Vec::from_iter(partitions_of(&name, found.settings.partitions));
+        for (at, offset) in cluster.list(&partitions, Edge::End)? {
+            ends.push(OutputOffset {
+                topic: name.clone(),
+                partition: at.partition,
+                offset,
+            });
+        }
+    }
+    Ok(ends)
 }
 
 impl RestorePlan<'_> {
@@ -47,7 +85,7 @@ impl RestorePlan<'_> {
         }
         let mut deleted = self.current_internal_topics();
         deleted.retain(|name| !self.created.contains_key(*name));
-        let (mut notes, old_id) = (self.notes.clone(), &self.index.application_id);
+        let (mut notes, old_id) = (Vec::new(), &self.index.application_id);
         if *old_id != self.target.application_id || self.starts.values().any(|start| start.is_renumbered) {
             notes.push(format!(
                 "Make sure that the original {old_id} does not run too, or results are written twice."
@@ -64,6 +102,9 @@ impl RestorePlan<'_> {
             replaced: None,
             precondition: self.check_target().err().map(|error| error.to_string()),
             notes,
+            risks: self.risks(),
+            repeated_from: self.output_ends.clone(),
+            needs_reconcile: self.needs_reconcile(),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Inputs that have a part of the state: the source topic of a table, or a topic that the application also writes. A restore
 //! cannot replace them, so it checks that they still agree with the savepoint.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use streams_core_engine::__private::Reach;
@@ -11,26 +11,12 @@ use super::RestorePlan;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::processor::{ErrorHandlers, LogAndContinue, RowReader, SourceRow};
 use crate::runtime::Ranges;
-use crate::savepoint::anchor::hash;
 use crate::savepoint::cluster::{SaveCluster, count};
 use crate::savepoint::layout::Layout;
+use crate::savepoint::table::Table;
 use crate::savepoint::{OnProgress, Result, SavepointError, chunks};
 use crate::topology::NodeKind;
 use crate::{TaskId, TopicPartition};
-
-/// The hash of each key's value, by the hash of the key.
-#[derive(Default, PartialEq, Eq)]
-struct Table(HashMap<u64, u64>);
-
-impl Table {
-    fn update(&mut self, key: Option<&[u8]>, value: Option<&[u8]>) {
-        match value {
-            _ if key.is_none() => None,
-            Some(_) => self.0.insert(hash(key), hash(value)),
-            None => self.0.remove(&hash(key)),
-        };
-    }
-}
 
 #[derive(Default)]
 struct Content {

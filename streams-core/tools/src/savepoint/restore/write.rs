@@ -7,7 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_record::__private::{RestoreMarks, UNFINISHED_RESTORE};
+use streams_core_engine::__private::cumulative_inputs;
+use streams_core_record::__private::{MetadataKey, RestoreMarks, UNFINISHED_RESTORE};
 
 use super::{RestorePlan, RestoreReport};
 use crate::codec::{CommitMetadata, Processed};
@@ -16,6 +17,8 @@ use crate::savepoint::index::{Position, SavedTopic};
 use crate::savepoint::save::{Purpose, save};
 use crate::savepoint::{OnProgress, Result, SavepointError, chunks};
 use crate::{GroupOffset, TopicPartition};
+
+const UNRECONCILED: &str = MetadataKey::Unreconciled.text();
 
 /// What was written of one saved partition.
 #[derive(Clone, Debug, Default)]
@@ -88,7 +91,7 @@ impl RestorePlan<'_> {
         self.check_target()?;
         let mut report = self.report();
         if self.has_state {
-            let own = self.savepoints.of(&self.target.application_id);
+            let own = self.savepoints.of(self.target);
             let kept = save(cluster, &self.current, &own, Purpose::Replace, progress).map_err(|error| {
                 SavepointError::Refused(format!(
                     "cannot keep the present state, so nothing was changed: {error}. If a transaction hangs, run `streams txn \
@@ -140,8 +143,20 @@ impl RestorePlan<'_> {
                 "another command has changed the offsets".to_owned(),
             ));
         }
-        cluster.forget_history()?;
+        cluster.restart_history(Some(&self.target.lock).filter(|_| !self.options.is_subset))?;
         cluster.commit(&self.offsets(&written, restored_ms)?)
+    }
+
+    /// Returns whether a metering application gets another cluster's state, or has not been reconciled since it last did.
+    pub(super) fn needs_reconcile(&self) -> bool {
+        if self.options.is_subset || cumulative_inputs(&self.target.declared).next().is_none() {
+            return false;
+        }
+        let current = self.group.offsets.values().map(|it| metadata_of(&it.metadata));
+        let mut all = current.chain(self.index.metadata());
+        let is_foreign = self.index.is_foreign(self.target.cluster.as_deref());
+        let is_foreign = is_foreign.unwrap_or_else(|| self.starts.values().any(|start| start.is_renumbered));
+        is_foreign || all.any(|metadata| metadata.entries.contains_key(UNRECONCILED))
     }
 
     /// Instances recognize their outdated local state by this time, so it must exceed that of every earlier restore.
@@ -259,10 +274,8 @@ impl RestorePlan<'_> {
 
     /// Returns the offsets to commit, those of the inputs last.
     pub(super) fn offsets(&self, written: &Written, restored_ms: i64) -> Result<Vec<GroupOffset>> {
-        let positions = self.index.topics.iter().flat_map(|topic| &topic.positions);
-        let cutover_ms = positions
-            .filter_map(|position| metadata_of(&position.metadata).cutover_ms())
-            .max();
+        let cutover_ms = self.index.metadata().filter_map(|metadata| metadata.cutover_ms()).max();
+        let needs_reconcile = self.needs_reconcile();
         let mut offsets = Vec::new();
         for (number, topic) in self
             .index
@@ -277,7 +290,7 @@ impl RestorePlan<'_> {
                 // The task has yet to read its pending records again.
                 metadata
                     .entries
-                    .retain(|name, _| !["@read", "@held"].contains(&&**name));
+                    .retain(|name, _| !["@read", "@held", UNRECONCILED].contains(&&**name));
                 let counts = written
                     .counts
                     .get(number)
@@ -290,6 +303,9 @@ impl RestorePlan<'_> {
                         metadata.set_cutover_ms(cutover_ms);
                     }
                     self.marks(&at, &saved, restored_ms).add_to(metadata);
+                    if needs_reconcile {
+                        metadata.entries.insert(UNRECONCILED.into(), 1);
+                    }
                     metadata.account_for_stores();
                     if self.starts.get(&at).is_some_and(|start| !start.is_renumbered) {
                         for (sink, next_offset) in saved.sink_marks() {

@@ -11,9 +11,9 @@ use streams_core_record::Headers;
 use super::*;
 use crate::membership::codec::fetch::BatchHead;
 use crate::runtime::Ranges;
-use crate::savepoint::catalog::MemoryStorage;
 use crate::savepoint::cluster::RecordVisitor;
 use crate::savepoint::index::Role;
+use crate::savepoint::storage::MemoryStorage;
 
 #[derive(Default)]
 struct Cluster {
