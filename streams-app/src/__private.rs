@@ -4,6 +4,7 @@ use streams_dsl::{BoxError, StreamsConfig};
 
 use crate::App;
 pub use crate::added::{AddedCommand, AddedSwitch, Chosen, Switch};
+pub use crate::memory::lines::read_text;
 pub use crate::memory::{FileReader, Files};
 
 /// Calls `hook` when the events of a run in memory are read, and before any is processed.

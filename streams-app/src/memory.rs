@@ -4,7 +4,7 @@ mod dead_letters;
 mod file;
 mod files;
 mod formats;
-mod lines;
+pub(crate) mod lines;
 mod output;
 mod run;
 mod sort;

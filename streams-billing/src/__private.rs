@@ -1,17 +1,28 @@
-//! The decoder of the route `rows`, for the fuzz target in `fuzz/` and the test that runs it without a fuzzer. Requires the
+//! This crate's decoders, for the fuzz targets in `fuzz/` and the test that runs them without a fuzzer. Requires the
 //! `fuzzing` feature and is not public API.
 
 use streams_core::fuzzing::{Target, law, valid};
 use streams_dsl::BoxError;
 
+use crate::invoiced::{self, SAMPLE};
 use crate::rows::{CustomerRows, PageBuilder, download, prefix};
 
 /// The decoders of this crate.
-pub const FUZZ_TARGETS: &[Target] = &[Target {
-    name: "billing_rows",
-    check,
-    seeds: || valid(&[RESPONSES], |seed| receive(seed).is_ok()),
-}];
+pub const FUZZ_TARGETS: &[Target] = &[
+    Target {
+        name: "billing_rows",
+        check,
+        seeds: || valid(&[RESPONSES], |seed| receive(seed).is_ok()),
+    },
+    Target {
+        name: "invoiced_statements",
+        check: check_invoiced,
+        seeds: || {
+            let csv = format!("id,body\na,\"{}\"", SAMPLE.replace('"', "\"\""));
+            valid(&[SAMPLE, &csv], |seed| as_json_lines(seed).is_ok())
+        },
+    },
+];
 
 const CUSTOMER: &str = "acme";
 
@@ -53,4 +64,19 @@ fn check(bytes: &[u8]) -> Result<(), String> {
         again.account == rows.account && again.ledger.0 == rows.ledger.0,
         "a customer's rows are copied unchanged",
     )
+}
+
+fn as_json_lines(bytes: &[u8]) -> Result<String, BoxError> {
+    let mut lines = Vec::new();
+    invoiced::parse(str::from_utf8(bytes)?, &mut |statement| {
+        lines.push(serde_json::to_string(&statement)?);
+        Ok(())
+    })?;
+    Ok(lines.join("\n"))
+}
+
+fn check_invoiced(bytes: &[u8]) -> Result<(), String> {
+    let Ok(lines) = as_json_lines(bytes) else { return Ok(()) };
+    let again = as_json_lines(lines.as_bytes()).map_err(|error| error.to_string())?;
+    law(again == lines, "a statement is written back unchanged")
 }

@@ -2,16 +2,35 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::__private::RestoreMarks;
 use streams_core::__private::group_target;
+use streams_core::__private::{MetadataKey, RestoreMarks};
 use streams_core::codec::CommitMetadata;
 use streams_core::config::ClientIds;
-use streams_core::kafka::group::offsets_so_far;
+use streams_core::kafka::group::{EmptyGroupOutcome, offsets_so_far, set_offsets};
+use streams_core::record::GroupOffset;
 use streams_dsl::inspect::{InspectError, Inspector};
 use streams_dsl::{BoxError, StreamsConfig, TopicPartition, partition_for_key};
 use streams_metering::__private::{COMPARED, Setting, compared_mark};
 use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
+
+const UNRECONCILED: &str = MetadataKey::Unreconciled.text();
+
+/// Lets a service start that a restore has moved to this cluster. `offsets` are those that `reconcile` has started from.
+pub(crate) fn mark_reconciled(config: &StreamsConfig, offsets: Vec<GroupOffset>) -> Result<(), BoxError> {
+    let target = group_target(config, &ClientIds::new(config, "billing"), 1)?;
+    // One request for each keeps it within the brokers' size limit.
+    for mut offset in offsets {
+        let mut metadata = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
+        if metadata.entries.remove(UNRECONCILED).is_some() {
+            offset.metadata = metadata.encode()?;
+            if set_offsets(&target, &[offset])? == EmptyGroupOutcome::HasMembers {
+                return Err("an instance is running; stop it, and run `reconcile` again".into());
+            }
+        }
+    }
+    Ok(())
+}
 
 /// Whether the ledger, or one of its tasks, has all statements of its topic.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -95,6 +114,13 @@ impl Committed {
     pub(crate) fn has_timer_by(&self, time: Time) -> bool {
         let mut tasks = self.of(&self.ledger_topic).filter_map(CommitMetadata::progress);
         tasks.any(|progress| progress.timer_ms <= time.0)
+    }
+
+    /// Returns whether the state comes from another cluster, and `reconcile` has not finished since.
+    pub(crate) fn needs_reconcile(&self) -> bool {
+        self.metadata
+            .values()
+            .any(|metadata| metadata.entries.contains_key(UNRECONCILED))
     }
 
     /// Returns whether the ledger's state comes from a savepoint, and was not reset since.

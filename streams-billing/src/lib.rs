@@ -44,6 +44,8 @@ mod explain;
 mod export;
 #[cfg(feature = "kafka")]
 mod import;
+#[cfg(any(feature = "kafka", feature = "fuzzing"))]
+mod invoiced;
 #[cfg(feature = "kafka")]
 mod issued;
 mod order;

@@ -5,6 +5,7 @@ mod list;
 mod writer;
 
 use std::io::Write;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use streams_app::__private::AddedCommand;
@@ -17,10 +18,10 @@ use streams_dsl::{BoxError, RunUntil, TopicPartition, Topology};
 use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
 
-use self::comparison::Comparison;
+use self::comparison::{Comparison, Statements};
 use self::list::{Code, List};
 use self::writer::Writer;
-use crate::committed::{Committed, Standing};
+use crate::committed::{Committed, Standing, mark_reconciled};
 use crate::replay::{Goal, Replay, cutover};
 use crate::service::{Service, now};
 use crate::startup::{ISSUED, wait_for_transactions};
@@ -40,6 +41,9 @@ pub(crate) struct Args {
     /// Issue the statements of the dry run that has printed this code
     #[arg(id = "builtin-apply", long = "apply", value_name = "CODE")]
     apply: Option<Code>,
+    /// The statements that were invoiced, as JSON or as a CSV copy of the export's table. Those that the topic lacks are written back
+    #[arg(id = "builtin-invoiced", long = "invoiced", value_name = "FILE")]
+    invoiced: Option<PathBuf>,
     /// Continue although the replay lacks input records that the bills depend on
     #[arg(id = "builtin-accept-missing-history", long = "accept-missing-history")]
     accept_missing_history: bool,
@@ -58,6 +62,10 @@ impl Args {
         topology: &Topology,
         out: &mut dyn Write,
     ) -> Result<bool, BoxError> {
+        let invoiced = Statements::from_file(self.invoiced.as_deref())?;
+        if self.invoiced.is_some() {
+            writeln!(out, "The file has {} invoiced statement(s).", invoiced.count())?;
+        }
         let clients = Clients::new(service.config, "reconcile")?;
         let offsets = clients.group_now()?.offsets;
         let tasks = Committed::read(service.config)?.tasks(&service.inspector)?;
@@ -85,7 +93,7 @@ impl Args {
         }
         let mut list = List::default();
         replay.run(|_| {
-            let mut comparison = Comparison::read(service, &tasks, &replay, end)?;
+            let mut comparison = Comparison::read(service, &tasks, &replay, invoiced, end)?;
             comparison.for_each(|settlement| Ok(list.report(settlement, out)?))?;
             if clients.group_now()?.offsets != offsets {
                 return Err("the service has run in the meantime; keep it stopped, and repeat this command".into());
@@ -98,8 +106,27 @@ impl Args {
             comparison.for_each(|settlement| writer.push(settlement, until))?;
             writer.commit()
         })?;
-        list.summarize(self.apply.is_none().then(|| list.code(end)), out)?;
+        if (self.apply.is_some() || list.is_empty()) && clients.group_now()?.offsets == offsets {
+            mark_reconciled(service.config, offsets)?;
+        }
+        list.summarize(self, end, out)?;
         Ok(list.unknown == 0)
+    }
+
+    /// Returns the flags that `--apply` must repeat, quoted for a shell.
+    fn flags(&self) -> String {
+        let mut flags = Vec::new();
+        if let Some(path) = &self.invoiced {
+            let mut path = path.display().to_string();
+            if path.contains(|c: char| !c.is_alphanumeric() && !"/._-".contains(c)) {
+                path = format!("'{}'", path.replace('\'', r"'\''"));
+            }
+            flags.push(format!("--invoiced {path}"));
+        }
+        if self.accept_missing_history {
+            flags.push("--accept-missing-history".to_owned());
+        }
+        flags.join(" ")
     }
 }
 

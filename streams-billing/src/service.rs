@@ -159,6 +159,7 @@ impl Args {
 fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
     if let Some(topic) = &topic {
         app = command_flag(app, format!("--also-reads={topic}"));
+        app = command_flag(app, "--reconciles".to_owned());
     }
     app.before_start(move |streams| startup::prepare(streams.config(), &pipeline, topic.as_deref()))
 }

@@ -16,6 +16,9 @@ use crate::service::{TIMEOUT_MS, now};
 /// The longest wait for open transactions in a topic.
 const TRANSACTION_WAIT_S: u32 = 90;
 pub(crate) const ISSUED: &str = "issued statements";
+const UNRECONCILED: &str = "the service was restored from another cluster, whose last statements the mirror may lack, so it \
+                            could issue an id again with another amount; save the invoiced statements in a file, and run \
+                            `reconcile --invoiced FILE`";
 
 pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
     let (committed, inspector) = (Committed::read(config)?, Inspector::new(config)?);
@@ -24,6 +27,7 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     let tasks = committed.tasks(&inspector)?;
     match tasks.standing() {
         Standing::Current => return Ok(()),
+        _ if committed.needs_reconcile() => return Err(UNRECONCILED.into()),
         Standing::Behind => wait_for_transactions(config, &inspector, topic, ISSUED)?,
         // The start before the first commit has waited.
         Standing::Unknown => {}

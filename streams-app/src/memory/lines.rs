@@ -11,6 +11,19 @@ const MAX_LINE_BYTES: usize = 1 << 30;
 const TOO_LONG: &str = "a line is longer than 1 GiB; write one record on each line";
 const NOT_UTF16: &str = "it is not valid UTF-16; save it as UTF-8";
 
+/// Returns a whole file as UTF-8, with LF after each line.
+///
+/// # Errors
+/// Fails if it cannot be read, or is not text.
+pub fn read_text(path: &Path) -> Result<String, BoxError> {
+    let (mut lines, mut text) = (Lines::open(path)?, String::new());
+    while let Some(line) = lines.next()? {
+        text.push_str(str::from_utf8(&line).map_err(|_| "it is not valid UTF-8; save it as UTF-8")?);
+        text.push('\n');
+    }
+    Ok(text)
+}
+
 pub(super) struct Lines {
     input: BufReader<Box<dyn Read>>,
     /// Decodes a code unit of UTF-16.

@@ -1,13 +1,16 @@
 //! Compares the issued statements with those of a replay. Each topic is read once, so the list is exactly what is then issued.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
+use streams_app::__private::read_text;
 use streams_dsl::BoxError;
-use streams_metering::__private::{Approval, Settlement, settle};
+use streams_metering::__private::{Approval, Settlement, amounts, number_of, settle};
 use streams_metering::{ACCOUNTS_STORE, Statement, Time};
 
 use crate::accounts::Accounts;
 use crate::committed::Tasks;
+use crate::invoiced;
 use crate::issued::{approvals, scan_records, scan_statements};
 use crate::replay::Replay;
 use crate::service::Service;
@@ -16,8 +19,8 @@ use crate::spool::{Slot, Spool};
 const NO_ACCOUNT: &str =
     "the inputs have no record of its customer; they are incomplete, or another application has billed it";
 
-/// The final statements and corrections of a topic, by customer.
-struct Statements {
+/// The final statements and corrections of a topic or a file, by customer.
+pub(super) struct Statements {
     spool: Spool,
     slots: BTreeMap<String, Vec<Slot>>,
 }
@@ -41,6 +44,30 @@ impl Statements {
         Ok(Statements { spool, slots })
     }
 
+    pub(super) fn from_file(path: Option<&Path>) -> Result<Self, BoxError> {
+        let (mut spool, mut slots) = (Spool::new()?, BTreeMap::<_, Vec<_>>::new());
+        let mut add = |statement: Statement| {
+            if number_of(&statement.id).is_some() {
+                let slot = spool.push(&serde_json::to_vec(&statement)?)?;
+                slots.entry(statement.customer).or_default().push(slot);
+            }
+            Ok(())
+        };
+        if let Some(path) = path
+            && let Err(error) = read_text(path).and_then(|text| invoiced::parse(&text, &mut add))
+        {
+            return Err(format!(
+                "cannot read {}: {error}. --invoiced takes statements as JSON, or a CSV copy of the export's table `statements`",
+                path.display()
+            ).into());
+        }
+        Ok(Statements { spool, slots })
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.slots.values().map(Vec::len).sum()
+    }
+
     fn of(&mut self, customer: &str) -> Result<Vec<Statement>, BoxError> {
         let mut statements = Vec::new();
         for slot in self.slots.get(customer).into_iter().flatten() {
@@ -52,6 +79,7 @@ impl Statements {
 
 pub(super) struct Comparison<'a> {
     issued: Statements,
+    invoiced: Statements,
     replayed: Statements,
     /// The accounts from which the replay has started.
     before: Accounts<'a>,
@@ -68,11 +96,16 @@ impl<'a> Comparison<'a> {
         service: &Service<'a>,
         tasks: &Tasks,
         replay: &Replay,
+        invoiced: Statements,
         end: Option<Time>,
     ) -> Result<Self, BoxError> {
         let issued = Statements::read(service, &service.statements)?;
         let before = Accounts::read(service, &service.config.application_id, |_| true)?;
-        let names = issued.slots.keys().chain(before.customers());
+        let names = issued
+            .slots
+            .keys()
+            .chain(invoiced.slots.keys())
+            .chain(before.customers());
         let mut customers = BTreeMap::from_iter(names.map(|name| (name.clone(), false)));
         let changelog = format!("{}-{ACCOUNTS_STORE}-changelog", replay.config.application_id);
         let mut last_change = Time(0);
@@ -85,6 +118,7 @@ impl<'a> Comparison<'a> {
         customers.retain(|name, _| !tasks.is_current(name));
         Ok(Comparison {
             issued,
+            invoiced,
             replayed: Statements::read(service, &replay.topic)?,
             before,
             approvals: approvals(&service.inspector, service.pipeline)?,
@@ -99,7 +133,12 @@ impl<'a> Comparison<'a> {
         mut visit: impl FnMut(&Settlement) -> Result<(), BoxError>,
     ) -> Result<(), BoxError> {
         for (name, has_account) in &self.customers {
-            let (issued, replayed) = (self.issued.of(name)?, self.replayed.of(name)?);
+            let (mut issued, replayed) = (self.issued.of(name)?, self.replayed.of(name)?);
+            let invoiced = add_invoiced(&mut issued, self.invoiced.of(name)?)?;
+            visit(&Settlement {
+                invoiced,
+                ..Settlement::default()
+            })?;
             let before = self.before.remembered(name)?.unwrap_or_default();
             for mut settlement in settle(&issued, &self.approvals, &before, &replayed, self.until) {
                 if !has_account && !self.approvals.contains_key(&settlement.period) {
@@ -114,4 +153,25 @@ impl<'a> Comparison<'a> {
         }
         Ok(())
     }
+}
+
+/// Adds and returns the invoiced statements that the topic lacks.
+fn add_invoiced(issued: &mut Vec<Statement>, mut invoiced: Vec<Statement>) -> Result<Vec<Statement>, BoxError> {
+    invoiced.sort_by_key(|statement| (statement.start, number_of(&statement.id)));
+    let mut lost = Vec::new();
+    for statement in invoiced {
+        let Some(known) = issued.iter().find(|known| known.id == statement.id) else {
+            issued.push(statement.clone());
+            lost.push(statement);
+            continue;
+        };
+        if (&known.total, &known.due, &known.currency) != (&statement.total, &statement.due, &statement.currency) {
+            return Err(format!(
+                "the statement {:?} was invoiced for {}, but the topic or an earlier row has it for {}; settle that difference in \
+                 your invoicing system, and remove the statement from the file",
+                statement.id, amounts(&statement), amounts(known)
+            ).into());
+        }
+    }
+    Ok(lost)
 }

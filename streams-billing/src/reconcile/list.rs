@@ -10,6 +10,8 @@ use streams_metering::__private::{Settlement, amounts};
 use streams_metering::Time;
 use streams_metering::inspect::split_id;
 
+use super::Args;
+
 /// Identifies the result of a dry run.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Code {
@@ -46,6 +48,7 @@ pub(super) struct List {
     different: usize,
     corrections: usize,
     missing: usize,
+    invoiced: usize,
     pub(super) unknown: usize,
     printed: Sha256,
 }
@@ -60,6 +63,10 @@ impl List {
         if let Some(reason) = settlement.unknown {
             self.unknown += 1;
             write(format!("NOT COMPARED {period}: {reason}"))?;
+        }
+        for statement in &settlement.invoiced {
+            self.invoiced += 1;
+            write(format!("INVOICED {}: {}", statement.id, amounts(statement)))?;
         }
         for statement in &settlement.missing {
             self.missing += 1;
@@ -102,31 +109,32 @@ impl List {
         Code { end, digest }
     }
 
-    /// `to_confirm` is the code of a dry run.
-    pub(super) fn summarize(&self, to_confirm: Option<Code>, out: &mut dyn Write) -> std::io::Result<()> {
-        let List {
-            different,
-            corrections,
-            missing,
-            ..
-        } = *self;
+    pub(super) fn is_empty(&self) -> bool {
+        self.different + self.missing + self.invoiced == 0
+    }
+
+    pub(super) fn summarize(&self, args: &Args, end: Option<Time>, out: &mut dyn Write) -> std::io::Result<()> {
+        let (corrections, missing) = (self.corrections, self.missing + self.invoiced);
         let new = format!("{corrections} correction(s) and {missing} missing statement(s)");
-        if different + missing == 0 {
+        if self.is_empty() {
             return writeln!(out, "There is nothing to issue. Start the service.");
         }
-        let Some(code) = to_confirm else {
+        if args.apply.is_some() {
             return writeln!(out, "Issued {new}. Start the service.");
-        };
-        if missing > 0 {
+        }
+        if self.missing > 0 && args.invoiced.is_none() {
             writeln!(
                 out,
-                "A missing statement may have been issued, and then lost with a cluster. If your invoicing system has its id with \
-                 another amount, first write that statement back to the topic."
+                "A missing statement may have been invoiced with another amount, and then lost with a cluster. To rule that out, \
+                 first run `reconcile --invoiced FILE` with the invoiced statements."
             )?;
         }
+        // Scripts take the word after --apply, so no punctuation may follow the code.
         writeln!(
             out,
-            "Nothing was changed. If the recomputed amounts are right, run again with --apply {code} to issue {new}."
+            "Nothing was changed. If the recomputed amounts are right, issue {new} with:\n  reconcile --apply {} {}",
+            self.code(end),
+            args.flags()
         )
     }
 }

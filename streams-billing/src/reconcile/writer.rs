@@ -42,7 +42,12 @@ impl<'a> Writer<'a> {
     }
 
     pub(super) fn push(&mut self, settlement: &Settlement, until: Time) -> Result<(), BoxError> {
-        for statement in settlement.missing.iter().chain(&settlement.corrections) {
+        for statement in settlement
+            .invoiced
+            .iter()
+            .chain(&settlement.missing)
+            .chain(&settlement.corrections)
+        {
             let (key, json) = (statement.customer.as_bytes(), serde_json::to_vec(statement)?);
             self.appender.push(
                 (&self.statements.partition_of(key), until.0),

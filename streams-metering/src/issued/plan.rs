@@ -16,6 +16,8 @@ pub struct Settlement {
     pub period: String,
     /// The statements in the topic.
     pub issued: Vec<Statement>,
+    /// Invoiced statements that the topic has lost, and that are written back.
+    pub invoiced: Vec<Statement>,
     /// The statements of the replay.
     pub recomputed: Vec<Statement>,
     /// Those of them that the topic lacks, and that are written unchanged.

@@ -158,6 +158,9 @@ fn lose_the_cluster(mut service: Service, inputs: &[&str]) {
         service.kafka.topics().replace_configs(input, &[APPEND_TIME]).unwrap();
     }
     service.command(&format!("savepoint restore --apply --location {location}"), 0, "Done");
+    if service.kind == Kind::Billing {
+        service.reconcile();
+    }
     service.run_round("b");
 }
 

@@ -2,10 +2,13 @@
 
 use std::net::TcpListener;
 
+use clap::{Args as _, CommandFactory as _, FromArgMatches as _};
 use rdkafka::ClientConfig;
 use rdkafka::admin::{AdminClient, AdminOptions, NewPartitions};
 use serde_json::{Value, json};
+use streams_app::Extension as _;
 use streams_app::{App, AppArgs};
+use streams_billing::Billing;
 use streams_dsl::prelude::*;
 use streams_metering::Time;
 use streams_testkit::{
@@ -79,6 +82,12 @@ fn app() {
     if is_child_of_test(APP) {
         let [kind, id, address] = ["KIND", "ID", "APP_HTTP"].map(|name| std::env::var(name).unwrap());
         let kind: Kind = serde_json::from_value(json!(kind)).unwrap();
+        if let Ok(words) = std::env::var("COMMAND") {
+            let matches = Billing::augment_args(AppArgs::command()).get_matches_from(words.split_whitespace());
+            let billing = Billing::from_arg_matches(&matches).unwrap();
+            billing.apply(kind.app(&id)).try_run().unwrap();
+            return;
+        }
         let address: std::net::SocketAddr = address.parse().unwrap();
         kind.app(&id).listen(address).try_run().unwrap();
     }
@@ -180,6 +189,16 @@ impl Service {
             .unwrap();
         let exists = || Ok(self.kafka.topics().end_offsets(INPUT).is_ok_and(|ends| ends.len() == 3));
         wait_until("the new partition", LIMIT, exists).unwrap();
+    }
+
+    /// Runs `reconcile`, which writes back the statements that retention has removed.
+    pub(super) fn reconcile(&self) {
+        let run = |words: &str| self.start(self.program().env("COMMAND", format!("billing {words}")), "reconcile");
+        let mut dry_run = run("reconcile");
+        dry_run.wait_for_log("reconcile --apply");
+        let log = dry_run.log();
+        let apply = log.lines().find(|line| line.contains("reconcile --apply")).unwrap();
+        run(apply).wait_for_log("Issued 0 correction(s)");
     }
 
     pub(super) fn program(&self) -> ChildApp {

@@ -103,11 +103,8 @@ fn bills_and_the_export_continue_on_another_cluster() {
     other.create_topic(&bill.topic("rejects"), 1, &[]).unwrap();
     end_the_copy(&bill);
     bill.expect("streams savepoint restore --apply", 0, "");
-    bill.expect(
-        "reconcile",
-        0,
-        &format!("MISSING acme/{}/final: 50.00 USD", bill.day(420)),
-    );
+    let missing = format!("MISSING acme/{}/final: 50.00 USD", bill.day(420));
+    bill.expect(&bill.dry_run("", &missing), 0, "Start the service");
     bill.command(preview(22));
     bill.export(&url, "", &AGED_DUES);
     let statements = bill.statements("statements");
@@ -134,4 +131,90 @@ fn bills_and_the_export_continue_on_another_cluster() {
         0,
         "1 equal, 0 different, 0 not verified",
     );
+}
+
+/// Invoices 50, and loses the cluster before that statement and an event for 5 are mirrored. Returns the invoiced statements' file.
+fn lose_a_statement(other: &Kafka) -> (Bill<'_>, String) {
+    let mut bill = Bill::subscribed(broker(), 10, 60);
+    bill.send("tokens", [bill.day(1)], 25);
+    bill.serve("", &[]);
+    bill.save("");
+    bill.kafka = other;
+    bill.create_topics(&[]);
+    copy(&bill, other, &["usage"]);
+    bill.kafka = broker();
+    bill.send("tokens", [bill.day(2)], 5);
+    bill.cancel(10);
+    bill.serve("", &[50]);
+    copy(&bill, other, &["accounts"]);
+    let lines = Vec::from_iter(bill.statements("statements").iter().map(|it| json!(it).to_string()));
+    switch(&mut bill, other);
+    end_the_copy(&bill);
+    let file = bill.disk.path().join("invoiced.jsonl");
+    std::fs::write(&file, format!("\u{feff}{}\r\n\r\n", lines.join("\r\n"))).unwrap();
+    (bill, file.display().to_string())
+}
+
+/// Returns the last command in an output.
+fn next_command(output: &str) -> &str {
+    let own_line = output.lines().find(|line| line.starts_with("  reconcile "));
+    let command = own_line.or(output.rsplit('`').nth(1));
+    command.unwrap_or_else(|| panic!("no command in: {output}"))
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_lost_cluster_takes_four_commands() {
+    let other = other_cluster();
+    let (bill, file) = lose_a_statement(&other);
+    let restored = bill.expect("streams savepoint restore --apply", 0, "Done");
+    // Neither a second restore nor a dry run lets the service start.
+    bill.expect(RESTORE, 0, "Done");
+    let unchecked = bill.dry_run("", "MISSING");
+    let mut early = bill.start("");
+    wait_until("its end", LIMIT, || {
+        Ok(early.exit()?.is_some() || !bill.dues().is_empty())
+    })
+    .unwrap();
+    assert_eq!(bill.dues(), [0_i64; 0]);
+    bill.expect("", 3, next_command(&restored));
+    bill.expect(&format!("{unchecked} --invoiced {file}"), 2, "not that of the dry run");
+
+    let list = bill.expect(
+        &next_command(&restored).replace("FILE", &file),
+        0,
+        "new correction-1: -5.00 USD",
+    );
+    bill.expect(next_command(&list), 0, "Start the service");
+    bill.serve("", &[50, -5]);
+    bill.send("tokens", [bill.day(2)], 5);
+    bill.serve("", &[50, -5, 5]);
+    bill.save("");
+    // On the same cluster, the topic has all statements.
+    bill.expect(RESTORE, 0, "`reconcile`");
+    bill.serve("", &[50, -5, 5]);
+    std::fs::write(&file, std::fs::read_to_string(&file).unwrap().replace("50.00", "51.00")).unwrap();
+    bill.expect(RESTORE, 0, "Done");
+    bill.expect(&format!("reconcile --invoiced {file}"), 2, "was invoiced for 51.00");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn resent_usage_is_invoiced_once() {
+    let other = other_cluster();
+    let (bill, file) = lose_a_statement(&other);
+    let restored = bill.expect("streams savepoint restore --apply", 0, "Done");
+    bill.send("tokens", [bill.day(2)], 5);
+    let list = bill.expect(&next_command(&restored).replace("FILE", &file), 0, "INVOICED");
+    bill.expect(next_command(&list), 0, "Start the service");
+    // The late event's correction may not have been due yet.
+    bill.serve(
+        "",
+        if list.contains("EQUAL IN SUM") {
+            &[50]
+        } else {
+            &[50, -5, 5]
+        },
+    );
+    bill.expect("verify", 0, "1 equal, 0 different");
 }
