@@ -39,6 +39,7 @@ chapters! {
     Production: "production.md";
     Runbooks: "runbooks.md";
     Changes: "changes.md";
+    Recovery: "recovery.md";
     Reprocess: "reprocess.md";
     Reshard: "reshard.md";
     Savepoints: "savepoints.md";

@@ -150,7 +150,8 @@ fn the_guides_savepoint_commands_work() {
     );
     let (old_cluster, new_cluster) = (
         streams_tests::broker(),
-        Kafka::start(KafkaOptions::own_broker()).unwrap(),
+        // A topic that MirrorMaker creates here would lose the timestamps.
+        Kafka::start(KafkaOptions::own_broker().setting("log.message.timestamp.type", "LogAppendTime")).unwrap(),
     );
     let on_new_cluster = commands
         .pop()
@@ -158,6 +159,12 @@ fn the_guides_savepoint_commands_work() {
         .replace("new-kafka:9092", new_cluster.bootstrap());
     let old = Site::new(old_cluster, Version::Good);
     let (new, usage) = (old.on(&new_cluster), old.spec.topic("usage"));
+    let create = guide.lines().find(|line| line.contains("kafka-topics.sh")).unwrap();
+    assert!(create.contains("--replication-factor 3") && guide.contains("\nreplication.factor = 3"));
+    let configs = Vec::from_iter(create.split(' ').filter_map(|word| word.split_once('=')));
+    new_cluster
+        .create_topic(&usage, super::site::PARTITIONS, &configs)
+        .unwrap();
     let mut mirror = Mirror::start(old_cluster, &new_cluster, &[&usage]).unwrap();
     for command in commands {
         old.send();
@@ -166,6 +173,7 @@ fn the_guides_savepoint_commands_work() {
     }
     old.assert_cannot_start("retired");
     mirror.catch_up(old_cluster, &new_cluster, 2 * LIMIT).unwrap();
+    new.command("restore --copy-complete", 0, "Nothing was changed");
     drop(mirror);
     new_cluster.topics().replace_configs(&usage, &APPEND_TIME).unwrap();
     old.command(&on_new_cluster, 0, "Done");

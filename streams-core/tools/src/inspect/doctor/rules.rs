@@ -389,6 +389,13 @@ fn replicas(facts: &Facts) -> Vec<Finding> {
         } else if topic.replicas > 2 && least == Some(1) {
             let reason = "min.insync.replicas is 1; records acknowledged by only one broker can be lost".to_owned();
             add(Severity::Warning, reason, "set min.insync.replicas=2");
+        } else if topic.replicas > 1 && least >= Some(topic.replicas) {
+            let reason = "min.insync.replicas needs all replicas, so each broker restart blocks writes".to_owned();
+            add(
+                Severity::Note,
+                reason,
+                "add a replica with kafka-reassign-partitions.sh",
+            );
         }
     }
     found

@@ -215,6 +215,13 @@ fn hanging_transaction_is_reported_with_the_abort_command() {
 #[test]
 fn insufficient_replication_is_reported() {
     finds("replicas", |facts| output(facts).in_sync = 2);
+    let mirrored = finds("replicas", |facts| {
+        (output(facts).replicas, output(facts).in_sync) = (2, 2);
+        output(facts)
+            .configs
+            .insert("min.insync.replicas".to_owned(), "2".to_owned());
+    });
+    assert!(mirrored.reason.contains("blocks writes"), "{mirrored:?}");
     finds("replicas", |facts| {
         output(facts)
             .configs
