@@ -39,7 +39,7 @@ fn a_retired_job_leaves_its_successors_savepoints() {
     finish(&new, &streams, 1);
     remove_cluster_id(&old, &live[1]);
 
-    let output = old.savepoint("create --keep 2");
+    let output = old.savepoint("create --keep 1");
     old.savepoint(&format!("restore {moved} --replace --apply"));
     let last = create(&old, &command("create --keep 1"));
     old.savepoint("prune --keep 1 --apply");

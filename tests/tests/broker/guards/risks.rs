@@ -175,6 +175,25 @@ fn a_prefixed_input_counts_once() {
 }
 
 #[test]
+fn a_copy_beside_a_new_topic_with_the_old_name_stops_a_restore() {
+    let app = Service::new(|builder, id| sum(&units(builder, &format!("{id}.in")), id));
+    write(&app, "in", "10", 2_000);
+    finish(&app, &app.start(), 1);
+    app.savepoint("create");
+    let mirror = Service::on(strict_broker(), &app.id, |builder, id| {
+        let [local, copied] = ["", "east_"].map(|prefix| units(builder, &format!("{prefix}{id}.in")));
+        sum(&local.merge(&copied), id);
+    });
+    let (old, new) = (app.name("in"), format!("east_{}", app.name("in")));
+    mirror.kafka().create_topic(&new, 1, &[("retention.ms", "-1")]).unwrap();
+    copy(&app, "in", mirror.kafka(), &new);
+    for flag in [format!("--offset {old}:0=0"), format!("--new-input {old}")] {
+        let restore = app.located(&format!("{RESTORE} {flag}"));
+        assert_fails(mirror.own(&restore), &format!("--input {old}={new}"));
+    }
+}
+
+#[test]
 fn unnamed_tables_follow_their_prefixed_topics() {
     fn build(builder: &StreamsBuilder, id: &str, prefix: &str) {
         let prices = builder.table::<String, String>(&format!("{prefix}{id}.side"));

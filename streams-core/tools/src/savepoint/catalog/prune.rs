@@ -77,6 +77,10 @@ impl Savepoints {
         let own = self.own()?;
         let newest_ms = own.iter().rfind(is_regular).map_or(0, |info| info.time_ms);
         let mut names = keep.surplus(&own);
+        // The copies of a retired application's last state must not displace its history.
+        let history = Vec::from_iter(own.iter().filter(|info| !info.is_retired).cloned());
+        let outdated = keep.surplus(&history);
+        names.retain(|name| outdated.contains(name) || history.iter().all(|info| info.name != *name));
         for name in self.names()? {
             if begun_ms(&name) < Some(newest_ms - ABANDONED_MS) && self.get(&name, INDEX)?.is_none() {
                 names.push(name);

@@ -107,11 +107,13 @@ impl List<'_> {
                 continue;
             }
             // An application can read both a prefixed copy and a new topic with the old name.
-            let is_replaced =
-                |old: &&str| gone.contains(&old) || plan.options.inputs.get(*old) == Some(&InputStart::Beginning);
-            let unprefixed = saved
-                .iter()
-                .find(|old| is_replaced(old) && new.ends_with(&format!(".{old}")));
+            let is_replaced = |old: &&str| {
+                let has_chosen_offset = plan.options.offsets.keys().any(|at| &*at.topic == *old);
+                gone.contains(&old)
+                    || has_chosen_offset
+                    || plan.options.inputs.get(*old) == Some(&InputStart::Beginning)
+            };
+            let unprefixed = saved.iter().find(|old| is_replaced(old) && new.ends_with(**old));
             if let Some(old) = unprefixed.or(gone.first().copied()) {
                 let text = format!(
                     "the savepoint has the position in {old}, but the application reads {new}. If that is a copy, processed \
