@@ -68,7 +68,8 @@ impl Args {
         }
         let clients = Clients::new(service.config, "reconcile")?;
         let offsets = clients.group_now()?.offsets;
-        let tasks = Committed::read(service.config)?.tasks(&service.inspector)?;
+        let committed = Committed::read(service.config)?;
+        let tasks = committed.tasks(&service.inspector)?;
         if tasks.standing() == Standing::Current {
             return Err("the service has caught up with its statements, so there is nothing to reconcile; `verify` finds wrong \
                         bills, and to correct them, restore a savepoint or reset first"
@@ -92,6 +93,7 @@ impl Args {
             .into());
         }
         let mut list = List::default();
+        (list.has_moved, list.knows_invoices) = (committed.needs_reconcile(), invoiced.count() > 0);
         replay.run(|_| {
             let mut comparison = Comparison::read(service, &tasks, &replay, invoiced, end)?;
             comparison.for_each(|settlement| Ok(list.report(settlement, out)?))?;
@@ -106,7 +108,7 @@ impl Args {
             comparison.for_each(|settlement| writer.push(settlement, until))?;
             writer.commit()
         })?;
-        if (self.apply.is_some() || list.is_empty()) && clients.group_now()?.offsets == offsets {
+        if (self.apply.is_some() || list.is_settled()) && clients.group_now()?.offsets == offsets {
             mark_reconciled(service.config, offsets)?;
         }
         list.summarize(self, end, out)?;

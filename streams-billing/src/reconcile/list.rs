@@ -45,6 +45,10 @@ impl FromStr for Code {
 
 #[derive(Default)]
 pub(super) struct List {
+    /// Another cluster may have issued statements that the topic lacks.
+    pub(super) has_moved: bool,
+    /// A file has supplied invoiced statements.
+    pub(super) knows_invoices: bool,
     different: usize,
     corrections: usize,
     missing: usize,
@@ -109,23 +113,25 @@ impl List {
         Code { end, digest }
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.different + self.missing + self.invoiced == 0
+    /// Returns whether the service can start without `--apply`.
+    pub(super) fn is_settled(&self) -> bool {
+        let is_complete = !self.has_moved || (self.knows_invoices && self.unknown == 0);
+        is_complete && self.different + self.missing + self.invoiced == 0
     }
 
     pub(super) fn summarize(&self, args: &Args, end: Option<Time>, out: &mut dyn Write) -> std::io::Result<()> {
         let (corrections, missing) = (self.corrections, self.missing + self.invoiced);
         let new = format!("{corrections} correction(s) and {missing} missing statement(s)");
-        if self.is_empty() {
+        if self.is_settled() {
             return writeln!(out, "There is nothing to issue. Start the service.");
         }
         if args.apply.is_some() {
             return writeln!(out, "Issued {new}. Start the service.");
         }
-        if self.missing > 0 && args.invoiced.is_none() {
+        if (self.missing > 0 || self.has_moved) && !self.knows_invoices {
             writeln!(
                 out,
-                "A missing statement may have been invoiced with another amount, and then lost with a cluster. To rule that out, \
+                "A statement may have been invoiced, and then lost with a cluster. To rule that out, \
                  first run `reconcile --invoiced FILE` with the invoiced statements."
             )?;
         }

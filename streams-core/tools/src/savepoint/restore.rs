@@ -87,6 +87,8 @@ struct Evidence {
     compacted: BTreeMap<String, i64>,
     globals: BTreeMap<String, GlobalState>,
     redrives: Redrives,
+    /// Another cluster has a later savepoint of the running application.
+    has_run_elsewhere: bool,
 }
 
 /// A restore that is checked and ready.
@@ -183,6 +185,9 @@ impl<'r> RestorePlan<'r> {
         plan.find_starts(cluster, progress)?;
         plan.find_compacted(cluster)?;
         plan.evidence.redrives = plan.find_redrives(cluster);
+        for info in savepoints.list()? {
+            plan.evidence.has_run_elsewhere |= info.is_foreign && !info.is_retired && info.time_ms > plan.index.time_ms;
+        }
         for topic in &target.global_topics {
             let state = globals::compare(cluster, topic, &plan.index);
             let state = state.unwrap_or_else(|error| GlobalState::Unknown(error.to_string()));

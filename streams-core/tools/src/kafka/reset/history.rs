@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::{HistoryMark, RestoreMarks};
+use streams_core_record::__private::{HistoryMark, MetadataKey, RestoreMarks};
 
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -59,6 +59,15 @@ impl Past {
         // The records must keep their event ids.
         if let Some(marks) = self.metadata.get(at).and_then(RestoreMarks::of) {
             marks.add_to(&mut metadata);
+        }
+        // A reset does not bring back the statements that another cluster has issued.
+        let unreconciled = MetadataKey::Unreconciled.text();
+        if self
+            .metadata
+            .values()
+            .any(|found| found.entries.contains_key(unreconciled))
+        {
+            metadata.raise(unreconciled, 1);
         }
         metadata
     }

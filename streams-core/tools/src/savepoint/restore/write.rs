@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use streams_core_engine::__private::cumulative_inputs;
-use streams_core_record::__private::{MetadataKey, RestoreMarks, UNFINISHED_RESTORE};
+use streams_core_record::__private::{MOVED, MetadataKey, RestoreMarks, UNFINISHED_RESTORE};
 
 use super::{RestorePlan, RestoreReport};
 use crate::codec::{CommitMetadata, Processed};
@@ -147,16 +147,20 @@ impl RestorePlan<'_> {
         cluster.commit(&self.offsets(&written, restored_ms)?)
     }
 
-    /// Returns whether a metering application gets another cluster's state, or has not been reconciled since it last did.
+    /// Returns whether a metering application may have issued statements on another cluster, and has not been reconciled since.
     pub(super) fn needs_reconcile(&self) -> bool {
         if self.options.is_subset || cumulative_inputs(&self.target.declared).next().is_none() {
             return false;
         }
         let current = self.group.offsets.values().map(|it| metadata_of(&it.metadata));
+        let has_moved = current.clone().any(|metadata| metadata.successor() == Some(MOVED));
         let mut all = current.chain(self.index.metadata());
         let is_foreign = self.index.is_foreign(self.target.cluster.as_deref());
         let is_foreign = is_foreign.unwrap_or_else(|| self.starts.values().any(|start| start.is_renumbered));
-        is_foreign || all.any(|metadata| metadata.entries.contains_key(UNRECONCILED))
+        is_foreign
+            || has_moved
+            || self.evidence.has_run_elsewhere
+            || all.any(|metadata| metadata.entries.contains_key(UNRECONCILED))
     }
 
     /// Instances recognize their outdated local state by this time, so it must exceed that of every earlier restore.

@@ -218,3 +218,30 @@ fn resent_usage_is_invoiced_once() {
     );
     bill.expect("verify", 0, "1 equal, 0 different");
 }
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_service_that_moves_back_waits_for_reconcile() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    bill.send("tokens", [bill.day(1)], 25);
+    bill.serve("", &[]);
+    bill.expect("streams savepoint create --retire", 0, "Saved ");
+    bill.expect(RESTORE, 0, "reconcile --invoiced");
+    // None of these shows what the other cluster has invoiced.
+    let empty = bill.disk.path().join("empty.csv");
+    std::fs::write(&empty, "").unwrap();
+    for (command, text) in [
+        ("reconcile", "may have been invoiced"),
+        (
+            &format!("reconcile --invoiced {}", empty.display()),
+            "may have been invoiced",
+        ),
+        ("streams reset --apply", "Done"),
+    ] {
+        bill.expect(command, 0, text);
+        bill.expect("", 3, "reconcile --invoiced");
+    }
+    bill.expect(&bill.dry_run("", ""), 0, "Start the service");
+    bill.cancel(10);
+    bill.serve("", &[45]);
+}
