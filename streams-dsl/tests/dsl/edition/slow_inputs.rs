@@ -129,8 +129,10 @@ fn a_suppress_that_cannot_follow_its_windows_is_rejected_in_arrival_order() {
 fn a_reshard_skips_no_window_that_a_join_awaits() {
     let topology = built(topology(COMBINATIONS[0])).with_time_settings(&edition());
     let planned = topology.plan("new", &InternalTopicDefaults::default()).unwrap();
-    let mut facts = Facts::default();
-    facts.application_id = "old".into();
+    let mut facts = Facts {
+        application_id: "old".into(),
+        ..Facts::default()
+    };
     for (topic, partitions) in [("in", 3), ("other", 3), ("old-a-changelog", 2), ("old-b-changelog", 2)] {
         facts.partitions.insert(topic.into(), partitions);
     }
