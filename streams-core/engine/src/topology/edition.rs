@@ -7,8 +7,8 @@ use streams_state::StoreKind;
 
 use super::collisions::key_collisions;
 use super::timing::delays::{Delays, Reference};
-use super::timing::{ClosingRule, Delay, Timing};
-use super::{NodeDefinition, Topology, TopologyError, TopologyPlan};
+use super::timing::{ClosingRule, Delay, Lookups, Timing};
+use super::{NodeDefinition, Topology, TopologyError, TopologyPlan, UNBOUNDED};
 use crate::config::{OnError, ProcessingOrder, StreamsConfig};
 
 /// What changes for a topology's operators under an edition.
@@ -61,10 +61,11 @@ impl Topology {
         for (processor, window) in self.undeclared_delays() {
             messages.push(format!(
                 "{window} cannot tell how long to wait for the processor {processor}. Declare how far the timestamps that it \
-                 forwards can be behind its input: `Connect::with_max_delay(Duration::ZERO)` if it forwards at once, or \
-                 `Topology::declare_delay` in the Processor API"
+                 forwards can be behind its input: `Connect::with_max_delay(Duration::ZERO)` only if it never holds a record \
+                 back, or `Topology::declare_delay` in the Processor API"
             ));
         }
+        messages.extend(self.overtaken_processors().into_values());
         TopologyError::all(messages.into_iter().map(TopologyError::Invalid).collect())
     }
 
@@ -85,6 +86,32 @@ impl Topology {
             }
         }
         processors
+    }
+
+    /// Returns a message for each processor whose records the final results of a join or cogroup would not wait for.
+    fn overtaken_processors(&self) -> BTreeMap<Arc<str>, String> {
+        let (mut messages, cyclic) = (BTreeMap::new(), BTreeSet::new());
+        let delays = Delays::new(self, Reference::SourceTime { cyclic: &cyclic });
+        for node in self.nodes.iter().filter(|node| self.is_combined(node)) {
+            for (name, ancestor) in delays.ancestors(node) {
+                let timing = self.timing(ancestor);
+                if timing.lookups != Lookups::Unknown {
+                    continue;
+                }
+                let remedy = if self.time.order == ProcessingOrder::Arrival && timing.delay.max_ms() > 0 {
+                    "Set processing.order=event_time, or declare `Connect::with_max_delay(Duration::ZERO)` if it never holds one"
+                } else if timing.delay == Delay::UpTo(UNBOUNDED) {
+                    "Declare its longest delay with `Connect::with_max_delay`, instead of `Duration::MAX`"
+                } else {
+                    continue;
+                };
+                let message = format!(
+                    "the final results of a join or cogroup cannot wait for a record that the processor {name} holds back. {remedy}"
+                );
+                messages.insert(name.into(), message);
+            }
+        }
+        messages
     }
 
     /// Returns whether records can be too late for a node, and no stream receives them.

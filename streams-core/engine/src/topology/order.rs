@@ -289,7 +289,12 @@ impl Topology {
         defaults: &InternalTopicDefaults,
     ) -> Result<(), TopologyError> {
         let order = self.order_plan(plan);
-        for sub in &plan.subtopologies {
+        // Without either, a task commits only the clocks that have seen a record.
+        for sub in plan
+            .subtopologies
+            .iter()
+            .filter(|_| order.is_some() || self.edition.is_some())
+        {
             self.check_metadata_size(sub, order.as_ref())?;
         }
         let Some(order) = order else { return Ok(()) };

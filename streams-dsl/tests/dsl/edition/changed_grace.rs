@@ -227,6 +227,17 @@ fn long_store_names_reopen_no_window() {
 }
 
 #[test]
+fn a_released_program_in_arrival_order_starts_with_many_clocks() {
+    let started = try_start(&StreamsConfig::new("app", ""), 1, |b| {
+        let input = b.stream("in");
+        for number in 0..10 {
+            units(&final_sums(hours(&input, 0), &format!("{number:x>200}"))).to("out");
+        }
+    });
+    assert_eq!(started.err().map(|error| error.to_string()), None);
+}
+
+#[test]
 fn a_longer_grace_pairs_no_record_that_was_emitted_alone() {
     let join: Stage = |b, s, grace| {
         let windows = JoinWindows::of(10 * MINUTE).grace(grace * HOUR);

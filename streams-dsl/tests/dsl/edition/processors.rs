@@ -26,7 +26,7 @@ fn hourly_then_daily(stream: &Stream) {
     .to("out");
 }
 
-fn with_store(b: &StreamsBuilder, connect: Connect) -> Stream {
+pub(super) fn with_store(b: &StreamsBuilder, connect: Connect) -> Stream {
     b.add_state_store(Stores::key_value::<String, i64>("notes"));
     b.stream("in").process_values_with(|| Forward, connect.store("notes"))
 }

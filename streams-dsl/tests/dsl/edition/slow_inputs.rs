@@ -1,5 +1,7 @@
 //! Final results of several inputs whose clocks follow no watermark.
 
+use std::time::Duration;
+
 use streams_core::TopicPartition;
 use streams_core::codec::{CommitMetadata, WindowKey};
 use streams_core::fetch::{PartitionBatch, PartitionId};
@@ -7,6 +9,7 @@ use streams_core::reshard::{Facts, Plan, ReshardBlocker};
 use streams_core::topology::InternalTopicDefaults;
 use streams_core::upgrade::GroupOffset;
 
+use super::processors::with_store;
 use super::window_joins::{add, sums, suppressed};
 use super::*;
 use crate::common::pipe;
@@ -165,4 +168,26 @@ fn a_reshard_skips_no_window_that_a_join_awaits() {
         matches!(routed, Err(ReshardBlocker::OpenWindow { .. }))
     };
     assert_eq!([9, 10, 11].map(is_refused), [false, true, false]);
+}
+
+#[test]
+fn a_final_result_overtakes_no_buffering_processor() {
+    let error = |config: StreamsConfig, connect: &Connect, combine: Combination| {
+        let started = try_start(&config, 1, |b| {
+            let held = with_store(b, connect.clone());
+            units(&combine(&held, &b.stream("other"))).to("out");
+        });
+        started.err().map(|error| error.to_string()).unwrap_or_default()
+    };
+    let [at_once, bounded, unbounded] =
+        [Duration::ZERO, 5 * MINUTE, Duration::MAX].map(|delay| Connect::default().with_max_delay(delay));
+    for combine in COMBINATIONS {
+        assert!(error(edition(), &unbounded, combine).contains("with_max_delay"));
+        for connect in [&bounded, &unbounded, &Connect::default()] {
+            assert!(error(arrival(), connect, combine).contains("processing.order=event_time"));
+        }
+        for (config, connect) in [(edition(), &bounded), (arrival(), &at_once), (released(), &unbounded)] {
+            assert_eq!(error(config, connect, combine), "");
+        }
+    }
 }

@@ -156,6 +156,10 @@ impl Case {
             let grace = case.ticks(random, &[0, 1, 4]);
             case.add(Operator::StreamJoin { grace }, inputs);
         }
+        // The start rejects this combination, and names event-time order.
+        if case.order == Arrival && case.stages.iter().any(|stage| case.combines_held_records(stage)) {
+            case.order = EventTime;
+        }
         case.add_traffic(random);
         case.add_ending();
         case
@@ -173,6 +177,15 @@ impl Case {
     pub(super) fn is_delayed(&self, at: usize) -> bool {
         let Stage { operator, inputs } = &self.stages[at];
         matches!(operator, Operator::Hold(_) | Operator::Windows { .. }) || inputs.iter().any(|at| self.is_delayed(*at))
+    }
+
+    fn combines_held_records(&self, stage: &Stage) -> bool {
+        matches!(stage.operator, Operator::Windows { .. }) && stage.inputs.len() > 1 && self.follows_hold(stage)
+    }
+
+    fn follows_hold(&self, stage: &Stage) -> bool {
+        matches!(stage.operator, Operator::Hold(_))
+            || stage.inputs.iter().any(|at| self.follows_hold(&self.stages[*at]))
     }
 
     pub(super) fn redeploy_step(&self) -> Option<usize> {
