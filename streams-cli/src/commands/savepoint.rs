@@ -214,7 +214,10 @@ fn of_this_cluster(
         return Ok(own);
     }
     let clusters = BTreeSet::from_iter(savepoints.list()?.into_iter().filter_map(|info| info.cluster));
-    if clusters.len() > 1 {
+    // Savepoints of 0.1.4 have no cluster id, but their topics can differ.
+    if let Some(id) = clusters.first()
+        && savepoints.on_cluster(id).list()?.iter().any(|info| info.is_foreign)
+    {
         return Err(Failure::of(format!(
             "the location has savepoints of several clusters, and no broker was reached; pass --cluster with one of {}",
             Vec::from_iter(clusters).join(", ")

@@ -42,6 +42,9 @@ pub(super) struct Args {
     /// The mirror has finished copying the inputs
     #[arg(long)]
     copy_complete: bool,
+    /// The mirror is stopped for good; also gives its copies LogAppendTime if the originals had it
+    #[arg(long)]
+    take_over: bool,
     /// Restore replaced state although it was already damaged
     #[arg(long)]
     accept_damage: bool,
@@ -111,6 +114,9 @@ pub(super) fn run(
     }
     if args.copy_complete {
         restore = restore.copy_complete();
+    }
+    if args.take_over {
+        restore = restore.take_over();
     }
     if args.accept_damage {
         restore = restore.accept_damage();

@@ -41,7 +41,8 @@ impl Start {
         if let Some(offsets) = self.restored(config)? {
             return Ok(offsets);
         }
-        let offsets = self.restore(topology, config).plan(|_| {}).map_err(failed)?.offsets;
+        let planned = self.restore(topology, config).plan(|_| {});
+        let offsets = planned.map_err(|error| self.refused(&error, config))?.offsets;
         Ok(offsets
             .into_iter()
             .map(|it| (TopicPartition::new(it.topic, it.partition), it.to))
@@ -56,13 +57,26 @@ impl Start {
         progress: impl FnMut(&Progress),
     ) -> ProcessResult {
         if self.restored(config)?.is_none() {
-            for risk in self.restore(topology, config).apply(progress).map_err(failed)?.risks {
+            let applied = self.restore(topology, config).apply(progress);
+            for risk in applied.map_err(|error| self.refused(&error, config))?.risks {
                 if matches!(risk.kind, RiskKind::CompactedInput | RiskKind::ChangedGlobalTable) {
                     tracing::warn!(%risk, "the results can differ from the original ones");
                 }
             }
         }
         Ok(())
+    }
+
+    /// A refusal names flags that only the restore command has.
+    fn refused(&self, error: &SavepointError, config: &StreamsConfig) -> Error {
+        if !matches!(error, SavepointError::Refused(_)) {
+            return failed(error);
+        }
+        failed(format!(
+            "{error}\nTo pass such a flag, add it to `streams savepoint restore {} --as {} --copy-complete --apply`. Then repeat \
+             this command",
+            self.name, config.application_id
+        ))
     }
 
     fn restore(&self, topology: &Topology, config: &StreamsConfig) -> Restore {

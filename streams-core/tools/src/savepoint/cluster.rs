@@ -124,6 +124,9 @@ pub trait RestoreCluster: SaveCluster {
     /// Creates an empty topic, in place of any with its name.
     fn recreate(&mut self, topic: &str, settings: &TopicSettings) -> Result<()>;
 
+    /// Makes the brokers set the timestamps of a topic's new records.
+    fn use_append_time(&mut self, topic: &str) -> Result<()>;
+
     /// Deletes a topic.
     fn delete(&mut self, topic: &str) -> Result<()>;
 

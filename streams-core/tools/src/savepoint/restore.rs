@@ -49,6 +49,8 @@ pub struct RestoreOptions {
     pub is_subset: bool,
     /// Whether to wait for proof that a mirror has stopped, because time passes at the end of an input.
     pub needs_complete_copy: bool,
+    /// Whether to give the mirrored inputs `LogAppendTime`, if the originals had it.
+    pub takes_over: bool,
     /// The risks that do not stop the restore.
     pub accepted: BTreeSet<RiskKind>,
     /// The new names of inputs, by their saved names.
@@ -87,7 +89,7 @@ struct Evidence {
     compacted: BTreeMap<String, i64>,
     globals: BTreeMap<String, GlobalState>,
     redrives: Redrives,
-    /// Another cluster has a later savepoint of the running application.
+    /// Another cluster has saved the running application since its last restore here.
     has_run_elsewhere: bool,
 }
 
@@ -108,6 +110,8 @@ pub struct RestorePlan<'r> {
     routes: Vec<Route>,
     created: BTreeMap<String, TopicSettings>,
     starts: BTreeMap<TopicPartition, Start>,
+    /// The mirrored inputs that get `LogAppendTime`.
+    taken_over: Vec<String>,
     blockers: Vec<String>,
     evidence: Evidence,
     output_ends: Vec<OutputOffset>,
@@ -169,6 +173,7 @@ impl<'r> RestorePlan<'r> {
             routes: Vec::new(),
             created: BTreeMap::new(),
             starts: BTreeMap::new(),
+            taken_over: Vec::new(),
             blockers: Vec::new(),
             evidence: Evidence::default(),
             output_ends: Vec::new(),
@@ -185,8 +190,11 @@ impl<'r> RestorePlan<'r> {
         plan.find_starts(cluster, progress)?;
         plan.find_compacted(cluster)?;
         plan.evidence.redrives = plan.find_redrives(cluster);
+        let moved_here_ms = plan.last_restore_ms();
         for info in savepoints.list()? {
-            plan.evidence.has_run_elsewhere |= info.is_foreign && !info.is_retired && info.time_ms > plan.index.time_ms;
+            let ids = info.cluster.as_ref().zip(target.cluster.as_ref());
+            let is_foreign = ids.map_or(info.is_foreign, |(saved, own)| saved != own);
+            plan.evidence.has_run_elsewhere |= is_foreign && !info.is_retired && info.time_ms > moved_here_ms;
         }
         for topic in &target.global_topics {
             let state = globals::compare(cluster, topic, &plan.index);

@@ -308,6 +308,10 @@ impl RestoreCluster for SimulatedCluster<'_, '_> {
         self.delete(topic)
     }
 
+    fn use_append_time(&mut self, topic: &str) -> Result<()> {
+        Err(failed(format!("the simulator cannot change the configs of {topic}")))
+    }
+
     fn delete(&mut self, topic: &str) -> Result<()> {
         MemoryTransactions(self.change()?).recreate(topic);
         Ok(())

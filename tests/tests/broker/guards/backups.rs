@@ -5,7 +5,7 @@ use super::{finish, send};
 use crate::permissions::strict_broker;
 
 /// Runs `savepoint create`, and returns the name.
-fn create(app: &Service, line: &str) -> String {
+pub(super) fn create(app: &Service, line: &str) -> String {
     let (exit_code, output) = app.own(line);
     assert_eq!(exit_code, 0, "{output}");
     output.split([' ', ',']).nth(1).unwrap().to_owned()
@@ -61,6 +61,7 @@ fn a_retired_job_leaves_its_successors_savepoints() {
     let cluster = list["savepoints"][0]["cluster"].as_str().unwrap();
     assert_exits(super::run(&format!("{offline} --cluster {cluster}")), 0, &live[0]);
     remove_cluster_id(&old, &live[0]);
+    assert_fails(super::run(&offline), "--cluster");
     assert_exits(
         new.own(&command("prune --keep 1")),
         0,

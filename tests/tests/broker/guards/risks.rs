@@ -151,7 +151,7 @@ fn a_prefixed_input_counts_once() {
     write(&app, "side", "3", 1_000);
     write(&app, "in", "10", 2_000);
     finish(&app, &app.start(), 1);
-    app.savepoint("create");
+    let name = super::backups::create(&app, &app.located("savepoint create"));
     write(&app, "in", "5", 3_000);
 
     let prefixed: Build = |builder, id| priced_from(builder, id, &format!("east.{id}.in"));
@@ -169,6 +169,14 @@ fn a_prefixed_input_counts_once() {
     ] {
         assert_fails(mirror.own(&format!("{restore} --input {wrong}")), cause);
     }
+    let id = unique("again");
+    let reprocess = app.located(&format!(
+        "reprocess --as {id} --savepoint {name} --output-suffix=-again"
+    ));
+    let first = format!("savepoint restore {name} --as {id} --copy-complete --apply");
+    assert_fails(mirror.own(&reprocess), &first);
+    assert_succeeds(mirror.own(&app.located(&format!("{first} {flag}"))));
+    assert_succeeds(mirror.own(&reprocess));
     assert_succeeds(mirror.own(&format!("{restore} {flag}")));
     finish(&mirror, &mirror.start(), 1);
     assert_eq!(totals(&mirror), "a=45");
@@ -242,6 +250,21 @@ fn a_savepoint_from_before_a_reshard_replaces_nothing() {
     assert_exits(resharded, 0, "streams savepoint create");
     let changelog = format!("{id}-sums-changelog");
     assert_eq!(app.kafka().topics().end_offsets(&changelog).unwrap().len(), 2);
+}
+
+#[test]
+fn a_savepoint_from_just_before_a_reshard_replaces_nothing() {
+    let app = Service::new(|builder, id| sum(&units(builder, &format!("{id}.in")), id));
+    write(&app, "in", "10", 1_000);
+    finish(&app, &app.start(), 1);
+    crate::reshard::grow(app.name("in"), 2);
+    app.savepoint("create");
+    let id = unique("resharded");
+    assert_succeeds(app.own(&format!("reshard --as {id} --apply")));
+    assert_fails(
+        app.own(&app.located(&format!("{RESTORE} --as {id}"))),
+        "--accept partition-count",
+    );
 }
 
 #[test]

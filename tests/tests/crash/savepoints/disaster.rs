@@ -175,7 +175,6 @@ fn the_guides_savepoint_commands_work() {
     mirror.catch_up(old_cluster, &new_cluster, 2 * LIMIT).unwrap();
     new.command("restore --copy-complete", 0, "Nothing was changed");
     drop(mirror);
-    new_cluster.topics().replace_configs(&usage, &APPEND_TIME).unwrap();
     old.command(&on_new_cluster, 0, "Done");
     new.send();
     new.run("new");

@@ -259,6 +259,16 @@ impl RestoreCluster for KafkaCluster<'_> {
         Ok(())
     }
 
+    fn use_append_time(&mut self, topic: &str) -> Result<()> {
+        let config = ("message.timestamp.type".to_owned(), "LogAppendTime".to_owned());
+        let (admin, timeout_ms) = (&self.clients.admin, self.clients.timeout_ms);
+        admin.set_configs(topic, &[config], timeout_ms).map_err(|error| {
+            SavepointError::Refused(format!(
+                "--take-over needs AlterConfigs on {topic}, and has failed: {error}"
+            ))
+        })
+    }
+
     fn delete(&mut self, topic: &str) -> Result<()> {
         Ok(self.clients.delete_everywhere(topic)?)
     }

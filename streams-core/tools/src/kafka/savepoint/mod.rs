@@ -179,6 +179,14 @@ impl Restore {
         self
     }
 
+    /// Like [`copy_complete`](Self::copy_complete), and also gives the mirrored inputs `LogAppendTime` if the originals had it.
+    /// The mirror must be stopped for good, because its later copies would lose their timestamps.
+    #[must_use]
+    pub fn take_over(mut self) -> Self {
+        self.options.takes_over = true;
+        self.copy_complete()
+    }
+
     /// Declares that the application reads a copy of the saved input `old` under the name `new`. The other options use the new name.
     #[must_use]
     pub fn input(mut self, old: impl Into<String>, new: impl Into<String>) -> Self {

@@ -148,12 +148,15 @@ impl RestorePlan<'_> {
 
     /// At the end of an input, time follows the clock. Records that a mirror delivered after that would be late.
     fn check_copy_is_complete(&mut self, saved: &SavedTopic, found: &ClusterTopic) {
+        if self.options.takes_over && saved.has_append_time && !found.has_append_time() {
+            self.taken_over.push(saved.name.clone());
+        }
         if !self.options.needs_complete_copy || (saved.has_append_time && found.has_append_time()) {
             return;
         }
         let signal = if saved.has_append_time {
             format!(
-                "run {}",
+                "pass --take-over, or run {}",
                 alter_command(&saved.name, &[("message.timestamp.type", "LogAppendTime")])
             )
         } else {

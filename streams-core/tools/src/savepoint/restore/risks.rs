@@ -75,27 +75,32 @@ impl List<'_> {
     }
 
     fn partition_counts(&mut self) {
-        let plan = self.plan;
+        let (plan, mut changes) = (self.plan, Vec::new());
         for saved in plan.index.inputs() {
             let (name, had) = (&saved.name, saved.settings.partitions);
             let count = plan.input(name).map_or(had, |found| found.settings.partitions);
-            if count <= had {
-                continue;
+            if count > had {
+                changes.push(format!("{name} has {count} partitions instead of {had}"));
             }
-            let change = format!("{name} has {count} partitions instead of {had}");
-            if can_start(plan) {
+        }
+        if can_start(plan) {
+            for change in changes {
                 self.possible(
                     RiskKind::PartitionCount,
                     format!("{change}, which can change the order"),
                 );
-            } else {
-                let text = format!(
-                    "{change}, so the saved state cannot start, and `streams reshard` converts it only if no input is \
-                     unprocessed. Restore a savepoint from after the reshard"
-                );
-                self.evident(RiskKind::PartitionCount, text);
             }
+            return;
         }
+        if changes.is_empty() {
+            changes.push("an input had gained partitions before the savepoint".to_owned());
+        }
+        let text = format!(
+            "{}, so the saved state cannot start, and `streams reshard` converts it only if no input is unprocessed. Restore a \
+             savepoint from after the reshard",
+            changes.join(", ")
+        );
+        self.evident(RiskKind::PartitionCount, text);
     }
 
     fn input_names(&mut self) {
@@ -268,9 +273,12 @@ fn can_start(plan: &RestorePlan<'_>) -> bool {
         // The count of a global table's topic does not matter.
         None => Some(1),
     };
-    let planned = target
+    let Ok(planned) = target
         .topology
-        .plan(&target.application_id, &InternalTopicDefaults::default());
-    let resolved = planned.and_then(|planned| target.topology.resolve_existing(&planned, partitions_of));
+        .plan(&target.application_id, &InternalTopicDefaults::default())
+    else {
+        return true;
+    };
+    let resolved = target.topology.resolve_existing(&planned, partitions_of);
     matches!(resolved, Ok(_) | Err(TopologyError::MissingTopics { .. }))
 }

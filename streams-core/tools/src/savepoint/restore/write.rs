@@ -90,6 +90,9 @@ impl RestorePlan<'_> {
     pub fn apply(mut self, cluster: &mut dyn RestoreCluster, progress: OnProgress<'_>) -> Result<RestoreReport> {
         self.check_target()?;
         let mut report = self.report();
+        for topic in &self.taken_over {
+            cluster.use_append_time(topic)?;
+        }
         if self.has_state {
             let own = self.savepoints.of(self.target);
             let kept = save(cluster, &self.current, &own, Purpose::Replace, progress).map_err(|error| {
@@ -155,9 +158,9 @@ impl RestorePlan<'_> {
         let current = self.group.offsets.values().map(|it| metadata_of(&it.metadata));
         let has_moved = current.clone().any(|metadata| metadata.successor() == Some(MOVED));
         let mut all = current.chain(self.index.metadata());
-        let is_foreign = self.index.is_foreign(self.target.cluster.as_deref());
-        let is_foreign = is_foreign.unwrap_or_else(|| self.starts.values().any(|start| start.is_renumbered));
-        is_foreign
+        // A rebuilt cluster can have the id of the lost one, but not its topics.
+        self.index.is_foreign(self.target.cluster.as_deref()) == Some(true)
+            || self.starts.values().any(|start| start.is_renumbered)
             || has_moved
             || self.evidence.has_run_elsewhere
             || all.any(|metadata| metadata.entries.contains_key(UNRECONCILED))
@@ -165,6 +168,11 @@ impl RestorePlan<'_> {
 
     /// Instances recognize their outdated local state by this time, so it must exceed that of every earlier restore.
     fn next_restore_ms(&self, now_ms: i64) -> i64 {
+        now_ms.max(self.last_restore_ms() + 1)
+    }
+
+    /// Returns the time of the last restore that the saved or the present state stems from, or 0.
+    pub(super) fn last_restore_ms(&self) -> i64 {
         let saved = self
             .index
             .topics
@@ -173,7 +181,7 @@ impl RestorePlan<'_> {
             .map(|it| &it.metadata);
         let all = saved.chain(self.group.offsets.values().map(|it| &it.metadata));
         let marks = all.filter_map(|text| RestoreMarks::of(&metadata_of(text)));
-        marks.map(|marks| marks.restored_ms + 1).fold(now_ms, i64::max)
+        marks.map(|marks| marks.restored_ms).max().unwrap_or(0)
     }
 
     /// Returns the offsets that keep instances from starting. They name the changelogs to delete, for a second attempt.

@@ -14,14 +14,16 @@ fn other_cluster() -> Kafka {
 /// Copies topics with their timestamps, as a mirror does.
 fn copy(bill: &Bill<'_>, to: &Kafka, names: &[&str]) {
     for topic in names.iter().map(|name| bill.topic(name)) {
-        let records = broker().collect(&topic).unwrap().into_iter().map(|record| {
-            let value = record.value.unwrap();
-            match record.key {
-                Some(key) => NewRecord::new(key, value).at(record.timestamp),
-                None => NewRecord::keyless(value).at(record.timestamp),
-            }
-        });
+        let records = broker().collect(&topic).unwrap().into_iter().map(copy_of);
         to.produce(&topic, records).unwrap();
+    }
+}
+
+fn copy_of(record: streams_testkit::Record) -> NewRecord {
+    let value = record.value.unwrap();
+    match record.key {
+        Some(key) => NewRecord::new(key, value).at(record.timestamp),
+        None => NewRecord::keyless(value).at(record.timestamp),
     }
 }
 
@@ -149,7 +151,6 @@ fn lose_a_statement(other: &Kafka) -> (Bill<'_>, String) {
     copy(&bill, other, &["accounts"]);
     let lines = Vec::from_iter(bill.statements("statements").iter().map(|it| json!(it).to_string()));
     switch(&mut bill, other);
-    end_the_copy(&bill);
     let file = bill.disk.path().join("invoiced.jsonl");
     std::fs::write(&file, format!("\u{feff}{}\r\n\r\n", lines.join("\r\n"))).unwrap();
     (bill, file.display().to_string())
@@ -167,7 +168,10 @@ fn next_command(output: &str) -> &str {
 fn a_lost_cluster_takes_four_commands() {
     let other = other_cluster();
     let (bill, file) = lose_a_statement(&other);
-    let restored = bill.expect("streams savepoint restore --apply", 0, "Done");
+    bill.expect("streams savepoint restore --apply", 2, "--take-over");
+    bill.expect("streams savepoint restore --take-over", 0, "Nothing was changed");
+    bill.expect("streams savepoint restore --apply", 2, "may still be copied");
+    let restored = bill.expect("streams savepoint restore --take-over --apply", 0, "Done");
     // Neither a second restore nor a dry run lets the service start.
     bill.expect(RESTORE, 0, "Done");
     let unchecked = bill.dry_run("", "MISSING");
@@ -203,6 +207,7 @@ fn a_lost_cluster_takes_four_commands() {
 fn resent_usage_is_invoiced_once() {
     let other = other_cluster();
     let (bill, file) = lose_a_statement(&other);
+    end_the_copy(&bill);
     let restored = bill.expect("streams savepoint restore --apply", 0, "Done");
     bill.send("tokens", [bill.day(2)], 5);
     let list = bill.expect(&next_command(&restored).replace("FILE", &file), 0, "INVOICED");
@@ -244,4 +249,38 @@ fn a_service_that_moves_back_waits_for_reconcile() {
     bill.expect(&bill.dry_run("", ""), 0, "Start the service");
     bill.cancel(10);
     bill.serve("", &[45]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_rebuilt_cluster_with_the_same_id_waits_for_reconcile() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    bill.serve("", &[]);
+    bill.save("");
+    let inputs = ["usage", "accounts"].map(|name| (name, broker().collect(&bill.topic(name)).unwrap()));
+    for name in ALL.into_iter().chain(["rejects"]) {
+        broker().topics().delete(&bill.topic(name)).unwrap();
+    }
+    bill.create_topics(&[]);
+    for (name, records) in inputs {
+        broker()
+            .produce(&bill.topic(name), records.into_iter().map(copy_of))
+            .unwrap();
+    }
+    end_the_copy(&bill);
+    bill.expect(RESTORE, 0, "reconcile --invoiced");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_newer_copy_of_frozen_state_hides_no_failover() {
+    let other = other_cluster();
+    let (mut bill, _) = lose_a_statement(&other);
+    end_the_copy(&bill);
+    bill.expect("streams savepoint restore --apply", 0, "Done");
+    bill.save("");
+    // The first cluster returns, and its scheduled job runs.
+    switch(&mut bill, broker());
+    bill.save("");
+    bill.expect(RESTORE, 0, "reconcile --invoiced");
 }
