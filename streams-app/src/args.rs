@@ -34,7 +34,7 @@ use crate::logging::LogFormat;
 // Clap leaves the group of a struct with a flattened field empty. See `added.rs` before you add a flag.
 #[group(args = [
     "bootstrap", "application_id", "state_dir", "config", "set", "http", "log", "log_format", "connect_timeout", "stop_timeout",
-    "events", "key_field", "time_field", "log_time", "topic", "crash",
+    "events", "key_field", "time_field", "log_time", "builtin-sort", "topic", "crash",
 ])]
 #[cfg_attr(
     not(feature = "kafka"),
@@ -82,6 +82,9 @@ pub struct AppArgs {
     pub(crate) time_field: Option<String>,
     #[command(flatten)]
     pub(crate) log_time: Switch<LogTime>,
+    /// With --events: sort each topic by event time first
+    #[arg(id = "builtin-sort", long = "sort", requires = "events")]
+    pub(crate) sort: bool,
     /// In memory: set a topic's partition count, or create one that the topology chooses per record; can be repeated
     #[arg(long, value_name = "TOPIC[:PARTITIONS]", conflicts_with = "bootstrap", value_parser = topic)]
     pub(crate) topic: Vec<(String, i32)>,

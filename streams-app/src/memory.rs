@@ -1,6 +1,7 @@
 //! Runs an application on a file of events, with the production engine and an in-memory log.
 
 mod dead_letters;
+mod event_time;
 mod file;
 mod files;
 mod formats;
@@ -181,6 +182,9 @@ impl InMemory {
             let read = sample().and_then(|events| events.into_iter().try_for_each(|event| input.push(event)));
             read.map_err(AppError::invalid)?;
         }
+        if args.sort {
+            event_time::sort(&mut input, topology).map_err(AppError::failed)?;
+        }
         if args.log_time.is_on {
             config.processing_order = ProcessingOrder::LogTime;
             // A dump has one partition after another.
@@ -222,6 +226,11 @@ impl InMemory {
         }
         letters.print(&run);
         let dropped = dropped.max(letters.records);
+        let remedy = if (letters.has_late || letters.records == 0) && !args.sort {
+            "; if the file is not in the order of event time, add --sort"
+        } else {
+            ""
+        };
         let reported = match self.report {
             Some(report) => report(&mut run.driver),
             None => output::print(&run, &outputs),
@@ -236,7 +245,7 @@ impl InMemory {
         match dropped == 0 || args.events.is_empty() {
             true => Ok(()),
             false => Err(AppError::failed(format!(
-                "{dropped} record(s) were dropped or dead-lettered, so the output is incomplete"
+                "{dropped} record(s) were dropped or dead-lettered, so the output is incomplete{remedy}"
             ))),
         }
     }

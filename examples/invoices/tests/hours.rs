@@ -1,5 +1,8 @@
 //! Tests that need no broker.
 
+use std::io::Write as _;
+use std::process::Stdio;
+
 use streams_app::prelude::*;
 
 /// Sends prices and then calls of one customer, and returns the invoices.
@@ -40,6 +43,32 @@ fn the_sample_prints_what_the_readme_shows() -> Result<(), BoxError> {
         assert_eq!(output.stderr.is_empty(), flags != ["--crash"], "{output:?}");
         let shown = format!("$ cargo run -p invoices\n{}```", String::from_utf8(output.stdout)?);
         assert!(include_str!("../../../README.md").contains(&shown), "{shown}");
+    }
+    Ok(())
+}
+
+#[test]
+fn an_unsorted_file_gives_the_same_invoices_with_the_flag_that_the_error_names() -> Result<(), BoxError> {
+    let run = |lines: &[&str], flags: &[&str]| -> Result<std::process::Output, BoxError> {
+        let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_invoices"));
+        program.args(["--events", "-"]).args(flags).env_clear();
+        let piped = Stdio::piped;
+        let mut child = program.stdin(piped()).stdout(piped()).stderr(piped()).spawn()?;
+        child
+            .stdin
+            .take()
+            .ok_or("no input")?
+            .write_all(lines.join("\n").as_bytes())?;
+        Ok(child.wait_with_output()?)
+    };
+    let sorted = Vec::from_iter(include_str!("../events.jsonl").lines());
+    let (mut by_customer, mut newest_first) = (sorted.clone(), sorted.clone());
+    by_customer.sort_by_key(|line| line.contains("zeta"));
+    newest_first.reverse();
+    for lines in [by_customer, newest_first] {
+        let error = String::from_utf8(run(&lines, &[])?.stderr)?;
+        assert!(error.contains(", line ") && error.contains("--sort"), "{error}");
+        assert_eq!(run(&lines, &["--sort"])?, run(&sorted, &[])?);
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Reports the failed and dropped records of a run in memory.
 
 use streams_core::test_driver::MemoryBroker;
-use streams_dsl::{FailedRecord, TopicPartition};
+use streams_dsl::{DropReason, FailedRecord, TopicPartition};
 
 use super::formats::time;
 use super::{EventsRun, note};
@@ -19,6 +19,7 @@ pub(super) struct DeadLetters {
     lines: Vec<Line>,
     drops: u64,
     pub(super) records: u64,
+    pub(super) has_late: bool,
 }
 
 struct Line {
@@ -67,6 +68,7 @@ impl DeadLetters {
             message: letter.message.clone(),
         };
         if let Some(details) = letter.details() {
+            self.has_late |= details.reason == Some(DropReason::Late);
             if let Some(window) = details.window {
                 let text = format!("; window {} to {}", time(window.start_ms), time(window.end_ms));
                 line.message += &text.replace('"', "");

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::json;
 use serde_json::value::RawValue;
 use streams_core::__private::JsonForm;
-use streams_core::topology::{NodeKind, Topology};
+use streams_core::topology::{NodeDefinition, NodeKind, Topology};
 
 /// Returns the names of the external input topics.
 pub(super) fn inputs(topology: &Topology) -> Vec<&str> {
@@ -18,22 +18,24 @@ pub(super) fn inputs(topology: &Topology) -> Vec<&str> {
     external.map(|topic| &*topic.name).collect()
 }
 
+/// Returns the node that reads an input topic.
+pub(super) fn source_of<'t>(topology: &'t Topology, name: &str) -> Option<&'t NodeDefinition> {
+    topology.nodes().iter().find(|node| match &node.kind {
+        NodeKind::Source { topics, pattern, .. } => {
+            topics.iter().any(|topic| !topic.internal && &*topic.name == name)
+                || pattern.as_ref().is_some_and(|pattern| pattern.matches(name))
+        }
+        _ => false,
+    })
+}
+
 /// Returns the key and value formats of an input topic, or `None` if the topology does not read it.
 pub(super) fn of_input(topology: &Topology, name: &str) -> Option<(String, String)> {
-    topology.nodes().iter().find_map(|node| match &node.kind {
-        NodeKind::Source {
-            topics,
-            factory,
-            pattern,
-            ..
-        } if topics.iter().any(|topic| !topic.internal && &*topic.name == name)
-            || pattern.as_ref().is_some_and(|pattern| pattern.matches(name)) =>
-        {
-            let formats = factory.formats().map(|(key, value)| (key.format, value.format));
-            Some(formats.unwrap_or_default())
-        }
-        _ => None,
-    })
+    let NodeKind::Source { factory, .. } = &source_of(topology, name)?.kind else {
+        return None;
+    };
+    let formats = factory.formats().map(|(key, value)| (key.format, value.format));
+    Some(formats.unwrap_or_default())
 }
 
 pub(super) fn not_an_input(topology: &Topology, topic: &str) -> String {
