@@ -280,7 +280,11 @@ fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         })
     });
     let grants = account.credits.iter().map(|(grant, left)| {
-        json!({ "id": grant.id, "amount": grant.amount, "left": left, "starts": grant.starts, "expires": grant.expires })
+        let mut row = json!({ "id": grant.id, "amount": grant.amount, "left": left, "starts": grant.starts, "expires": grant.expires });
+        if let Some((row, currency)) = row.as_object_mut().zip(account.other_currencies.get(&grant.id)) {
+            row.insert("currency".to_owned(), json!(currency));
+        }
+        row
     });
     Ok(json!({
         "as_of": account.as_of, "periods": Vec::from_iter(periods), "balance": account.balance,

@@ -14,7 +14,9 @@ use streams_core::__private::Appender;
 use streams_core::kafka::upgrade::Clients;
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology, partition_for_key};
-use streams_metering::__private::{FileRecord, ImportMarker, MARKER_KEY, UsageOrder, horizon_ms};
+use streams_metering::__private::{
+    CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, UsageOrder, horizon_ms,
+};
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
@@ -22,6 +24,7 @@ pub(crate) use self::cutover::adopt_cutover;
 use self::cutover::last_import;
 use self::invalid::InvalidLines;
 use self::prepare::Prepared;
+use crate::issued::scan_records;
 use crate::service::{TIMEOUT_MS, now};
 use crate::startup::wait_for_transactions;
 
@@ -74,7 +77,7 @@ impl Args {
             [None, self.time_field.as_deref()],
             &mut files,
         )?;
-        let history = prepare::sort(&mut files, pipeline, config, &invalid)?;
+        let history = prepare::sort(&mut files, pipeline, config, import.coverage()?, &invalid)?;
         let skipped = invalid.check()?;
         if history.topics.is_empty() {
             return Err("no line is valid, so nothing was written; correct the files".into());
@@ -96,6 +99,9 @@ impl Args {
                 out,
                 "invalid lines skipped: {skipped}; subscriptions withdrawn: {withdrawn}"
             )?;
+        }
+        if let pending @ 1.. = invalid.pending() {
+            writeln!(out, "events that are billed only if a subscription follows: {pending}")?;
         }
         let (ProcessingOrder::LogTime, Some(ImportMarker::Finished { cutover, .. })) = (config.processing_order, end)
         else {
@@ -130,6 +136,22 @@ impl<'a> Import<'a> {
             inspector,
         };
         import.check_cutover().map(|()| import)
+    }
+
+    /// Returns the subscriptions that the accounts topic already has.
+    fn coverage(&self) -> Result<Coverage, BoxError> {
+        let mut order = CommandOrder::new(self.pipeline, None);
+        scan_records(&self.inspector, self.pipeline.topics()[1], |record| {
+            let headers = record.headers.iter().map(|(name, value)| (&**name, value.as_deref()));
+            // The service rejects a command that cannot be read.
+            let _ = order.note(FileRecord {
+                value: record.value.as_deref(),
+                headers: &headers.collect(),
+                timestamp: Some(Time(record.timestamp_ms)),
+            });
+            Ok(())
+        })?;
+        Ok(order.sort().coverage)
     }
 
     /// Returns the cut-over of a service that has run.

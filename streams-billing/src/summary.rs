@@ -8,7 +8,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use streams_app::__private::arrange_events;
 use streams_app::{App, EventsRun};
 use streams_dsl::{BoxError, Direction, TopicPartition};
-use streams_metering::__private::{CORRECTION_DELAY_MS, end_input, last_time, max_spread_ms, read_files};
+use streams_metering::__private::{
+    CORRECTION_DELAY_MS, UnpricedReading, end_input, last_time, max_spread_ms, observe_unpriced, read_files,
+};
 use streams_metering::inspect::{AccountReader, Outcomes, Pipeline, UNPRICED};
 use streams_metering::{ACCOUNTS_STORE, Origin, Time};
 
@@ -24,6 +26,30 @@ struct Rejects {
     first: BTreeMap<(TopicPartition, i64), String>,
 }
 
+/// The first record of each meter and group that no charge prices.
+#[derive(Default)]
+struct Unpriced {
+    first: BTreeMap<String, (TopicPartition, i64)>,
+    /// Whether a plan prices other groups of such a meter.
+    has_unmatched: bool,
+}
+
+fn collect_unpriced(pipeline: &Pipeline, unpriced: Arc<Mutex<Unpriced>>) {
+    let observer = move |reading: UnpricedReading<'_>| {
+        let mut unpriced = unpriced.lock().unwrap_or_else(PoisonError::into_inner);
+        unpriced.has_unmatched |= reading.is_unmatched;
+        if unpriced.first.len() < MAX_NAMED {
+            let group = String::from_iter(reading.group.iter().map(|(name, value)| format!(" {name}={value:?}")));
+            let message = format!(
+                "no charge prices {}{group}; add one, with a price of 0 if that usage is free",
+                reading.meter
+            );
+            unpriced.first.entry(message).or_insert_with(|| place(&reading.origin));
+        }
+    };
+    observe_unpriced(pipeline, Box::new(observer));
+}
+
 fn place(origin: &Origin) -> (TopicPartition, i64) {
     (TopicPartition::new(&*origin.topic, origin.partition), origin.offset)
 }
@@ -35,7 +61,11 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
     let is_dump = Rc::clone(&is_log_time);
     let warnings = Rc::new(Cell::new(Warnings::default()));
     let found = Rc::clone(&warnings);
+    let (unpriced_lines, has_edition) = (Arc::new(Mutex::new(Unpriced::default())), Rc::new(Cell::new(false)));
+    let (collected, selected) = (Arc::clone(&unpriced_lines), Rc::clone(&has_edition));
     let app = arrange_events(app, move |files, config| {
+        selected.set(config.selected_edition().is_some());
+        collect_unpriced(&observer, collected);
         is_dump.set(files.is_log_time);
         read_files(&observer);
         observer.observe_rejects(Box::new(move |origin, message| {
@@ -55,11 +85,8 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             let end_ms = run.driver().now_ms();
             run.driver().pass_time_to(end_ms + CORRECTION_DELAY_MS)?;
         }
-        let unpriced = run
-            .driver()
-            .problems()
-            .into_iter()
-            .find(|problem| problem.name == UNPRICED);
+        let mut problems = run.driver().problems().into_iter();
+        let unpriced = problems.find(|problem| problem.name == UNPRICED).map_or(0, |problem| problem.count);
         let mut all = outcomes(run, &pipeline)?;
         let spread_ms = max_spread_ms(&pipeline);
         if closes && (all.closed_at.is_some() || spread_ms > 0) {
@@ -96,12 +123,14 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             named.map(|origin| (place(origin), message)),
             waiting,
         );
-        if let Some(unpriced) = unpriced {
-            run.note(format!(
-                "unpriced: {} billed event(s) have a reading that no charge prices",
-                unpriced.count
-            ));
+        let lines = unpriced_lines.lock().unwrap_or_else(PoisonError::into_inner);
+        let named = lines.first.iter().map(|(message, at)| (at.clone(), &**message));
+        name(run, "unpriced", named, 0);
+        if unpriced > 0 {
+            run.note(format!("unpriced: {unpriced} billed event(s) have a reading that no charge prices"));
         }
+        // A program without the edition may leave some usage unpriced on purpose.
+        let is_mistake = has_edition.get() || (lines.has_unmatched && unpriced >= counts.billed);
         let warnings = warnings.take();
         note_first(run, "withdrawn", &warnings.withdrawn);
         note_first(run, "ambiguous", &warnings.ambiguous);
@@ -123,6 +152,8 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             run.fail(format!("{unbilled} record(s) were rejected or are pending"));
         } else if withdrawn > 0 && is_strict {
             run.fail(format!("{withdrawn} subscription(s) were withdrawn implicitly"));
+        } else if unpriced > 0 && is_mistake && is_strict {
+            run.fail(format!("{unpriced} event(s) are unpriced"));
         }
         Ok(())
     })

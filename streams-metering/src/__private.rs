@@ -8,21 +8,28 @@ use streams_dsl::queries::TaskRows;
 use streams_dsl::{BoxError, Headers};
 
 pub use crate::history::{
-    CommandOrder, FileRecord, ImportMarker, MARKER_KEY, Placement, SortedCommands, UNSORTED, UsageOrder, UsagePlace,
-    WRITTEN_HEADER, written,
+    CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, NewEvent, Placement, SortedCommands, UNSORTED,
+    UsageOrder, UsagePlace, WRITTEN_HEADER, written,
 };
 use crate::inspect::{AccountReader, Pipeline};
 pub use crate::issued::{APPROVAL_HEADER, APPROVAL_VERSION, Approval, Issued, Settlement, amounts, number_of, settle};
 pub use crate::ledger::{
     COMPARED, CORRECTION_DELAY_MS, Change, CommandRecord, LevelRow, Outcome, Preview, Remembered, SubscriptionHistory,
-    command_records, compared_mark, explain_open, levels_at, plans_between, remembered, statement_by_id, subscriptions,
+    UnpricedObserver, UnpricedReading, command_records, compared_mark, explain_open, levels_at, plans_between,
+    remembered, statement_by_id, subscriptions,
 };
 pub use crate::pipeline::revisions::Setting;
+pub use crate::rating::ZONE_DIFFERENCE_MS;
 use crate::{AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Time, UsageEvent};
 
 /// Tells a pipeline that its input comes from files.
 pub fn read_files(pipeline: &Pipeline) {
     pipeline.settings().readers.files.get_or_init(|| ());
+}
+
+/// Sets the observer of unpriced readings, unless there is one.
+pub fn observe_unpriced(pipeline: &Pipeline, observer: UnpricedObserver) {
+    pipeline.settings().readers.unpriced.get_or_init(|| observer);
 }
 
 /// Tells a pipeline that its input has ended, so that it bills no period which starts after `time`.

@@ -19,6 +19,9 @@ pub struct Account {
     pub balance: Decimal,
     /// The grants.
     pub credits: Credits,
+    /// The currencies of the grants that the balance leaves out for that reason, by their ids.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub other_currencies: BTreeMap<String, String>,
     /// The events whose time is in no period.
     pub outside_periods: Counts,
 }

@@ -168,6 +168,17 @@ fn charges_of(plan: &mut Value) -> impl Iterator<Item = (usize, &mut serde_json:
     charges.filter_map(|(index, charge)| Some((index, charge.as_object_mut()?)))
 }
 
+/// Replaces a number or a Boolean by the text that it has as a property of an event.
+fn to_property(value: &mut Value) {
+    if value.is_number() || value.is_boolean() {
+        let text = value.to_string();
+        *value = text
+            .parse::<Decimal>()
+            .map_or(text, |number| number.normalized().to_string())
+            .into();
+    }
+}
+
 impl Serialize for PricePlan {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut json = serde_json::to_value(&self.plan).map_err(ser::Error::custom)?;
@@ -183,6 +194,10 @@ impl<'de> Deserialize<'de> for PricePlan {
         let (mut json, mut pooled) = (Value::deserialize(deserializer)?, BTreeSet::new());
         for (index, charge) in charges_of(&mut json) {
             let flag = charge.remove("pooled").map_or(Ok(false), bool::deserialize);
+            let when = charge.get_mut("when").and_then(Value::as_object_mut);
+            when.into_iter()
+                .flat_map(|when| when.values_mut())
+                .for_each(to_property);
             pooled.extend(flag.map_err(de::Error::custom)?.then_some(index));
         }
         let has_rounding = json.get("rounding").is_some();

@@ -222,12 +222,22 @@ impl Decimal {
         Ok(Decimal(value))
     }
 
-    /// Parses a number and returns its text, which for a plain integer is the input.
+    /// Parses usage and returns its text, which for a plain integer is the input. Places past the limit, as in the residue of a
+    /// float, are rounded.
     pub(crate) fn reformat(text: &str) -> Result<Cow<'_, str>, Error> {
         match text.as_bytes() {
             [b'1'..=b'9', rest @ ..] if rest.len() < 19 && rest.iter().all(u8::is_ascii_digit) => Ok(text.into()),
-            _ => Ok(text.parse::<Decimal>()?.to_string().into()),
+            _ => match text.parse::<Decimal>() {
+                Ok(number) => Ok(number.to_string().into()),
+                Err(error) => Decimal::parse_rounded(text).map(Cow::Owned).ok_or(error),
+            },
         }
+    }
+
+    fn parse_rounded(text: &str) -> Option<String> {
+        let number = Decimal::parse(text.trim(), MAX_TEXT_BYTES as i64).ok()?;
+        let rounded = number.round(Rounding::new(RoundingMode::HalfEven, MAX_DIGITS as i8));
+        Some(rounded.normalized().to_string()).filter(|text| text.parse::<Decimal>().is_ok())
     }
 
     /// Checks that a deserialized value is within the limits of parsing.

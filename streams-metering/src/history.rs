@@ -2,6 +2,7 @@
 #![allow(clippy::missing_errors_doc, reason = "every error is a record that cannot be read")]
 
 mod commands;
+mod coverage;
 mod marker;
 mod sequence;
 mod usage;
@@ -10,8 +11,9 @@ mod warnings;
 use streams_dsl::Headers;
 
 pub use self::commands::{CommandOrder, Placement, SortedCommands};
+pub use self::coverage::Coverage;
 pub use self::marker::{ImportMarker, MARKER_KEY};
-pub use self::usage::{UsageOrder, UsagePlace};
+pub use self::usage::{NewEvent, UsageOrder, UsagePlace};
 use crate::Time;
 
 /// The header with which an import keeps a record's own timestamp, which its topic would replace. The value is in RFC 3339.

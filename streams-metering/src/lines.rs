@@ -21,6 +21,7 @@ impl Line {
             offsets: Vec::new(),
             charge: None,
             items: Vec::new(),
+            bound: None,
         }
     }
 
@@ -39,12 +40,15 @@ impl Line {
     fn max_json_bytes(&self) -> usize {
         let group = self.group.iter().map(|(name, value)| name.len() + value.len() + 1);
         let text = self.meter.len() + self.plan.len() + group.sum::<usize>();
-        1_200 + 6 * text + 900 * self.items.len() + 100 * self.offsets.len()
+        1_650 + 6 * text + 900 * self.items.len() + 100 * self.offsets.len()
     }
 
     fn add(&mut self, other: &Line) {
         self.quantity = (&self.quantity + &other.quantity).normalized();
         self.amount += &other.amount;
+        if let Some(bound) = &other.bound {
+            self.bound = Some(&self.bound.take().unwrap_or_default() + bound).filter(|sum| !sum.is_zero());
+        }
         other
             .items
             .iter()
@@ -70,6 +74,7 @@ impl OffsetRange {
 pub(crate) fn difference(old: &[Line], new: &[Line]) -> Vec<Line> {
     let negated = old.iter().cloned().map(|mut line| {
         (line.quantity, line.amount) = (-&line.quantity, -&line.amount);
+        line.bound = line.bound.map(|bound| -&bound);
         line.items.iter_mut().for_each(|item| item.quantity = -&item.quantity);
         line
     });

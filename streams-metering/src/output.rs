@@ -100,6 +100,10 @@ pub struct Line {
     /// of all its lines.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<Item>,
+    /// The part of the amount that keeps a line or a pool between what each of the period's plans would charge alone. The first
+    /// line of a pooled charge has that of all its lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bound: Option<Decimal>,
 }
 
 /// What a [`Line`] charges for.

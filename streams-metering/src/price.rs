@@ -1,5 +1,6 @@
 //! Price models, as pure functions from a quantity to an unrounded amount.
 
+mod order;
 mod shape;
 
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use streams_metering::{Adjustments, Decimal, Item, Line, LineKind, PricePlan, Rounding, RoundingMode};
+use streams_metering::{
+    Adjustments, Decimal, Item, Line, LineKind, Percentage, Price, PricePlan, Rounding, RoundingMode,
+};
 
 /// The period or statement that some lines belong to.
 pub(super) struct Bill<'a> {
@@ -23,6 +25,9 @@ pub(super) struct Calculation {
     pooled: bool,
     quantity: Decimal,
     items: Vec<Item>,
+    /// The price, if it has bounds per event. The only item is then the sum of the events' costs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    per_event: Option<Percentage>,
     /// They add up to the amount.
     steps: Vec<Step>,
     amount: Decimal,
@@ -44,6 +49,7 @@ enum Kind {
     Cap,
     Minimum,
     CapOrMinimum,
+    Bound,
     Rounding,
     Fee,
     PlanMinimum,
@@ -106,6 +112,7 @@ impl Bill<'_> {
                     pooled: false,
                     quantity: line.quantity.clone(),
                     items: line.items.clone(),
+                    per_event: self.bounds_per_event(line),
                     steps: Vec::new(),
                     amount: line.amount.clone(),
                 });
@@ -119,11 +126,36 @@ impl Bill<'_> {
             }
         }
         for calculation in &mut all {
-            if let Some(line) = calculation.lines.first().and_then(|index| lines.get(*index)) {
+            let own = Vec::from_iter(calculation.lines.iter().filter_map(|index| lines.get(*index)));
+            let Some(line) = own.first() else { continue };
+            let is_whole = |whole: &&Line| calculation.pooled && charge_of(whole) == charge_of(line);
+            let bound: Decimal = match self.summary.iter().find(is_whole) {
+                Some(whole) => whole.bound.clone().unwrap_or_default(),
+                None => own.iter().filter_map(|line| line.bound.as_ref()).sum(),
+            };
+            if bound.is_zero() {
                 calculation.steps = self.steps(line, calculation);
+                continue;
             }
+            calculation.amount -= &bound;
+            calculation.steps = self.steps(line, calculation);
+            calculation.amount += &bound;
+            calculation.steps.push(Step::new(Kind::Bound, None, bound));
         }
         all
+    }
+
+    fn bounds_per_event(&self, line: &Line) -> Option<Percentage> {
+        let mut prices = self
+            .plans_of(line)
+            .filter_map(|it| Some(&it.plan.charges.get(line.charge?)?.price));
+        let first = prices.next()?;
+        match first {
+            Price::Percentage(it) if it.min.is_some() || it.max.is_some() => {
+                prices.all(|other| other == first).then(|| it.clone())
+            }
+            _ => None,
+        }
     }
 
     fn plans_of<'b>(&'b self, line: &'b Line) -> impl Iterator<Item = &'b PricePlan> {
@@ -162,7 +194,7 @@ impl Bill<'_> {
             }
         }
         let doubt = |step: &Step| match step.kind {
-            Kind::Price | Kind::Discount | Kind::Fee | Kind::PlanMinimum | Kind::OtherLines => 0,
+            Kind::Price | Kind::Discount | Kind::Bound | Kind::Fee | Kind::PlanMinimum | Kind::OtherLines => 0,
             Kind::Rounding => 1,
             Kind::Cap | Kind::Minimum if step.term.as_ref() == Some(&calculation.amount) => 1,
             Kind::Cap | Kind::Minimum | Kind::CapOrMinimum | Kind::Proration => 2,

@@ -14,12 +14,17 @@ const MAX_NAMED: u64 = 100;
 pub(super) struct InvalidLines {
     are_skipped: bool,
     count: Arc<AtomicU64>,
+    pending: Arc<AtomicU64>,
 }
 
 impl InvalidLines {
     pub(super) fn new(are_skipped: bool) -> Self {
-        let count = Arc::default();
-        InvalidLines { are_skipped, count }
+        let (count, pending) = Default::default();
+        InvalidLines {
+            are_skipped,
+            count,
+            pending,
+        }
     }
 
     pub(super) fn add(&self, origin: &str, error: &str) {
@@ -32,6 +37,21 @@ impl InvalidLines {
                 Printable(format!("invalid: {origin}: {error}"))
             );
         }
+    }
+
+    /// Names a line that is imported, but is billed only if a subscription follows.
+    pub(super) fn add_pending(&self, origin: &str, cause: &str) {
+        if self.pending.fetch_add(1, Ordering::Relaxed) < MAX_NAMED {
+            let _ = writeln!(
+                std::io::stderr(),
+                "{}",
+                Printable(format!("pending: {origin}: {cause}"))
+            );
+        }
+    }
+
+    pub(super) fn pending(&self) -> u64 {
+        self.pending.load(Ordering::Relaxed)
     }
 
     /// Returns their number. Fails if there are any, unless they are skipped.

@@ -4,7 +4,9 @@ use sha2::{Digest as _, Sha256};
 use streams_app::__private::Files;
 use streams_app::{Event, ProgressBar};
 use streams_dsl::{BoxError, StreamsConfig};
-use streams_metering::__private::{CommandOrder, UsageOrder, UsagePlace, WRITTEN_HEADER};
+use streams_metering::__private::{
+    CommandOrder, Coverage, NewEvent, UsageOrder, UsagePlace, WRITTEN_HEADER, horizon_ms,
+};
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 
@@ -46,7 +48,12 @@ fn count(files: &Files, topic: &str) -> u64 {
     own.map(|(_, records)| records.unsigned_abs()).sum()
 }
 
-fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines) -> Result<Warnings, BoxError> {
+fn sort_commands(
+    files: &mut Files,
+    pipeline: &Pipeline,
+    coverage: &mut Coverage,
+    invalid: &InvalidLines,
+) -> Result<Warnings, BoxError> {
     let ([_, topic], mut order) = (pipeline.topics(), CommandOrder::new(pipeline, None));
     files.visit(topic, |_, event| {
         if let Err(error) = order.note(record(&event)) {
@@ -56,6 +63,7 @@ fn sort_commands(files: &mut Files, pipeline: &Pipeline, invalid: &InvalidLines)
     })?;
     let sorted = order.sort();
     let warnings = warnings(files, topic, &sorted)?;
+    coverage.extend(sorted.coverage);
     let mut placements = sorted.placements.into_iter();
     files.filter_and_sort(topic, |event| {
         let Some(placement) = placements.next().filter(|placement| placement.rank > 0) else {
@@ -85,11 +93,13 @@ fn sort_usage(
     files: &mut Files,
     pipeline: &Pipeline,
     latest: Time,
+    coverage: &Coverage,
     invalid: &InvalidLines,
 ) -> Result<Option<Time>, BoxError> {
     let [topic, _] = pipeline.topics();
     let (mut order, mut first) = (UsageOrder::new(pipeline, latest), None::<Time>);
     let (mut bar, mut done, total) = (ProgressBar::new(&format!("sorting {topic}")), 0, count(files, topic));
+    let mut has_unsubscribed = false;
     files.filter_and_sort(topic, |event| {
         done += 1;
         bar.set(done, total);
@@ -101,9 +111,52 @@ fn sort_usage(
             }
         };
         first = first.into_iter().chain(place.time).min();
+        has_unsubscribed |= unsubscribed(&place, coverage).is_some();
         let key = usage_key(event, &place);
         address(event, place.customer, place.timestamp);
         Ok(Some(key))
+    })?;
+    if has_unsubscribed {
+        let expired_until = Time(files.now_ms - horizon_ms(pipeline));
+        return remove_unsubscribed(files, topic, order, coverage, expired_until, invalid);
+    }
+    Ok(first)
+}
+
+fn unsubscribed<'p>(place: &'p UsagePlace, coverage: &Coverage) -> Option<&'p NewEvent> {
+    place
+        .added
+        .as_ref()
+        .filter(|event| !coverage.covers(&event.customer, event.time))
+}
+
+/// Names the sorted usage that no subscription covers, and removes what can never have an effect. Returns the earliest time left.
+fn remove_unsubscribed(
+    files: &mut Files,
+    topic: &str,
+    mut order: UsageOrder<'_>,
+    coverage: &Coverage,
+    expired_until: Time,
+    invalid: &InvalidLines,
+) -> Result<Option<Time>, BoxError> {
+    let mut first = None;
+    files.filter_and_sort(topic, |event| {
+        let place = order.place(record(event))?;
+        if let Some(NewEvent { customer, time }) = unsubscribed(&place, coverage)
+            && !order.is_corrected(record(event))
+        {
+            let cause = format!("no subscription of {customer:?} covers {time}");
+            if *time <= expired_until && !place.is_correction && !order.changes_level(record(event)) {
+                invalid.add(
+                    origin(event),
+                    &format!("{cause}; correct the customer, or add a `subscribe`"),
+                );
+                return Ok(None);
+            }
+            invalid.add_pending(origin(event), &cause);
+        }
+        first = first.or(place.time);
+        Ok(Some(0))
     })?;
     Ok(first)
 }
@@ -126,11 +179,12 @@ fn digest(files: &Files, topic: &str) -> Result<String, BoxError> {
         .collect())
 }
 
-/// Sorts the valid records, and removes the others.
+/// Sorts the valid records, and removes the others. `coverage` has the subscriptions that the accounts topic already has.
 pub(super) fn sort<'p>(
     files: &mut Files,
     pipeline: &'p Pipeline,
     config: &StreamsConfig,
+    mut coverage: Coverage,
     invalid: &InvalidLines,
 ) -> Result<History<'p>, BoxError> {
     let [usage, accounts] = pipeline.topics();
@@ -141,9 +195,9 @@ pub(super) fn sort<'p>(
         )
         .into());
     }
-    let warnings = sort_commands(files, pipeline, invalid)?;
+    let warnings = sort_commands(files, pipeline, &mut coverage, invalid)?;
     let latest = Time(files.now_ms.saturating_add(config.effective_max_time_ahead_ms()));
-    let first_time = sort_usage(files, pipeline, latest, invalid)?;
+    let first_time = sort_usage(files, pipeline, latest, &coverage, invalid)?;
     let mut topics = Vec::new();
     for (name, first_time) in [(accounts, None), (usage, first_time)] {
         let (records, digest) = (count(files, name), digest(files, name)?);

@@ -1,10 +1,10 @@
-//! Finds the periods that have several plans. The corrected pricing rule applies only to those.
+//! Finds the periods to which a corrected pricing rule applies: those with several plans, and some shortened ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use streams_dsl::{BoxError, Headers};
 use streams_metering::__private::{check_command, written};
-use streams_metering::{AccountAction, Statement, Time};
+use streams_metering::{AccountAction, Decimal, Statement, Time};
 
 use crate::issued::scan_records;
 use crate::service::Service;
@@ -57,4 +57,13 @@ pub(super) fn shows_change(statement: &Statement) -> bool {
         }
     }
     plans.len() > 1
+}
+
+/// Returns whether a final statement has charged more for a meter without usage than today's rule does.
+pub(super) fn shows_prorated_fee(issued: &Statement, recomputed: &Statement) -> bool {
+    let [old, new] = [issued, recomputed].map(|statement| {
+        let unused = statement.lines.iter().filter(|line| line.quantity.is_zero());
+        unused.map(|line| &line.amount).sum::<Decimal>()
+    });
+    old > new
 }

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_metering::__private::{grace_ms, horizon_ms};
+use streams_metering::__private::{ZONE_DIFFERENCE_MS, grace_ms, horizon_ms};
 use streams_metering::inspect::{Pipeline, split_id};
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
-use super::changes::{PlanChange, shows_change};
+use super::changes::{PlanChange, shows_change, shows_prorated_fee};
 use crate::service::now;
 
 /// Commands are lost, on which every period can depend.
@@ -156,23 +156,33 @@ impl Doubts<'_> {
             );
         }
         let mut lines = differences(issued, recomputed);
-        if self.rule_changed.is_some_and(|changed| *end <= changed) && self.has_plan_change(issued, recomputed) {
-            lines.push(
-                "an earlier release has billed it, and its plan changed within the period; see the changelog for the corrected rule"
-                    .to_owned(),
-            );
+        if self.rule_changed.is_some_and(|changed| *end <= changed)
+            && let Some(cause) = self.corrected_rule(issued, recomputed)
+        {
+            lines.push(format!(
+                "an earlier release has billed it, and {cause}; see the changelog for the corrected rule"
+            ));
         }
         Verdict::Different(lines)
     }
 
-    fn has_plan_change(&self, issued: &[Statement], recomputed: &[Statement]) -> bool {
+    /// Returns why a corrected rule can apply to a period.
+    fn corrected_rule(&self, issued: &[Statement], recomputed: &[Statement]) -> Option<&'static str> {
+        const CHANGED: &str = "its plan changed within the period";
         for statement in issued.iter().chain(recomputed) {
             let mut changes = self.plan_changes.get(&statement.customer).into_iter().flatten();
             if changes.any(|change| change.is_within(statement)) {
-                return true;
+                return Some(CHANGED);
             }
         }
-        recomputed.first().is_some_and(shows_change)
+        let first = recomputed.first()?;
+        if shows_change(first) {
+            return Some(CHANGED);
+        }
+        let is_gap =
+            self.plan_changes.contains_key(&first.customer) && first.end.0 - first.start.0 <= ZONE_DIFFERENCE_MS;
+        (is_gap || issued.first().is_some_and(|old| shows_prorated_fee(old, first)))
+            .then_some("the period is shorter than its schedule's")
     }
 
     /// Returns whether the customer has paid what today's rule gives, although an earlier rule has shaped the statements.
@@ -180,7 +190,7 @@ impl Doubts<'_> {
         let (Some(changed), Some(first), Some(_)) = (self.rule_changed, issued.first(), recomputed.first()) else {
             return false;
         };
-        if first.start <= changed && self.has_plan_change(issued, recomputed) {
+        if first.start <= changed && self.corrected_rule(issued, recomputed).is_some() {
             return amounts_by_meter(issued) == amounts_by_meter(recomputed);
         }
         // Until such a bill expires, its correction can move the credits of later ones.
@@ -301,6 +311,30 @@ mod tests {
         );
         assert_eq!(is_equal(&moved_credits), [false, true, true]);
         assert_eq!(is_equal(&[wrong]), [false; 3]);
+    }
+
+    #[test]
+    fn a_prorated_flat_fee_is_explained() {
+        let doubts = Doubts {
+            pipeline: &pipeline(),
+            cutover: Some(Time(0)),
+            lost_until: None,
+            migrations: BTreeMap::new(),
+            reconciled: BTreeSet::new(),
+            horizon_changed: None,
+            grace_changed: None,
+            rule_changed: Some(Time(300)),
+            plan_changes: BTreeMap::new(),
+        };
+        let unused = |name, amount| {
+            let mut statement = statement(name, amount, 0);
+            statement.lines[0].quantity = 0.into();
+            statement
+        };
+        let verdict = |issued: &[Statement]| format!("{:?}", doubts.compare(issued, &[unused("final", 33)]));
+        assert!(verdict(&[unused("final", 99)]).contains("shorter than its schedule's"));
+        assert!(!verdict(&[statement("final", 99, 0)]).contains("earlier release"));
+        assert_eq!(verdict(&[unused("final", 99), unused("correction-1", -66)]), "Equal");
     }
 
     #[test]

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use streams_dsl::BoxError;
 
 use super::warnings::{self, OrderWarning};
-use super::{FileRecord, ImportMarker, sequence, written};
+use super::{Coverage, FileRecord, ImportMarker, sequence, written};
 use crate::digest::digest;
 use crate::inspect::Pipeline;
 use crate::ledger::CommandId;
 use crate::{AccountAction, AccountCommand, Time};
 
 /// The digest of a name.
-type Name = [u8; 12];
+pub(super) type Name = [u8; 12];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -28,7 +28,7 @@ pub(super) enum Kind {
 pub(super) struct Entry {
     /// Its position among the records.
     pub(super) position: usize,
-    customer: Name,
+    pub(super) customer: Name,
     /// The customer's subscription or grant.
     target: Name,
     /// The ledger recognizes a retry by this digest of its id or its content.
@@ -87,6 +87,8 @@ pub struct SortedCommands {
     pub has_late_command: bool,
     /// The warnings, by the positions of their commands in the file.
     pub warnings: BTreeMap<usize, Vec<OrderWarning>>,
+    /// When each customer is subscribed.
+    pub coverage: Coverage,
 }
 
 /// Examines the records of the accounts topic. It keeps about 200 bytes for each.
@@ -190,6 +192,7 @@ impl<'a> CommandOrder<'a> {
             is_needed: false,
             has_late_command: self.has_late_command(),
             warnings: BTreeMap::new(),
+            coverage: Coverage::default(),
         };
         self.entries.sort_by_key(|entry| entry.customer);
         let mut places = Vec::with_capacity(self.entries.len());
@@ -216,6 +219,7 @@ fn sort_customer(entries: &mut [Entry], sorted: &mut SortedCommands) {
         is_in_order &= target.is_sorted_by_key(|entry| entry.position);
         sorted.is_needed |= sequence::date_postponements(target);
         sorted.warnings.extend(warnings::find(target));
+        sorted.coverage.add(target);
         // With ascending keys, the targets can be merged without changing the order of any.
         let mut next = (Time::MAX, Time::MAX);
         for entry in target.iter_mut().rev() {

@@ -6,9 +6,10 @@ use streams_dsl::BoxError;
 
 use super::{FileRecord, written};
 use crate::inspect::Pipeline;
+use crate::meter::Aggregation;
 use crate::pipeline::key_of;
 use crate::pipeline::wire::EventKey;
-use crate::{Message, Time};
+use crate::{Message, Meter, Time};
 
 /// Stands for the timestamp of a record that has none.
 const UNSTATED: Time = Time(Time::MAX.0 - 1);
@@ -24,6 +25,16 @@ pub struct UsagePlace {
     pub is_correction: bool,
     /// The timestamp that the record must have, if its time depends on that.
     pub timestamp: Option<Time>,
+    /// The event that it adds, also as the replacement of another.
+    pub added: Option<NewEvent>,
+}
+
+/// The customer and the time for which a record needs a subscription.
+pub struct NewEvent {
+    /// The customer.
+    pub customer: String,
+    /// The time.
+    pub time: Time,
 }
 
 /// Examines the records of the usage topic. It keeps a few bytes for each void and amendment.
@@ -122,6 +133,22 @@ impl<'a> UsageOrder<'a> {
         Ok(self.place_message(record, &message))
     }
 
+    /// Returns whether a void or an amendment of this event was placed.
+    #[must_use]
+    pub fn is_corrected(&self, record: FileRecord<'_>) -> bool {
+        matches!(self.decode(record, UNSTATED), Ok(Message::Usage(event)) if self.placed.contains_key(&key_of(&event)))
+    }
+
+    /// Returns whether an event changes a level, which it does even without a subscription.
+    #[must_use]
+    pub fn changes_level(&self, record: FileRecord<'_>) -> bool {
+        let Ok(message) = self.decode(record, record.timestamp.unwrap_or(UNSTATED)) else {
+            return false;
+        };
+        let readings = Meter::read_possible(&self.pipeline.settings().meters, message.event());
+        readings.iter().any(|reading| reading.aggregation == Aggregation::Level)
+    }
+
     fn place_message(&mut self, record: FileRecord<'_>, message: &Message) -> UsagePlace {
         let needs_timestamp = message.time() == UNSTATED || message.event().time == UNSTATED;
         let stated = record.timestamp.map(|timestamp| written(record.headers, timestamp));
@@ -136,7 +163,15 @@ impl<'a> UsageOrder<'a> {
             time = time.or(event.map(|time| time.max(*last))).max(event);
             *last = time.unwrap_or_default();
         }
+        let added = match message {
+            Message::Usage(event) => Some(event),
+            Message::Correction { replacement, .. } => replacement.as_ref(),
+        };
         UsagePlace {
+            added: added.map(|event| NewEvent {
+                customer: event.customer.clone(),
+                time: time.filter(|_| event.time == UNSTATED).unwrap_or(event.time),
+            }),
             customer: message.event().customer.clone(),
             time,
             is_correction: matches!(message, Message::Correction { .. }),

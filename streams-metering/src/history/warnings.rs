@@ -65,15 +65,15 @@ impl fmt::Display for OrderWarning {
 
 /// The commands that change a subscription's timeline, divided as the ledger does.
 #[derive(Default)]
-struct Changes {
+pub(super) struct Changes {
     /// Those that are not retries.
-    new: Vec<Entry>,
+    pub(super) new: Vec<Entry>,
     /// The retries without an id, by the position of the last new command before them.
     repeated: BTreeMap<usize, Vec<Entry>>,
 }
 
 impl Changes {
-    fn of(sorted: &[Entry]) -> Self {
+    pub(super) fn of(sorted: &[Entry]) -> Self {
         let (mut changes, mut keys, mut has_subscription) = (Changes::default(), BTreeSet::new(), false);
         for entry in sorted {
             if !matches!(entry.kind, Kind::Subscribe | Kind::Cancel | Kind::Withdraw) {

@@ -14,8 +14,8 @@ use super::{Fallible, Output};
 use crate::meter::Reading;
 use crate::pipeline::wire::encode;
 use crate::plan::is_selected;
-use crate::rating::Contract;
-use crate::{Group, Time};
+use crate::rating::{Contract, Fact};
+use crate::{Group, Origin, Time};
 
 /// The most sets of charges that a task remembers. Customers with the same plan share one.
 const MAX_KNOWN_SELECTORS: usize = 1_000;
@@ -31,6 +31,21 @@ pub(super) struct Assignment(Vec<(String, Selectors)>);
 /// Selectors by their checksum; `None` if they price all usage.
 #[derive(Default)]
 pub(super) struct KnownSelectors(RefCell<BTreeMap<[u8; 4], Option<Selectors>>>);
+
+/// A reading that no charge prices.
+pub struct UnpricedReading<'a> {
+    /// The record of its event, or of the first of several.
+    pub origin: Origin,
+    /// Its meter.
+    pub meter: &'a str,
+    /// Its group.
+    pub group: Group,
+    /// Whether the plan prices other groups of the meter.
+    pub is_unmatched: bool,
+}
+
+/// Gets the unpriced readings. After an abort, it gets them again.
+pub type UnpricedObserver = Box<dyn Fn(UnpricedReading<'_>) + Send + Sync>;
 
 impl Selectors {
     fn price<T: Ord + Borrow<str>>(&self, meter: &str, group: &BTreeMap<T, T>) -> bool {
@@ -79,10 +94,10 @@ impl Assignment {
 
 impl Book<'_> {
     /// Reports a new event of the current slice if no charge prices one of its readings. Most plans need not read them.
-    pub(super) fn check_prices<T: Ord + Borrow<str>, N, R: AsRef<[Reading<T, N>]>>(
+    pub(super) fn check_prices<T: Ord + Borrow<str>, N, F: Borrow<Fact<Reading<T, N>>>>(
         &mut self,
         known: &KnownSelectors,
-        readings: impl FnOnce() -> Fallible<R>,
+        fact: impl FnOnce() -> Fallible<F>,
     ) -> Fallible {
         let Some(slice) = self.head.slices.slice().filter(|slice| slice.is_covered()) else {
             return Ok(());
@@ -97,12 +112,51 @@ impl Book<'_> {
             known.insert(checksum, is_partial.then_some(charges));
         }
         if let Some(Some(charges)) = known.get(&checksum) {
-            let is_priced = |it: &Reading<T, N>| charges.price(it.meter.borrow(), &it.group);
-            if !readings()?.as_ref().iter().all(is_priced) {
-                self.output.push(Output::Unpriced(1));
+            let fact = fact()?;
+            let fact = fact.borrow();
+            let mut is_unpriced = false;
+            for reading in fact
+                .readings
+                .iter()
+                .filter(|it| !charges.price(it.meter.borrow(), &it.group))
+            {
+                is_unpriced = true;
+                self.observe_unpriced(
+                    charges,
+                    reading.meter.borrow(),
+                    &reading.group,
+                    fact.partition,
+                    fact.offset,
+                );
             }
+            self.output.extend(is_unpriced.then_some(Output::Unpriced(1)));
         }
         Ok(())
+    }
+
+    fn observe_unpriced<T: Borrow<str>>(
+        &self,
+        charges: &Selectors,
+        meter: &str,
+        group: &BTreeMap<T, T>,
+        partition: i32,
+        offset: i64,
+    ) {
+        let Some(observe) = self.settings.readers.unpriced.get() else {
+            return;
+        };
+        let topic = self.settings.usage_topic.clone();
+        let text = |text: &T| text.borrow().to_owned();
+        observe(UnpricedReading {
+            origin: Origin {
+                topic,
+                partition,
+                offset,
+            },
+            meter,
+            group: group.iter().map(|(name, value)| (text(name), text(value))).collect(),
+            is_unmatched: charges.0.iter().any(|(own, _)| own == meter),
+        });
     }
 
     /// Reports the events of a slice whose plans have changed, if some of them are unpriced.
@@ -111,6 +165,9 @@ impl Book<'_> {
         let mut events = BTreeMap::<String, i64>::new();
         for (line, tally) in self.slices().tallies(slice, contract)? {
             if !charges.price(&line.meter, &line.group) {
+                if let Some(first) = tally.offsets.first().filter(|_| tally.events() > 0) {
+                    self.observe_unpriced(&charges, &line.meter, &line.group, first.partition, first.first);
+                }
                 *events.entry(line.meter).or_default() += tally.events();
             }
         }

@@ -202,7 +202,13 @@ impl Change<'_> {
 
     fn subscribe(&mut self, terms: Terms) -> Changed {
         let (at, changed) = (self.at, self.set_terms(Some(terms))?);
-        let notice = notices::ending_entry(self.timeline("to change")?, at);
+        let (written, replaces) = (self.written, self.replaces_scheduled);
+        let timeline = self.timeline("to change")?;
+        let notice = if replaces {
+            notices::earlier_entry(timeline, at, written)
+        } else {
+            notices::ending_entry(timeline, at)
+        };
         self.report(changed, notice);
         Ok(changed)
     }

@@ -49,6 +49,7 @@ use streams_dsl::serdes::Utf8;
 pub use self::adoption::Remembered;
 pub use self::allowance::{Allowance, Limit};
 use self::assignment::KnownSelectors;
+pub use self::assignment::{UnpricedObserver, UnpricedReading};
 pub(crate) use self::command_ids::CommandId;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
 use self::guard::Guard;
@@ -258,7 +259,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 stores.billed.increment(billed);
                 if billed > 0 {
                     let decoded = || postcard::from_bytes::<Fact<Reading<&str, &str>>>(&fact.bytes);
-                    book.check_prices(&stores.charges, || Ok(decoded()?.readings))?;
+                    book.check_prices(&stores.charges, || Ok(decoded()?))?;
                 }
                 Ok(())
             }),
@@ -369,7 +370,7 @@ impl Ledger {
             let billed = book.book(facts)?;
             stores.billed.increment(billed);
             let added = facts.last().filter(|fact| billed > 0 && fact.kind == FactKind::Added);
-            added.map_or(Ok(()), |fact| book.check_prices(&stores.charges, || Ok(&fact.readings)))
+            added.map_or(Ok(()), |fact| book.check_prices(&stores.charges, || Ok(fact)))
         })
     }
 }

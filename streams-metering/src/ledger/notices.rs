@@ -7,17 +7,35 @@ use crate::{GrantScope, Time};
 pub(super) fn ending_entry(timeline: &Timeline, at: Time) -> Option<String> {
     let mut later = timeline.terms.range(at.plus(1)..);
     let (time, terms) = later.find(|(_, terms)| !Terms::is_same(timeline.at(at), terms.as_ref()))?;
-    let entry = match terms {
+    let entry = describe(terms.as_ref());
+    Some(format!(
+        "this plan applies only until the {entry} at {time}; if it should continue, send a new `subscribe` with \
+         \"replace_scheduled\": true"
+    ))
+}
+
+/// Names the first entry that is still scheduled before `at`. A command that replaces what is scheduled keeps it.
+pub(super) fn earlier_entry(timeline: &Timeline, at: Time, written: Time) -> Option<String> {
+    let mut scheduled = timeline
+        .terms
+        .range(written.plus(1)..)
+        .take_while(|(time, _)| **time < at);
+    let (time, terms) = scheduled.find(|(time, terms)| !Terms::is_same(timeline.at(time.plus(-1)), terms.as_ref()))?;
+    Some(format!(
+        "the {} at {time} still applies, because only entries after {at} are replaced; to remove it, send `withdraw` with that \
+         time as `at`, and then this command with a new `id`",
+        describe(terms.as_ref())
+    ))
+}
+
+fn describe(entry: Option<&Terms>) -> String {
+    match entry {
         Some(Terms { plan, .. }) => format!(
             "change to the plan {:?} (version {})",
             plan.plan.name, plan.plan.version
         ),
         None => "cancellation".to_owned(),
-    };
-    Some(format!(
-        "this plan applies only until the {entry} at {time}; if it should continue, send a new `subscribe` with \
-         \"replace_scheduled\": true"
-    ))
+    }
 }
 
 /// Names the earlier cancellation because of which one for `at` ends nothing.

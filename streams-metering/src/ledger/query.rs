@@ -266,10 +266,18 @@ impl Book<'_> {
         for slice in self.slices().after(Time(0))?.iter().filter(|slice| !slice.is_covered()) {
             outside_periods.add(&slice.outcomes());
         }
+        let (currency, mut other_currencies) = (contract.currency_from(now, ""), BTreeMap::new());
+        for balance in balances
+            .iter()
+            .filter(|it| currency.is_some_and(|currency| !it.is_in(currency)))
+        {
+            other_currencies.extend(balance.currency.clone().map(|own| (balance.grant.id.clone(), own)));
+        }
         Ok(Account {
             as_of: now,
             periods,
-            balance: Balance::total(&balances, now, contract.currency_from(now, "")),
+            balance: Balance::total(&balances, now, currency),
+            other_currencies,
             credits: Credits::of(balances.into_iter().map(|balance| (balance.grant, balance.left))),
             outside_periods,
         })

@@ -56,6 +56,7 @@ pub struct Metering {
 pub(crate) struct Readers {
     usage: AtomicBool,
     pub(crate) rejects: OnceLock<RejectObserver>,
+    pub(crate) unpriced: OnceLock<crate::ledger::UnpricedObserver>,
     /// Set if the input is read from files.
     pub(crate) files: OnceLock<()>,
     /// Set if expired periods keep their rows, so that a replay can explain them.

@@ -12,7 +12,7 @@ use crate::digest::digest;
 const DIGEST_BITS: u32 = 24;
 
 /// Raise this when a release prices the same input differently.
-const RULE_VERSION: i64 = 1;
+const RULE_VERSION: i64 = 2;
 
 /// A setting without a starting time.
 #[derive(Clone, Copy)]

@@ -6,7 +6,7 @@ use super::{Blocks, Price, Quantity, fill, whole_blocks};
 use crate::{Decimal, Rounding, RoundingMode};
 
 /// No input has more decimal places.
-const FINEST: Rounding = Rounding::new(RoundingMode::Floor, 28);
+pub(super) const FINEST: Rounding = Rounding::new(RoundingMode::Floor, 28);
 
 impl Price {
     /// Returns whether a unit costs the same whatever was used before it.

@@ -59,6 +59,14 @@ impl Cycle {
             Cycle::Once(period, _) => period.clone(),
         }
     }
+
+    /// Returns the mean length of a period.
+    pub(super) fn typical_ms(&self) -> i64 {
+        match self {
+            Cycle::Schedule(schedule) => schedule.typical_ms(),
+            Cycle::Once(period, _) => period.end.0 - period.start.0,
+        }
+    }
 }
 
 impl Terms {
@@ -180,6 +188,11 @@ impl Timeline {
             let whole = terms.cycle.period_of(start.max(from.min(end_of(at).plus(-1))));
             start = start.max(whole.start);
             let (first, mut span) = (start, Span::new(subscription, whole.clone(), start, terms));
+            let began = self
+                .moved
+                .filter(|(key, _)| *key == since)
+                .map_or(since, |(_, began)| began);
+            span.follows_kept_period = whole.start < start && began < start;
             loop {
                 let end = whole.end.min(end_of(at));
                 span.extend(end, terms);

@@ -109,7 +109,7 @@ impl Balance {
         balances.iter().filter(counts).map(|balance| &balance.left).sum()
     }
 
-    fn is_in(&self, currency: &str) -> bool {
+    pub(crate) fn is_in(&self, currency: &str) -> bool {
         self.currency
             .as_ref()
             .is_some_and(|own| own.eq_ignore_ascii_case(currency))

@@ -28,6 +28,7 @@ pub(crate) use self::legacy::Legacy;
 use self::pricing::{Cutoff, Pricing};
 use self::segments::Segments;
 pub(crate) use self::span::Span;
+pub use self::span::ZONE_DIFFERENCE_MS;
 pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, UsageByLine, without_voided};
 use crate::account::LineTotal;
 use crate::{Decimal, Drawn, Line, Meter, Plan, Time};

@@ -6,6 +6,9 @@ use super::ratio::Ratio;
 use super::{Cycle, Terms};
 use crate::{PricePlan, Schedule, Time};
 
+/// The most that the clocks of two time zones differ by. A period after a kept one is prorated entirely if it is no longer.
+pub const ZONE_DIFFERENCE_MS: i64 = 26 * 3_600_000;
+
 pub(crate) type Part<'c> = (Range<Time>, &'c PricePlan);
 
 /// A billing period, in parts with one plan each.
@@ -17,10 +20,15 @@ pub(crate) struct Span<'c> {
     pub(crate) parts: Vec<Part<'c>>,
     /// The terms of the billing period that follows without a pause.
     pub(super) next: Option<&'c Terms>,
+    /// Whether it starts at the end of a kept period, within a period of its own schedule.
+    pub(super) follows_kept_period: bool,
     first_plan: &'c PricePlan,
     first_cycle: &'c Cycle,
     /// The parts whose own schedule has other periods.
     schedules: Vec<(Range<Time>, &'c Schedule)>,
+    /// The same for the schedules that counts follow. A schedule replaces the last one there only if its length differs.
+    counted: Vec<(Range<Time>, &'c Schedule)>,
+    last_counted: &'c Cycle,
 }
 
 /// The overlap of a billing period with one period of a plan's schedule, such as one month of a kept year.
@@ -41,20 +49,32 @@ impl<'c> Span<'c> {
             whole,
             parts: Vec::new(),
             next: None,
+            follows_kept_period: false,
             first_plan: &first.plan,
             first_cycle: &first.cycle,
             schedules: Vec::new(),
+            counted: Vec::new(),
+            last_counted: &first.cycle,
         }
     }
 
     /// Continues it until `end`.
     pub(super) fn extend(&mut self, end: Time, terms: &'c Terms) {
         let part = std::mem::replace(&mut self.range.end, end)..end;
-        if let Cycle::Schedule(schedule) = &terms.cycle
-            && !self.parts.is_empty()
-            && schedule.period_of(part.start) != self.whole
-        {
-            self.schedules.push((part.clone(), schedule));
+        if !self.parts.is_empty() {
+            if terms.cycle.typical_ms() != self.last_counted.typical_ms() {
+                self.last_counted = &terms.cycle;
+            }
+            for (cycle, parts) in [
+                (&terms.cycle, &mut self.schedules),
+                (self.last_counted, &mut self.counted),
+            ] {
+                if let Cycle::Schedule(schedule) = cycle
+                    && schedule.period_of(part.start) != self.whole
+                {
+                    parts.push((part.clone(), schedule));
+                }
+            }
         }
         self.parts.push((part, &terms.plan));
     }
@@ -71,6 +91,7 @@ impl<'c> Span<'c> {
         };
         self.parts.retain_mut(|(part, _)| cut(part));
         self.schedules.retain_mut(|(part, _)| cut(part));
+        self.counted.retain_mut(|(part, _)| cut(part));
         self.parts.insert(0, (self.range.start..until, plan));
         self.first_plan = plan;
     }
@@ -81,9 +102,9 @@ impl<'c> Span<'c> {
         part.map_or(self.first_plan, |(_, plan)| plan)
     }
 
-    /// Returns the schedule of the plan at `time`, unless it agrees with the first one.
+    /// Returns the schedule that counts follow at `time`, unless it agrees with the first one.
     pub(super) fn schedule_at(&self, time: Time) -> Option<&'c Schedule> {
-        let found = self.schedules.iter().find(|(part, _)| part.contains(&time));
+        let found = self.counted.iter().find(|(part, _)| part.contains(&time));
         found.map(|(_, schedule)| *schedule)
     }
 
@@ -94,10 +115,13 @@ impl<'c> Span<'c> {
 
     /// Returns the mean length of a period of the plan at `time`.
     pub(super) fn typical_ms_at(&self, time: Time) -> i64 {
-        match (self.schedule_at(time), self.first_cycle) {
-            (Some(schedule), _) | (None, Cycle::Schedule(schedule)) => schedule.typical_ms(),
-            (None, Cycle::Once(..)) => self.whole.end.0 - self.whole.start.0,
-        }
+        let schedule = self.schedule_at(time);
+        schedule.map_or_else(|| self.first_cycle.typical_ms(), Schedule::typical_ms)
+    }
+
+    /// Returns whether it is only the few hours between a kept period and the next full one, as after a change of zone.
+    pub(super) fn is_gap(&self) -> bool {
+        self.follows_kept_period && self.whole.end.0 - self.range.start.0 <= ZONE_DIFFERENCE_MS
     }
 
     /// Returns whether an own period outlasts it, and the next billing period is the rest of that.
@@ -111,7 +135,7 @@ impl<'c> Span<'c> {
     /// Divides it by the periods of its plans' schedules. Returns nothing if they all agree with the first one.
     pub(super) fn own_periods(&self) -> Vec<OwnPeriod> {
         let (mut all, mut counts_from) = (Vec::<OwnPeriod>::new(), self.range.start);
-        for (part, _) in self.parts.iter().filter(|_| !self.schedules.is_empty()) {
+        for (part, _) in self.parts.iter().filter(|_| !self.counted.is_empty()) {
             let mut start = part.start;
             while start < part.end {
                 let whole = self.own_period_at(start).unwrap_or_else(|| self.whole.clone());
@@ -145,7 +169,7 @@ impl<'c> Span<'c> {
             own.map(move |(index, charge)| (charge, plan.pooled.contains(&index)))
         };
         let mut later = self.parts.iter().skip(1);
-        !self.schedules.is_empty() || later.any(|(_, plan)| !charges(plan).eq(charges(self.first_plan)))
+        !self.counted.is_empty() || later.any(|(_, plan)| !charges(plan).eq(charges(self.first_plan)))
     }
 
     /// Joins the consecutive parts that are `alike`. Each result has the plan of its last part.

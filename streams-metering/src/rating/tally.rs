@@ -62,7 +62,7 @@ pub(crate) struct Tally {
     pub(super) extreme: Option<(Time, u32, Decimal)>,
     /// What the events cost under percentages with bounds per event. Rating gets only the one that is in force.
     pub(crate) fees: Vec<(Percentage, Decimal)>,
-    pub(super) offsets: Vec<OffsetRange>,
+    pub(crate) offsets: Vec<OffsetRange>,
     /// How often each distinct value occurs. Each has a row of its own.
     #[serde(skip)]
     pub(crate) members: BTreeMap<String, i64>,

@@ -85,10 +85,7 @@ fn a_cancellation_is_moved() {
 
 #[test]
 fn earlier_entries_stay() {
-    let (resume, leave) = (
-        ("04-06", replacing(fee("06-01", 10))),
-        ("04-07", replacing(cancel("07-01"))),
-    );
+    let (resume, leave) = (("04-06", fee("06-01", 10)), ("04-07", replacing(cancel("07-01"))));
     check(sum(), &cancelled(&[resume.clone(), leave.clone()]), "08-02", "40");
     check(
         sum(),
@@ -96,6 +93,23 @@ fn earlier_entries_stay() {
         "08-02",
         "50",
     );
+}
+
+#[test]
+fn a_postponed_start_names_the_earlier_entry() {
+    let start = |at| ("04-16", replacing(fee(at, 30)));
+    check_notice(&[start("05-01"), start("06-01")], "at 2026-05-01", "90");
+    check_notice(&cancelled(&[start("06-01")]), "cancellation at 2026-05-01", "90");
+    // The remedy that the notice names.
+    let again = ("04-16", with(start("06-01").1, json!({"id": "again"})));
+    let steps = [
+        start("05-01"),
+        start("06-01"),
+        ("04-16", withdraw(Some("05-01"))),
+        again,
+    ];
+    let mut service = live(&steps, "08-02");
+    assert_eq!((service.due(), service.rejects().len()), (number("60"), 1));
 }
 
 #[test]

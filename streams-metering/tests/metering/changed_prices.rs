@@ -8,11 +8,11 @@ use crate::harness::*;
 
 const NEXT_YEAR: &str = "2027-01-02T00:00:00Z";
 
-fn peak() -> Meter {
+pub(crate) fn peak() -> Meter {
     Meter::max("units", "units").group_by(["model"])
 }
 
-fn seats() -> Meter {
+pub(crate) fn seats() -> Meter {
     Meter::level("units", "units").group_by(["model"])
 }
 
@@ -20,7 +20,7 @@ fn users() -> Meter {
     Meter::distinct("units", "units")
 }
 
-fn unit(price: i64) -> Value {
+pub(crate) fn unit(price: i64) -> Value {
     json!({"per_unit": price})
 }
 
@@ -28,21 +28,21 @@ fn package(size: i64, price: i64) -> Value {
     json!({"package": {"size": size, "price": price}})
 }
 
-fn entry(flat: i64) -> Value {
+pub(crate) fn entry(flat: i64) -> Value {
     json!({"graduated": [{"up_to": 100, "unit": 0, "flat": flat}, {"unit": 1}]})
 }
 
-fn monthly(at: &str, price: Value) -> Step<'_> {
+pub(crate) fn monthly(at: &str, price: Value) -> Step<'_> {
     (at, change(at, with(priced(price, json!({})), json!({"name": at}))))
 }
 
-fn yearly(at: &str, price: Value) -> Step<'_> {
+pub(crate) fn yearly(at: &str, price: Value) -> Step<'_> {
     let mut step = monthly(at, price);
     step.1["schedule"]["unit"] = "year".into();
     step
 }
 
-fn by_model<'a>(at: &'a str, model: &str, units: i64) -> Step<'a> {
+pub(crate) fn by_model<'a>(at: &'a str, model: &str, units: i64) -> Step<'a> {
     (
         at,
         event(
@@ -57,7 +57,7 @@ fn ten_users(at: &str) -> Vec<Step<'_>> {
     Vec::from_iter((1..=10).map(|user| by_model(at, "a", user)))
 }
 
-fn halves(old: Value, before: i64, new: Value, after: i64) -> [Step<'static>; 4] {
+pub(crate) fn halves(old: Value, before: i64, new: Value, after: i64) -> [Step<'static>; 4] {
     [
         monthly("04-01", old),
         used("04-05", before),
@@ -66,7 +66,7 @@ fn halves(old: Value, before: i64, new: Value, after: i64) -> [Step<'static>; 4]
     ]
 }
 
-fn adjust(step: &mut Step<'_>, adjustments: Value) {
+pub(crate) fn adjust(step: &mut Step<'_>, adjustments: Value) {
     step.1["plan"]["charges"][0]["adjust"] = adjustments;
 }
 
@@ -142,7 +142,11 @@ fn a_cap_that_is_reached_ends_a_price() {
 #[test]
 fn a_later_level_raises_no_ended_price() {
     let step = |up_to: i64| json!({"graduated": [{"up_to": up_to, "unit": 0}, {"unit": 0, "flat": 100}]});
-    check(seats(), &halves(step(10), 5, step(20), 1_000), "05-02", "50");
+    let mut steps = halves(step(10), 5, step(20), 1_000);
+    // Each plan alone charges 100.
+    check(seats(), &steps, "05-02", "100");
+    adjust(&mut steps[0], json!({"discount_percent": 10}));
+    check(seats(), &steps, "05-02", "50");
     for adjustments in [json!({"cap": 0}), json!({"discount_percent": 100})] {
         let mut steps = halves(step(10), 5, step(10), 1_000);
         adjust(&mut steps[2], adjustments);
@@ -170,7 +174,8 @@ fn a_later_line_gets_the_discount_on_its_flat_fee() {
         by_model("04-20", "a", 1),
     ];
     adjust(&mut steps[2], json!({"discount_percent": 50}));
-    check(sum(), &steps, "05-02", "30");
+    // "b" pays 10 + 5, and "a" 10.
+    check(sum(), &steps, "05-02", "25");
 }
 
 #[test]
@@ -257,21 +262,21 @@ fn a_later_line_raises_no_ended_pool() {
             pooled("04-21", unit(2)),
             by_model("04-25", model, 3),
         ];
-        // 10 + 0 + 6: the first ten units have reached the tier before it had a fee.
-        check(sum(), &steps, "05-02", "16");
+        // 10, a third of 20, and 6.
+        check(sum(), &steps, "05-02", "22.67");
     }
 }
 
 #[test]
-fn earlier_usage_waives_a_new_first_fee() {
+fn a_new_first_fee_is_due_for_its_time() {
     let charge = |price: Value, pooled: bool| json!({"meter": "units", "price": price, "pooled": pooled});
     let own = json!({"meter": "units", "when": {"model": "a"}, "price": entry(20)});
     for was_pooled in [false, true] {
         let old = charge(unit(1), was_pooled);
-        for new in [
-            json!([charge(entry(20), true)]),
-            json!([charge(entry(20), false)]),
-            json!([own, old]),
+        for (new, due) in [
+            (json!([charge(entry(20), true)]), "25"),
+            (json!([charge(entry(20), false)]), "35"),
+            (json!([own, old]), "25"),
         ] {
             let steps = [
                 april(json!({"charges": [old]})),
@@ -280,7 +285,7 @@ fn earlier_usage_waives_a_new_first_fee() {
                 ("04-16", change("04-16", json!({"charges": new}))),
                 by_model("04-20", "a", 3),
             ];
-            check(sum(), &steps, "05-02", "15");
+            check(sum(), &steps, "05-02", due);
         }
     }
 }
@@ -292,7 +297,11 @@ fn only_usage_of_its_own_period_waives_a_fee() {
             yearly("01-01", unit(1)),
             monthly("02-01", unit(1)),
             used(day, 10),
-            monthly("02-16", entry(20)),
+            monthly(
+                "02-16",
+                json!({"graduated": [{"up_to": 5, "unit": 0}, {"unit": 0, "flat": 20}]}),
+            ),
+            used("02-18", 10),
             ("02-20", cancel("03-01")),
         ];
         steps.sort_by_key(|(written, _)| *written);
@@ -301,7 +310,7 @@ fn only_usage_of_its_own_period_waives_a_fee() {
 }
 
 #[test]
-fn a_discount_ends_the_mean_of_a_level() {
+fn only_a_mixed_change_ends_the_mean_of_a_level() {
     let mut steps = [
         monthly("04-01", included(5, 10)),
         used("04-01", 10),
@@ -310,6 +319,8 @@ fn a_discount_ends_the_mean_of_a_level() {
     ];
     check(seats(), &steps, "05-02", "0");
     adjust(&mut steps[2], json!({"discount_percent": 10}));
+    check(seats(), &steps, "05-02", "0");
+    steps[2] = monthly("04-16", included(4, 8));
     check(seats(), &steps, "05-02", "25");
 }
 
@@ -385,16 +396,17 @@ fn twelve_months_for_a_year_are_no_downgrade() {
 
 #[test]
 fn a_flat_fee_is_due_if_no_statement_follows() {
-    for (written, end) in [
-        ("04-21", "04-25"),
-        ("04-21", "05-01"),
-        ("04-21", "05-10"),
-        ("05-03", "05-01"),
+    // Half of April's 20, and 30 for 15 of the next 61 days. The next statement charges 9 unused days instead.
+    for (written, end, due) in [
+        ("04-21", "04-25", "17.38"),
+        ("04-21", "05-01", "17.38"),
+        ("04-21", "05-10", "14.43"),
+        ("05-03", "05-01", "17.38"),
     ] {
         let mut steps = halves(entry(20), 100, entry(30), 100).to_vec();
-        steps[2].1["schedule"]["anchor"] = "2026-01-16".into();
+        steps[2].1["schedule"] = json!({"anchor": "2026-02-16", "zone": "UTC", "unit": "month", "every": 2});
         steps.push((written, cancel(end)));
-        check(sum(), &steps, "05-17", "50");
+        check(sum(), &steps, "05-17", due);
     }
 }
 
@@ -428,7 +440,8 @@ fn included_units_count_per_own_period() {
 fn a_moved_anchor_charges_a_flat_fee_once_per_period() {
     let mut steps = halves(entry(20), 5, entry(20), 5);
     steps[2].1["schedule"]["anchor"] = "2026-01-16".into();
-    check(sum(), &steps, "05-17", "40");
+    // The first half of May is unused.
+    check(sum(), &steps, "05-17", "30");
 }
 
 #[test]
@@ -495,7 +508,7 @@ fn packages_follow_lines_into_and_out_of_a_pool() {
 
 #[test]
 fn a_delayed_user_raises_the_alert_of_the_next_price() {
-    let mut upgrade = monthly("04-16", included(11, 10));
+    let mut upgrade = monthly("04-16", included(11, 11));
     upgrade.1["plan"]["thresholds"] = json!([{"name": "budget", "at": {"levels": [50]}}]);
     let mut steps = [
         vec![monthly("04-01", included(10, 10))],
@@ -511,6 +524,6 @@ fn a_delayed_user_raises_the_alert_of_the_next_price() {
     let alerts = check(users(), &steps, "04-23", "0").read::<Alert>("alerts");
     assert_eq!(
         Vec::from_iter(alerts.into_iter().map(|alert| alert.value)),
-        [number("55")]
+        [number("60")]
     );
 }

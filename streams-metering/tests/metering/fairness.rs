@@ -12,7 +12,7 @@ use crate::cases::cancel;
 use crate::harness::*;
 
 const DAY_MS: i64 = 86_400_000;
-const METERS: [&str; 8] = ["count", "sum", "min", "max", "mean", "latest", "distinct", "level"];
+pub(crate) const METERS: [&str; 8] = ["count", "sum", "min", "max", "mean", "latest", "distinct", "level"];
 
 #[derive(Debug)]
 struct Used {
@@ -35,8 +35,23 @@ struct April {
     cancelled_day: Option<i64>,
 }
 
-fn day(day: i64) -> Time {
+pub(crate) fn day(day: i64) -> Time {
     Time(time("04-01").0 + day * DAY_MS)
+}
+
+/// Returns the `METERS`, by model. The level reads `change`, and the others `value`.
+pub(crate) fn all_meters() -> Metering {
+    let kinds = [
+        Meter::sum,
+        Meter::min,
+        Meter::max,
+        Meter::mean,
+        Meter::latest,
+        Meter::distinct,
+    ];
+    let meters = kinds.iter().zip(&METERS[1..]).map(|(new, name)| new(name, "value"));
+    let meters = meters.chain([Meter::level("level", "change"), Meter::count("count")]);
+    meters.fold(Metering::new(), |all, meter| all.meter(meter.group_by(["model"])))
 }
 
 impl April {
@@ -73,24 +88,7 @@ impl April {
 
     /// Returns the lines of April, with the usage before the day `until`. A plan's version is its position, and a null is no charge.
     fn bill(&self, charges: &[Vec<Value>], until: i64) -> Vec<Line> {
-        let kinds = [
-            Meter::sum,
-            Meter::min,
-            Meter::max,
-            Meter::mean,
-            Meter::latest,
-            Meter::distinct,
-            Meter::level,
-        ];
-        let meters = kinds.iter().zip(&METERS[1..]).map(|(new, name)| new(name, "value"));
-        let meters = meters
-            .chain([Meter::count("count")])
-            .map(|meter| meter.group_by(["model"]));
-        let mut service = Service::partitioned(
-            meters.fold(Metering::new(), Metering::meter),
-            ProcessingOrder::EventTime,
-            1,
-        );
+        let mut service = Service::partitioned(all_meters(), ProcessingOrder::EventTime, 1);
         for (version, (stay, charges)) in self.stays.iter().zip(charges).enumerate() {
             let charges = Vec::from_iter(charges.iter().filter(|charge| !charge.is_null()));
             let plan = plan(json!(null), json!({"version": version, "charges": charges}));
@@ -102,7 +100,7 @@ impl April {
             service.command("03-31", &cancel(&day(end).to_string()));
         }
         for (id, used) in self.events.iter().enumerate().filter(|(_, used)| used.day < until) {
-            let data = json!({"model": used.model, "value": used.value});
+            let data = json!({"model": used.model, "value": used.value, "change": used.value});
             service.send(&event(&id.to_string(), &day(used.day).to_string(), data));
         }
         service.pass("05-01T02:00");
@@ -302,14 +300,15 @@ fn check_ended_prices(seed: u64) {
     }
 }
 
-/// Checks both properties. The comparison with a batch computation calls this for each of its seeds.
+/// Checks all properties. The comparison with a batch computation calls this for each of its seeds.
 pub(crate) fn check(seed: u64) {
     check_included_usage(seed);
     check_ended_prices(seed);
+    crate::better_terms::check_bound(seed);
 }
 
 /// Checks a property for each seed. `METERING_APRILS=FROM..TO` chooses others.
-fn check_seeds(property: fn(u64)) {
+pub(crate) fn check_seeds(property: fn(u64)) {
     let range = std::env::var("METERING_APRILS").unwrap_or("10..40".into());
     let (from, to) = range.split_once("..").unwrap();
     let seeds = from.parse::<u64>().unwrap()..to.parse().unwrap();
@@ -360,7 +359,8 @@ fn later_usage_moves_no_fee_to_an_ended_pool() {
     };
     let charges = [10, 20, 30, 40].map(|flat| flat_fee(100, flat, flat == 30));
     let amounts = Vec::from_iter(april.amounts(&charges, 30, 2).into_values());
-    assert_eq!(amounts, [number("10"), number("20")]);
+    // Seven days of a month, and two days of a week for each of the others.
+    assert_eq!(amounts, ["2.33", "5.71", "8.58"].map(number));
 }
 
 /// These seeds switch `pooled`, or leave a price unused, before a second line's first use.

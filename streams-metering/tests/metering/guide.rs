@@ -128,3 +128,29 @@ fn a_grant_can_have_the_id_of_another_command() {
     ];
     check(sum(), &steps, "05-02", "20");
 }
+
+#[test]
+fn a_number_or_boolean_in_when_selects_its_line() {
+    for (when, model) in [
+        (json!(4), json!(4)),
+        (json!(4.50), json!("4.5")),
+        (json!(true), json!(true)),
+    ] {
+        let plan = priced(json!({"per_unit": 2}), json!({"when": {"model": when}}));
+        let usage = event("a", "04-05", json!({"model": model, "units": 7}));
+        check(sum(), &[april(plan), ("04-05", usage)], "05-02", "14");
+    }
+}
+
+#[test]
+fn the_residue_of_a_float_is_billed() {
+    for residue in [0.1 + 0.2 - 0.3, f64::MIN_POSITIVE] {
+        let usage = event("a", "04-06", json!({"units": residue}));
+        check(
+            sum(),
+            &[april(json!({})), used("04-05", 7), ("04-06", usage)],
+            "05-02",
+            "7",
+        );
+    }
+}

@@ -4,6 +4,7 @@
 mod accounts;
 mod alerts;
 mod batch;
+mod better_terms;
 mod cases;
 mod changed_minds;
 mod changed_prices;
@@ -14,6 +15,7 @@ mod compact;
 mod costs;
 mod events;
 mod fairness;
+mod flat_fees;
 mod functions;
 mod guide;
 mod harness;

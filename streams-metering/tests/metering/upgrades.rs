@@ -1,4 +1,4 @@
-//! State from releases up to 0.1.3, which have another rule for changes. The tests edit stored rows into what those leave.
+//! State from earlier releases, which have another rule for changes. The tests edit stored rows into what those leave.
 
 use serde_json::json;
 use streams_core::codec::CommitMetadata;
@@ -51,6 +51,39 @@ fn a_wrong_bill_stands_until_a_command_reaches_it() {
     assert_eq!(service.totals(), ["04-01/final 2475.00", "05-01/final 0.00"]);
     service.command("06-03", &grant("04-20", 0, json!({})));
     assert_eq!(service.totals(), ["04-01/correction-1 -2475.00"]);
+}
+
+/// Returns a service that has billed 176.50 for April, which today's rule prices at 40. A yearly add-on overlaps all months.
+fn overbilled(more: &[serde_json::Value]) -> Service {
+    let (mut service, mut add_on) = (
+        service(sum()),
+        subscribe("01-01", plan(json!(null), json!({"charges": []}))),
+    );
+    (add_on["schedule"]["unit"], add_on["subscription"]) = ("year".into(), "support".into());
+    service.command("01-01", &add_on);
+    let fee = |flat| priced(crate::changed_prices::entry(flat), json!({}));
+    for command in [april(fee(333)).1, change("04-16", fee(20))].iter().chain(more) {
+        service.command("03-31", command);
+    }
+    service.pass("05-02");
+    edit_contract(&mut service, "\"333\"", "\"60\"");
+    service
+}
+
+#[test]
+fn a_release_that_prices_differently_corrects_nothing_by_itself() {
+    let mut service = overbilled(&[cancel("05-01")]);
+    service.pass("2027-01-02T00:00:00Z");
+    let totals = Vec::from_iter(service.statements().iter().map(|it| it.total.to_string()));
+    assert_eq!(totals, ["176.50", "0.00"]);
+}
+
+#[test]
+fn a_bill_that_stays_uncorrected_keeps_its_draws() {
+    let mut service = overbilled(&[grant("04-01", 50, json!({})), cancel("06-01")]);
+    service.pass("06-02");
+    // April has drawn all 50, so nothing is left for May's 20.
+    assert_eq!(service.due(), number("146.50"));
 }
 
 #[test]

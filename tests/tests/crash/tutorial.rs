@@ -139,6 +139,11 @@ fn summary_reports_all_unbilled_usage() {
         is_shown(&shown, "not applied: a, line 2: …unpriced: 4 billed…exit 1"),
         "{shown}"
     );
+    let shown = run(&subscribe.to_string(), &usage, strict);
+    assert!(
+        is_shown(&shown, "unpriced: u, line 1: no charge…tokens…exit 1"),
+        "{shown}"
+    );
 }
 
 #[test]

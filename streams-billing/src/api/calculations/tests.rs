@@ -94,3 +94,13 @@ fn plans_with_one_version_are_told_apart() {
         "Price 10.00; Price 10.00, Discount -5.00"
     );
 }
+
+#[test]
+fn the_bound_is_the_last_step() {
+    let mut bounded = line("usage", Some("5"), "-490.00");
+    bounded.bound = "-494.50".parse().ok();
+    assert_eq!(
+        explain(&[plan(&json!({"discount_percent": 10}), false)], &[bounded], &[], false),
+        "Price 5.00, Discount -0.50, Bound -494.50"
+    );
+}

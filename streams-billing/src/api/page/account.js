@@ -105,12 +105,18 @@ export function changes(subscriptions) {
   return table(rows, "No subscription.", [["From", from], ["Plan", terms, "text"]]);
 }
 
-export function credits(bill) {
+/** Only what is left of the valid grants in the plan's currency adds up to the balance. */
+export function credits(bill, now) {
   const valid = (grant) => `from ${time(grant.starts).slice(0, 10)}${grant.expires ? ` to ${time(grant.expires).slice(0, 10)}` : ""}, UTC`;
+  const left = ({ left, starts, expires, currency }) => {
+    if (expires && expires <= now) return h("span", {}, badge("ended", "quiet"), h("small", {}, `${decimal(left)} unused`));
+    if (starts > now) return h("span", {}, badge("scheduled", "info"), h("small", {}, decimal(left)));
+    return currency ? h("span", {}, badge(`in ${currency}`, "quiet"), h("small", {}, decimal(left))) : decimal(left);
+  };
   return table(bill.grants, "No grants.", [
     ["Grant", (grant) => h("span", {}, grant.id, h("small", {}, valid(grant))), "name text"],
     ["Amount", (grant) => decimal(grant.amount), "number"],
-    ["Left", (grant) => decimal(grant.left), "number"],
+    ["Left", left, "number"],
   ]);
 }
 

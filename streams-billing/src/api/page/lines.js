@@ -27,13 +27,21 @@ function products(items, amount) {
   return items.flatMap((it, index) => [index > 0 && " + ", quantity(it.quantity, places(it.unit_price)), `\u00a0×\u00a0${decimal(it.unit_price)}`]);
 }
 
-function label({ kind, term, amount }, items) {
+/** Describes a percentage with bounds per event. */
+function eventCost({ percent, per_event, min, max }) {
+  const bounds = [min && `at least ${decimal(min)}`, max && `at most ${decimal(max)}`];
+  return [`${percent}\u00a0%${Number(per_event) === 0 ? "" : ` + ${decimal(per_event)}`} for each event`, ...bounds.filter(Boolean)].join(", ");
+}
+
+function label({ kind, term, amount }, { items, per_event }) {
+  if (kind === "price" && per_event) return eventCost(per_event);
   if (kind === "price") return items.length > 0 ? products(items, amount) : "Usage";
   const labels = {
     discount: `Discount of ${term} %`,
     cap: `Cap of ${term}`,
     minimum: `Minimum of ${term}`,
     cap_or_minimum: "Cap or minimum",
+    bound: "Limited to what one plan alone would cost",
     rounding: "Rounding",
     fee: "Fee of a whole period",
     plan_minimum: "Minimum of a whole period",
@@ -43,10 +51,11 @@ function label({ kind, term, amount }, items) {
   return labels[kind] ?? "Adjustments of earlier plans";
 }
 
-function steps({ steps, items, pooled, amount }) {
-  if (steps.length <= 1 && !pooled) return products(items, amount);
+function steps(calculation) {
+  const { steps, items, per_event, pooled, amount } = calculation;
+  if (steps.length <= 1 && !pooled) return per_event ? eventCost(per_event) : products(items, amount);
   const step = (text, value, kind = "") => h("div", { class: `step ${kind}` }, h("span", {}, text), h("span", {}, decimal(value)));
-  return [...steps.map((it) => step(label(it, items), it.amount)), pooled && step("Shared by quantity", amount, "sum")];
+  return [...steps.map((it) => step(label(it, calculation), it.amount)), pooled && step("Shared by quantity", amount, "sum")];
 }
 
 function row(kind, name, units, how, amount) {

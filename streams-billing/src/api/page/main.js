@@ -60,7 +60,7 @@ async function showCustomer(own) {
     summary: account.summary(allowance, bill, subscriptions),
     bill: account.periods(bill, subscriptions),
     subscriptions: account.changes(subscriptions),
-    credits: account.credits(bill),
+    credits: account.credits(bill, allowance.at),
     rejects: account.rejected(rejects),
   };
   for (const [id, children] of Object.entries(parts)) patch(byId(id), [children].flat());

@@ -81,6 +81,11 @@ impl Holding {
     }
 }
 
+/// Returns the mean level of a run's own time.
+pub(super) fn mean(pass: Pass<'_>, run: &Run<'_>) -> Quantity {
+    Holding::of(pass, run).mean()
+}
+
 pub(super) fn charge(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
     runs.retain(|run| pass.at.has_reached(run.range.start));
     let mut held = Vec::new();

@@ -1,16 +1,18 @@
 //! Prices a period up to any point in it.
 //!
 //! Each plan charges the share that belongs to its own time. [`tracks`] follows each line or pool through the period's plans,
-//! [`shares`] prices them, and [`refunds`] and [`bounds`] limit the results.
+//! [`shares`] prices them, and [`refunds`], [`bounds`] and [`plan_bound`] limit the results.
 
 mod blocks;
 mod bounds;
 mod changes;
+mod first_fees;
 mod first_use;
 mod flat_fees;
 mod gauges;
 mod levels;
 mod own_periods;
+mod plan_bound;
 mod refunds;
 mod runs;
 mod shares;
@@ -185,6 +187,7 @@ impl Pass<'_> {
         shares::charge(self, &mut tracks);
         refunds::limit(self, &mut tracks);
         bounds::apply_caps(self, &mut tracks);
+        plan_bound::apply(self, &mut tracks);
         if self.is_end() {
             bounds::apply_minimums(self, &mut tracks);
         }
@@ -209,6 +212,7 @@ impl Pass<'_> {
             let line = Line {
                 quantity: usage.quantity.normalized(),
                 items: std::mem::take(&mut run.items),
+                bound: run.bound.take(),
                 ..Line::of_meter(&key.meter, &key.group, index, amount, &run.plan.plan)
             };
             match usage.is_idle {

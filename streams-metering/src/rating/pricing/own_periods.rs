@@ -51,9 +51,7 @@ fn pieces<'a>(pass: Pass<'_>, run: &Run<'a>) -> Vec<Run<'a>> {
         if own.counts_from > pass.span.range.start {
             // The shortened billing period that follows charges this count's first tier.
             let first = pass.own_periods.partition_point(|it| it.counts_from < own.counts_from);
-            let is_charged_later = pass.own_periods.get(first).is_some_and(|it| pass.span.is_continued(it));
-            piece.is_first_tier_paid =
-                is_charged_later || (run.is_first_tier_paid && own.counts_from < run.range.start);
+            piece.is_fee_deferred = pass.own_periods.get(first).is_some_and(|it| pass.span.is_continued(it));
         }
         pieces.push(piece);
     }

@@ -28,6 +28,8 @@ pub(super) struct Run<'a> {
     pub(super) rank: Option<Rank<'a>>,
     pub(super) amount: Decimal,
     pub(super) items: Vec<Item>,
+    /// The part of the amount that keeps its track between the amounts of its plans.
+    pub(super) bound: Option<Decimal>,
     /// For a count or a sum, what it adds to the running total.
     pub(super) units: Option<Units>,
     /// For a gauge, what its price sees of each line. It is empty if that is the whole period.
@@ -38,8 +40,12 @@ pub(super) struct Run<'a> {
     pub(super) is_unused: bool,
     /// How much of that time another line pays the charge's flat fee for.
     pub(super) waived_ms: i64,
-    /// Another line or pool has paid the flat fee of the first tier for it.
-    pub(super) is_first_tier_paid: bool,
+    /// For a count or a sum, the time for which it can charge the flat fee of its first tier.
+    pub(super) fee_time: Option<Range<Time>>,
+    /// It takes over from other lines or pools that have ended.
+    pub(super) takes_over: bool,
+    /// The next billing period charges the flat fee of its first tier.
+    pub(super) is_fee_deferred: bool,
     /// Its line is the idle one of a charge that is not pooled.
     pub(super) is_vacant: bool,
 }
@@ -59,6 +65,31 @@ pub(super) struct Seen {
 }
 
 impl<'a> Run<'a> {
+    /// Creates a run of the charge that prices `line`, still without lines or amounts.
+    pub(super) fn new(span: &Span<'_>, range: Range<Time>, plan: &'a PricePlan, line: &LineKey) -> Self {
+        Run {
+            range,
+            period: span.whole.clone(),
+            counts_from: span.range.start,
+            plan,
+            charge: plan.plan.charge(&line.meter, &line.group),
+            lines: Vec::new(),
+            rank: None,
+            amount: Decimal::default(),
+            items: Vec::new(),
+            bound: None,
+            units: None,
+            seen: Vec::new(),
+            waits_for_usage: false,
+            is_unused: false,
+            waived_ms: 0,
+            fee_time: None,
+            takes_over: false,
+            is_fee_deferred: false,
+            is_vacant: false,
+        }
+    }
+
     pub(super) fn aggregation(&self) -> Aggregation {
         self.keys().next().map_or(Aggregation::Sum, |line| line.aggregation)
     }
@@ -83,10 +114,6 @@ impl<'a> Run<'a> {
     pub(super) fn first_fee(&self) -> Option<Decimal> {
         let fee = &self.price()?.unchecked_amount(&Quantity::default()) * &self.rate();
         Some(self.cap().map_or(&fee, |cap| cap.min(&fee)).clone())
-    }
-
-    pub(super) fn has_tiers(&self) -> bool {
-        self.price().and_then(Price::tiers).is_some()
     }
 
     /// Returns what identifies its charge in every plan.
@@ -145,24 +172,7 @@ fn stretches_of<'a>(span: &'a Span<'a>, line: &LineKey, flag: impl Fn(Time) -> b
             && (schedule(first), flag(first.start)) == (schedule(second), flag(second.start))
             && rule(a, line) == rule(b, line)
     });
-    let run = |(range, plan): (Range<Time>, &'a PricePlan)| Run {
-        range,
-        period: span.whole.clone(),
-        counts_from: span.range.start,
-        plan,
-        charge: plan.plan.charge(&line.meter, &line.group),
-        lines: Vec::new(),
-        rank: None,
-        amount: Decimal::default(),
-        items: Vec::new(),
-        units: None,
-        seen: Vec::new(),
-        waits_for_usage: false,
-        is_unused: false,
-        waived_ms: 0,
-        is_first_tier_paid: false,
-        is_vacant: false,
-    };
+    let run = |(range, plan): (Range<Time>, &'a PricePlan)| Run::new(span, range, plan, line);
     stretches.map(run).collect()
 }
 

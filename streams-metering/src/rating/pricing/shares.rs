@@ -142,7 +142,15 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
     let mut priced = Vec::from_iter(runs.iter_mut().filter_map(|run| {
         gauges::prefer_whole_period(pass, run);
         let (price, quantity) = (run.price()?, run.gauge(pass));
-        let share = Ratio::new(charged_ms(pass, &run.range) - run.waived_ms, priced_ms(pass, run));
+        let basis = match price.tiers() {
+            Some(_) => Basis::of_fee(pass, &run.before(pass.at.until).units),
+            None => Basis::of_usage(pass),
+        };
+        let mut share = basis.share(pass, &run.range, &run.period);
+        if run.waived_ms > 0 {
+            let charged_ms = charged_ms(pass, &run.range);
+            share = &share * &Ratio::new(charged_ms - run.waived_ms, charged_ms);
+        }
         if pass.is_detailed && share.is_positive() {
             run.set_items(price.items(None, Position::end(&quantity)), &share);
         }
@@ -156,14 +164,50 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
     }
 }
 
-/// Returns the time that a gauge's whole price is for. A billing period that is cut short does not lower the price.
-fn priced_ms(pass: Pass<'_>, run: &Run<'_>) -> i64 {
+/// How a billing period that is cut short charges a gauge's price, or the fee of a first tier.
+#[derive(Clone, Copy)]
+pub(super) enum Basis {
+    /// In full.
+    Whole,
+    /// By time, like the plan's fee.
+    Prorated,
+}
+
+impl Basis {
+    fn of_usage(pass: Pass<'_>) -> Self {
+        if pass.span.is_gap() {
+            Basis::Prorated
+        } else {
+            Basis::Whole
+        }
+    }
+
+    /// `units` is the line's quantity in the period.
+    pub(super) fn of_fee(pass: Pass<'_>, units: &Decimal) -> Self {
+        if units.is_zero() {
+            Basis::Prorated
+        } else {
+            Basis::of_usage(pass)
+        }
+    }
+
+    /// Returns the part of a price for `period` that is due for `range`.
+    pub(super) fn share(self, pass: Pass<'_>, range: &Range<Time>, period: &Range<Time>) -> Ratio {
+        match self {
+            Basis::Whole => Ratio::new(charged_ms(pass, range), priced_ms(pass, period)),
+            Basis::Prorated => Ratio::new(length_ms(range), length_ms(period)),
+        }
+    }
+}
+
+/// Returns the time that a whole price for `period` is divided by.
+fn priced_ms(pass: Pass<'_>, period: &Range<Time>) -> i64 {
     if pass.own_periods.is_empty() {
         length_ms(&pass.span.range)
-    } else if run.period == pass.span.whole {
-        length_ms(&(pass.span.range.start..run.period.end))
+    } else if *period == pass.span.whole {
+        length_ms(&(pass.span.range.start..period.end))
     } else {
-        length_ms(&run.period)
+        length_ms(period)
     }
 }
 

@@ -5,13 +5,15 @@ use std::mem::discriminant;
 
 use super::Pass;
 use super::blocks::{OpenBlock, Paid};
+use super::first_fees::{self, FeeShare, FirstFees};
 use super::flat_fees::Reached;
 use super::refunds::Units;
 use super::runs::Run;
 use super::tracks::Track;
 use crate::price::Position;
+use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
-use crate::{Decimal, Quantity};
+use crate::{Decimal, Item, Quantity};
 
 /// A running total that tiers and included units apply to. A track has several if the schedule changes.
 #[derive(Default)]
@@ -20,6 +22,7 @@ struct Count<'a> {
     /// The track's units before the count began.
     earlier: Decimal,
     reached: Reached<'a>,
+    first_fees: FirstFees,
     block: OpenBlock<'a>,
 }
 
@@ -27,6 +30,9 @@ pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
     // The blocks that ended tracks leave to their successors.
     let mut blocks = BTreeMap::new();
     for Track { runs, .. } in tracks {
+        for count in runs.chunk_by_mut(|a, b| a.counts_from == b.counts_from) {
+            first_fees::divide(pass, count);
+        }
         runs.retain(|run| pass.at.has_reached(run.range.start));
         let Some(first) = runs.first() else { continue };
         let mut paid = {
@@ -101,7 +107,7 @@ impl<'a> Count<'a> {
             self.block.reach(&through.units, total);
         }
         let Some(price) = run.price() else { return };
-        self.reached.change(price, &before.units, run.is_first_tier_paid);
+        self.reached.change(price, &before.units);
         let paid = self.reached.flags.clone();
         if own.units.is_positive() {
             self.reached.reach(&through.units, total);
@@ -109,14 +115,36 @@ impl<'a> Count<'a> {
             // Without units of its own, it reaches only the first tier.
             self.reached.reach(&Decimal::default(), total);
         }
-        let [start, end] = [(&before, &paid), (&through, &self.reached.flags)].map(|(quantity, due)| Position {
+        let fees_before = self.first_fees.amount.clone();
+        let mut first_fee = None;
+        if self.reached.is_in_first_tier(total) {
+            first_fee = self.first_fees.pay(pass, run);
+        }
+        let mut due = self.reached.flags.clone();
+        let position = |quantity, flat_fees| Position {
             quantity,
             total,
-            flat_fees: Some(due),
-        });
-        run.charge_between(&price.amount_at(start).into(), &price.amount_at(end).into());
-        if pass.is_detailed {
-            run.set_items(price.items(Some(start), end), &Ratio::new(1, 1));
+            flat_fees: Some(flat_fees),
+        };
+        let start = position(&before, &paid[..]);
+        let end = price.amount_at(position(&through, &self.reached.flags[..]));
+        run.charge_between(
+            &(&fees_before + &price.amount_at(start).into()),
+            &(&self.first_fees.amount + &end.into()),
+        );
+        if !pass.is_detailed {
+            return;
         }
+        // The whole fee takes its place among the items, and is then reduced to its share.
+        if let Some(first) = due.first_mut() {
+            *first = first_fee.is_some();
+        }
+        let mut items = price.items(Some(start), position(&through, &due[..]));
+        if let Some(FeeShare { fee, share }) = first_fee {
+            let (quantity, unit_price) = (&share.round(MEAN) - &1.into(), fee.clone());
+            Item::add_to(&mut items, Item { quantity, unit_price });
+            items.retain(|item| !item.quantity.is_zero());
+        }
+        run.set_items(items, &Ratio::new(1, 1));
     }
 }

@@ -106,12 +106,8 @@ impl<'a> Linker<'a> {
                 .filter(|it| it.1 != track && self.ending(**it).is_some())
                 .map(|(_, track)| *track),
         );
-        let mut runs = ended
-            .iter()
-            .filter_map(|track| self.tracks.get(*track))
-            .flat_map(|track| &track.runs);
-        run.is_first_tier_paid = runs.any(Run::has_tiers);
-        if !ended.is_empty() {
+        run.takes_over = !ended.is_empty();
+        if run.takes_over {
             self.unite(ended.into_iter().chain([track]));
         }
     }
@@ -130,7 +126,6 @@ impl<'a> Linker<'a> {
     fn join_vacancies(&mut self) {
         for idle in 0..self.tracks.len() {
             let runs = self.tracks.get(idle).map_or(&[][..], |track| &track.runs);
-            let is_idle = runs.iter().all(|run| run.is_vacant);
             let Some(when) = runs.iter().find(|run| run.is_vacant).map(Run::when) else {
                 continue;
             };
@@ -138,16 +133,9 @@ impl<'a> Linker<'a> {
                 let run = track.runs.iter().find(|run| !run.is_vacant && run.when() == when)?;
                 Some((run.range.start, line))
             };
-            let Some((joined, line)) = self.tracks.iter().enumerate().filter_map(first_of_line).min() else {
+            let Some((_, line)) = self.tracks.iter().enumerate().filter_map(first_of_line).min() else {
                 continue;
             };
-            // Whichever of them comes first pays for the first tier.
-            let has_paid = is_idle && runs.iter().any(|run| run.range.start < joined && run.has_tiers());
-            for (track, is_paid) in [(idle, is_idle), (line, has_paid)] {
-                let runs = self.tracks.get_mut(track).into_iter().flat_map(|track| &mut track.runs);
-                runs.filter(|run| run.range.start >= joined)
-                    .for_each(|run| run.is_first_tier_paid |= is_paid);
-            }
             self.unite([idle, line]);
         }
     }

@@ -41,17 +41,29 @@ impl Metered<'_> {
                 quantity += self.gauge(*group, &seen);
                 events += self.events(&[*group], seen.start, seen.end).len();
             }
-            let (start, end) = if !self.period.mixes_schedules() {
-                (self.period.start, self.period.end)
-            } else if run.own_period == self.period.whole() {
-                (self.period.start, run.own_period.1)
-            } else {
-                run.own_period
-            };
-            let share = self.charged_ms(&uncut, &unused, track, index) as f64 / (end - start) as f64;
+            let whole = self.quantity(run, &(self.period.start..self.period.end));
+            let paid =
+                self.charged_ms(&uncut, &unused, track, index) as f64 / (uncut[track][index].end - run.start) as f64;
+            let share = paid * self.time_share(run, run.has_tiers() && whole == 0.0);
             shares.push((run.charge.rate() * run.charge.price.of(quantity, events) * share, true));
         }
         shares
+    }
+
+    /// Returns a run's part of a price for its own period. That price is prorated only if it `is_unused`, or in a gap.
+    pub(super) fn time_share(&self, run: &Run, is_unused: bool) -> f64 {
+        let (period, (mut start, mut end), mut until) = (self.period, run.own_period, run.end);
+        if !is_unused && !period.is_gap {
+            if run.own_period == period.whole() {
+                start = period.start;
+            }
+            if !period.mixes_schedules() {
+                end = period.end;
+            } else if run.end == period.end {
+                until = end.min(period.whole().1);
+            }
+        }
+        (until - run.start) as f64 / (end - start) as f64
     }
 
     /// Returns the times of a group's events that a run prices.
@@ -130,7 +142,7 @@ impl Metered<'_> {
             .exceeds_cap(run.charge.price.of(self.quantity(run, times), events))
     }
 
-    fn quantity(&self, run: &Run, times: &Range<i64>) -> f64 {
+    pub(super) fn quantity(&self, run: &Run, times: &Range<i64>) -> f64 {
         run.groups.iter().map(|group| self.gauge(*group, times)).sum()
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::oracle::{Customer, POOLED, Part, Period, Plan};
-use super::prices::{Held, Run, Share, capped, level_shares, level_stretches, money, sum_shares};
+use super::prices::{FirstFee, Held, Run, Share, capped, level_shares, level_stretches, money, sum_shares};
 
 /// One meter in a period, before a time.
 pub(super) struct Metered<'a> {
@@ -100,16 +100,6 @@ impl Metered<'_> {
             .first()
             .map(|run| run.start)
             .filter(|_| is_idle && !second.is_empty());
-        if let Some(joined) = joined {
-            let has_paid = second.iter().any(|run| run.start < joined && run.has_tiers());
-            first
-                .iter_mut()
-                .for_each(|run| run.is_first_tier_paid = has_paid && run.start >= joined);
-            second
-                .iter_mut()
-                .for_each(|run| run.is_first_tier_paid = run.start >= joined);
-        }
-
         for (group, runs) in [(0, &mut first), (1, &mut second)] {
             let leads = is_pooled || leader.is_none_or(|leader| leader == group) || (group == 1 && is_idle);
             runs.iter_mut().for_each(|run| run.waits_for_usage = !leads);
@@ -120,7 +110,10 @@ impl Metered<'_> {
         // What has one minimum: each line, unless a charge is idle for part of the time.
         let mut sums = BTreeMap::<_, (f64, Option<f64>)>::new();
         for (group, runs) in tracks.iter().enumerate() {
-            for (run, amount) in runs.iter().zip(capped(runs, self.shares(&tracks, group))) {
+            let mut amounts = capped(runs, self.shares(&tracks, group));
+            let bound = self.bound(runs, amounts.iter().sum());
+            amounts.iter_mut().take(1).for_each(|first| *first += bound);
+            for (run, amount) in runs.iter().zip(amounts) {
                 let is_apart = run.is_special && (has_idle_special || joined.is_some());
                 let (sum, least) = sums.entry((group == 1 && joined.is_none(), is_apart)).or_default();
                 *sum += amount;
@@ -138,7 +131,7 @@ impl Metered<'_> {
         self.period.parts[0].plan.is_pooled && POOLED.contains(&self.meter)
     }
 
-    fn is_sum(&self) -> bool {
+    pub(super) fn is_sum(&self) -> bool {
         ["count", "sum"].contains(&self.meter)
     }
 
@@ -158,8 +151,7 @@ impl Metered<'_> {
                     ..count[0].clone()
                 };
                 if piece.counts_from > self.period.start {
-                    piece.is_first_tier_paid &= piece.counts_from < run.start;
-                    piece.is_first_tier_paid |= self.period.is_continued(self.customer, piece.counts_from);
+                    piece.is_fee_deferred = self.period.is_continued(self.customer, piece.counts_from);
                 }
                 all.push(piece);
             }
@@ -186,11 +178,11 @@ impl Metered<'_> {
         !self.events(&run.groups, run.counts_from, end).is_empty()
     }
 
-    fn started<'r>(&self, runs: &'r [Run]) -> &'r [Run] {
+    pub(super) fn started<'r>(&self, runs: &'r [Run]) -> &'r [Run] {
         &runs[..runs.partition_point(|run| run.start < self.until)]
     }
 
-    fn held(&self, runs: &[Run]) -> Vec<Held> {
+    pub(super) fn held(&self, runs: &[Run]) -> Vec<Held> {
         Vec::from_iter(runs.iter().map(|run| Held {
             area: self.area(&run.groups, run.start, run.end),
             length_ms: run.end.min(self.until) - run.start,
@@ -200,12 +192,12 @@ impl Metered<'_> {
     }
 
     /// Returns what the runs of a line or a pool cost before their caps, as far as they have started.
-    fn shares(&self, tracks: &[Vec<Run>; 2], track: usize) -> Vec<Share> {
+    pub(super) fn shares(&self, tracks: &[Vec<Run>; 2], track: usize) -> Vec<Share> {
         let runs = self.started(&tracks[track]);
         if self.is_sum() {
             let values =
                 |run: &Run, from, until| Vec::from_iter(self.events(&run.groups, from, until).iter().map(|it| it.1));
-            return sum_shares(runs, values);
+            return sum_shares(runs, &self.first_fees(&tracks[track]), values);
         } else if self.meter != "level" {
             return self.gauge_shares(tracks, track);
         }
@@ -227,6 +219,50 @@ impl Metered<'_> {
             }
         }
         shares
+    }
+
+    /// Each fee is due for its time. The one at a line's first use is also due for the time before.
+    fn first_fees(&self, runs: &[Run]) -> Vec<FirstFee> {
+        let terms = |Run { charge, .. }: &Run| {
+            let fee = charge.price.of(0.0, 0);
+            (
+                fee,
+                charge.discount_percent,
+                charge.cap.filter(|_| charge.exceeds_cap(fee)),
+            )
+        };
+        let mut fees = Vec::new();
+        for count in runs.chunk_by(|a, b| a.counts_from == b.counts_from) {
+            let mut waiting_since = None;
+            for same in count.chunk_by(|a, b| a.end == b.start && terms(a) == terms(b)) {
+                let (start, until) = (*waiting_since.get_or_insert(same[0].start), same[same.len() - 1].end);
+                for run in same {
+                    let is_alone = run.is_special && run.counts_from == self.period.start;
+                    let is_due = !run.waits_for_usage || is_alone || self.is_used(run, run.end);
+                    waiting_since = waiting_since.filter(|_| !is_due);
+                    let events = self.events(&run.groups, self.period.start, self.period.end);
+                    let is_unused = events.iter().map(|(_, value)| value).sum::<i64>() == 0;
+                    let time = Run {
+                        start,
+                        end: until,
+                        ..run.clone()
+                    };
+                    let share = self
+                        .period
+                        .by_own_period(&time)
+                        .iter()
+                        .map(|it| self.time_share(it, is_unused))
+                        .sum();
+                    let is_charged = is_due && !run.is_fee_deferred;
+                    fees.push(if is_charged {
+                        FirstFee { until, share }
+                    } else {
+                        FirstFee::default()
+                    });
+                }
+            }
+        }
+        fees
     }
 
     /// Returns the time that a run pays for. While its line is unused, that is only where the charge has no other line to pay.

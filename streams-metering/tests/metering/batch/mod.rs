@@ -1,6 +1,7 @@
 //! Compares random histories, each in several orders of arrival, with a batch computation and the rules for changes.
 //! `METERING_HISTORIES=FROM..TO` chooses other seeds.
 
+mod bound;
 mod gauges;
 mod history;
 mod metered;

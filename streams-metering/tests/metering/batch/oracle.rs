@@ -74,12 +74,16 @@ pub(super) struct Part<'a> {
     pub(super) end: i64,
     pub(super) plan: Plan,
     schedule: &'a Terms,
+    /// The schedule that counts follow: the first one since the length last changed.
+    counted: &'a Terms,
 }
 
 pub(super) struct Period<'a> {
     pub(super) subscription: usize,
     pub(super) start: i64,
     pub(super) end: i64,
+    /// Whether it lies between a kept period and the next full one, and has at most 26 hours.
+    pub(super) is_gap: bool,
     pub(super) parts: Vec<Part<'a>>,
 }
 
@@ -132,11 +136,11 @@ impl Period<'_> {
     pub(super) fn mixes_schedules(&self) -> bool {
         self.parts
             .iter()
-            .any(|part| part.schedule.period_of(part.start) != self.whole())
+            .any(|part| part.counted.period_of(part.start) != self.whole())
     }
 
     fn schedule_at(&self, time: i64) -> &Terms {
-        self.parts.iter().find(|part| time < part.end).unwrap().schedule
+        self.parts.iter().find(|part| time < part.end).unwrap().counted
     }
 
     pub(super) fn typical_days(&self, time: i64) -> f64 {
@@ -161,7 +165,7 @@ impl Period<'_> {
         let (mut pieces, mut time, mut counts_from) = (Vec::<Run>::new(), self.start, self.start);
         while time < run.end {
             let part = self.parts.iter().find(|part| time < part.end).unwrap();
-            let own_period = part.schedule.period_of(time);
+            let own_period = part.counted.period_of(time);
             let end = own_period.1.min(part.end);
             if counts_from < own_period.0 {
                 counts_from = time;
@@ -204,7 +208,7 @@ impl Period<'_> {
                 continue;
             };
             let is_special = part.plan.special.is_some() && groups == [0];
-            let own = Some(part.schedule).filter(|own| meter == "level" && own.period_of(start) != whole);
+            let own = Some(part.counted).filter(|own| meter == "level" && own.period_of(start) != whole);
             let schedule = own.map(|own| (own.anchor, own.zone, own.days));
             let is_same = |it: &&mut Run| {
                 (it.end, it.charge, &it.groups, it.schedule, it.is_special)
@@ -217,7 +221,7 @@ impl Period<'_> {
                     end,
                     charge,
                     is_special,
-                    is_first_tier_paid: false,
+                    is_fee_deferred: false,
                     waits_for_usage: false,
                     own_period: whole,
                     counts_from: self.start,
@@ -260,20 +264,25 @@ impl Customer {
                 };
                 while start < *until {
                     if !(schedule.keeps_period && start < scheduled_end) {
-                        scheduled_end = schedule.period_of(start).1;
+                        let scheduled_start;
+                        (scheduled_start, scheduled_end) = schedule.period_of(start);
                         periods.push(Period {
                             subscription,
                             start,
                             end: start,
+                            is_gap: start > scheduled_start.max(*from) && scheduled_end - start <= 26 * 3_600_000,
                             parts: Vec::new(),
                         });
                     }
                     let (period, end, plan) = (periods.last_mut().unwrap(), scheduled_end.min(*until), schedule.plan);
+                    let last = period.parts.last().map(|part| part.counted);
+                    let counted = last.filter(|last| last.days == schedule.days).unwrap_or(schedule);
                     period.parts.push(Part {
                         start,
                         end,
                         plan,
                         schedule,
+                        counted,
                     });
                     (period.end, start) = (end, end);
                 }

@@ -47,7 +47,8 @@ pub(super) struct Run {
     pub(super) end: i64,
     pub(super) charge: Charge,
     pub(super) is_special: bool,
-    pub(super) is_first_tier_paid: bool,
+    /// The next period charges the fee of its first tier.
+    pub(super) is_fee_deferred: bool,
     /// It reaches no tier before its first event.
     pub(super) waits_for_usage: bool,
     /// The period of its plan's schedule.
@@ -84,7 +85,7 @@ impl Price {
         (nth > first && price > 0).then_some((size, (first - nth).rem_euclid(size)))
     }
 
-    fn tier(&self, quantity: f64) -> usize {
+    pub(super) fn tier(&self, quantity: f64) -> usize {
         usize::from(quantity > self.limit as f64)
     }
 
@@ -104,7 +105,7 @@ impl Price {
         }
     }
 
-    fn of_event(&self, value: i64) -> f64 {
+    pub(super) fn of_event(&self, value: i64) -> f64 {
         match self.model {
             Model::Percentage => money(self.flat[0]),
             Model::BoundedPercentage => money(value * self.units[0] + self.flat[0]).clamp(1.0, 9.0),
@@ -172,22 +173,33 @@ impl Charge {
 /// What a run charges before its cap, and whether the usage so far is negative.
 pub(super) type Share = (f64, bool);
 
+/// The part of its first tier's fee that a run can charge, which pays for the time `until`.
+#[derive(Clone, Copy, Default)]
+pub(super) struct FirstFee {
+    pub(super) until: i64,
+    pub(super) share: f64,
+}
+
 /// Prices a count or a sum, given the values that a run's groups have between two times.
-pub(super) fn sum_shares(runs: &[Run], between: impl Fn(&Run, i64, i64) -> Vec<i64>) -> Vec<Share> {
+pub(super) fn sum_shares(
+    runs: &[Run],
+    first_fees: &[FirstFee],
+    between: impl Fn(&Run, i64, i64) -> Vec<i64>,
+) -> Vec<Share> {
     let values = Vec::from_iter(runs.iter().map(|run| between(run, run.start, run.end)));
     // The running totals from which the tiers and the blocks count, and the block that was charged last.
     let (mut zero, mut origin, mut paid) = (0, 0, None);
     let total_through = |run: usize| values[..=run].iter().flatten().sum::<i64>();
     // The charged and the credited units by their positions, each with its charge and its cost.
     let mut open: [BTreeMap<i64, (Charge, f64)>; 2] = Default::default();
-    let (mut is_entered, mut has_volume_fee, mut shares) = ([false; 2], false, Vec::new());
+    let (mut is_second_entered, mut volume_tier, mut paid_until, mut shares) = (false, None, 0, Vec::new());
     for (number, run @ Run { charge, .. }) in runs.iter().enumerate() {
         let (price, through) = (charge.price, total_through(number));
         let before = through - values[number].iter().sum::<i64>();
         let previous = runs[..number].last().filter(|it| it.counts_from == run.counts_from);
         if previous.is_none() {
             zero = before - between(run, run.counts_from, run.start).iter().sum::<i64>();
-            (is_entered, has_volume_fee, paid) = ([false, before - zero > price.limit], false, None);
+            (is_second_entered, volume_tier, paid) = (before - zero > price.limit, None, None);
         }
         let alike = runs[number..]
             .iter()
@@ -247,23 +259,21 @@ pub(super) fn sum_shares(runs: &[Run], between: impl Fn(&Run, i64, i64) -> Vec<i
         );
         // A new tier has no fee if the count's earlier usage has reached it.
         if before > zero && run.has_tiers() && !previous.is_some_and(Run::has_tiers) {
-            is_entered[..=price.tier((before - zero) as f64)].fill(true);
+            is_second_entered |= price.tier((before - zero) as f64) == 1;
         }
-        is_entered[0] |= runs[number].is_first_tier_paid;
-        has_volume_fee &= price.model == Model::Volume;
-        let entered = match price.model {
-            _ if (run.waits_for_usage && between(run, run.counts_from, run.end).is_empty()) || has_volume_fee => 0,
-            Model::Graduated => reached.min(last) + 1,
-            Model::Volume if reached >= last => last + 1,
-            _ => 0,
-        };
-        for tier in (0..entered).filter(|tier| !std::mem::replace(&mut is_entered[*tier], true)) {
-            let fee = if price.model == Model::Graduated || tier == last {
-                money(price.flat[tier])
-            } else {
-                0.0
-            };
-            (fees, has_volume_fee) = (fees + fee, price.model == Model::Volume && fee > 0.0);
+        let is_volume = price.model == Model::Volume;
+        volume_tier = volume_tier.filter(|_| is_volume);
+        let is_waiting = run.waits_for_usage && between(run, run.counts_from, run.end).is_empty();
+        if run.has_tiers() && !is_waiting && volume_tier.is_none() && (!is_volume || reached >= last) {
+            let is_new = reached.min(last) == 1 && !std::mem::replace(&mut is_second_entered, true);
+            if is_new {
+                fees += money(price.flat[1]);
+            }
+            volume_tier = Some(last).filter(|_| is_volume && (is_new || last == 0) && price.flat[last] > 0);
+        }
+        let FirstFee { until, share } = first_fees[number];
+        if run.has_tiers() && until > paid_until && !(is_volume && (last == 1 || volume_tier == Some(1))) {
+            (fees, paid_until) = (fees + share * money(price.flat[0]), until);
         }
         shares.push((amount + charge.rate() * fees, through < 0 || is_bounded));
     }
@@ -290,7 +300,7 @@ impl Held {
         })
     }
 
-    fn mean(&self) -> f64 {
+    pub(super) fn mean(&self) -> f64 {
         self.area as f64 / self.length_ms as f64
     }
 }

@@ -1,6 +1,6 @@
 //! The rules for changes within a period, as properties of the statements. They need no second computation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use streams_metering::*;
 
@@ -34,7 +34,15 @@ fn sum(lines: &Lines, period: &str, is_wanted: impl Fn(LineKind, &str, &Group) -
 
 pub(super) fn check(history: &History, statements: &[Statement]) {
     let lines = lines(statements);
-    let negative = lines.iter().find(|(_, amount)| amount.is_negative());
+    // The bound takes back what earlier plans have charged on the last plan's line.
+    let mut bounded = BTreeSet::new();
+    for statement in statements {
+        let own = statement.lines.iter().filter(|line| line.bound.is_some());
+        bounded.extend(own.map(|line| (inspect::split_id(&statement.id).0, &line.meter)));
+    }
+    let negative = lines
+        .iter()
+        .find(|((id, _, meter, ..), amount)| amount.is_negative() && !bounded.contains(&(id, meter)));
     assert!(
         history.has_negative_usage || negative.is_none(),
         "a plan has refunded usage: {negative:?}"

@@ -57,6 +57,7 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
         "accounts",
         [grant, cancel, subscription("globex", service.last_month, &plan)],
     );
+    send_changed_terms(&service, now);
     let [large, mut small, mut refund] = ["1", "2", "3"].map(|id| event("globex", id, now, 307_250));
     small["data"] = json!({"model": "small", "input_tokens": 299_522, "output_tokens": 4_000});
     (refund["type"], refund["data"]) = (json!("cloud_cost"), json!({"cost": "-4.773091523297"}));
@@ -118,6 +119,17 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
         assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
     }
 
+    browser.open(&format!("http://{address}/billing#customer=initech"))?;
+    browser.wait_for("#bill", r"2.9.% \+ 0.30 for each event, at least 0.50, at most 25")?;
+    browser.wait_for("#bill", "Limited to what one plan alone would cost.*-10.00")?;
+    for text in ["ended.*35 unused", "scheduled.*70", "in EUR.*48"] {
+        browser.wait_for("#credits", text)?;
+    }
+    for (width, name) in [(1400, "bound.png"), (420, "bound-phone.png")] {
+        browser.screenshot(width, "light", &folder.join(name))?;
+        assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
+    }
+
     browser.open(&format!("http://{address}/billing#customer={ODD_IN_URL}"))?;
     browser.wait_for("#usage", "model==<img src=x>")?;
     browser.wait_for("#name", "=<img src=x>")?;
@@ -129,4 +141,30 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     browser.wait_for("#login", "bearer token")?;
     assert!(!browser.shows("#main", ".")?);
     Ok(())
+}
+
+/// Adds a customer with a free trial within one package, a percentage, and grants that pay nothing now.
+fn send_changed_terms(service: &Service<'_>, now: i64) {
+    let percentage = json!({"percent": "2.9", "per_event": "0.30", "min": "0.50", "max": 25});
+    for (version, at, discount) in [(1, service.last_month.0, 0), (2, now - 4, 100), (3, now - 2, 0)] {
+        let plan = json!({"name": "small", "version": version, "currency": "USD", "charges": [
+            {"meter": "input_tokens", "price": {"package": {"size": 100, "price": 10}}, "adjust": {"discount_percent": discount}},
+            {"meter": "cloud_cost", "price": {"percentage": percentage}}]});
+        let mut command = subscription("initech", Time(at), &plan);
+        command["keep_period"] = true.into();
+        service.send("accounts", [command]);
+    }
+    for (amount, field, value) in [
+        (35, "expires", json!(Time(now - 7))),
+        (70, "starts", json!(Time(now + 9 * DAY_MS))),
+        (48, "currency", json!("EUR")),
+    ] {
+        let mut grant =
+            json!({"customer": "initech", "action": "grant", "id": field, "amount": amount, "starts": Time(now - 9)});
+        grant[field] = value;
+        service.send("accounts", [grant]);
+    }
+    let mut events = [5, 3, 1, 0].map(|age| event("initech", &age.to_string(), now - age, 20));
+    (events[3]["type"], events[3]["data"]) = (json!("cloud_cost"), json!({"cost": "128.74"}));
+    service.send("usage", events);
 }

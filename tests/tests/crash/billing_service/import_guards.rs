@@ -127,6 +127,37 @@ fn invalid_lines_are_named_or_skipped() {
 }
 
 #[test]
+fn usage_without_a_subscription_is_named() {
+    let service = Service::new();
+    let month = |index| MONTHS.boundary(MONTHS.index_of(service.last_month) - 5 + index).0 + DAY_MS;
+    let [repaired, mut replacement] = [(); 2].map(|()| event("Acme", "repaired", month(1), 1));
+    replacement["subject"] = "acme".into();
+    let amendment = json!({"specversion": "1.0", "source": "support", "id": "1", "type": "metering.amend",
+        "data": {"original": repaired, "replacement": replacement}});
+    let lines = [
+        event("Acme", "misspelled", month(1), 1),
+        event("globex", "paused", month(2), 1),
+        event("initech", "recent", now_ms() - DAY_MS, 1),
+        event("hooli", "known", month(1), 1),
+        repaired,
+        amendment,
+    ];
+    let earlier = subscription("hooli", Time(month(0)), &sample::pay_as_you_go());
+    service.send("accounts", [earlier]);
+    let import = history(
+        &service,
+        String::from_iter(lines.map(|it| format!("{it}\n"))).as_bytes(),
+    );
+    let failed = expect(&service, &import, 2, "2 line(s) are invalid");
+    for text in ["line 6: no subscription of \"Acme\"", "line 7: ", "line 8: "] {
+        assert!(failed.contains(text), "{failed}");
+    }
+    assert!(broker().collect(&service.topic("usage")).unwrap().is_empty());
+    let skipping = [&import[..], &["--skip-invalid".to_owned()]].concat();
+    expect(&service, &skipping, 0, "wrote 9 record(s)");
+}
+
+#[test]
 fn an_implicit_withdrawal_is_counted() {
     let service = Service::new();
     let (import, path) = (history(&service, b""), service.state.path().join("accounts"));
