@@ -62,7 +62,8 @@ pub fn unique(name: &str) -> String {
         (random >> 32) as u32
     });
     let count = COUNTER.fetch_add(1, Ordering::Relaxed);
-    format!("{name}-{run:08x}-{count}")
+    // The part of fixed width comes last, so that no name is the start of another, and a test can append to its own.
+    format!("{name}-{count}-{run:08x}")
 }
 
 /// Creates a uniquely named topic on the shared broker and returns its name.
@@ -140,6 +141,13 @@ mod tests {
         let (one, two) = (unique("orders"), unique("orders"));
         assert!(one.starts_with("orders-") && two.starts_with("orders-"));
         assert_ne!(one, two);
+    }
+
+    #[test]
+    fn no_unique_name_starts_another() {
+        let names = Vec::from_iter((0..1_000).map(|_| unique("orders")));
+        let shortest = &names[1];
+        assert_eq!(names.iter().filter(|name| name.starts_with(shortest)).count(), 1);
     }
 
     #[test]
