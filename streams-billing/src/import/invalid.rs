@@ -12,7 +12,7 @@ const MAX_NAMED: u64 = 100;
 
 #[derive(Clone)]
 pub(super) struct InvalidLines {
-    are_skipped: bool,
+    pub(super) are_skipped: bool,
     count: Arc<AtomicU64>,
     pending: Arc<AtomicU64>,
 }
@@ -39,7 +39,7 @@ impl InvalidLines {
         }
     }
 
-    /// Names a line that is imported, but is billed only if a subscription follows.
+    /// Names a line that is imported, but is billed only if a subscription follows within the horizon.
     pub(super) fn add_pending(&self, origin: &str, cause: &str) {
         if self.pending.fetch_add(1, Ordering::Relaxed) < MAX_NAMED {
             let _ = writeln!(

@@ -118,7 +118,7 @@ fn sort_usage(
     })?;
     if has_unsubscribed {
         let expired_until = Time(files.now_ms - horizon_ms(pipeline));
-        return remove_unsubscribed(files, topic, order, coverage, expired_until, invalid);
+        name_unsubscribed(files, topic, order, coverage, expired_until, invalid)?;
     }
     Ok(first)
 }
@@ -130,35 +130,33 @@ fn unsubscribed<'p>(place: &'p UsagePlace, coverage: &Coverage) -> Option<&'p Ne
         .filter(|event| !coverage.covers(&event.customer, event.time))
 }
 
-/// Names the sorted usage that no subscription covers, and removes what can never have an effect. Returns the earliest time left.
-fn remove_unsubscribed(
-    files: &mut Files,
+/// Names the sorted usage that no subscription covers. It stays, because what a repeated import writes must not depend on the clock.
+fn name_unsubscribed(
+    files: &Files,
     topic: &str,
     mut order: UsageOrder<'_>,
     coverage: &Coverage,
     expired_until: Time,
     invalid: &InvalidLines,
-) -> Result<Option<Time>, BoxError> {
-    let mut first = None;
-    files.filter_and_sort(topic, |event| {
-        let place = order.place(record(event))?;
+) -> Result<(), BoxError> {
+    files.visit(topic, |_, event| {
+        let place = order.place(record(&event))?;
         if let Some(NewEvent { customer, time }) = unsubscribed(&place, coverage)
-            && !order.is_corrected(record(event))
+            && !order.is_corrected(record(&event))
         {
             let cause = format!("no subscription of {customer:?} covers {time}");
-            if *time <= expired_until && !place.is_correction && !order.changes_level(record(event)) {
+            let has_no_effect = *time <= expired_until && !place.is_correction && !order.changes_level(record(&event));
+            if has_no_effect && !invalid.are_skipped {
                 invalid.add(
-                    origin(event),
+                    origin(&event),
                     &format!("{cause}; correct the customer, or add a `subscribe`"),
                 );
-                return Ok(None);
+            } else {
+                invalid.add_pending(origin(&event), &cause);
             }
-            invalid.add_pending(origin(event), &cause);
         }
-        first = first.or(place.time);
-        Ok(Some(0))
-    })?;
-    Ok(first)
+        Ok(())
+    })
 }
 
 fn digest(files: &Files, topic: &str) -> Result<String, BoxError> {

@@ -154,7 +154,7 @@ fn usage_without_a_subscription_is_named() {
     }
     assert!(broker().collect(&service.topic("usage")).unwrap().is_empty());
     let skipping = [&import[..], &["--skip-invalid".to_owned()]].concat();
-    expect(&service, &skipping, 0, "wrote 9 record(s)");
+    expect(&service, &skipping, 0, "wrote 11 record(s)");
 }
 
 #[test]
