@@ -53,18 +53,25 @@ fn starts(own: &[Tier], others: &[Tier], most: &Decimal) -> Vec<Decimal> {
     reached.map(|limit| limit + &Decimal::unit(FINEST)).collect()
 }
 
+/// Returns the fee of the first tier, and of each other tier that has one, with the tier's index.
+fn flat_fees(tiers: &[Tier]) -> impl Iterator<Item = (usize, &Decimal)> {
+    let fees = tiers.iter().map(|tier| &tier.flat).enumerate();
+    fees.filter(|(index, fee)| *index == 0 || !fee.is_zero())
+}
+
 fn are_tiers_at_most(own: &[Tier], others: &[Tier], most: &Decimal) -> bool {
-    let [own_fees, other_fees] = [own, others].map(|tiers| {
-        let reached = tiers.iter().take(Tier::index(tiers, most) + 1).enumerate();
-        let fees = reached.filter(|(index, tier)| *index == 0 || !tier.flat.is_zero());
-        Vec::from_iter(fees.map(|(_, tier)| &tier.flat))
-    });
+    let reached = |tiers: &[Tier]| {
+        flat_fees(tiers)
+            .filter(|(index, _)| *index <= Tier::index(tiers, most))
+            .count()
+    };
+    let compared = reached(own).max(reached(others));
+    let [own_fees, other_fees] = [own, others].map(|tiers| flat_fees(tiers).take(compared).map(|(_, fee)| fee));
     let is_no_dearer = |units: &Decimal| {
         let [own, other] = [own, others].map(|tiers| Tier::containing(tiers, units).map(|tier| &tier.unit));
         own <= other
     };
-    own_fees.iter().zip(other_fees).all(|(own, other)| *own == other)
-        && starts(own, others, most).iter().all(is_no_dearer)
+    own_fees.eq(other_fees) && starts(own, others, most).iter().all(is_no_dearer)
 }
 
 fn are_blocks_at_most(own: &[Blocks], others: &[Blocks], most: &Decimal) -> bool {

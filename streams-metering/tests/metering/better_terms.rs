@@ -29,6 +29,39 @@ fn a_discount_raises_no_bill() {
 }
 
 #[test]
+fn a_discount_in_its_own_charge_raises_no_bill() {
+    let mut steps = discounted();
+    (steps[1], steps[3]) = (by_model("04-05", "a", 1_000), by_model("04-20", "a", 10));
+    steps[2].1["plan"]["charges"][0]["when"] = json!({"model": "a"});
+    check(latest().group_by(["model"]), &steps, "05-02", "10");
+}
+
+#[test]
+fn a_new_fee_of_a_higher_tier_is_a_mixed_change() {
+    let tiers = |price, flat| json!({"graduated": [{"up_to": 10, "unit": 0}, {"unit": price, "flat": flat}]});
+    let statement = json!(check(peak(), &halves(tiers(1, 0), 110, tiers(1, 50), 10), "05-02", "50").statements()[0]);
+    assert_eq!(statement["lines"][1]["bound"], Value::Null);
+}
+
+#[test]
+fn a_second_line_pays_a_larger_bundle_only_for_its_time() {
+    let steps = [
+        monthly("04-01", entry(99)),
+        by_model("04-05", "a", 1),
+        monthly("04-30", entry(999)),
+        by_model("2026-04-30T12:00:00Z", "b", 1),
+    ];
+    check(sum(), &steps, "05-02", "258");
+}
+
+#[test]
+fn a_last_reading_of_zero_prorates_no_earlier_usage() {
+    let mut steps = halves(entry(10), 1_100, entry(20), 0).to_vec();
+    steps.push(("04-21", cancel("04-21")));
+    check(latest(), &steps, "05-02", "760.83");
+}
+
+#[test]
 fn a_higher_price_lowers_no_bill() {
     let dearer = json!({"graduated": [{"up_to": 10, "unit": 0}, {"unit": "1.10"}]});
     let mut steps = halves(included(10, 1), 1_010, dearer, 10).to_vec();

@@ -212,7 +212,7 @@ fn a_flat_fee_counts_towards_the_minimum() {
 fn each_line_pays_its_flat_fee_once() {
     let usage = [by_model("04-05", "a", 6), by_model("04-20", "b", 6)];
     check_change(sum(), [only(entry(20, 1)), only(entry(20, 2))], &usage, "40");
-    check_change(sum(), [only(entry(20, 1)), only(entry(30, 1))], &usage, "55");
+    check_change(sum(), [only(entry(20, 1)), only(entry(30, 1))], &usage, "50");
     // The first line pays what the idle line would.
     let later = ["a", "b", "c"].map(|model| by_model("04-20", model, 6));
     check_change(sum(), [only(entry(20, 1)), only(entry(0, 1))], &later, "10");

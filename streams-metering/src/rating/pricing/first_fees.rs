@@ -34,6 +34,11 @@ impl<'a> Terms<'a> {
     fn of_run(run: &Run<'a>) -> Option<Self> {
         Terms::of(run.charge?.1)
     }
+
+    /// Returns what the fee costs for a whole period, after the run's discount and cap.
+    fn amount(&self, run: &Run<'_>) -> Decimal {
+        self.cap.cloned().unwrap_or_else(|| self.fee * &run.rate())
+    }
 }
 
 /// Sets the time for which each run of a count can charge the fee. The runs of one fee have the same time, and the first charges it.
@@ -44,8 +49,8 @@ pub(super) fn divide(pass: Pass<'_>, runs: &mut [Run<'_>]) {
     ) else {
         return;
     };
-    // A line pays for the time before its first use at the fee that is then in force.
-    let mut unused_since = None;
+    // At its first use, a line also pays for the time before.
+    let mut unused = Vec::<Unused>::new();
     for same in runs.chunk_by_mut(|a, b| a.range.end == b.range.start && Terms::of_run(a) == Terms::of_run(b)) {
         let (Some(first), Some(last)) = (same.first(), same.last()) else {
             continue;
@@ -64,13 +69,41 @@ pub(super) fn divide(pass: Pass<'_>, runs: &mut [Run<'_>]) {
                 None => {}
             }
         }
-        time.start = *unused_since.get_or_insert(time.start);
+        let amount = Terms::of_run(first)
+            .map(|terms| terms.amount(first))
+            .unwrap_or_default();
+        let (since, mut is_used) = (unused.first().map_or(time.start, |it| it.time.start), false);
         for run in same {
             if !run.waits_for_usage || run.has_events(pass, run.range.end) {
-                (run.fee_time, unused_since) = (Some(time.clone()), None);
+                (run.fee_time, is_used) = (Some(since..time.end), true);
+                run.waived_fee = waived_share(pass, run, &unused);
             }
         }
+        if is_used {
+            unused.clear();
+        } else {
+            unused.push(Unused { time, amount });
+        }
     }
+}
+
+/// A time before a line's first use.
+struct Unused {
+    time: Range<Time>,
+    /// What the fee of that time would cost for a whole period.
+    amount: Decimal,
+}
+
+/// Returns the share of a run's fee by which it exceeds the fees of the `unused` times.
+fn waived_share(pass: Pass<'_>, run: &Run<'_>, unused: &[Unused]) -> Ratio {
+    let mut waived = Ratio::default();
+    let Some(terms) = Terms::of_run(run) else { return waived };
+    let own = terms.amount(run);
+    for earlier in unused.iter().filter(|earlier| earlier.amount < own) {
+        let excess = Ratio::from(&own - &earlier.amount).over(&own.clone().into());
+        waived = &waived + &(&excess * &share_of(pass, &earlier.time, &run.before(pass.at.until).units));
+    }
+    waived
 }
 
 /// If the first of `parts` pools a run's charge differently, returns the last of them that continues its fee within its count.
@@ -110,7 +143,7 @@ impl FirstFees {
     pub(super) fn pay<'a>(&mut self, pass: Pass<'_>, run: &Run<'a>) -> Option<FeeShare<'a>> {
         let fee = Terms::of_run(run).filter(|_| !run.is_fee_deferred)?.fee;
         let time = run.fee_time.as_ref().filter(|time| time.end > self.until)?;
-        let share = share_of(pass, time, &run.before(pass.at.until).units);
+        let share = &share_of(pass, time, &run.before(pass.at.until).units) - &run.waived_fee;
         (self.amount, self.until) = (&self.amount + &share.times(fee), time.end);
         Some(FeeShare { fee, share })
     }

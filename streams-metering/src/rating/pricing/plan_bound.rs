@@ -65,8 +65,7 @@ fn are_comparable(pass: Pass<'_>, runs: &[Run<'_>]) -> bool {
     let mut end = pass.span.range.start;
     for run in runs {
         if run.range.start != end
-            || (run.when(), run.pool(), run.plan.plan.rounding)
-                != (first.when(), first.pool(), first.plan.plan.rounding)
+            || (run.pool(), run.plan.plan.rounding) != (first.pool(), first.plan.plan.rounding)
             || !run.keys().eq(first.keys())
         {
             return false;

@@ -7,6 +7,7 @@ use super::refunds::Units;
 use super::{Pass, first_use};
 use crate::meter::Aggregation;
 use crate::rating::measure::MeasuredLine;
+use crate::rating::ratio::Ratio;
 use crate::rating::span::Span;
 use crate::rating::tally::LineKey;
 use crate::{Charge, Decimal, Group, Item, Price, PricePlan, Quantity, Time};
@@ -42,6 +43,8 @@ pub(super) struct Run<'a> {
     pub(super) waived_ms: i64,
     /// For a count or a sum, the time for which it can charge the flat fee of its first tier.
     pub(super) fee_time: Option<Range<Time>>,
+    /// The share of that fee that is not due, because a lower one was in force before the line's first use.
+    pub(super) waived_fee: Ratio,
     /// It takes over from other lines or pools that have ended.
     pub(super) takes_over: bool,
     /// The next billing period charges the flat fee of its first tier.
@@ -84,6 +87,7 @@ impl<'a> Run<'a> {
             is_unused: false,
             waived_ms: 0,
             fee_time: None,
+            waived_fee: Ratio::default(),
             takes_over: false,
             is_fee_deferred: false,
             is_vacant: false,

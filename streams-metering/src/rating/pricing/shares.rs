@@ -143,8 +143,8 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
         gauges::prefer_whole_period(pass, run);
         let (price, quantity) = (run.price()?, run.gauge(pass));
         let basis = match price.tiers() {
-            Some(_) => Basis::of_fee(pass, &run.before(pass.at.until).units),
-            None => Basis::of_usage(pass),
+            Some(_) if quantity.units.is_zero() => Basis::of_fee(pass, &run.before(pass.at.until).units),
+            _ => Basis::of_usage(pass),
         };
         let mut share = basis.share(pass, &run.range, &run.period);
         if run.waived_ms > 0 {

@@ -9,6 +9,7 @@ fn is_at_most(own: Price, other: Price, most: f64) -> bool {
         Model::PerUnit => Price {
             model: Model::Graduated,
             limit: 1_000_000,
+            flat: [0, 0],
             ..price
         },
         _ => price,
@@ -20,7 +21,7 @@ fn is_at_most(own: Price, other: Price, most: f64) -> bool {
             let second_fees = [own, other].map(|price| price.flat[1] * price.tier(most) as i64);
             let mut units = (0..most.ceil() as i32).map(|unit| f64::from(unit) + 1e-6);
             own.flat[0] == other.flat[0]
-                && (second_fees.contains(&0) || second_fees[0] == second_fees[1])
+                && (second_fees == [0, 0] || own.flat[1] == other.flat[1])
                 && units.all(|unit| {
                     own.units[own.tier(unit)] <= other.units[other.tier(unit)]
                         && (own.model == Model::Volume || own.of(unit, 0) <= other.of(unit, 0) + 1e-11)
@@ -45,8 +46,8 @@ impl Metered<'_> {
         let [first, .., last] = runs else { return 0.0 };
         let groups = self.used_groups(all, 0);
         let is_alike = |at: usize| {
-            (runs[at].start, runs[at].is_special, &self.used_groups(all, at))
-                == (runs[at - 1].end, first.is_special, &groups)
+            (runs[at].start, &self.used_groups(all, at)) == (runs[at - 1].end, &groups)
+                && (runs[at].is_special == first.is_special || !self.is_pooled())
         };
         if period.mixes_schedules()
             || first.start > period.start

@@ -44,7 +44,7 @@ impl Metered<'_> {
             let whole = self.quantity(run, &(self.period.start..self.period.end));
             let paid =
                 self.charged_ms(&uncut, &unused, track, index) as f64 / (uncut[track][index].end - run.start) as f64;
-            let share = paid * self.time_share(run, run.has_tiers() && whole == 0.0);
+            let share = paid * self.time_share(run, run.has_tiers() && whole == 0.0 && quantity == 0.0);
             shares.push((run.charge.rate() * run.charge.price.of(quantity, events) * share, true));
         }
         shares

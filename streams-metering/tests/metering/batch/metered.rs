@@ -221,7 +221,7 @@ impl Metered<'_> {
         shares
     }
 
-    /// Each fee is due for its time. The one at a line's first use is also due for the time before.
+    /// Each fee is due for its time. The one at a line's first use is also due for the time before, unless that had a lower one.
     fn first_fees(&self, runs: &[Run]) -> Vec<FirstFee> {
         let terms = |Run { charge, .. }: &Run| {
             let fee = charge.price.of(0.0, 0);
@@ -231,28 +231,35 @@ impl Metered<'_> {
                 charge.cap.filter(|_| charge.exceeds_cap(fee)),
             )
         };
+        let amount = |run: &Run| match terms(run) {
+            (_, _, Some(cap)) => money(cap),
+            (fee, ..) => fee * run.charge.rate(),
+        };
         let mut fees = Vec::new();
         for count in runs.chunk_by(|a, b| a.counts_from == b.counts_from) {
-            let mut waiting_since = None;
+            let mut waiting = Vec::<Run>::new();
             for same in count.chunk_by(|a, b| a.end == b.start && terms(a) == terms(b)) {
-                let (start, until) = (*waiting_since.get_or_insert(same[0].start), same[same.len() - 1].end);
+                let (earlier, until) = (waiting.clone(), same[same.len() - 1].end);
+                waiting.extend_from_slice(same);
+                let start = waiting[0].start;
                 for run in same {
                     let is_alone = run.is_special && run.counts_from == self.period.start;
                     let is_due = !run.waits_for_usage || is_alone || self.is_used(run, run.end);
-                    waiting_since = waiting_since.filter(|_| !is_due);
+                    waiting.retain(|_| !is_due);
                     let events = self.events(&run.groups, self.period.start, self.period.end);
                     let is_unused = events.iter().map(|(_, value)| value).sum::<i64>() == 0;
-                    let time = Run {
-                        start,
-                        end: until,
-                        ..run.clone()
+                    let share_of = |start, end| -> f64 {
+                        let times = self.period.by_own_period(&Run {
+                            start,
+                            end,
+                            ..run.clone()
+                        });
+                        times.iter().map(|it| self.time_share(it, is_unused)).sum()
                     };
-                    let share = self
-                        .period
-                        .by_own_period(&time)
-                        .iter()
-                        .map(|it| self.time_share(it, is_unused))
-                        .sum();
+                    let mut share = share_of(start, until);
+                    for old in earlier.iter().filter(|old| amount(old) < amount(run)) {
+                        share -= share_of(old.start, old.end) * (1.0 - amount(old) / amount(run));
+                    }
                     let is_charged = is_due && !run.is_fee_deferred;
                     fees.push(if is_charged {
                         FirstFee { until, share }
