@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use crate::{Credits, Decimal, Drawn, Group, Level, Line, LineKind, OffsetRange, Plan, Quantity, Time};
 
 /// A customer's current state, as a query of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE) returns it.
+///
+#[doc = include_str!("../docs/queries.md")]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Account {
@@ -27,6 +29,8 @@ pub struct Account {
 }
 
 /// Event counts by outcome.
+///
+#[doc = include_str!("../docs/counts.md")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Counts {

@@ -25,6 +25,8 @@ const MAX_BYTES: usize = 64 * 1024;
 /// cancel.subscription = Some("support".into());
 /// # Ok::<(), streams_metering::Error>(())
 /// ```
+///
+#[doc = include_str!("../docs/commands.md")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct AccountCommand {
@@ -106,6 +108,8 @@ pub enum AccountAction {
 }
 
 /// What a grant pays for, and when.
+///
+#[doc = include_str!("../docs/credits.md")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
@@ -145,6 +149,10 @@ pub enum GrantScope {
 }
 
 /// A [`Plan`] whose charges can be pooled. In JSON it is a plan, and such a charge has `"pooled": true`.
+///
+#[doc = include_str!("../docs/prices.md")]
+///
+#[doc = include_str!("../docs/plan-changes.md")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PricePlan {

@@ -24,6 +24,8 @@ const MAX_BYTES: usize = 256 * 1024;
 ///
 /// A record with the header `ce_specversion` is in binary mode, unless its content type is
 /// `application/cloudevents+json`. An event without `time` has its record's timestamp.
+///
+#[doc = include_str!("../docs/events.md")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CloudEvent(pub Vec<u8>);
 

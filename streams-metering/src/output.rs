@@ -6,6 +6,8 @@ use streams_dsl::{DefaultSerde, Json};
 use crate::{Decimal, Group, Item, Message, Time};
 
 /// What a customer owes for a period, or a change to it. A period's bill is its final statement plus its corrections.
+///
+#[doc = include_str!("../docs/statements.md")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Statement {

@@ -9,6 +9,8 @@ use crate::{Decimal, Error, Rounding, RoundingMode};
 const MAX_REPEATS: i32 = 1_000;
 
 /// Raises an [`Alert`](crate::Alert) when a period's usage or spend first reaches a level.
+///
+#[doc = include_str!("../docs/alerts.md")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Threshold {

@@ -35,6 +35,10 @@ pub const PERIODS_STORE: &str = "metering-periods";
 pub const LINES_STORE: &str = "metering-lines";
 
 /// The definition of a metering pipeline. Run it with `processing.order=log_time` and exactly-once.
+///
+#[doc = include_str!("../../docs/pipeline.md")]
+///
+#[doc = include_str!("../../docs/history.md")]
 #[derive(Clone)]
 pub struct Metering {
     pub(crate) meters: Vec<Meter>,
