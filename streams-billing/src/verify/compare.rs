@@ -179,10 +179,12 @@ impl Doubts<'_> {
         if shows_change(first) {
             return Some(CHANGED);
         }
-        let is_gap =
-            self.plan_changes.contains_key(&first.customer) && first.end.0 - first.start.0 <= ZONE_DIFFERENCE_MS;
-        (is_gap || issued.first().is_some_and(|old| shows_prorated_fee(old, first)))
-            .then_some("the period is shorter than its schedule's")
+        let old = issued.first()?;
+        // Any daily period is as short as a gap, so only a gap's lower amount counts.
+        let is_gap = self.plan_changes.contains_key(&first.customer)
+            && first.end.0 - first.start.0 <= ZONE_DIFFERENCE_MS
+            && old.total > first.total;
+        (is_gap || shows_prorated_fee(old, first)).then_some("the period is shorter than its schedule's")
     }
 
     /// Returns whether the customer has paid what today's rule gives, although an earlier rule has shaped the statements.
@@ -315,7 +317,7 @@ mod tests {
 
     #[test]
     fn a_prorated_flat_fee_is_explained() {
-        let doubts = Doubts {
+        let mut doubts = Doubts {
             pipeline: &pipeline(),
             cutover: Some(Time(0)),
             lost_until: None,
@@ -335,6 +337,20 @@ mod tests {
         assert!(verdict(&[unused("final", 99)]).contains("shorter than its schedule's"));
         assert!(!verdict(&[statement("final", 99, 0)]).contains("earlier release"));
         assert_eq!(verdict(&[unused("final", 99), unused("correction-1", -66)]), "Equal");
+
+        let moved = PlanChange {
+            subscription: None,
+            at: Time(50),
+        };
+        doubts.plan_changes.insert("acme".to_owned(), vec![moved]);
+        let gap = |amount| {
+            format!(
+                "{:?}",
+                doubts.compare(&[statement("final", amount, 0)], &[statement("final", 1, 0)])
+            )
+        };
+        assert!(gap(99).contains("shorter than its schedule's"));
+        assert!(!gap(0).contains("earlier release"));
     }
 
     #[test]
