@@ -1,10 +1,11 @@
 // The reference pages live in docs/ and are included in the book by stubs. Links to and from them are written for the
 // repository's layout, so this script maps them to the book's, where all pages are in one directory.
 // The contributors' pages are not in the book. Their links lead from target/guide to the checkout.
-const outside = /^(?:\.\.\/\.\.\/)?(checks|commit-protocol|internals|java-operators|simulation|storage|verification)\.html/;
+const outside = /^(?:\.\.\/\.\.\/)?(checks|commit-protocol|internals|java-operators|recovery-tools|simulation|storage|verification)\.html/;
 for (const link of document.querySelectorAll("main a[href]")) {
     const href = link.getAttribute("href");
     const mapped = href
+        .replace(/^\.\.\/\.\.\/compatibility\.html/, "../../docs/compatibility.md")
         .replace(outside, "../../docs/$1.md")
         .replace(/^\.\.\/\.\.\/errors\.html/, "error-reference.html")
         .replace(/^(?:\.\.\/\.\.|guide\/src)\/([\w-]+\.html)/, "$1");
