@@ -1,8 +1,5 @@
 //! Tests that need no broker.
 
-use std::io::Write as _;
-use std::process::Stdio;
-
 use streams_app::prelude::*;
 
 /// Sends prices and then calls of one customer, and returns the invoices.
@@ -49,6 +46,9 @@ fn the_sample_prints_what_the_readme_shows() -> Result<(), BoxError> {
 
 #[test]
 fn an_unsorted_file_gives_the_same_invoices_with_the_flag_that_the_error_names() -> Result<(), BoxError> {
+    use std::io::Write as _;
+    use std::process::Stdio;
+
     let run = |lines: &[&str], flags: &[&str]| -> Result<std::process::Output, BoxError> {
         let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_invoices"));
         program.args(["--events", "-"]).args(flags).env_clear();
