@@ -78,15 +78,16 @@ impl Args {
             &mut files,
         )?;
         let history = prepare::sort(&mut files, pipeline, config, import.coverage()?, &invalid)?;
-        let skipped = invalid.check()?;
-        if history.topics.is_empty() {
-            return Err("no line is valid, so nothing was written; correct the files".into());
-        }
+        // These come first, because a withdrawn subscription makes its usage invalid.
         for message in &history.warnings.withdrawn {
             writeln!(out, "withdrawn: {message}")?;
         }
         for message in &history.warnings.ambiguous {
             writeln!(out, "ambiguous: {message}")?;
+        }
+        let skipped = invalid.check()?;
+        if history.topics.is_empty() {
+            return Err("no line is valid, so nothing was written; correct the files".into());
         }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
         let mut appender = Appender::new(&Clients::new(config, "import")?, "import")?;
