@@ -111,7 +111,9 @@ fn slow_a_killed_import_writes_each_record_once() {
         .map(|it| event(&(it % 50).to_string(), &it.to_string(), start_ms + 100_000 * it, 1));
     let path = service.state.path().join("usage");
     std::fs::write(&path, String::from_iter(newest_first.map(|value| format!("{value}\n")))).unwrap();
-    let import = ["import", &format!("{}={}", service.topic("usage"), path.display())];
+    // No subscription covers these events, so they need the flag. It leaves none of them out.
+    let file = format!("{}={}", service.topic("usage"), path.display());
+    let import = ["import", &file, "--skip-invalid"];
     let mut first = service.program().args(import).start().unwrap();
     first.wait_for_line(LIMIT, |line| line.contains("% writing")).unwrap();
     first.kill().unwrap();
