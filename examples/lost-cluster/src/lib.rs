@@ -51,7 +51,8 @@ pub fn run() -> Result<i64> {
     println!("the old cluster and the application's disk are gone");
 
     let restore = Restore::new(&savepoints, &saved.name, &topology()?, &config(&new, new_disk.path()));
-    for found in restore.apply(|_| {})?.offsets {
+    // The mirror has caught up and stopped, so no older record can still arrive.
+    for found in restore.copy_complete().apply(|_| {})?.offsets {
         println!(
             "restored; continuing at offset {} of the mirror's {}-{}",
             found.to, found.topic, found.partition
