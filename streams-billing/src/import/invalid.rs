@@ -10,6 +10,10 @@ use streams_dsl::BoxError;
 /// The most lines that a failed import names. Skipped lines are all named.
 const MAX_NAMED: u64 = 100;
 
+fn report(kind: &str, origin: &str, cause: &str) {
+    let _ = writeln!(std::io::stderr(), "{}", Printable(format!("{kind}: {origin}: {cause}")));
+}
+
 #[derive(Clone)]
 pub(super) struct InvalidLines {
     pub(super) are_skipped: bool,
@@ -31,22 +35,14 @@ impl InvalidLines {
         if self.count.fetch_add(1, Ordering::Relaxed) < MAX_NAMED || self.are_skipped {
             // The JSON parser sees one line at a time.
             let error = error.replace(" at line 1 column", " at column");
-            let _ = writeln!(
-                std::io::stderr(),
-                "{}",
-                Printable(format!("invalid: {origin}: {error}"))
-            );
+            report("invalid", origin, &error);
         }
     }
 
     /// Names a line that is imported, but is billed only if a subscription follows within the horizon.
     pub(super) fn add_pending(&self, origin: &str, cause: &str) {
         if self.pending.fetch_add(1, Ordering::Relaxed) < MAX_NAMED {
-            let _ = writeln!(
-                std::io::stderr(),
-                "{}",
-                Printable(format!("pending: {origin}: {cause}"))
-            );
+            report("pending", origin, cause);
         }
     }
 

@@ -269,6 +269,20 @@ mod tests {
         Pipeline::of(&builder.build().unwrap()).unwrap()
     }
 
+    fn after_upgrade(pipeline: &Pipeline, rule_changed: Option<Time>) -> Doubts<'_> {
+        Doubts {
+            pipeline,
+            cutover: Some(Time(0)),
+            lost_until: None,
+            migrations: BTreeMap::new(),
+            reconciled: BTreeSet::new(),
+            horizon_changed: None,
+            grace_changed: None,
+            rule_changed,
+            plan_changes: BTreeMap::new(),
+        }
+    }
+
     #[test]
     fn an_upgrade_excuses_only_right_amounts() {
         let pipeline = &pipeline();
@@ -279,15 +293,8 @@ mod tests {
                     at: Time(at),
                 };
                 let doubts = Doubts {
-                    pipeline,
-                    cutover: Some(Time(0)),
-                    lost_until: None,
-                    migrations: BTreeMap::new(),
-                    reconciled: BTreeSet::new(),
-                    horizon_changed: None,
-                    grace_changed: None,
-                    rule_changed,
                     plan_changes: BTreeMap::from([(customer.to_owned(), vec![change])]),
+                    ..after_upgrade(pipeline, rule_changed)
                 };
                 doubts.compare(issued, &[statement("final", 120, 0)]) == Verdict::Equal
             })
@@ -317,17 +324,8 @@ mod tests {
 
     #[test]
     fn a_prorated_flat_fee_is_explained() {
-        let mut doubts = Doubts {
-            pipeline: &pipeline(),
-            cutover: Some(Time(0)),
-            lost_until: None,
-            migrations: BTreeMap::new(),
-            reconciled: BTreeSet::new(),
-            horizon_changed: None,
-            grace_changed: None,
-            rule_changed: Some(Time(300)),
-            plan_changes: BTreeMap::new(),
-        };
+        let pipeline = pipeline();
+        let mut doubts = after_upgrade(&pipeline, Some(Time(300)));
         let unused = |name, amount| {
             let mut statement = statement(name, amount, 0);
             statement.lines[0].quantity = 0.into();
