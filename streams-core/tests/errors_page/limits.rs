@@ -1,4 +1,4 @@
-//! `docs/limits.md` lists every limit of the code with its value.
+//! `docs/limits.md` and `docs/internal-limits.md` list every limit of the code with its value.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -91,7 +91,7 @@ fn listed(page: &str) -> Vec<(String, u64)> {
 
 #[test]
 fn limits_page_lists_every_limit_with_its_value() {
-    let page = project_file("docs/limits.md");
+    let page = project_file("docs/limits.md") + &project_file("docs/internal-limits.md");
     let rows = listed(&page);
     for (place, limit) in &rows {
         let (file, name) = place.split_once(' ').unwrap();
