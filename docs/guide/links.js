@@ -1,7 +1,7 @@
 // The reference pages live in docs/ and are included in the book by stubs. Links to and from them are written for the
 // repository's layout, so this script maps them to the book's, where all pages are in one directory.
 // The contributors' pages are not in the book. Their links lead from target/guide to the checkout.
-const outside = /^(?:\.\.\/\.\.\/)?(benchmarks|checks|commit-protocol|internal-limits|internals|java-operators|recovery-tools|simulation|storage|verification)\.html/;
+const outside = /^(?:\.\.\/\.\.\/)?(benchmarks|checks|commit-protocol|internal-limits|internals|java-minor-differences|java-operators|recovery-tools|simulation|storage|verification)\.html/;
 for (const link of document.querySelectorAll("main a[href]")) {
     const href = link.getAttribute("href");
     const mapped = href
