@@ -77,7 +77,9 @@ impl Args {
             [None, self.time_field.as_deref()],
             &mut files,
         )?;
-        let history = prepare::sort(&mut files, pipeline, config, import.coverage()?, &invalid)?;
+        let has_usage = files.sizes().any(|(at, _)| *at.topic == *pipeline.topics()[0]);
+        let coverage = if has_usage { import.coverage()? } else { Coverage::default() };
+        let history = prepare::sort(&mut files, pipeline, config, coverage, &invalid)?;
         // These come first, because a withdrawn subscription makes its usage invalid.
         for message in &history.warnings.withdrawn {
             writeln!(out, "withdrawn: {message}")?;

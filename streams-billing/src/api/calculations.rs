@@ -133,14 +133,10 @@ impl Bill<'_> {
                 Some(whole) => whole.bound.clone().unwrap_or_default(),
                 None => own.iter().filter_map(|line| line.bound.as_ref()).sum(),
             };
-            if bound.is_zero() {
-                calculation.steps = self.steps(line, calculation);
-                continue;
+            calculation.steps = self.steps(line, &calculation.items, &(&calculation.amount - &bound));
+            if !bound.is_zero() {
+                calculation.steps.push(Step::new(Kind::Bound, None, bound));
             }
-            calculation.amount -= &bound;
-            calculation.steps = self.steps(line, calculation);
-            calculation.amount += &bound;
-            calculation.steps.push(Step::new(Kind::Bound, None, bound));
         }
         all
     }
@@ -174,13 +170,13 @@ impl Bill<'_> {
     }
 
     /// Two plans can have one name and version, so this takes the one that explains the amount best.
-    fn steps(&self, line: &Line, calculation: &Calculation) -> Vec<Step> {
+    fn steps(&self, line: &Line, items: &[Item], amount: &Decimal) -> Vec<Step> {
         let mut candidates = Vec::new();
         for PricePlan { plan, .. } in self.plans_of(line) {
             let charge = line.charge.and_then(|index| plan.charges.get(index));
             match (line.kind, charge, &plan.minimum) {
                 (LineKind::Usage, Some(charge), _) if charge.meter == line.meter => {
-                    candidates.push(self.usage_steps(calculation, &charge.adjust, plan.rounding));
+                    candidates.push(self.usage_steps(items, amount, &charge.adjust, plan.rounding));
                 }
                 (LineKind::Fee, ..) if !self.is_correction => {
                     candidates.push(prorated(Kind::Fee, plan.fee.round(plan.rounding), &line.amount));
@@ -196,7 +192,7 @@ impl Bill<'_> {
         let doubt = |step: &Step| match step.kind {
             Kind::Price | Kind::Discount | Kind::Bound | Kind::Fee | Kind::PlanMinimum | Kind::OtherLines => 0,
             Kind::Rounding => 1,
-            Kind::Cap | Kind::Minimum if step.term.as_ref() == Some(&calculation.amount) => 1,
+            Kind::Cap | Kind::Minimum if step.term.as_ref() == Some(amount) => 1,
             Kind::Cap | Kind::Minimum | Kind::CapOrMinimum | Kind::Proration => 2,
             Kind::Other => 3,
         };
@@ -206,16 +202,16 @@ impl Bill<'_> {
         let best = candidates.into_iter().min_by_key(|steps| steps.iter().map(doubt).max());
         match best {
             Some(steps) if !is_ambiguous => steps,
-            _ if calculation.items.is_empty() => vec![Step::new(Kind::Price, None, calculation.amount.clone())],
-            _ => self.usage_steps(calculation, &Adjustments::default(), rounding_like(&line.amount)),
+            _ if items.is_empty() => vec![Step::new(Kind::Price, None, amount.clone())],
+            _ => self.usage_steps(items, amount, &Adjustments::default(), rounding_like(&line.amount)),
         }
     }
 
-    fn usage_steps(&self, calculation: &Calculation, adjust: &Adjustments, rounding: Rounding) -> Vec<Step> {
-        let exact: Decimal = Vec::from_iter(calculation.items.iter().map(Item::amount)).iter().sum();
+    fn usage_steps(&self, items: &[Item], amount: &Decimal, adjust: &Adjustments, rounding: Rounding) -> Vec<Step> {
+        let exact: Decimal = Vec::from_iter(items.iter().map(Item::amount)).iter().sum();
         let (price, percent) = (exact.round(rounding), &adjust.discount_percent);
         let discounted = (&exact - &exact.percent(percent)).round(rounding);
-        let (discount, rest) = (&discounted - &price, &calculation.amount - &discounted);
+        let (discount, rest) = (&discounted - &price, amount - &discounted);
         let mut steps = vec![Step::new(Kind::Price, None, price)];
         if !discount.is_zero() {
             steps.push(Step::new(Kind::Discount, Some(percent), discount));
@@ -229,7 +225,7 @@ impl Bill<'_> {
             .minimum
             .as_ref()
             .filter(|_| self.is_correction || rest.is_positive());
-        let is_at_bound = cap.or(minimum) == Some(&calculation.amount);
+        let is_at_bound = cap.or(minimum) == Some(amount);
         steps.push(match (cap, minimum) {
             _ if is_tiny(&rest, rounding) && !is_at_bound => Step::new(Kind::Rounding, None, rest),
             (Some(_), Some(_)) => Step::new(Kind::CapOrMinimum, None, rest),

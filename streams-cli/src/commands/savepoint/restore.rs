@@ -42,7 +42,7 @@ pub(super) struct Args {
     /// The mirror has finished copying the inputs
     #[arg(long)]
     copy_complete: bool,
-    /// The mirror is stopped for good; also gives its copies LogAppendTime if the originals had it
+    /// The mirror is stopped permanently; also gives its copies LogAppendTime if the originals had it
     #[arg(long)]
     take_over: bool,
     /// Restore replaced state although it was already damaged

@@ -180,7 +180,7 @@ impl Restore {
     }
 
     /// Like [`copy_complete`](Self::copy_complete), and also gives the mirrored inputs `LogAppendTime` if the originals had it.
-    /// The mirror must be stopped for good, because its later copies would lose their timestamps.
+    /// The mirror must be stopped permanently, because its later copies would lose their timestamps.
     #[must_use]
     pub fn take_over(mut self) -> Self {
         self.options.takes_over = true;

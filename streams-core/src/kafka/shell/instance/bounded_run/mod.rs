@@ -133,7 +133,8 @@ impl RunUntil {
         }
     }
 
-    /// Names the run. A name keeps its end offsets permanently: a finished run, if restarted, reports nothing to do.
+    /// Names the run. A name keeps its end offsets for the brokers' `offsets.retention.minutes`, one week by default.
+    /// Within that time, a finished run that is restarted reports nothing to do.
     #[must_use]
     pub fn named(mut self, name: impl Into<String>) -> Self {
         self.name = Some(name.into());
