@@ -78,7 +78,11 @@ impl Args {
             &mut files,
         )?;
         let has_usage = files.sizes().any(|(at, _)| *at.topic == *pipeline.topics()[0]);
-        let coverage = if has_usage { import.coverage()? } else { Coverage::default() };
+        let coverage = if has_usage {
+            import.coverage()?
+        } else {
+            Coverage::default()
+        };
         let history = prepare::sort(&mut files, pipeline, config, coverage, &invalid)?;
         // These come first, because a withdrawn subscription makes its usage invalid.
         for message in &history.warnings.withdrawn {

@@ -188,7 +188,8 @@ pub use streams_core::processor::{
 };
 pub use streams_core::processor::{
     FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, Partitions, Processor, ProcessorContext, ProcessorSupplier,
-    PunctuationType, PunctuatorId, RecordContext, RecordTimes, SideOutput, TaskContext, Timestamps,
+    PunctuationType, PunctuatorId, ReadAhead, RecordContext, RecordTimes, SideOutput, TaskContext, Timestamps,
+    Upcoming,
 };
 pub use streams_core::serde::{DefaultSerde, Json, Serde, SerdeError, SharedSerde};
 pub use streams_core::stores::{

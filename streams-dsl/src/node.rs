@@ -4,9 +4,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::__private::{Loss, RowBytes, lose};
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::Serde;
-use streams_core::stores::FlushListener;
+use streams_core::stores::{FlushListener, TableStore};
 use streams_core::{Change, ProcessResult, Record};
 
 /// A node's name, for error reports, and its children.
@@ -42,6 +44,10 @@ impl<K, V> Downstream<K, V> for PassThrough<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.0.children.forward(cx, record)
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.0.children.read_ahead(rows, record);
+    }
 }
 
 /// Forwards the changes that a store flushes.
@@ -50,6 +56,26 @@ pub(crate) struct ForwardChanges<K, V>(pub(crate) Rc<Children<K, Change<V>>>);
 impl<K, V> FlushListener<K, V> for ForwardChanges<K, V> {
     fn flushed(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         self.0.forward(cx, record)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        self.0.read_ahead(rows, record);
+    }
+}
+
+/// Names the row that a record will update in a table's store, if it has one. Unless the cache keeps the change until its
+/// flush, the children name theirs too.
+pub(crate) fn read_update_ahead<K: 'static, V, A: 'static>(
+    rows: &mut ReadAhead<'_>,
+    store: Option<&TableStore<K, A>>,
+    children: &Children<K, Change<A>>,
+    record: Upcoming<'_, K, V>,
+) {
+    if let Some(store) = store {
+        store.read_ahead(rows, record.key());
+    }
+    if !matches!(store, Some(TableStore::Plain(store)) if store.is_cached()) {
+        children.read_ahead(rows, record.without_value());
     }
 }
 
@@ -89,5 +115,11 @@ impl<K, V, N: Downstream<K, V>> Downstream<K, V> for OverflowGuard<N> {
             return lose(cx, Loss::new(&self.name, DropReason::InvalidTimestamp));
         }
         self.node.process(cx, record)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        if record.timestamp_ms() <= self.latest_ms {
+            self.node.read_ahead(rows, record);
+        }
     }
 }

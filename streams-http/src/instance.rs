@@ -74,6 +74,40 @@ pub async fn expired_outputs(
     Ok(expired.map(|it| (it.subject, it.message)).collect())
 }
 
+/// Returns the percentage of its time that each thread of the instance at `url` waits for its disk, by thread number. It omits
+/// those that mostly do not.
+///
+/// # Errors
+/// See [`topology_lock`].
+#[doc(hidden)]
+pub async fn disk_waits(
+    url: &str,
+    security: &Security,
+    timeout: Duration,
+) -> Result<std::collections::BTreeMap<usize, u64>, AskError> {
+    #[derive(serde::Deserialize)]
+    struct Status {
+        #[serde(default)]
+        threads: Vec<Thread>,
+    }
+    #[derive(serde::Deserialize)]
+    struct Thread {
+        number: usize,
+        /// Earlier versions have none.
+        #[serde(default)]
+        disk_wait_percent: u64,
+    }
+    let mut status: Status = status(url, security, timeout).await?;
+    status
+        .threads
+        .retain(|thread| thread.disk_wait_percent >= crate::status::SLOW_DISK_PERCENT);
+    Ok(status
+        .threads
+        .iter()
+        .map(|it| (it.number, it.disk_wait_percent))
+        .collect())
+}
+
 /// A warm-up in an instance's status.
 #[derive(Debug, serde::Deserialize, serde::Serialize)]
 #[allow(missing_docs, reason = "the fields of `operations::WarmUp`")]

@@ -84,7 +84,7 @@ pub use async_trait::async_trait;
 pub use client::StoresClient;
 pub use error::{AskError, ServerError};
 pub use health::HealthSource;
-pub use instance::{dropped_records, expired_outputs, topology_lock};
+pub use instance::{disk_waits, dropped_records, expired_outputs, topology_lock};
 pub use prometheus::{PrometheusOptions, PrometheusRecorder};
 pub use remote::{RemoteRows, RemoteStore};
 pub use security::{Scope, Security};

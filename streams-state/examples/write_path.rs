@@ -1,5 +1,5 @@
 //! Compares RocksDB write paths for an apply: a write-ahead log without fsync against atomic flushes without a log, and
-//! leveled against universal compaction. `docs/performance.md` has the results.
+//! leveled against universal compaction. `docs/benchmarks.md` has the results.
 //!
 //! Run `cargo run -p streams-state --example write_path [-- KEYS EPOCHS]`. Each variant writes the same epochs (10,000
 //! rows of 8 + 100 bytes over three column families plus a metadata row, with keys drawn from KEYS) to a new database,

@@ -2,9 +2,12 @@
 
 pub use crate::directory::files::DEPLOYED_TOPOLOGY;
 pub use crate::directory::restored::LastRestore;
+pub use crate::memory_disk::PendingRead;
+pub use crate::read_ahead::BatchId;
 #[cfg(feature = "rocksdb")]
 pub use crate::rocks::positions::stored_positions;
 pub use crate::sort::sorted_by_key;
+pub use crate::task::read_ahead::ReadRequests;
 
 use crate::metadata::StoreMetadata;
 
@@ -23,6 +26,8 @@ pub struct ReadCounts {
     pub misses: u64,
     /// The size of those blocks in the files.
     pub miss_bytes: u64,
+    /// How long the stream thread has waited for reads that took longer than the page cache needs.
+    pub wait_ns: u64,
 }
 
 /// Returns a store's read counts, or `None` if it is in memory.

@@ -9,7 +9,7 @@ use crate::range::{Direction, RangeIter};
 use crate::store::KeyValueStore;
 
 /// Each bucket takes an iterator of its own, even an empty one. More buckets than this are read with a single one.
-const MAX_BUCKETS: u64 = 4;
+pub(crate) const MAX_BUCKETS: u64 = 4;
 
 /// Returns the part of a local key that filters contain: the bucket, any leading zeros, and the rest through the next zero.
 ///

@@ -38,6 +38,10 @@ const PROGRAM_BYTES: u64 = 64 << 20;
 /// full load.
 const ALLOCATOR_PERCENT: u64 = 25;
 
+/// Enough for about a hundred tasks to keep all readers busy.
+#[cfg(feature = "rocksdb")]
+const MAX_READ_AHEAD_BYTES: usize = 64 << 20;
+
 /// The number of copies of an overlay's bytes that can exist while it is applied: overlay, write batch and memtable.
 pub const OVERLAY_COPIES: u64 = 3;
 
@@ -104,10 +108,16 @@ impl MemoryBudget {
         self.total
     }
 
-    /// Returns the share of the block cache and the memtables of all tasks.
+    /// Returns the share of the block cache, the memtables and the rows that are read ahead.
     #[must_use]
     pub fn storage(&self) -> u64 {
         self.storage
+    }
+
+    /// Returns the part of [`storage`](Self::storage) for the rows that are read ahead.
+    #[cfg(feature = "rocksdb")]
+    pub(crate) fn read_ahead(&self) -> usize {
+        usize::try_from(self.storage / 16).map_or(MAX_READ_AHEAD_BYTES, |bytes| bytes.min(MAX_READ_AHEAD_BYTES))
     }
 
     /// Returns the share of the typed caches of all stores.

@@ -98,6 +98,10 @@ mod absent {
             match self.0 {}
         }
 
+        pub(crate) fn file_read_ns(&self) -> u64 {
+            match self.0 {}
+        }
+
         pub(crate) fn property(&self, _: usize, _: &str) -> Option<u64> {
             match self.0 {}
         }

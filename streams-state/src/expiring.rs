@@ -67,6 +67,12 @@ impl<S: KeyValueStore> Expiring<S> {
         self.replace(key, None, value, dies_at_ms)
     }
 
+    /// Deletes a row that [`DeadKeys`] has just returned. That knows its expiry time, so this needs no lookup.
+    #[doc(hidden)]
+    pub fn remove_expired(&mut self, key: &[u8], expires_ms: i64) -> Result<(), StateError> {
+        self.replace(key, Some(expires_ms), None, 0)
+    }
+
     /// Like [`insert`](Self::insert), for a row that the caller then lists in a [pack](Self::put_pack).
     #[doc(hidden)]
     pub fn insert_packed(&mut self, key: &[u8], value: &[u8], dies_at_ms: i64) -> Result<(), StateError> {

@@ -41,7 +41,7 @@ impl Published {
 }
 
 /// One in-memory store of a task.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct MemoryFamily {
     published: Published,
     pub(crate) number: usize,
@@ -59,11 +59,45 @@ impl MemoryFamily {
 }
 
 /// Where a store's committed rows are.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) enum Family {
     Memory(MemoryFamily),
     #[cfg(feature = "rocksdb")]
     Rocks(crate::rocks::RocksFamily),
+}
+
+/// Takes the value of each key of a lookup.
+pub(crate) type EachValue<'a> = &'a mut dyn FnMut(Result<Option<&[u8]>, StateError>);
+
+impl Family {
+    /// Looks up sorted keys for reading ahead.
+    pub(crate) fn get_sorted(&self, keys: &[&[u8]], read: EachValue<'_>) {
+        match self {
+            Self::Memory(family) => {
+                family.with(|store| keys.iter().for_each(|key| read(Ok(store.value(key)))));
+            }
+            #[cfg(feature = "rocksdb")]
+            Self::Rocks(family) => family.get_sorted(keys, read),
+        }
+    }
+
+    /// Returns a cursor for reading ahead. No stream thread waits for its seeks.
+    pub(crate) fn reader_cursor(&self, range: &KeyRange) -> Result<Box<dyn Cursor>, StateError> {
+        match self {
+            Self::Memory(_) => self.cursor(range, Direction::Forward),
+            #[cfg(feature = "rocksdb")]
+            Self::Rocks(family) => family.reader_cursor(range),
+        }
+    }
+
+    /// Runs `wait`, and counts its duration as the stream thread's wait for the disk.
+    pub(crate) fn measure_wait<R>(&self, wait: impl FnOnce() -> R) -> R {
+        match self {
+            Self::Memory(_) => wait(),
+            #[cfg(feature = "rocksdb")]
+            Self::Rocks(family) => family.measure_wait(wait),
+        }
+    }
 }
 
 impl CommittedStore for Family {

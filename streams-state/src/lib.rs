@@ -49,6 +49,7 @@ mod metadata;
 pub mod overlay;
 mod query;
 mod range;
+mod read_ahead;
 #[cfg(feature = "rocksdb")]
 mod rocks;
 mod session;

@@ -2,11 +2,14 @@
 //! simulations of crashes. It can reject writes and lose its latest ones.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use crate::error::StateError;
 use crate::memory::MemoryStore;
 use crate::metadata::StoreMetadata;
+use crate::read_ahead::job::Job;
+use crate::read_ahead::pool::ReaderPool;
 
 /// The number of a task's latest writes that a power failure can undo.
 const KEPT_WRITES: usize = 4;
@@ -42,6 +45,28 @@ struct Disk {
     failing: usize,
     file_bytes: Option<usize>,
     writes: u64,
+    readers: Option<Arc<ReaderPool>>,
+    direct_reads: Arc<AtomicU64>,
+}
+
+/// Reads that a task has requested ahead. If they neither finish nor fail, the task makes them when it needs them.
+#[derive(Debug)]
+pub struct PendingRead(Weak<Job>);
+
+impl PendingRead {
+    /// Reads the rows as they are now.
+    pub fn finish(self) {
+        if let Some(job) = self.0.upgrade() {
+            job.run();
+        }
+    }
+
+    /// Ends the reads without results.
+    pub fn fail(self) {
+        if let Some(job) = self.0.upgrade() {
+            job.cancel();
+        }
+    }
 }
 
 /// One task's on-disk state at one moment.
@@ -72,6 +97,37 @@ impl MemoryDisk {
     /// large as on a real disk, so a simulation would never write one.
     pub fn set_file_bytes(&self, bytes: usize) {
         self.lock().file_bytes = Some(bytes);
+    }
+
+    /// Makes the tasks that are opened from now on read ahead, as on a slow disk, with this much memory.
+    pub fn read_ahead_within(&self, max_bytes: usize) {
+        self.lock().readers = Some(Arc::new(ReaderPool::simulated(max_bytes)));
+    }
+
+    /// Like [`read_ahead_within`](Self::read_ahead_within), but each read finishes when it is requested.
+    pub fn read_ahead_immediately(&self) {
+        self.lock().readers = Some(Arc::new(ReaderPool::immediate(usize::MAX / 2)));
+    }
+
+    /// Returns the number of lookups and scans that tasks have made themselves, and that a slow disk would make them wait for.
+    #[must_use]
+    pub fn direct_reads(&self) -> u64 {
+        self.lock().direct_reads.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn direct_read_counter(&self) -> Arc<AtomicU64> {
+        Arc::clone(&self.lock().direct_reads)
+    }
+
+    /// Returns the reads that were requested since the last call.
+    #[must_use]
+    pub fn take_reads(&self) -> Vec<PendingRead> {
+        let jobs = self.readers().map(|readers| readers.take_jobs());
+        jobs.into_iter().flatten().map(PendingRead).collect()
+    }
+
+    pub(crate) fn readers(&self) -> Option<Arc<ReaderPool>> {
+        self.lock().readers.clone()
     }
 
     /// Simulates a power failure, which loses up to `writes` of each task's latest writes (at most 4). No task may be

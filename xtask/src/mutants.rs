@@ -7,6 +7,7 @@ mod commit_checks;
 mod list;
 mod log_time;
 mod order;
+mod read_ahead;
 mod repair;
 mod savepoints;
 mod unsimulated;
@@ -44,6 +45,8 @@ fn all() -> impl Iterator<Item = &'static Mutant> {
         .chain(&commit_checks::COMMIT_CHECKS)
         .chain(&repair::REPAIR)
         .chain(&savepoints::SAVEPOINTS)
+        .chain(&read_ahead::READ_AHEAD)
+        .chain(&read_ahead::OF_STORES)
         .chain(&unsimulated::UNSIMULATED)
 }
 
@@ -77,7 +80,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     let mut missed = 0;
     for mutant in all().filter(|mutant| names.is_empty() || names.contains(&mutant.name.to_owned())) {
         let started = started();
-        let is_simulated = !is_among(&unsimulated::UNSIMULATED, mutant);
+        let is_simulated = !is_among(&unsimulated::UNSIMULATED, mutant) && !is_among(&read_ahead::OF_STORES, mutant);
         let by_seed = if is_simulated { copy.seed(mutant, &seeds)? } else { None };
         // Run the unit tests if no seed detects the mutant, or with `--tests`.
         let by_test = if tests || by_seed.is_none() {

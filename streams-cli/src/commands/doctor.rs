@@ -34,7 +34,7 @@ pub(crate) struct Args {
     /// Where to read event ids from in the inputs: key, value, header:NAME, or a field of a JSON value
     #[arg(long, value_name = "FIELD")]
     id: Option<IdField>,
-    /// The HTTP URL of an instance whose dropped and expired records are also reported; may be repeated. Its token is read from
+    /// The HTTP URL of an instance whose dropped records, expired records and slow disk are also reported; may be repeated. Its token is read from
     /// `INSTANCE_TOKEN`
     #[arg(long, value_name = "URL")]
     instance: Vec<String>,
@@ -112,14 +112,15 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
 
 /// Returns the findings about what the application has reported: in its committed offsets, and at each `--instance`.
 fn reported(args: &Args, inspector: &Inspector, application_id: &str, now_ms: i64) -> Vec<Finding> {
-    let mut expired = BTreeMap::new();
+    let (mut expired, mut disk_waits) = (BTreeMap::new(), Vec::new());
     let committed = match inspector.dropped_records() {
         Ok(Some(dropped)) => Ok(dropped),
         Ok(None) => Err((Severity::Note, NO_OFFSETS.to_owned())),
         Err(error) => Err((Severity::Warning, error.to_string())),
     };
     let of_instances = args.instance.iter().map(|url| {
-        let dropped = of_instance(url, &mut expired).map_err(|error| (Severity::Warning, error.to_string()));
+        let dropped =
+            of_instance(url, &mut expired, &mut disk_waits).map_err(|error| (Severity::Warning, error.to_string()));
         (url.as_str(), dropped)
     });
     let within_ms = args.drops_within.saturating_mul(3_600_000);
@@ -135,16 +136,22 @@ fn reported(args: &Args, inspector: &Inspector, application_id: &str, now_ms: i6
             .iter()
             .map(|(topic, warning)| Finding::of_expired_output(topic, warning)),
     );
+    findings.extend(disk_waits);
     findings
 }
 
-/// Returns an instance's dropped records, and adds its warnings about expired output to `expired`, by topic.
+/// Returns an instance's dropped records, and adds its warnings about expired output to `expired`, by topic. Its
+/// threads that mostly wait for their disk go to `disk_waits`.
 fn of_instance(
     url: &str,
     expired: &mut BTreeMap<String, String>,
+    disk_waits: &mut Vec<Finding>,
 ) -> Result<Vec<DroppedRecords>, streams_dsl::BoxError> {
     ask_instance(async |security, timeout| {
         expired.extend(streams_http::expired_outputs(url, security, timeout).await?);
+        for (thread, percent) in streams_http::disk_waits(url, security, timeout).await? {
+            disk_waits.push(Finding::of_disk_wait(url, thread, percent));
+        }
         streams_http::dropped_records(url, security, timeout).await
     })
 }

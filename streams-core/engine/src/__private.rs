@@ -41,7 +41,7 @@ pub use crate::stores::window_rows::values_between;
 pub use crate::task::lineage::restore_marks;
 pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
 pub use crate::test_driver::broker::repair::MemoryRepair;
-pub use crate::test_driver::restart::compact_changelogs;
+pub use crate::test_driver::restart::{compact_changelogs, restart_on_slow_disk};
 pub use crate::topics::versions::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
 pub use crate::topology::collisions::{ReservedKey, key_collisions};
 pub use crate::topology::edition::{EditionRules, awaited_clocks, edition_rules, edition_warning};

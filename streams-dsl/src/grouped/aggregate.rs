@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, take_expired_updates, without_backup};
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{KeyValueStore, TableStore, Update, ValueAndTimestamp};
@@ -175,6 +175,10 @@ where
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        crate::node::read_update_ahead(rows, Some(&self.store), &self.children, record);
     }
 }
 

@@ -4,7 +4,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::__private::{Loss, RowBytes, forward_released, has_edition};
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
 use streams_core::{BoxError, ProcessResult, Record};
@@ -239,6 +241,10 @@ where
             }
             (Update::Changed(..) | Update::Deferred | Update::Skipped, _) => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.store.read_ahead(rows, record.key());
     }
 }
 

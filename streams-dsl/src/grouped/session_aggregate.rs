@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::__private::{take_only_session, without_backup};
-use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
 use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update};
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
@@ -47,6 +47,10 @@ struct ForwardSessions<K, A>(Rc<Children<Windowed<K>, Change<A>>>);
 impl<K, A> FlushListener<Windowed<K>, A> for ForwardSessions<K, A> {
     fn flushed(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<A>>) -> ProcessResult {
         self.0.forward(cx, record.with_timestamp(record.key.window.end_ms))
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, Windowed<K>, Change<A>>) {
+        self.0.read_ahead(rows, record);
     }
 }
 
@@ -103,6 +107,11 @@ where
             self.merge(cx, session, found, &stored, update)?;
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        let from_end_ms = record.timestamp_ms().saturating_sub(self.windows.gap_ms());
+        self.node.store.read_key_ahead(rows, record.key(), from_end_ms);
     }
 }
 

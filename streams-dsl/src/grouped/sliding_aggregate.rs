@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::__private::Loss;
-use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
 use streams_core::stores::{Direction, PendingWindows, ValueAndTimestamp, WindowLayout};
 use streams_core::{Headers, ProcessResult, Record, Window};
 
@@ -76,6 +76,14 @@ where
             None => self.apply(cx, &steps, record)?,
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        let time_ms = record.timestamp_ms();
+        let from_ms = time_ms.saturating_sub(self.windows.difference_ms().saturating_mul(2));
+        self.node
+            .store
+            .read_key_ahead(rows, record.key(), from_ms..=time_ms.saturating_add(1));
     }
 }
 

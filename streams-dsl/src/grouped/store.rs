@@ -4,7 +4,7 @@ use std::any::TypeId;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{NodeBuilder, NodeFactory, ReadAhead, TaskContext};
 use streams_core::serde::{Serde, SessionWindowed, SharedSerde, TimeWindowed};
 use streams_core::stores::{Layout, SessionLayout, StoredBytes, TypedStore, WindowEnds, WindowLayout};
 use streams_core::{ProcessResult, Windowed};
@@ -246,6 +246,10 @@ impl<K, A> TableView<Windowed<K>, A> for SessionRows<K, A> {
 
     fn stored_bytes(&self, cx: &mut TaskContext, key: &Windowed<K>) -> ProcessResult<StoredBytes> {
         self.0.stored_bytes(cx, key)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &Windowed<K>) {
+        self.0.read_ahead(rows, key);
     }
 }
 

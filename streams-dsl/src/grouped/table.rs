@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, SinkTarget, TaskContext, Timestamps, TypedSink,
-    TypedSource,
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, SinkTarget, TaskContext, Timestamps, TypedSink,
+    TypedSource, Upcoming,
 };
 use streams_core::serde::{ChangeSerde, SharedSerde};
 use streams_core::stores::{TableStore, Update, ValueAndTimestamp};
@@ -357,5 +357,9 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        crate::node::read_update_ahead(rows, Some(&self.store), &self.children, record);
     }
 }

@@ -8,7 +8,8 @@ use streams_core::__private::{
 };
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, OperatorTime, TaskContext, catch_user,
+    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming,
+    catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -243,6 +244,16 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F> WindowNode<K, V, A, F, WindowLayout<K>> {
+    /// Names the row that a record will update in a window, and those that its change will read downstream.
+    pub(super) fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>, window: Window) {
+        self.store.read_window_ahead(rows, record.key(), window.start_ms);
+        if !self.clocks.emits_on_close() && !self.store.is_cached() {
+            let key = Windowed::new(record.key().clone(), window);
+            self.children
+                .read_ahead(rows, Upcoming::of_key(&key, record.timestamp_ms()));
+        }
+    }
+
     /// Emits the final results of the pending windows that end at or before `last_end_ms`.
     pub(super) fn emit_pending(
         &self,

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use streams_core::__private::{ClosedWindows, Counter, Loss, expect_final_results, first_window_end_ms};
-use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
 use streams_core::stores::WindowLayout;
 use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
 
@@ -201,6 +201,13 @@ where
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        let _ = self.windows.try_each(record.timestamp_ms(), |window| {
+            self.node.read_ahead(rows, record, window);
+            Ok::<(), ()>(())
+        });
+    }
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerable> WindowedAggregate<K, V, A, F, W> {
@@ -282,7 +289,13 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
         let node = &self.node;
         node.meter.emit_finals(|| {
             let mut rows = ClosedWindows::take(&node.store, cx, from_ms, to_ms)?;
-            node.forward_finals(cx, headers, |cx| rows.next_row(&node.store, cx))
+            node.forward_finals(cx, headers, |cx| {
+                rows.read_ahead(&node.store, cx, &|ahead, key| {
+                    node.children
+                        .read_ahead(ahead, Upcoming::of_key(key, key.window.start_ms));
+                })?;
+                rows.next_row(&node.store, cx)
+            })
         })
     }
 }

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
 use streams_core::stores::{PendingWindows, WindowLayout};
 use streams_core::{Headers, ProcessResult, Record};
 
@@ -62,6 +62,13 @@ where
             self.node.add_to(cx, window, record, Some(&self.pending))?;
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        let window = self
+            .windows
+            .window_of((self.zone_of)(record.key()), record.timestamp_ms());
+        self.node.read_ahead(rows, record, window);
     }
 }
 

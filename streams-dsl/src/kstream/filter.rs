@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -70,5 +70,9 @@ impl<K, V, F: Fn(&K, &V) -> Result<bool, BoxError>> Downstream<K, V> for Filter<
             Some(true) => self.parts.children.forward(cx, record),
             Some(false) | None => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.parts.children.read_ahead(rows, record);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -80,5 +80,9 @@ impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>>
             self.parts.children.forward(cx, record.with_value(&value))?;
         }
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.parts.children.read_ahead(rows, record.without_value());
     }
 }

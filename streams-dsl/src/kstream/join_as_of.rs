@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::ProcessResult;
-use streams_core::processor::{NodeBuilder, TaskContext};
+use streams_core::processor::{NodeBuilder, ReadAhead, TaskContext};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 
 use super::KStream;
@@ -195,5 +195,9 @@ impl<K, V> TableView<K, V> for Recent<K, V> {
         self.rows.read_as_of(cx, key, as_of_ms, &mut |row| {
             read(row.filter(|(_, from_ms)| as_of_ms.saturating_sub(*from_ms) <= self.age_ms));
         })
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        self.rows.read_ahead(rows, key);
     }
 }

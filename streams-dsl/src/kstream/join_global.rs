@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, lose};
 use streams_core::metrics::meters::NodeMeter;
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext, catch_user};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, ReadAhead, TaskContext, Upcoming, catch_user,
+};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{ProcessResult, Record};
 
@@ -178,5 +180,9 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
             Some(None) | None => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.children.read_ahead(rows, record.without_value());
     }
 }

@@ -11,7 +11,8 @@ use streams_core::__private::{
 };
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
+    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, ReadAhead,
+    TaskContext, Upcoming,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore};
@@ -139,6 +140,13 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
             Loss::new(&self.name, DropReason::Late).unless_kept(outcome == Outcome::HasResult || !self.late.is_empty());
         lose_record(cx, loss.counted(counter), &**key, &**value, record)?;
         self.late.forward(cx, record)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.children.read_ahead(rows, record);
+        // A new row is numbered after those of its key and time.
+        self.store
+            .read_ahead(rows, record.key(), record.timestamp_ms(), record.timestamp_ms());
     }
 }
 
@@ -283,6 +291,12 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
             (Some(waiting), Some(time)) if self.keeps && !matched => self.keep(cx, waiting, time, record),
             _ => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        let (from_ms, to_ms) = self.windows.match_range(self.side, record.timestamp_ms());
+        self.other.read_ahead(rows, record.key(), from_ms, to_ms);
+        self.children.read_ahead(rows, record.without_value());
     }
 }
 

@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use streams_core::__private::{Counter, Loss};
 use streams_core::metrics::meters::NodeMeter;
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext, catch_user};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, ReadAhead, TaskContext, Upcoming, catch_user,
+};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::TopologyError;
 use streams_core::{BoxError, ProcessResult, Record};
@@ -286,6 +288,11 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
             Some(None) | None => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.rows.read_ahead(rows, TableKey::<KT>::table_key(record.key()));
+        self.children.read_ahead(rows, record.without_value());
     }
 }
 

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, lose};
 use streams_core::calls::{Answers, Lookups};
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::DefaultSerde;
 use streams_core::{BoxError, ProcessResult, Record};
 
@@ -156,5 +158,9 @@ where
             }
             Ok(())
         })
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.children.read_ahead(rows, record.without_value());
     }
 }

@@ -4,7 +4,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::calls::{Answers, AsyncCalls, Attempt};
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::DefaultSerde;
 use streams_core::{BoxError, Error, ProcessResult, Record};
 
@@ -204,5 +206,9 @@ impl<K, V, V2: Send + 'static> Downstream<K, V> for MapAsync<K, V2> {
             })?;
             self.children.forward(cx, record.with_value(value))
         })
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.children.read_ahead(rows, record.without_value());
     }
 }

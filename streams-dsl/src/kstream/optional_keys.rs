@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use streams_core::__private::{Loss, lose};
-use streams_core::processor::{Downstream, DropReason, TaskContext};
+use streams_core::processor::{Downstream, DropReason, ReadAhead, TaskContext, Upcoming};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -66,6 +66,14 @@ impl<K, V> Downstream<Option<K>, V> for DropNullKeys<K, V> {
         match record.key {
             Some(key) => self.0.children.forward(cx, record.with_key(key)),
             None => lose(cx, Loss::new(&self.0.name, DropReason::NullKey)),
+        }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, Option<K>, V>) {
+        if let Some(key) = record.key() {
+            self.0
+                .children
+                .read_ahead(rows, Upcoming::of_key(key, record.timestamp_ms()));
         }
     }
 }

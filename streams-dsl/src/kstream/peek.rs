@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -42,5 +42,9 @@ impl<K, V, F: Fn(&K, &V)> Downstream<K, V> for Peek<K, V, F> {
             Some(()) => self.parts.children.forward(cx, record),
             None => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.parts.children.read_ahead(rows, record);
     }
 }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{Headers, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -253,6 +253,10 @@ impl<K, V, F: Fn(&Record<'_, K, V>) -> bool> Downstream<K, V> for Pass<K, V, F> 
             Some(false) | None => Ok(()),
         }
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.parts.children.read_ahead(rows, record);
+    }
 }
 
 struct MapValues<K, V2, F> {
@@ -272,6 +276,10 @@ where
             self.parts.children.forward(cx, record.with_value(&value))?;
         }
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.parts.children.read_ahead(rows, record.without_value());
     }
 }
 
@@ -335,6 +343,10 @@ impl<K, V, F: Fn(&Record<'_, K, V>, &mut RecordMeta)> Downstream<K, V> for Updat
         }
         let record = record.with_timestamp(meta.timestamp_ms).with_headers(&meta.headers);
         self.parts.children.forward(cx, record)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.parts.children.read_ahead(rows, record);
     }
 }
 

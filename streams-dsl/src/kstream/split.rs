@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use streams_core::ProcessResult;
 use streams_core::Record;
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, ReadAhead, TaskContext, Upcoming};
 
 use super::{KStream, Keys};
 use crate::graph::Processor;
@@ -139,5 +139,9 @@ impl<K, V> Downstream<K, V> for Split<K, V> {
             }
         }
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.children.read_ahead(rows, record);
     }
 }

@@ -5,7 +5,9 @@ use std::marker::PhantomData;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext, catch_user};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, catch_user,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{StoredBytes, TableStore, Update};
 use streams_core::{BoxError, Change, ProcessResult, Record};
@@ -174,6 +176,10 @@ impl<K, V, V2, F: Fn(&K, &V) -> Option<V2>> TableView<K, V2> for DerivedView<K, 
     fn is_pending(&self, cx: &TaskContext, key: &K) -> ProcessResult<bool> {
         self.parent.is_pending(cx, key)
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        self.parent.read_ahead(rows, key);
+    }
 }
 
 /// The result of the user's function for a row, and the row's event time.
@@ -273,5 +279,9 @@ impl<K: 'static, V, V2: Clone + 'static, F: Fn(&K, &V) -> Option<V2>> Downstream
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        crate::node::read_update_ahead(rows, self.store.as_ref(), &self.children, record);
     }
 }

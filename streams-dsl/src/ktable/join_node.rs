@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, lose};
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
@@ -95,6 +95,11 @@ impl<K: 'static, V, VO, V2> Downstream<K, Change<V>> for Side<K, V, VO, V2> {
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
             Some(None) | None => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        self.partner.read_ahead(rows, record.key());
+        self.children.read_ahead(rows, record.without_value());
     }
 }
 
@@ -191,5 +196,10 @@ impl<K, V: Clone, VO, V2> TableView<K, V2> for JoinedView<K, V, VO, V2> {
 
     fn is_pending(&self, cx: &TaskContext, key: &K) -> ProcessResult<bool> {
         Ok(self.left.is_pending(cx, key)? || self.right.is_pending(cx, key)?)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        self.left.read_ahead(rows, key);
+        self.right.read_ahead(rows, key);
     }
 }

@@ -5,7 +5,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::stores::{TableStore, Update};
 use streams_core::{Change, ProcessResult, Record};
 
@@ -46,5 +48,9 @@ impl<K: 'static, V: Clone + 'static> Downstream<K, Change<V>> for Merge<K, V> {
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        crate::node::read_update_ahead(rows, self.store.as_ref(), &self.children, record);
     }
 }

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use streams_core::__private::{Loss, lose};
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{TableStore, Update};
 use streams_core::topology::TopologyError;
@@ -75,6 +77,10 @@ impl<K: 'static, V: Clone> Downstream<K, Option<V>> for PassingTable<K, V> {
         let change = Change::new(record.value.clone(), None);
         self.children.forward(cx, record.with_value(&change))
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Option<V>>) {
+        self.children.read_ahead(rows, record.without_value());
+    }
 }
 
 struct StoredTable<K: 'static, V> {
@@ -92,5 +98,9 @@ impl<K: 'static, V: Clone + 'static> Downstream<K, Option<V>> for StoredTable<K,
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(timestamp_ms)),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Option<V>>) {
+        crate::node::read_update_ahead(rows, Some(&self.store), &self.children, record);
     }
 }

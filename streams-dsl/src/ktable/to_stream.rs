@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::serde::OptionSerde;
 use streams_core::{Change, ProcessResult, Record};
 
@@ -73,6 +73,10 @@ impl<K, V> Downstream<K, Change<V>> for ToStream<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         self.0.children.forward(cx, record.with_value(&record.value.new))
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        self.0.children.read_ahead(rows, record.without_value());
+    }
 }
 
 struct Values<K, V>(Parts<K, V>);
@@ -83,5 +87,9 @@ impl<K, V> Downstream<K, Option<V>> for Values<K, V> {
             Some(value) => self.0.children.forward(cx, record.with_value(value)),
             None => Ok(()),
         }
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Option<V>>) {
+        self.0.children.read_ahead(rows, record.without_value());
     }
 }

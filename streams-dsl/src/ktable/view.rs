@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::ProcessResult;
-use streams_core::processor::{NodeBuilder, TaskContext};
+use streams_core::processor::{NodeBuilder, ReadAhead, TaskContext};
 use streams_core::stores::{Layout, StoredBytes, TableStore, TypedStore};
 use streams_core::topology::TopologyError;
 
@@ -35,6 +35,9 @@ pub(crate) trait TableView<K, V> {
     fn is_pending(&self, _cx: &TaskContext, _key: &K) -> ProcessResult<bool> {
         Ok(false)
     }
+
+    /// Names the stored rows that a lookup of `key` will read.
+    fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _key: &K) {}
 }
 
 /// A view of a table's store, versioned or not.
@@ -65,6 +68,10 @@ impl<K: 'static, V: 'static> TableView<K, V> for RowsView<K, V> {
     fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
         self.0.stored_bytes(cx, key)
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        self.0.read_ahead(rows, key);
+    }
 }
 
 /// A view of a typed store.
@@ -81,6 +88,10 @@ impl<L: Layout, V: 'static> TableView<L::Key, V> for StoreView<L, V> {
 
     fn stored_bytes(&self, cx: &mut TaskContext, key: &L::Key) -> ProcessResult<StoredBytes> {
         self.0.stored_bytes(cx, key)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &L::Key) {
+        self.0.read_ahead(rows, key);
     }
 }
 

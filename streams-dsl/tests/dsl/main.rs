@@ -23,6 +23,7 @@ mod measured;
 mod operators;
 mod pictures;
 mod processors;
+mod read_ahead;
 mod readme;
 mod rules;
 mod semantics;

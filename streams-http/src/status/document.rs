@@ -74,6 +74,7 @@ fn thread(thread: &ThreadOverview, now_ms: i64) -> Value {
         "name": thread.metadata.name,
         "state": thread.state.name(),
         "last_poll_seconds_ago": thread.last_poll_seconds_ago,
+        "disk_wait_percent": findings::disk_wait_percent(thread),
         "commits": totals.commits,
         "last_commit_ms": status.filter(|_| totals.commits > 0).map(|status| status.last_commit_took_ms),
         "transaction_open_ms": began_ms.map(|began_ms| (now_ms - began_ms).max(0)),
@@ -144,7 +145,7 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
             "name": &*store.store, "scope": store.scope, "rows": store.rows,
             "disk_bytes": store.disk_bytes, "memtable_bytes": store.memtable_bytes,
             "recent_reads": store.recent_reads, "recent_cache_misses": store.recent_cache_misses,
-            "recent_miss_bytes": store.recent_miss_bytes,
+            "recent_miss_bytes": store.recent_miss_bytes, "recent_disk_wait_permille": store.recent_disk_wait_permille,
         })),
     })
 }

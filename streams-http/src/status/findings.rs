@@ -11,6 +11,8 @@ use streams_core::runtime::TaskPhase;
 const RECENT_MS: i64 = 5 * 60_000;
 /// Matches the alert `KafkaStreamsThreadStuck`.
 const STUCK_SECONDS: f64 = 60.0;
+/// A thread mostly waits for its disk from this share of its time on.
+pub(crate) const SLOW_DISK_PERCENT: u64 = 50;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -48,6 +50,13 @@ pub(super) fn of(overview: &Overview, others: &[super::FindingSource]) -> Vec<Fi
     }
     found.0.sort_by_key(|finding| finding.severity);
     found.0
+}
+
+/// Returns the share of the last five seconds in which a thread waited for reads from its disk.
+pub(super) fn disk_wait_percent(thread: &ThreadOverview) -> u64 {
+    let stores = thread.activity.values().flat_map(|task| &task.stores);
+    let permille: u64 = stores.filter_map(|store| store.recent_disk_wait_permille).sum();
+    (permille / 10).min(100)
 }
 
 impl Findings {
@@ -165,6 +174,10 @@ impl Findings {
         if seconds > STUCK_SECONDS {
             let text = format!("Thread {number} has not polled for {seconds:.0} s.");
             self.add(Severity::Critical, Some("No progress"), text);
+        }
+        if let percent @ SLOW_DISK_PERCENT.. = disk_wait_percent(thread) {
+            let text = format!("Thread {number} waits for its disk {percent} % of the time.");
+            self.add(Severity::Info, Some("Cache misses"), text);
         }
         for input in thread.metadata.status.iter().flat_map(|status| &status.hanging) {
             let (at, offset) = (&input.topic_partition, input.offset);

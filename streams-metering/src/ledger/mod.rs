@@ -45,6 +45,7 @@ use streams_core::__private::MetadataKey;
 use streams_dsl::prelude::*;
 use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
+use streams_dsl::{ReadAhead, Upcoming};
 
 pub use self::adoption::Remembered;
 pub use self::allowance::{Allowance, Limit};
@@ -229,6 +230,17 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             cx.cancel(id);
         }
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, String, Entry>) {
+        let Some(stores) = &self.stores else { return };
+        stores.accounts.read_ahead(rows, record.key());
+        // Most events need only the account's head, but a statement needs most of its rows.
+        if record.is_timer() {
+            stores
+                .ledger
+                .read_prefix_ahead(rows, &[record.key().as_bytes(), &[0]].concat());
+        }
     }
 
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, String, Entry>) -> Fallible {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
+use streams_dsl::{ReadAhead, Upcoming};
 
 use super::horizon::Horizon;
 use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, append, binary_by_default, encode, transcode};
@@ -194,6 +195,8 @@ fn billed_readings(possible: Vec<ReadingRef<'_>>, wanted: [u8; 4]) -> Result<Opt
 pub(super) struct Dedupe {
     settings: Arc<Metering>,
     duplicates: metrics::Counter,
+    /// Known from `init` on, because ids are read ahead before the first record.
+    ids: Option<Rc<TtlStore<Vec<u8>, Seen>>>,
     /// Both are known from the first record on.
     state: Option<Opened>,
     /// Reused for each forwarded fact.
@@ -218,6 +221,7 @@ impl Dedupe {
         Dedupe {
             settings: Arc::clone(settings),
             duplicates: counter("duplicate"),
+            ids: None,
             state: None,
             buffer: Vec::new(),
         }
@@ -247,8 +251,14 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
     fn init(&mut self, cx: &mut Context<'_>) -> Result<(), BoxError> {
         cx.restamp_rejected_outputs();
         Horizon::keep(cx);
-        self.state = None;
+        (self.ids, self.state) = (Some(cx.ttl_store(IDS_STORE)?), None);
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, Vec<u8>, Received>) {
+        if let Some(ids) = &self.ids {
+            ids.read_ahead(rows, record.key());
+        }
     }
 
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, Vec<u8>, Received>) -> Result<(), BoxError> {

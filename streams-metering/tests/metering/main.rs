@@ -20,6 +20,7 @@ mod functions;
 mod guide;
 mod harness;
 mod outcomes;
+mod read_ahead;
 mod releases;
 mod replays;
 mod reports;

@@ -16,6 +16,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::budget::MemoryBudget;
 use crate::error::StateError;
+#[cfg(feature = "rocksdb")]
+use crate::read_ahead::pool::ReaderPool;
 
 pub use cleanup::TaskDirectory;
 #[cfg(feature = "rocksdb")]
@@ -76,6 +78,8 @@ pub struct StateDirectory {
     #[cfg(feature = "rocksdb")]
     sst_writers: Arc<crate::sst_writers::SstWriterPool>,
     #[cfg(feature = "rocksdb")]
+    readers: Arc<ReaderPool>,
+    #[cfg(feature = "rocksdb")]
     shared: crate::rocks::SharedMemory,
     /// Unlocks when it is dropped.
     _lock: files::DirectoryLock,
@@ -120,6 +124,8 @@ impl StateDirectory {
             #[cfg(feature = "rocksdb")]
             sst_writers: Arc::new(crate::sst_writers::SstWriterPool::new(&config.memory)),
             #[cfg(feature = "rocksdb")]
+            readers: Arc::new(ReaderPool::new(config.memory.read_ahead())),
+            #[cfg(feature = "rocksdb")]
             shared: crate::rocks::SharedMemory::new(&config.memory, config.statistics),
             memory: config.memory,
             warnings,
@@ -153,10 +159,15 @@ impl StateDirectory {
     #[must_use]
     pub fn memory_in_use(&self) -> Vec<(&'static str, u64)> {
         #[cfg(feature = "rocksdb")]
-        let in_use = self.shared.in_use();
+        let in_use = self.shared.in_use(self.readers.bytes());
         #[cfg(not(feature = "rocksdb"))]
         let in_use = Vec::new();
         in_use
+    }
+
+    #[cfg(feature = "rocksdb")]
+    pub(crate) fn readers(&self) -> &Arc<ReaderPool> {
+        &self.readers
     }
 
     /// Returns the warnings logged at open, such as a temporary directory or a replaced identity.

@@ -12,6 +12,7 @@ use std::ops::Bound;
 
 use crate::error::StateError;
 use crate::range::{Cursor, Direction, KeyRange, RangeIter};
+use crate::read_ahead::Base;
 use crate::store::KeyValueStore;
 
 pub use layer::Change;
@@ -164,6 +165,25 @@ impl<B> Overlay<B> {
     /// Returns the number of puts and deletes in all epochs, including dropped ones.
     pub(crate) fn writes(&self) -> u64 {
         self.writes
+    }
+}
+
+impl Overlay<Base> {
+    pub(crate) fn base_mut(&mut self) -> &mut Base {
+        &mut self.base
+    }
+
+    /// Returns whether an epoch has written or deleted the key.
+    pub(crate) fn hides(&self, key: &[u8]) -> bool {
+        let hash = hash_key(key);
+        self.open.get(hash, key) != Found::Nothing || self.frozen.get(hash, key) != Found::Nothing
+    }
+
+    /// Forgets what was read ahead of the rows that the frozen epoch has written.
+    pub(crate) fn invalidate_frozen(&mut self) {
+        if self.base.has_read_ahead() {
+            self.frozen.changes(&mut |change| self.base.invalidate(change));
+        }
     }
 }
 

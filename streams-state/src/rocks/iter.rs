@@ -5,7 +5,7 @@ use std::sync::Arc;
 use rocksdb::{DB, DBRawIteratorWithThreadMode, ReadOptions};
 use self_cell::self_cell;
 
-use super::reads::MeasuredRead;
+use super::reads::{MeasuredRead, Reader};
 use super::{Database, DatabaseSnapshot};
 use crate::buckets::filter_prefix;
 use crate::error::StateError;
@@ -13,14 +13,14 @@ use crate::range::{Cursor, Direction, KeyRange, LayerRow};
 
 /// The source that an iterator reads and keeps open.
 pub(super) enum Source {
-    Live(Arc<Database>),
+    Live(Arc<Database>, Reader),
     Snapshot(Arc<DatabaseSnapshot>),
 }
 
 impl Source {
     fn database(&self) -> &Database {
         match self {
-            Self::Live(database) => database,
+            Self::Live(database, _) => database,
             Self::Snapshot(snapshot) => snapshot.database(),
         }
     }
@@ -28,7 +28,7 @@ impl Source {
     fn iterator(&self, family: usize, options: ReadOptions) -> Result<RawIterator<'_>, StateError> {
         let handle = self.database().family(family)?;
         Ok(match self {
-            Self::Live(database) => database.db().raw_iterator_cf_opt(handle, options),
+            Self::Live(database, _) => database.db().raw_iterator_cf_opt(handle, options),
             Self::Snapshot(snapshot) => snapshot.0.borrow_dependent().raw_iterator_cf_opt(handle, options),
         })
     }
@@ -84,7 +84,10 @@ impl RocksCursor {
     fn measured_seek(&mut self, seek: impl FnOnce(&mut RawIterator<'_>, Direction)) -> Result<(), StateError> {
         let measured = MeasuredRead::start();
         self.step(seek)?;
-        measured.finish(self.iterator.borrow_owner().database(), self.family);
+        match self.iterator.borrow_owner() {
+            Source::Live(database, reader) => measured.finish(database, self.family, *reader),
+            Source::Snapshot(snapshot) => measured.finish(snapshot.database(), self.family, Reader::Other),
+        }
         Ok(())
     }
 

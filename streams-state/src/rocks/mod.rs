@@ -28,7 +28,7 @@ mod timed_tests;
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 use rocksdb::{ColumnFamily, DB, ReadOptions, Snapshot, WriteBatch};
 use self_cell::self_cell;
@@ -45,7 +45,7 @@ use iter::{RocksCursor, Source};
 pub use offline::{StoredRow, StoredStore, StoredTask};
 pub(crate) use open::open;
 pub(crate) use options::SharedMemory;
-use reads::MeasuredRead;
+use reads::{MeasuredRead, Reader};
 
 /// The families' handles, looked up once.
 struct Families<'db> {
@@ -75,6 +75,8 @@ pub(crate) struct Database {
     read_options: ReadOptions,
     /// One for each store.
     read_counters: Vec<reads::ReadCounters>,
+    /// The time of all threads in reads that missed the block cache.
+    file_read_ns: AtomicU64,
     /// The options that it was opened with, if they keep statistics.
     statistics: Option<rocksdb::Options>,
     /// The number of live snapshots.
@@ -242,7 +244,7 @@ impl Database {
         let found = self
             .db()
             .get_pinned_cf_opt(&self.family(family)?, key, &self.read_options);
-        measured.finish(self, family);
+        measured.finish(self, family, Reader::StreamThread);
         let value = found.map_err(|error| self.scope.error("read", error))?;
         read(value.as_deref());
         Ok(())
@@ -281,7 +283,7 @@ impl DatabaseSnapshot {
         let database = self.database();
         let measured = MeasuredRead::start();
         let found = self.0.borrow_dependent().get_pinned_cf(database.family(family)?, key);
-        measured.finish(database, family);
+        measured.finish(database, family, Reader::Other);
         let value = found.map_err(|error| database.scope.error("read", error))?;
         read(value.as_deref());
         Ok(())
@@ -303,7 +305,7 @@ impl DatabaseSnapshot {
 }
 
 /// One store's family.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct RocksFamily {
     database: Arc<Database>,
     number: usize,
@@ -322,7 +324,7 @@ impl CommittedStore for RocksFamily {
 
     fn cursor(&self, range: &KeyRange, direction: Direction) -> Result<Box<dyn Cursor>, StateError> {
         Ok(Box::new(RocksCursor::new(
-            Source::Live(Arc::clone(&self.database)),
+            Source::Live(Arc::clone(&self.database), Reader::StreamThread),
             self.number,
             range,
             direction,

@@ -114,6 +114,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         read_options: ReadOptions::default(),
         read_counters: stores.iter().map(|_| ReadCounters::default()).collect(),
         statistics: shared.statistics.then_some(options),
+        file_read_ns: std::sync::atomic::AtomicU64::new(0),
         snapshots: AtomicUsize::new(0),
         lease: Arc::clone(lease),
     }))

@@ -61,6 +61,9 @@ impl TaskState {
             Ok::<(), StateError>(())
         })?;
         self.metadata = metadata;
+        for store in &mut self.stores {
+            store.overlay.invalidate_frozen();
+        }
         self.release_frozen();
         self.held.0.committed(epoch.now_ms);
         self.save();
@@ -107,6 +110,7 @@ impl TaskState {
     pub fn drop_all(&mut self) {
         self.drop_open();
         self.release_frozen();
+        self.clear_read_ahead();
     }
 
     fn release_frozen(&mut self) {

@@ -7,6 +7,7 @@ mod key_layout;
 mod memory_stores;
 mod on_disk;
 mod open;
+pub(crate) mod read_ahead;
 mod restore;
 mod sessions;
 mod sst_file;
@@ -30,6 +31,7 @@ use crate::metadata::{StoreMetadata, TaskMetadata};
 use crate::overlay::Overlay;
 use crate::query::{self, PageOf, StorePage, StoreQuery};
 use crate::range::{Direction, KeyRange, RangeIter};
+use crate::read_ahead::Base;
 use crate::snapshot::{Place, Shape, StateReader, StateSnapshot};
 use crate::spec::{StoreId, StoreSpec};
 use crate::sst_writers::{Gathering, SstWriterPool};
@@ -66,6 +68,7 @@ pub struct TaskState {
     sst_writers: Arc<SstWriterPool>,
     /// The memory size at which a full restore writes its rows as a file. `None` uses the pool's size.
     bulk_bytes: Option<usize>,
+    read_ahead: read_ahead::ReadAheadState,
     alive: Arc<()>,
     /// Snapshots held by readers, revoked when the task closes.
     held: HeldOwner,
@@ -75,7 +78,7 @@ pub struct TaskState {
 
 #[derive(Debug)]
 struct Store {
-    overlay: Overlay<Family>,
+    overlay: Overlay<Base>,
     /// Buckets below this one were dropped already (window stores).
     expired_below: u64,
     /// All buckets below this one are empty, so the search for expired buckets can skip earlier deletions.
@@ -143,6 +146,7 @@ impl TaskState {
             brought: false,
             sst_writers: Arc::default(),
             bulk_bytes: None,
+            read_ahead: read_ahead::ReadAheadState::default(),
             alive: Arc::new(()),
             held: HeldOwner::default(),
             lease: None,
@@ -329,7 +333,7 @@ impl TaskState {
     /// Unknown store.
     pub fn approximate_num_entries(&self, id: StoreId) -> Result<u64, StateError> {
         let store = self.store(id)?;
-        let committed = match store.overlay.base() {
+        let committed = match &store.overlay.base().family {
             Family::Memory(family) => family.len() as u64,
             #[cfg(feature = "rocksdb")]
             Family::Rocks(_) => self.property(id, "estimate-num-keys").unwrap_or_default(),
@@ -426,7 +430,7 @@ impl TaskState {
 impl Store {
     fn new(family: Family) -> Self {
         Self {
-            overlay: Overlay::new(family),
+            overlay: Overlay::new(Base::new(family)),
             expired_below: 0,
             rows_from: 0,
             restored_from: 0,

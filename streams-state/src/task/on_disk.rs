@@ -51,6 +51,10 @@ impl TaskState {
         state.metadata.input_offsets = saved.input_offsets;
         state.metadata.operator_times = saved.operator_times;
         state.bulk_bytes = opened.file_bytes();
+        state.read_ahead.pool = disk.readers();
+        for (store, (spec, _)) in state.stores.iter_mut().zip(&state.shape.stores) {
+            store.overlay.base_mut().direct_reads = spec.persistent.then(|| disk.direct_read_counter());
+        }
         state.brought = saved.brought;
         state.disk = Some(opened);
         Ok(state)

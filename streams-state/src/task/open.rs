@@ -96,6 +96,7 @@ impl TaskState {
             .database
             .as_ref()
             .is_some_and(|database| crate::directory::is_from_copy(database.path()));
+        state.read_ahead.pool = Some(Arc::clone(lease.directory().readers()));
         state.sst_writers = Arc::clone(lease.directory().sst_writers());
         state.lease = Some(lease);
         Ok(state)

@@ -365,7 +365,9 @@ impl TaskState {
         }
     }
 
-    pub(super) fn check_idle(&self, id: StoreId) -> Result<(), StateError> {
+    /// Prepares a store for writes that bypass its overlay.
+    pub(super) fn check_idle(&mut self, id: StoreId) -> Result<(), StateError> {
+        self.store_mut(id)?.overlay.base_mut().clear();
         let store = self.store(id)?;
         if store.overlay.is_dirty() || store.overlay.has_frozen() {
             return Err(

@@ -3,15 +3,15 @@
 use std::ops::Bound;
 
 use crate::error::StateError;
-use crate::family::Family;
 use crate::overlay::Overlay;
 use crate::range::{Direction, RangeIter};
+use crate::read_ahead::Base;
 use crate::store::KeyValueStore;
 
 /// One store of a task as a [`KeyValueStore`].
 #[derive(Debug)]
 pub struct StoreView<'a> {
-    pub(super) overlay: &'a mut Overlay<Family>,
+    pub(super) overlay: &'a mut Overlay<Base>,
     /// Always 0 except for window stores.
     pub(super) rows_from: &'a mut u64,
 }

@@ -78,7 +78,7 @@ pub(crate) fn local_key(bucket: u64, kind: u8, key: &[u8], time_ms: i64) -> Vec<
     bytes
 }
 
-pub(super) fn latest_key(key: &[u8]) -> Vec<u8> {
+pub(crate) fn latest_key(key: &[u8]) -> Vec<u8> {
     [&LATEST, key].concat()
 }
 

@@ -234,6 +234,9 @@ impl ThreadIo for SimulatedIo<'_, '_> {
         let (record_ms, must_stop, mut took_ms) = (world.profile.record_ms(world.now_ms), thread.closing, 0);
         let done = thread.core.process_while(now_ms, budget.min(drawn), &mut || {
             took_ms += record_ms;
+            if let Some(instance) = world.instances.get(thread.key.instance) {
+                world.readers.advance(&instance.disk, &mut world.profile);
+            }
             continues(&|| now_ms + took_ms, must_stop)
         })?;
         if done > 0 {

@@ -86,6 +86,7 @@ impl World<'_> {
         machine.failures = FailureLog::default();
         machine.disk_was_bad = machine.disk_is_full || machine.writes_fail;
         machine.disk.set_file_bytes(self.profile.file_bytes);
+        self.readers.attach(&machine.disk);
         machine.paused_until_ms = 0;
         machine.threads_stalled_until_ms = 0;
         machine.globals = Arc::default();

@@ -72,6 +72,7 @@ mod markers;
 mod moves;
 mod oracle;
 mod process;
+mod reads;
 mod repair;
 mod report;
 mod restorer;

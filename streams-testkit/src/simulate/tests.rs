@@ -2,6 +2,8 @@
 //! detected.
 #![allow(clippy::expect_used, clippy::panic)]
 
+#[path = "tests/reads.rs"]
+mod reads;
 #[path = "tests/standbys.rs"]
 mod standbys;
 #[path = "../../examples/simulate/topologies.rs"]

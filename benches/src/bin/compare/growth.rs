@@ -1,5 +1,6 @@
 //! State of several times `memory.max.bytes`, with uniform and skewed access, against Kafka Streams and Flink.
 
+mod disk;
 mod loaded;
 mod state;
 mod traffic;
@@ -8,12 +9,15 @@ use std::fmt::Write as _;
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
+use clap::ValueEnum as _;
 
+use self::disk::Volume;
 use self::loaded::{Loaded, Round};
 use self::state::{GRACE_MS, State, WINDOW_MS, Workload};
 use self::traffic::Access;
 use crate::bench::{Bench, Program};
 use crate::input::Source;
+use crate::options::Disk;
 use crate::run::Entry;
 use crate::suites::{baseline, rust, shape};
 
@@ -23,6 +27,13 @@ const METERING_CUSTOMERS: u64 = 100_000;
 const RECORDS_PER_RESULT: f64 = 4.0;
 const HEADER: &str = "| Workload | Access | Program | 1,000 records/s | CPU µs per record | Against the first | Peak MiB \
                       | Disk MiB | Compacted MiB |\n|---|---|---|---|---|---|---|---|---|\n";
+const DISK_HEADER: &str = "| Workload | Disk | Program | Records/s | Against the first | Disk reads per record | Peak MiB |\n|---|---|---|---|---|---|---|\n";
+
+/// The results in the page cache, and those on other disks.
+struct Tables {
+    cached: String,
+    disks: String,
+}
 
 struct Row {
     name: &'static str,
@@ -70,18 +81,28 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
     );
     let memory = benches::env("MEMORY", &DEFAULT_MEMORY_BYTES.to_string());
     let memory_bytes: u64 = memory.parse().context("MEMORY must be a number of bytes")?;
-    let (mut table, mut failures) = (HEADER.to_owned(), 0);
+    let (volume, mut failures) = (Volume::build(&bench.work)?, 0);
+    let mut tables = Tables {
+        cached: HEADER.to_owned(),
+        disks: DISK_HEADER.to_owned(),
+    };
     for row in ROWS.iter().filter(|row| bench.options.includes(row.name)) {
-        match measure_row(bench, row, memory_bytes) {
-            Ok(lines) => table.push_str(&lines),
+        match measure_row(bench, row, memory_bytes, &volume) {
+            Ok(lines) => {
+                tables.cached.push_str(&lines.cached);
+                tables.disks.push_str(&lines.disks);
+            }
             Err(error) => {
                 eprintln!("{}: FAILED: {error:#}", row.name);
                 failures += 1;
             }
         }
-        fs::write(bench.work.join("growth.md"), &table)?;
+        fs::write(
+            bench.work.join("growth.md"),
+            format!("{}\n{}", tables.cached, tables.disks),
+        )?;
     }
-    println!("\n{table}");
+    println!("\n{}\n{}", tables.cached, tables.disks);
     ensure!(failures == 0, "{failures} rows failed");
     Ok(())
 }
@@ -126,8 +147,9 @@ fn entries(bench: &Bench, workload: Workload, memory_bytes: u64) -> Result<Vec<E
     bench.chosen(entries)
 }
 
-/// Returns the row's lines of the table.
-fn measure_row(bench: &Bench, row: &Row, memory_bytes: u64) -> Result<String> {
+/// Returns the row's lines of the tables.
+fn measure_row(bench: &Bench, row: &Row, memory_bytes: u64, volume: &Volume) -> Result<Tables> {
+    volume.set(Disk::PageCache)?;
     let rows = bench.options.scaled(row.stored * memory_bytes / DEFAULT_MEMORY_BYTES);
     let state = State {
         workload: row.workload,
@@ -139,6 +161,7 @@ fn measure_row(bench: &Bench, row: &Row, memory_bytes: u64) -> Result<String> {
         window_ms: bench.start_ms / WINDOW_MS * WINDOW_MS,
     };
     let entries = entries(bench, row.workload, memory_bytes)?;
+    let entries = Vec::from_iter(entries.into_iter().map(|entry| volume.mount(entry)));
     let mut applications = Vec::new();
     for entry in &entries {
         let loaded = Loaded::new(bench, entry, state, bench.options.scaled(row.records)).context(entry.name)?;
@@ -154,24 +177,56 @@ fn measure_row(bench: &Bench, row: &Row, memory_bytes: u64) -> Result<String> {
         );
         applications.push(loaded);
     }
-    let mut uniform = measure_rounds(bench, &mut applications, Access::Uniform)?;
-    let mut skewed = measure_rounds(bench, &mut applications, Access::Skewed)?;
-    for ((loaded, uniform), skewed) in applications.into_iter().zip(&mut uniform).zip(&mut skewed) {
-        if let Some(closing_us) = loaded.finish().context(uniform.entry)? {
-            println!(
-                "{}, {}: closing takes {closing_us:.1} CPU µs per result",
-                row.name, uniform.entry
-            );
-            for round in uniform.rounds.iter_mut().chain(&mut skewed.rounds) {
+    let mut cached = Vec::new();
+    if bench.options.disks.contains(&Disk::PageCache) {
+        for (name, access) in [("uniform", Access::Uniform), ("skewed", Access::Skewed)] {
+            cached.push((name, measure_rounds(bench, &mut applications, access)?));
+        }
+    }
+    let mut tables = Tables {
+        cached: String::new(),
+        disks: String::new(),
+    };
+    for disk in bench.options.disks.iter().filter(|disk| **disk != Disk::PageCache) {
+        tables.disks += &measure_disk(row, &mut applications, volume, *disk)?;
+    }
+    for (index, loaded) in applications.into_iter().enumerate() {
+        let entry = loaded.run.entry.name;
+        if let Some(closing_us) = loaded.finish().context(entry)? {
+            println!("{}, {entry}: closing takes {closing_us:.1} CPU µs per result", row.name);
+            let own = cached.iter_mut().filter_map(|(_, all)| all.get_mut(index));
+            for round in own.flat_map(|series| &mut series.rounds) {
                 round.cpu_us += closing_us / RECORDS_PER_RESULT;
             }
         }
     }
-    Ok([
-        lines(row.name, "uniform", &uniform)?,
-        lines(row.name, "skewed", &skewed)?,
-    ]
-    .concat())
+    for (access, all) in &cached {
+        tables.cached += &lines(row.name, access, all)?;
+    }
+    Ok(tables)
+}
+
+/// Returns the lines for one disk. The last of these disks stays in place for closing the windows and periods.
+fn measure_disk(row: &Row, applications: &mut [Loaded<'_>], volume: &Volume, disk: Disk) -> Result<String> {
+    volume.set(disk)?;
+    let name = disk.to_possible_value().context("a disk has no name")?;
+    let (mut lines, mut first_rate) = (String::new(), None);
+    for loaded in applications {
+        let entry = loaded.run.entry.name;
+        let round = loaded.measure_on(volume).context(entry)?;
+        let line = format!(
+            "| {} | {} | {entry} | {:.0} | {:.3} | {:.2} | {:.0} |",
+            row.name,
+            name.get_name(),
+            round.records_per_s,
+            round.records_per_s / *first_rate.get_or_insert(round.records_per_s),
+            round.reads_per_record,
+            round.peak_mib
+        );
+        loaded.run.progress(&line);
+        writeln!(lines, "{line}")?;
+    }
+    Ok(lines)
 }
 
 fn measure_rounds(bench: &Bench, applications: &mut [Loaded<'_>], access: Access) -> Result<Vec<Series>> {

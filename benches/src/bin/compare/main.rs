@@ -1,5 +1,5 @@
 //! Compares this library with Kafka Streams, Flink and itself on a dedicated broker. Run it with `cargo xtask bench`.
-//! `docs/performance.md` has the method and the results.
+//! `docs/benchmarks.md` has the method and the results.
 #![allow(clippy::disallowed_methods, reason = "a benchmark measures time")]
 #![allow(clippy::cast_precision_loss, reason = "counts of records and bytes")]
 

@@ -58,6 +58,22 @@ pub(crate) enum Suite {
     Handover,
 }
 
+/// Where the growth suite's state is.
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+pub(crate) enum Disk {
+    /// All files are in the page cache
+    PageCache,
+    /// Each read takes 1 ms
+    #[value(name = "1ms")]
+    Network,
+    /// Each read takes 1 ms, and at most 3,000 start in a second
+    #[value(name = "3000iops")]
+    Capped,
+    /// Each read takes 10 ms
+    #[value(name = "10ms")]
+    Slow,
+}
+
 /// Runs benchmarks on a dedicated broker. Nothing else should run on the machine.
 #[derive(Parser)]
 #[command(name = "cargo xtask bench")]
@@ -80,6 +96,9 @@ pub(crate) struct Options {
     /// and handover suites, and to the ledger's row disk
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,
+    /// The disks of the growth suite, separated by commas
+    #[arg(long, value_enum, value_delimiter = ',', default_values = ["page-cache", "1ms", "3000iops"])]
+    pub(crate) disks: Vec<Disk>,
     /// Runs the entries of a row at the same time, so that a change of the machine's speed affects all alike. This
     /// resolves small differences in CPU time, but not in the rate
     #[arg(long)]

@@ -93,6 +93,8 @@ pub struct StoreSize {
     pub recent_cache_misses: Option<u64>,
     /// The bytes that those misses read from files.
     pub recent_miss_bytes: Option<u64>,
+    /// The thousandths of that interval in which the stream thread waited for this store's reads from the disk.
+    pub recent_disk_wait_permille: Option<u64>,
 }
 
 /// Turns the counts of a thread's tasks into rates.
@@ -162,10 +164,11 @@ impl ActivitySampler {
         }
         let history = self.tasks.entry(id).or_default();
         let nodes = history.rates(counts, now_ms);
-        history.sizes.take_if(|(asked_ms, _)| now_ms - *asked_ms >= WINDOW_MS);
+        let outdated = history.sizes.take_if(|(asked_ms, _)| now_ms - *asked_ms >= WINDOW_MS);
+        let interval_ms = outdated.map(|(asked_ms, _)| now_ms.abs_diff(asked_ms));
         let (_, stores) = history
             .sizes
-            .get_or_insert_with(|| (now_ms, sizes(meters, state, &mut history.reads)));
+            .get_or_insert_with(|| (now_ms, sizes(meters, state, &mut history.reads, interval_ms)));
         let sources = nodes
             .iter()
             .filter(|(name, _)| inputs.iter().any(|input| input.node == **name));
@@ -210,7 +213,13 @@ impl History {
     }
 }
 
-fn sizes(meters: &TaskMeters, state: &TaskState, reads: &mut BTreeMap<StoreId, ReadCounts>) -> Vec<StoreSize> {
+/// `interval_ms` is the time since `reads` were counted, unless this is the first time.
+fn sizes(
+    meters: &TaskMeters,
+    state: &TaskState,
+    reads: &mut BTreeMap<StoreId, ReadCounts>,
+    interval_ms: Option<u64>,
+) -> Vec<StoreSize> {
     let sizes = meters.stores().into_iter().filter_map(|meter| {
         let id = state.store_id(&meter.store)?;
         let now = read_counts(state, id);
@@ -224,6 +233,10 @@ fn sizes(meters: &TaskMeters, state: &TaskState, reads: &mut BTreeMap<StoreId, R
             recent_reads: now.map(|now| now.reads.saturating_sub(before.reads)),
             recent_cache_misses: now.map(|now| now.misses.saturating_sub(before.misses)),
             recent_miss_bytes: now.map(|now| now.miss_bytes.saturating_sub(before.miss_bytes)),
+            recent_disk_wait_permille: now.map(|now| match interval_ms {
+                Some(interval_ms) => now.wait_ns.saturating_sub(before.wait_ns) / 1_000 / interval_ms,
+                None => 0,
+            }),
         })
     });
     sizes.collect()

@@ -292,6 +292,7 @@ metrics! {
     STORAGE_READS_TOTAL: State "storage-reads-total" Counter Count Ours => "RocksDB: lookups and seeks. Excludes reads served by the record cache or by uncommitted writes.";
     BLOCK_CACHE_MISSES_TOTAL: State "block-cache-misses-total" Counter Count Ours => "RocksDB: lookups and seeks that missed the block cache and read from a file. Divide by `storage-reads-total` for the miss ratio.";
     BLOCK_CACHE_MISS_BYTES_TOTAL: State "block-cache-miss-bytes-total" Counter Bytes Ours => "RocksDB: bytes that lookups and seeks read from files. The operating system may serve them from its page cache.";
+    DISK_WAIT_TIME_TOTAL: State "disk-wait-time-ns-total" Counter Nanoseconds Ours => "RocksDB: time that the stream thread waited for reads which took longer than the page cache needs. Its rate, summed by thread and divided by 10⁹, is the fraction of time that a thread waits for its disk.";
     ESTIMATE_NUM_KEYS: State "estimate-num-keys" Gauge Count Java => "RocksDB: estimated number of keys.";
     ESTIMATE_TABLE_READERS_MEM: State "estimate-table-readers-mem" Gauge Bytes Java => "RocksDB: estimated memory used for reading SST files, excluding the block cache.";
     BACKGROUND_ERRORS: State "background-errors" Gauge Count Java => "RocksDB: errors in flushes and compactions.";

@@ -14,7 +14,7 @@ use super::dropped::DropReason;
 use super::dropped::loss::Loss;
 use super::dropped::released::Origin;
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
-use super::{PunctuationType, PunctuatorId, TaskContext};
+use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming, catch_user};
 use crate::error::{BoxError, Error, ProcessResult};
 use crate::stores::{KeyValueStore, SessionStore, TaskStores, Timer, TtlStore, VersionedStore, WindowStore};
 use crate::topology::TopologyError;
@@ -75,6 +75,44 @@ pub trait Processor<KIn, VIn, KOut, VOut>: 'static {
     ) -> Result<(), BoxError> {
         Err(NO_TIMER_METHOD.into())
     }
+
+    /// Names the rows that a queued record or a timer will read. While the state is too large for memory, the task calls this
+    /// about a thousand records early, and other threads wait for the disk in the meantime.
+    ///
+    /// It only affects speed. It can be called for a record that never arrives, twice, or not at all. A panic is ignored.
+    ///
+    /// ```
+    /// use std::rc::Rc;
+    /// use streams_core::processor::{Processor, ProcessorContext, ReadAhead, Upcoming};
+    /// use streams_core::{BoxError, Record, stores::KeyValueStore};
+    ///
+    /// struct AddPlan(Option<Rc<KeyValueStore<String, String>>>);
+    ///
+    /// impl Processor<String, u64, String, String> for AddPlan {
+    ///     fn init(&mut self, cx: &mut ProcessorContext<'_, String, String>) -> Result<(), BoxError> {
+    ///         self.0 = Some(cx.key_value_store("plans")?);
+    ///         Ok(())
+    ///     }
+    ///
+    ///     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, String, u64>) {
+    ///         if let Some(plans) = &self.0 {
+    ///             plans.read_ahead(rows, record.key());
+    ///         }
+    ///     }
+    ///
+    ///     fn process(
+    ///         &mut self,
+    ///         cx: &mut ProcessorContext<'_, String, String>,
+    ///         record: Record<'_, String, u64>,
+    ///     ) -> Result<(), BoxError> {
+    ///         if let Some(plan) = self.0.as_ref().ok_or("not initialized")?.get(cx, record.key)? {
+    ///             cx.forward(record.with_value(&plan.value))?;
+    ///         }
+    ///         Ok(())
+    ///     }
+    /// }
+    /// ```
+    fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _record: Upcoming<'_, KIn, VIn>) {}
 
     /// Runs when the task is revoked, closed or rebuilt after an abort. The processor can no longer write.
     fn close(&mut self) {}
@@ -433,6 +471,22 @@ where
             }
             processor.process(context, record)
         })
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, KIn, VIn>) {
+        // It is borrowed while it forwards.
+        if let Ok(processor) = self.node.processor.try_borrow() {
+            let _ = catch_user(|| processor.read_ahead(rows, record));
+        }
+        // A processor that could change the key is followed by a repartition topic, so a store below it gets this key.
+        if let Some(key) = (record.key() as &dyn std::any::Any)
+            .downcast_ref()
+            .filter(|_| !record.is_timer())
+        {
+            self.node
+                .children
+                .read_ahead(rows, Upcoming::of_key(key, record.timestamp_ms()));
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::api::{ForwardFailed, NO_TIMER_METHOD, Processor, ProcessorContext, SideOutput};
-use super::{PunctuationType, PunctuatorId, TaskContext};
+use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming};
 use crate::error::BoxError;
 use crate::stores::{
     GlobalStore, KeyValueStore, SessionStore, Timer, TimerStore, TtlStore, VersionedStore, WindowStore,
@@ -137,6 +137,9 @@ pub trait FixedKeyProcessor<K, V, VOut>: 'static {
     ) -> Result<(), BoxError> {
         Err(NO_TIMER_METHOD.into())
     }
+
+    /// Names the rows that a queued record or a timer will read; see [`Processor::read_ahead`].
+    fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _record: Upcoming<'_, K, V>) {}
 
     /// Runs when the task is revoked, closed or rebuilt after an abort. The processor can no longer write.
     fn close(&mut self) {}
@@ -335,6 +338,10 @@ where
     ) -> Result<(), BoxError> {
         self.0
             .on_timer(&mut FixedKeyContext(cx.reborrow()), FixedKeyRecord(timer))
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        self.0.read_ahead(rows, record);
     }
 
     fn close(&mut self) {

@@ -11,6 +11,7 @@ mod fixed_key;
 mod handlers;
 mod node;
 mod punctuation;
+mod read_ahead;
 pub(crate) mod record_context;
 mod rejected;
 mod rows;
@@ -34,6 +35,8 @@ pub(crate) use node::BuiltGraph;
 pub use node::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RawRecord, SourceFactory, SourceNode};
 pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
+pub(crate) use read_ahead::Lookahead;
+pub use read_ahead::{ReadAhead, Upcoming};
 pub use record_context::RecordContext;
 #[doc(hidden)]
 pub use rejected::cause_of;

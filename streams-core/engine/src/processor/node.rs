@@ -5,11 +5,12 @@
 
 use std::any::Any;
 use std::cell::Cell;
+use std::ops::ControlFlow;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use super::rows::RowReader;
-use super::{RecordTimes, TaskContext};
+use super::{ReadAhead, RecordTimes, TaskContext, Upcoming};
 use crate::calls::CallStep;
 use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
@@ -26,6 +27,10 @@ pub trait Downstream<K, V> {
     /// # Errors
     /// Returns only failures that stop the thread, not those that a handler skips.
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult;
+
+    /// Names the rows that the node will read for a later record, and shows it to the children that will get its key. It runs
+    /// none of the user's closures and changes nothing.
+    fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _record: Upcoming<'_, K, V>) {}
 }
 
 /// The children of a node, in wiring order.
@@ -66,6 +71,13 @@ impl<K, V> Children<K, V> {
     /// Returns the child's fatal failure.
     pub fn forward_to(&self, index: usize, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.nodes.get(index).map_or(Ok(()), |node| node.process(cx, record))
+    }
+
+    /// Calls [`Downstream::read_ahead`] on each child.
+    pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        for child in &self.nodes {
+            child.node.read_ahead(rows, record);
+        }
     }
 
     /// Returns the number of children.
@@ -217,6 +229,12 @@ pub trait SourceNode {
         _times: RecordTimes,
     ) -> Result<Option<(Box<dyn Any>, i64)>, crate::serde::SerdeError> {
         Ok(None)
+    }
+
+    /// Shows a queued record to the children's [`read_ahead`](Downstream::read_ahead). Breaks if a serde is unavailable, so that
+    /// the next records do not wait for it too. Updates no counter and calls no handler.
+    fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _raw: RawRecord<'_>, _times: RecordTimes) -> ControlFlow<()> {
+        ControlFlow::Continue(())
     }
 
     /// Deserializes and forwards the record. `cx` carries its context and event time.

@@ -1,7 +1,8 @@
 //! The source node: deserializes keys and values, extracts the event time and forwards the record.
 
 use std::any::Any;
-use std::cell::RefCell;
+use std::cell::{Cell, LazyCell, RefCell};
+use std::ops::ControlFlow;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -9,7 +10,7 @@ use super::dropped::loss::{Counter, Failure, Loss, lose};
 use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
-use super::{Decision, DropReason, ErrorStage, TaskContext};
+use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming, catch_user};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
 use crate::fetch::FetchedRecord;
 use crate::serde::{Format, SerdeError, SharedSerde};
@@ -77,7 +78,7 @@ impl<K: 'static, V: 'static> TypedSource<K, V> {
             timestamps: self.timestamps.clone(),
             try_extractor: None,
             is_effective: false,
-            read_ahead: RefCell::default(),
+            heads: RefCell::default(),
             spare: RefCell::default(),
             children: builder.children()?,
         })
@@ -156,7 +157,7 @@ impl<K: 'static, V: 'static> SourceFactory for ExtractingSource<K, V> {
 }
 
 /// A head record that was deserialized to find its event time, kept until it is processed.
-struct ReadAhead<K, V> {
+struct DecodedHead<K, V> {
     topic_partition: TopicPartition,
     offset: i64,
     key: K,
@@ -173,7 +174,7 @@ struct Source<K, V> {
     try_extractor: Option<TryExtractor<K, V>>,
     is_effective: bool,
     /// One entry for each input of the node at most.
-    read_ahead: RefCell<Vec<ReadAhead<K, V>>>,
+    heads: RefCell<Vec<DecodedHead<K, V>>>,
     /// The previous record's key and value, whose memory the next record reuses.
     spare: RefCell<Option<(K, V)>>,
     children: Children<K, V>,
@@ -226,9 +227,9 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
                 let known_ms = valid.unwrap_or(times.now_ms);
                 let effective_ms = (self.is_effective && time > known_ms).then_some(time);
                 let (topic_partition, offset) = (raw.topic_partition.clone(), raw.record.offset);
-                let mut read_ahead = self.read_ahead.borrow_mut();
-                read_ahead.retain(|entry| entry.topic_partition != topic_partition);
-                read_ahead.push(ReadAhead {
+                let mut heads = self.heads.borrow_mut();
+                heads.retain(|entry| entry.topic_partition != topic_partition);
+                heads.push(DecodedHead {
                     topic_partition,
                     offset,
                     key,
@@ -244,20 +245,32 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
         let topic = &*raw.topic_partition.topic;
         let key = self.key.deserialize(topic, raw.record.key)?;
         let value = self.value.deserialize(topic, raw.record.value)?;
-        let time_ms = match &self.timestamps {
-            Timestamps::PartitionTimeOnInvalid if times.record_ms < 0 => times.partition_ms,
-            Timestamps::FailOnInvalid | Timestamps::SkipInvalid | Timestamps::PartitionTimeOnInvalid => times.record_ms,
-            Timestamps::WallClock => times.now_ms,
-            Timestamps::Extracted(extractor) => match &self.try_extractor {
-                Some(extractor) => extractor(&key, &value, &raw.record.headers.clone().collect(), times).unwrap_or(-1),
-                None => extractor(&key, &value, times),
-            },
-        };
+        let time_ms = self.time_ahead(raw, times, &key, || Some(&value));
         Ok((time_ms >= 0).then(|| (Box::new((key, value)) as Box<dyn Any>, time_ms)))
     }
 
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, raw: RawRecord<'_>, times: RecordTimes) -> ControlFlow<()> {
+        let (topic, flow) = (&*raw.topic_partition.topic, Cell::new(ControlFlow::Continue(())));
+        let note = |error: &SerdeError| {
+            if matches!(error, SerdeError::Unavailable { .. }) {
+                flow.set(ControlFlow::Break(()));
+            }
+        };
+        let value = LazyCell::new(|| {
+            let value = guard_serde::<V, _>(|| self.value.deserialize(topic, raw.record.value));
+            value.inspect_err(note).ok()
+        });
+        if let Ok(key) = guard_serde::<K, _>(|| self.key.deserialize(topic, raw.record.key)).inspect_err(note)
+            && let Ok(time_ms @ 0..) = catch_user(|| self.time_ahead(raw, times, &key, || value.as_ref()))
+        {
+            self.children
+                .read_ahead(rows, Upcoming::of_record(&key, &value, time_ms));
+        }
+        flow.get()
+    }
+
     fn process(&self, cx: &mut TaskContext, raw: RawRecord<'_>) -> ProcessResult {
-        let read = match self.take_read_ahead(raw) {
+        let read = match self.take_head(raw) {
             Some(read) => Some(read),
             None => self.read(cx, raw)?.map(|(key, value)| (key, value, None)),
         };
@@ -276,12 +289,34 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
 }
 
 impl<K: 'static, V: 'static> Source<K, V> {
-    fn take_read_ahead(&self, raw: RawRecord<'_>) -> Option<(K, V, Option<i64>)> {
+    /// Returns the event time of a record that is not the head yet. It is negative if the record has no valid one.
+    fn time_ahead<'v>(
+        &self,
+        raw: RawRecord<'_>,
+        times: RecordTimes,
+        key: &K,
+        value: impl FnOnce() -> Option<&'v V>,
+    ) -> i64 {
+        match &self.timestamps {
+            Timestamps::PartitionTimeOnInvalid if times.record_ms < 0 => times.partition_ms,
+            Timestamps::FailOnInvalid | Timestamps::SkipInvalid | Timestamps::PartitionTimeOnInvalid => times.record_ms,
+            Timestamps::WallClock => times.now_ms,
+            Timestamps::Extracted(extractor) => match (value(), &self.try_extractor) {
+                (None, _) => -1,
+                (Some(value), None) => extractor(key, value, times),
+                (Some(value), Some(extractor)) => {
+                    extractor(key, value, &raw.record.headers.clone().collect(), times).unwrap_or(-1)
+                }
+            },
+        }
+    }
+
+    fn take_head(&self, raw: RawRecord<'_>) -> Option<(K, V, Option<i64>)> {
         if !matches!(self.timestamps, Timestamps::Extracted(_)) {
             return None;
         }
-        let mut entries = self.read_ahead.borrow_mut();
-        let is_it = |entry: &ReadAhead<K, V>| {
+        let mut entries = self.heads.borrow_mut();
+        let is_it = |entry: &DecodedHead<K, V>| {
             entry.offset == raw.record.offset && entry.topic_partition == *raw.topic_partition
         };
         let entry = entries.iter().position(is_it).map(|at| entries.swap_remove(at))?;

@@ -50,6 +50,7 @@ impl DatabaseMetrics {
                 table::BLOCK_CACHE_MISS_BYTES_TOTAL.name,
                 Statistic::Total(counts.miss_bytes),
             ),
+            (table::DISK_WAIT_TIME_TOTAL.name, Statistic::Total(counts.wait_ns)),
         ];
         self.publish(labels, totals);
     }

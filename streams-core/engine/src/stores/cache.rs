@@ -147,13 +147,20 @@ fn hash(key: &[u8]) -> u64 {
 impl<V> Cache<V> {
     /// Finds a key's entry and marks it as the most recently used.
     pub(crate) fn find(&mut self, key: &[u8]) -> Option<u32> {
-        let slots = &self.slots;
-        let found = self.index.find(hash(key), |at| {
-            slots.get(*at as usize).is_some_and(|slot| *slot.key == *key)
-        });
-        let at = *found?;
+        let at = self.position(key)?;
         self.touch(at);
         Some(at)
+    }
+
+    /// Returns a key's entry. The order of eviction stays as it is.
+    pub(super) fn peek(&self, key: &[u8]) -> Option<&Slot<V>> {
+        self.slot(self.position(key)?)
+    }
+
+    #[inline]
+    fn position(&self, key: &[u8]) -> Option<u32> {
+        let is_it = |at: &u32| self.slots.get(*at as usize).is_some_and(|slot| *slot.key == *key);
+        self.index.find(hash(key), is_it).copied()
     }
 
     /// Adds an entry for a key that has none.
@@ -255,6 +262,16 @@ impl<V> Cache<V> {
     /// Returns the next entry to flush.
     pub(crate) fn next_to_flush(&mut self) -> Option<u32> {
         self.flushing.pop()
+    }
+
+    /// Returns the number of entries that the flush has left.
+    pub(super) fn flushing(&self) -> usize {
+        self.flushing.len()
+    }
+
+    /// Returns the entry that the flush will take after `skipped` others.
+    pub(super) fn flushing_slot(&self, skipped: usize) -> Option<&Slot<V>> {
+        self.slot(*self.flushing.iter().nth_back(skipped)?)
     }
 
     /// Takes the list of entries that a scan must check.

@@ -16,7 +16,7 @@ use super::window_rows::WindowRows;
 use crate::Windowed;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
-use crate::processor::TaskContext;
+use crate::processor::{Lookahead, ReadAhead, TaskContext};
 
 pub(super) struct FinalWindows {
     /// No row of a window with a later start has been written.
@@ -102,16 +102,17 @@ pub fn first_window_end_ms<K: 'static, V: 'static>(
 }
 
 /// A snapshot of the rows of closed windows, ordered by window and key bytes.
-pub struct ClosedWindows(Source);
-
-enum Source {
-    Storage(WindowRows),
-    /// Values need not implement `Clone`, so the serde makes the copies.
-    Cache {
-        bytes: Vec<u8>,
-        rows: std::vec::IntoIter<CopiedRow>,
-    },
+pub struct ClosedWindows {
+    /// The next rows. Values need not implement `Clone`, so the serde makes the copies of those in the cache.
+    copied: std::vec::IntoIter<CopiedRow>,
+    bytes: Vec<u8>,
+    /// The rows after those.
+    stored: Option<WindowRows>,
+    lookahead: Lookahead,
 }
+
+/// The most bytes of stored rows that are copied, so that the nodes downstream can read ahead for their keys.
+const MAX_COPIED_BYTES: usize = 256 << 10;
 
 struct CopiedRow {
     key: Range<usize>,
@@ -134,7 +135,11 @@ impl ClosedWindows {
             std::mem::replace(&mut windows.slots, open)
         });
         let Some(closed) = closed.filter(|_| store.has_cached_all_from(cx, from_ms.max(0))) else {
-            return Ok(ClosedWindows(Source::Storage(store.fetch_all(cx, from_ms, to_ms)?)));
+            return Ok(Self::of(
+                Vec::new(),
+                Vec::new(),
+                Some(store.fetch_all(cx, from_ms, to_ms)?),
+            ));
         };
         let started = store.base.meter.start();
         let cache = store.cache.borrow();
@@ -154,8 +159,63 @@ impl ClosedWindows {
             }
         }
         store.base.meter.done(StoreOp::Range, started);
-        let rows = rows.into_iter();
-        Ok(ClosedWindows(Source::Cache { bytes, rows }))
+        Ok(Self::of(rows, bytes, None))
+    }
+
+    fn of(copied: Vec<CopiedRow>, bytes: Vec<u8>, stored: Option<WindowRows>) -> Self {
+        ClosedWindows {
+            copied: copied.into_iter(),
+            bytes,
+            stored,
+            lookahead: Lookahead::default(),
+        }
+    }
+
+    /// Lets `name` add the rows that the next results will read downstream. Call it before each [`next_row`](Self::next_row).
+    ///
+    /// # Errors
+    /// Fails if rows cannot be read.
+    pub fn read_ahead<K: 'static, V: 'static>(
+        &mut self,
+        store: &TypedStore<WindowLayout<K>, V>,
+        cx: &mut TaskContext,
+        name: &dyn Fn(&mut ReadAhead<'_>, &Windowed<K>),
+    ) -> ProcessResult {
+        if !cx.reads_ahead() {
+            return Ok(());
+        }
+        if self.copied.len() == 0 {
+            self.copy_stored(cx)?;
+        }
+        let Some(next) = self.lookahead.next_batch(cx, self.copied.len()) else {
+            return Ok(());
+        };
+        for row in self.copied.as_slice().iter().take(next.end).skip(next.start) {
+            let identity = self.bytes.get(row.key.clone()).unwrap_or_default();
+            if let Ok(key) = store.layout.decode(&store.base.topic, identity) {
+                name(&mut ReadAhead { cx }, &key);
+            }
+        }
+        self.lookahead.submit(cx, &next);
+        Ok(())
+    }
+
+    fn copy_stored(&mut self, cx: &TaskContext) -> ProcessResult {
+        let Some(stored) = &mut self.stored else { return Ok(()) };
+        let (bytes, mut copied) = (&mut self.bytes, Vec::new());
+        bytes.clear();
+        while bytes.len() < MAX_COPIED_BYTES
+            && let Some((row, value)) = stored
+                .rows
+                .next_row()
+                .map_err(|source| Error::state(cx.task(), source))?
+        {
+            let key = append(bytes, row.key).start..append(bytes, &row.start_ms.to_be_bytes()).end;
+            let value = append(bytes, value);
+            copied.push(CopiedRow { key, value });
+        }
+        self.copied = copied.into_iter();
+        Ok(())
     }
 
     /// Reads the next row.
@@ -165,13 +225,14 @@ impl ClosedWindows {
     pub fn next_row<K: 'static, V: 'static>(
         &mut self,
         store: &TypedStore<WindowLayout<K>, V>,
-        cx: &TaskContext,
+        cx: &mut TaskContext,
     ) -> ProcessResult<Option<(Windowed<K>, ValueAndTimestamp<V>)>> {
-        let (bytes, rows) = match &mut self.0 {
-            Source::Storage(rows) => return store.next_row(cx, rows),
-            Source::Cache { bytes, rows } => (bytes, rows),
+        let Some(row) = self.copied.next() else {
+            self.lookahead.finish(cx);
+            return self.stored.as_mut().map_or(Ok(None), |rows| store.next_row(cx, rows));
         };
-        let Some(row) = rows.next() else { return Ok(None) };
+        self.lookahead.pop();
+        let bytes = &self.bytes;
         let (Some(key), Some(value)) = (bytes.get(row.key), bytes.get(row.value)) else {
             return Err(Error::bug("a copied row is outside its buffer"));
         };

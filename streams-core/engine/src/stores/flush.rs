@@ -9,7 +9,7 @@ use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
 use crate::processor::context::clocks::may_repeat;
 use crate::processor::dropped::released::{RowBytes, forward_released, serialized};
-use crate::processor::{RecordContext, TaskContext, catch_user};
+use crate::processor::{Lookahead, RecordContext, TaskContext, catch_user};
 use crate::{Change, Headers, Record};
 
 /// A row to write.
@@ -52,11 +52,21 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let outer = cx.current.clone();
         let discardable = self.discardable_starts(cx);
         self.cache.borrow_mut().begin_flush();
+        let (mut lookahead, forwards) = (Lookahead::default(), self.forwards_later());
         loop {
+            if forwards && cx.reads_ahead() {
+                let left = self.cache.borrow().flushing();
+                if let Some(entries) = lookahead.next_batch(cx, left) {
+                    self.read_ahead_of_flush(cx, entries.clone());
+                    lookahead.submit(cx, &entries);
+                }
+            }
             let next = self.cache.borrow_mut().next_to_flush();
             let Some(at) = next else { break };
+            lookahead.pop();
             self.flush_entry(cx, at, &discardable)?;
         }
+        lookahead.finish(cx);
         self.log_tombstones(cx)?;
         cx.current = outer;
         if let Some(deferral) = self.deferral.get() {

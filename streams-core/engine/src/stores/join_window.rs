@@ -18,7 +18,7 @@ use crate::codec::WindowKey;
 use crate::error::ProcessResult;
 use crate::metrics::meters::{OpenIterator, StoreOp};
 use crate::processor::dropped::loss::{Loss, lose};
-use crate::processor::{DropReason, OperatorTime, TaskContext};
+use crate::processor::{DropReason, OperatorTime, ReadAhead, TaskContext};
 use crate::serde::SharedSerde;
 
 /// The retention and late-record policy of a join window store.
@@ -226,6 +226,18 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         match self.options.exact {
             true => timestamp_ms < seen_from,
             false => timestamp_ms / width < seen_from / width,
+        }
+    }
+
+    /// Names the rows that [`fetch`](Self::fetch) will return.
+    #[doc(hidden)]
+    pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, from_ms: i64, to_ms: i64) {
+        let from_ms = from_ms.max(self.seen_from_ms(rows.cx));
+        if let Some(key) = self.rows.base.key_ahead(&self.key, key)
+            && self.find_recent(rows.cx, &key, from_ms, to_ms, |_| ()).is_none()
+        {
+            let to_ms = to_ms.min(self.recent.borrow().latest_ms());
+            rows.requests().rows_of_key(self.rows.base.id, &key, from_ms..=to_ms);
         }
     }
 

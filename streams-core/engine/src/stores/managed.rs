@@ -11,7 +11,7 @@ use streams_state::StoreId;
 use super::{CacheBudget, Changelog};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreMeter;
-use crate::processor::TaskContext;
+use crate::processor::{ReadAhead, TaskContext, Upcoming};
 use crate::query::StoreSerdes;
 use crate::serde::{Format, Serde, SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
@@ -105,6 +105,9 @@ pub trait FlushListener<K, V> {
     /// # Errors
     /// Returns any processing error.
     fn flushed(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult;
+
+    /// Like [`Downstream::read_ahead`](crate::processor::Downstream::read_ahead), for a later change of the flush.
+    fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _record: Upcoming<'_, K, Change<V>>) {}
 }
 
 /// The inputs of a store factory.

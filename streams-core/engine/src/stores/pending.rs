@@ -10,7 +10,7 @@ use super::layout::{Layout, SessionLayout, WindowLayout};
 use super::managed::ValueAndTimestamp;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
-use crate::processor::TaskContext;
+use crate::processor::{Lookahead, ReadAhead, TaskContext};
 use crate::{Window, Windowed};
 
 /// A layout for windowed keys.
@@ -95,6 +95,7 @@ impl<K: 'static> InWindows<K> for SessionLayout<K> {
 pub struct PendingWindows<L: Layout, V> {
     store: Rc<TypedStore<L, V>>,
     windows: RefCell<BTreeSet<(i64, i64, Box<[u8]>)>>,
+    lookahead: RefCell<Lookahead>,
 }
 
 impl<K: 'static, L: InWindows<K>, V: 'static> PendingWindows<L, V>
@@ -107,6 +108,7 @@ where
         PendingWindows {
             store,
             windows: RefCell::default(),
+            lookahead: RefCell::default(),
         }
     }
 
@@ -155,7 +157,11 @@ where
         cx: &mut TaskContext,
         last_end_ms: i64,
     ) -> ProcessResult<Option<(Windowed<K>, ValueAndTimestamp<V>)>> {
+        if self.first_end_ms().is_some_and(|end_ms| end_ms <= last_end_ms) && cx.reads_ahead() {
+            self.read_ahead(cx);
+        }
         while let Some((end_ms, start_ms, key)) = self.take_entry(last_end_ms) {
+            self.lookahead.borrow_mut().pop();
             let identity = self.store.layout.identity(&key, Window::new(start_ms, end_ms));
             let (row, _) = self
                 .store
@@ -172,6 +178,19 @@ where
     #[must_use]
     pub fn first_end_ms(&self) -> Option<i64> {
         self.windows.borrow().first().map(|(end_ms, ..)| *end_ms)
+    }
+
+    /// Reads the rows of the windows that close next.
+    fn read_ahead(&self, cx: &mut TaskContext) {
+        let (windows, mut lookahead) = (self.windows.borrow(), self.lookahead.borrow_mut());
+        let Some(next) = lookahead.next_batch(cx, windows.len()) else {
+            return;
+        };
+        for (end_ms, start_ms, key) in windows.iter().take(next.end).skip(next.start) {
+            let mut identity = self.store.layout.identity(key, Window::new(*start_ms, *end_ms));
+            self.store.read_bytes_ahead(&mut ReadAhead { cx }, &mut identity);
+        }
+        lookahead.submit(cx, &next);
     }
 
     fn take_entry(&self, last_end_ms: i64) -> Option<(i64, i64, Box<[u8]>)> {

@@ -9,7 +9,7 @@ use super::typed::Update;
 use super::versioned::VersionedStore;
 use crate::Record;
 use crate::error::ProcessResult;
-use crate::processor::TaskContext;
+use crate::processor::{ReadAhead, TaskContext};
 
 /// The store of a non-windowed table.
 pub enum TableStore<K: 'static, V> {
@@ -93,6 +93,14 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         match self {
             TableStore::Plain(store) => store.read(cx, key, read),
             TableStore::Versioned(store) => store.read(cx, key, read),
+        }
+    }
+
+    /// Names a key's latest row, which a record will read or write.
+    pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        match self {
+            TableStore::Plain(store) => store.read_ahead(rows, key),
+            TableStore::Versioned(store) => store.read_ahead(rows, key),
         }
     }
 

@@ -15,13 +15,13 @@ use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder};
 use crate::Headers;
 use crate::error::{BoxError, ProcessResult};
-use crate::processor::{PunctuationType, PunctuatorId, TaskContext};
+use crate::processor::{Lookahead, PunctuationType, PunctuatorId, ReadAhead, TaskContext};
 use crate::serde::SharedSerde;
 
 /// The length of `clock ++ time`, and of `0 ++ id`.
 const PREFIX: usize = 9;
 /// The most due timers that one scan reads.
-const READ_AHEAD: usize = 64;
+const SCANNED_TIMERS: usize = 64;
 
 /// When a timer fires. Times are milliseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,6 +108,9 @@ struct Alarm {
     from: Vec<u8>,
     /// The keys of the next sorted rows, last first, if their timers were due when they were read.
     due: Vec<Box<[u8]>>,
+    lookahead: Lookahead,
+    /// The timers that are left of a look ahead which has reached the last one. The next scan waits for them.
+    last_timers: usize,
 }
 
 impl<K: 'static> TimerStore<K> {
@@ -263,10 +266,54 @@ impl<K: 'static> TimerStore<K> {
                 hold_ms,
                 from: vec![tag(clock)],
                 due: Vec::new(),
+                lookahead: Lookahead::default(),
+                last_timers: 0,
             });
             self.take_due(cx, clock, -1)?;
         }
         Ok(true)
+    }
+
+    /// Reads the rows of the next timers ahead, and lets `name` add those that a timer's key and time will need.
+    pub(crate) fn read_ahead(
+        &self,
+        cx: &mut TaskContext,
+        clock: PunctuationType,
+        name: &dyn Fn(&mut ReadAhead<'_>, &K, i64),
+    ) -> ProcessResult {
+        let mut alarms = self.alarms.borrow_mut();
+        let Some(alarm) = alarms.iter_mut().find(|alarm| alarm.clock == clock) else {
+            return Ok(());
+        };
+        let waiting = if alarm.last_timers > 0 {
+            alarm.last_timers
+        } else {
+            usize::MAX
+        };
+        let Some(timers) = alarm.lookahead.next_batch(cx, waiting) else {
+            return Ok(());
+        };
+        let end = [tag(clock) + 1];
+        let sorted = self.rows.range(
+            cx,
+            Bound::Included(&alarm.from),
+            Bound::Excluded(&end),
+            Direction::Forward,
+        )?;
+        let mut named = timers.start..timers.start;
+        for row in sorted.take(timers.end).skip(timers.start) {
+            named.end += 1;
+            let (sorted, _) = self.rows.state(cx, row)?;
+            let (due, id, key) = self.split(cx, &sorted)?;
+            if let (Some(timer), Ok(decoded)) = (Timer::decode(due, 0), self.rows.decode(cx, &*self.key, key)) {
+                let mut rows = ReadAhead { cx };
+                rows.requests().row(self.rows.base.id, &[&[0][..], id, key].concat());
+                name(&mut rows, &decoded, timer.at_ms);
+            }
+        }
+        alarm.last_timers = if named == timers { 0 } else { named.end };
+        alarm.lookahead.submit(cx, &named);
+        Ok(())
     }
 
     /// Removes and returns the first timer that is due at `time_ms`. If there is none, sets the alarm for the next.
@@ -306,6 +353,8 @@ impl<K: 'static> TimerStore<K> {
                     .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
                 return Ok(None);
             }
+            alarm.lookahead.pop();
+            alarm.last_timers = alarm.last_timers.saturating_sub(1);
             let row = [&[0][..], id, key].concat();
             let is_current = self.rows.get(cx, &row)?.as_deref() == Some(due);
             if is_current {
@@ -325,7 +374,7 @@ impl<K: 'static> TimerStore<K> {
         let rows = self
             .rows
             .range(cx, Bound::Included(from), Bound::Excluded(&end[..]), Direction::Forward)?;
-        for row in rows.take(READ_AHEAD) {
+        for row in rows.take(SCANNED_TIMERS) {
             let (sorted, _) = self.rows.state(cx, row)?;
             let is_due = sorted.get(..PREFIX) <= Some(&limit);
             if is_due || keys.is_empty() {

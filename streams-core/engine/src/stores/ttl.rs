@@ -16,7 +16,7 @@ use crate::codec::row_pack::{PackedRow, RowPack};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::{OpenIterator, StoreOp};
-use crate::processor::TaskContext;
+use crate::processor::{ReadAhead, TaskContext};
 use crate::serde::SharedSerde;
 use crate::{Headers, Record};
 
@@ -83,6 +83,14 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
     #[must_use]
     pub fn name(&self) -> &str {
         &self.base.name
+    }
+
+    /// Names a row that a record will read or write. See
+    /// [`Processor::read_ahead`](crate::processor::Processor::read_ahead).
+    pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        if let Some(key) = self.base.key_ahead(&self.key, key) {
+            rows.requests().row(self.base.id, &key);
+        }
     }
 
     /// Writes a row that expires one default TTL after the record's event time or, in log-time order, its log time. `None`
@@ -303,7 +311,7 @@ impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {
                 break;
             }
             removals -= 1;
-            self.with_rows(cx, |rows| rows.put(&key, None, 0))?;
+            self.with_rows(cx, |rows| rows.remove_expired(&key, keys.reached_ms()))?;
             self.log(cx, &key, None, (now_ms, 0))?;
         }
         self.earliest_ms.set(keys.reached_ms().min(now_ms));

@@ -19,7 +19,7 @@ use crate::error::{Error, ProcessResult};
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::StoreOp;
 use crate::murmur3::hash128;
-use crate::processor::{Downstream, DropReason, TaskContext};
+use crate::processor::{Downstream, DropReason, ReadAhead, TaskContext};
 use crate::serde::{SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
 
@@ -75,6 +75,14 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     #[must_use]
     pub fn name(&self) -> &str {
         &self.base.name
+    }
+
+    /// Names a key's latest version, which a record will read or replace. See
+    /// [`Processor::read_ahead`](crate::processor::Processor::read_ahead).
+    pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        if let Some(key) = self.base.key_ahead(&self.key, key) {
+            rows.requests().row(self.base.id, &key);
+        }
     }
 
     /// Sets whether changes include the previous latest value.

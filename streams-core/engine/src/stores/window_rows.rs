@@ -121,7 +121,7 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
 
 /// A cursor over window rows; see [`TypedStore::fetch_all`].
 pub struct WindowRows {
-    rows: WindowIter,
+    pub(super) rows: WindowIter,
     _open: OpenIterator,
 }
 

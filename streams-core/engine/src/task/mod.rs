@@ -16,6 +16,7 @@ mod offset_copy;
 mod order;
 mod purge;
 mod queue;
+mod read_ahead;
 mod reorder;
 mod unpack;
 
@@ -207,6 +208,7 @@ impl Task {
                 break;
             }
             self.cx.counters.enforced_processing += u64::from(is_enforced);
+            self.read_ahead();
             self.process_measured(at, is_traced)?;
             done += 1;
             if self.budget.is_over() {
@@ -218,6 +220,7 @@ impl Task {
             }
         }
         self.release_held_records();
+        self.release_read_ahead();
         // Records that were processed, or dropped by their source, have made room for more calls.
         self.advance_calls()?;
         Ok(done)

@@ -8,7 +8,7 @@ use crate::TopicPartition;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::metrics::meters::{NodeMeter, TopicMeter};
 use crate::partitioning::PartitionCheck;
-use crate::processor::DUE_HEADER;
+use crate::processor::{DUE_HEADER, Lookahead};
 use crate::topology::future_rows::FutureRows;
 
 enum Element {
@@ -76,6 +76,7 @@ pub(crate) struct PartitionQueue {
     pub(super) is_repartition: bool,
     /// Sorts an ordered repartition topic. The queue then holds the released records, which are not in offset order.
     pub(super) reorder: Option<Box<ReorderBuffer>>,
+    pub(super) lookahead: Lookahead,
 }
 
 /// The clock of a queue whose records wait, ms since the Unix epoch.
@@ -128,6 +129,7 @@ impl PartitionQueue {
             is_changelog: false,
             is_repartition: false,
             reorder: None,
+            lookahead: Lookahead::default(),
         }
     }
 
@@ -377,6 +379,7 @@ impl PartitionQueue {
             self.leader_epoch = batch.leader_epoch(*index);
             *index += 1;
             self.buffered -= 1;
+            self.lookahead.pop();
             if let Some(claimed) = &mut self.claimed {
                 *claimed = claimed.saturating_sub(1);
             }

@@ -153,6 +153,7 @@ impl TopologyTestDriver {
             globals: Arc::default(),
             tasks: Vec::new(),
             queries: Arc::default(),
+            slow_disk: None,
         };
         let global_state = GlobalState::open(&process.parts())?;
         if let Some(state) = &global_state {

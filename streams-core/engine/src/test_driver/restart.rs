@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_state::{StoreSpec, TaskState};
+use streams_state::{MemoryDisk, StoreSpec, TaskState};
 
 use super::driver::TopologyTestDriver;
 use super::shell::MemoryShell;
@@ -28,12 +28,20 @@ pub(super) struct ProcessSeed {
     pub(super) globals: Arc<GlobalStores>,
     pub(super) tasks: Vec<TaskId>,
     pub(super) queries: Arc<QueryRegistry>,
+    pub(super) slow_disk: Option<MemoryDisk>,
 }
 
 impl ProcessSeed {
     /// Returns the components of a core whose tasks have no local state.
     pub(super) fn parts(&self) -> CoreParts {
-        let opener = |task: TaskId, specs: Vec<StoreSpec>| TaskState::in_memory(&task.to_string(), specs);
+        let slow_disk = self.slow_disk.clone();
+        let opener = move |task: TaskId, specs: Vec<StoreSpec>| match &slow_disk {
+            None => TaskState::in_memory(&task.to_string(), specs),
+            Some(disk) => {
+                disk.bring(&task.to_string(), None);
+                TaskState::on_memory_disk(disk, &task.to_string(), specs)
+            }
+        };
         CoreParts {
             settings: self.settings.clone(),
             topology: Arc::clone(&self.topology),
@@ -164,6 +172,17 @@ impl TopologyTestDriver {
         self.process.topology = Arc::new(topology);
         self.restart()
     }
+}
+
+/// Restarts the driver on a disk whose tasks always read ahead, and returns that disk.
+///
+/// # Errors
+/// As [`TopologyTestDriver::restart`].
+pub fn restart_on_slow_disk(driver: &mut TopologyTestDriver) -> ProcessResult<MemoryDisk> {
+    let disk = MemoryDisk::default();
+    disk.read_ahead_immediately();
+    driver.process.slow_disk = Some(disk.clone());
+    driver.restart().map(|()| disk)
 }
 
 /// Compacts each changelog as far as its `cleanup.policy` and `min.compaction.lag.ms` allow a broker to. Returns the

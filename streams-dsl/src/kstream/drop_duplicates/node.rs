@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, keep_closed};
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, ReadAhead, TaskContext,
+    Upcoming, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowStore};
@@ -103,6 +104,17 @@ where
         let result = self.deduplicate(cx, (&id, &mut bytes), record);
         self.id_bytes.set(bytes);
         result
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        // Any id other than the key comes from a closure.
+        if self.within.scope == Some(super::IdScope::PerKey)
+            && let Some(id) = (record.key() as &dyn std::any::Any).downcast_ref()
+        {
+            let (from_ms, to_ms) = self.within.around(record.timestamp_ms());
+            self.store.read_key_ahead(rows, id, from_ms..=to_ms);
+        }
+        self.children.read_ahead(rows, record);
     }
 }
 

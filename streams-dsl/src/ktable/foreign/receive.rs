@@ -8,7 +8,9 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, lose};
 use streams_core::codec::{Instruction, combined_key};
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, ProcessResult, Record};
 
@@ -80,6 +82,15 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
         });
         self.store.put(cx, &key, row, record)?;
         self.children.forward(cx, record)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, Option<KO>, Message>) {
+        if let (Some(foreign_key), Some(message)) = (record.key(), record.value())
+            && let Ok(Ok(key)) = streams_core::processor::catch_user(|| self.store_key(foreign_key, message))
+        {
+            self.store.read_ahead(rows, &key);
+        }
+        self.children.read_ahead(rows, record);
     }
 }
 
@@ -169,5 +180,11 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<Option<KO>, Messag
         let headers = origin.added_to(record.headers);
         self.children
             .forward(cx, Record::new(&key, &answer, time_ms).with_headers(&headers))
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, Option<KO>, Message>) {
+        if let Some(foreign_key) = record.key() {
+            self.foreign.read_ahead(rows, foreign_key);
+        }
     }
 }

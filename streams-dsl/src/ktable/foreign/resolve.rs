@@ -10,7 +10,7 @@ use streams_core::__private::{Loss, lose};
 use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::StoredBytes;
@@ -262,5 +262,9 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Down
             return lose(cx, Loss::new(&self.name, DropReason::Outdated));
         }
         self.children.forward(cx, record.with_value(&None))
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Answer<VO>>) {
+        self.left.read_ahead(rows, record.key());
     }
 }

@@ -93,6 +93,7 @@ export function threads(status) {
     ["State", (thread) => stateBadge(thread.state)],
     ["Since poll", (thread) => duration(thread.last_poll_seconds_ago * 1000), "number"],
     ["Transaction age", (thread) => duration(thread.transaction_open_ms), "number"],
+    ["Disk wait", (thread) => percent(thread.disk_wait_percent / 100), "number"],
     ["Commits", (thread) => count(thread.commits), "number"],
     ["Aborts", (thread) => aborts(thread).join(", ") || "0", "number"],
     ["Rebalances", (thread) => count(thread.rebalances), "number"],

@@ -22,7 +22,7 @@ fn broker() -> Kafka {
     Kafka::start(KafkaOptions::own_broker().setting(check, "10000")).unwrap()
 }
 
-/// Prints figures of `docs/performance.md`.
+/// Prints figures of `docs/benchmarks.md`.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_output_resumes_after_a_kill() {
@@ -47,7 +47,7 @@ fn slow_output_resumes_after_a_kill() {
     }
 }
 
-/// Prints figures of `docs/performance.md`. No meter selects the events, so each passes all tasks and becomes a reject.
+/// Prints figures of `docs/benchmarks.md`. No meter selects the events, so each passes all tasks and becomes a reject.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_metering_resumes_after_a_kill() {

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use anyhow::Result;
 
+use super::disk::Volume;
 use super::state::{State, Workload};
 use super::traffic::{Access, FIRST_EVENTS, Traffic};
 use crate::bench::{Bench, Program, remove_directory};
@@ -24,6 +25,18 @@ pub(super) struct Round {
     /// The size of the files from before the round that compactions have replaced.
     pub(super) compacted_mib: u64,
 }
+
+/// One backlog on a slow disk. The model of the disk takes CPU time, so that is not measured.
+pub(super) struct DiskRound {
+    pub(super) records_per_s: f64,
+    pub(super) reads_per_record: f64,
+    pub(super) peak_mib: f64,
+}
+
+/// The records of the first backlog on a slow disk. Its rate gives the size of the next.
+const FIRST_DISK_RECORDS: u64 = 1_000;
+/// A backlog on a slow disk should take this long. Half as long counts.
+const DISK_ROUND_S: f64 = 16.0;
 
 pub(super) struct Loaded<'a> {
     pub(super) run: Run<'a>,
@@ -98,6 +111,26 @@ impl<'a> Loaded<'a> {
             disk_mib: self.disk_bytes() >> 20,
             compacted_mib: replaced.values().sum::<u64>() >> 20,
         })
+    }
+
+    /// Measures uniform access with a backlog that suits the program's speed.
+    pub(super) fn measure_on(&mut self, volume: &Volume) -> Result<DiskRound> {
+        let mut records = FIRST_DISK_RECORDS;
+        loop {
+            let reads_before = volume.reads()?;
+            self.traffic.write(&mut self.run, Access::Uniform, records)?;
+            let records_per_s = self.run.measure_backlog(records)?.rate()?;
+            let reads = volume.reads()? - reads_before;
+            if records > FIRST_DISK_RECORDS && records as f64 / records_per_s >= DISK_ROUND_S / 2.0 {
+                self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
+                return Ok(DiskRound {
+                    records_per_s,
+                    reads_per_record: reads as f64 / records as f64,
+                    peak_mib: self.run.process()?.peak_mib()?,
+                });
+            }
+            records = ((records_per_s * DISK_ROUND_S) as u64).max(FIRST_DISK_RECORDS + 1);
+        }
     }
 
     /// Completes and checks the output. Returns the CPU µs per result of closing a window, if the workload has any.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use super::{Processor, ProcessorContext, TypedProcessor};
 use crate::Record;
 use crate::error::{Error, ProcessResult};
-use crate::processor::{PunctuationType, RecordContext, TaskContext};
+use crate::processor::{Downstream, PunctuationType, RecordContext, TaskContext, Upcoming};
 use crate::stores::TimerStore;
 use crate::topology::TopologyError;
 
@@ -65,6 +65,11 @@ where
             if may_yield && fired == TIMERS_PER_STEP {
                 cx.punctuations.repeat_running();
                 break;
+            }
+            if cx.reads_ahead() {
+                timers.read_ahead(cx, clock, &|rows, key, at_ms| {
+                    self.read_ahead(rows, Upcoming::of_timer(key, at_ms))
+                })?;
             }
             let Some((key, timer)) = timers.take_due(cx, clock, time_ms)? else {
                 break;

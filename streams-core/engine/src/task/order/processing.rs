@@ -105,6 +105,7 @@ impl Task {
                     continue;
                 }
                 Some(Next::Record(at)) => {
+                    self.read_ahead();
                     self.advance_to_head(at);
                     self.process_placed(at, is_traced)?;
                 }

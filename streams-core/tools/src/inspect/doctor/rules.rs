@@ -284,6 +284,22 @@ fn retention(facts: &Facts) -> Vec<Finding> {
 }
 
 impl Finding {
+    /// Creates the finding for a thread that mostly waits for its disk.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_disk_wait(instance: &str, thread: usize, percent: u64) -> Self {
+        let reason = format!("thread {thread} waits for its disk {percent} % of the time");
+        let remedy = "if lag grows, give the instance more memory, or its volume more IOPS";
+        finding(
+            "disk-wait",
+            Severity::Note,
+            instance,
+            reason,
+            remedy,
+            "runbooks.md#cache-misses",
+        )
+    }
+
     /// Creates the finding for a topic that deletes records as soon as they are written.
     #[doc(hidden)]
     #[must_use]

@@ -122,6 +122,8 @@ pub(super) struct Case {
     pub(super) order: ProcessingOrder,
     pub(super) partitions: i32,
     pub(super) cache_bytes: usize,
+    /// Whether its tasks read their state ahead.
+    pub(super) has_slow_disk: bool,
     /// Whether each record is committed separately.
     pub(super) commits_each: bool,
     pub(super) stages: Vec<Stage>,
@@ -141,6 +143,7 @@ impl Case {
             order: pick(random, &[EventTime, EventTime, EventTime, LogTime, Arrival]),
             partitions: pick(random, &[1, 1, 2, 2, 2, 3]),
             cache_bytes: pick(random, &[0, 600, 1 << 20, 1 << 20]),
+            has_slow_disk: seed % 2 == 1,
             commits_each: random.u8(..16) == 0,
             stages: Vec::new(),
             steps: Vec::new(),

@@ -66,6 +66,9 @@ impl Outcome {
         options.settings.cache_bytes = case.cache_bytes;
         let topology = build::topology(case, 0)?.with_time_settings(&config);
         let mut driver = TopologyTestDriver::new(&topology, options)?;
+        if case.has_slow_disk {
+            streams_core::__private::restart_on_slow_disk(&mut driver)?;
+        }
         for (step, (action, now_ms)) in case.steps.iter().enumerate() {
             match *action {
                 Action::Write => driver.with_backlog(|driver| {
