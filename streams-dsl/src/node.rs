@@ -63,8 +63,8 @@ impl<K, V> FlushListener<K, V> for ForwardChanges<K, V> {
     }
 }
 
-/// Names the row that a record will update in a table's store, if it has one. Unless the cache keeps the change until its
-/// flush, the children name theirs too.
+/// Requests the row that a record will update in a table's store, if it has one. Unless the cache keeps the change
+/// until its flush, the children request theirs too.
 pub(crate) fn read_update_ahead<K: 'static, V, A: 'static>(
     rows: &mut ReadAhead<'_>,
     store: Option<&TableStore<K, A>>,

@@ -74,8 +74,8 @@ pub async fn expired_outputs(
     Ok(expired.map(|it| (it.subject, it.message)).collect())
 }
 
-/// Returns the percentage of its time that each thread of the instance at `url` waits for its disk, by thread number. It omits
-/// those that mostly do not.
+/// Returns the percentage of its time that each thread of the instance at `url` waits for its disk, by thread number.
+/// It omits those that mostly do not.
 ///
 /// # Errors
 /// See [`topology_lock`].

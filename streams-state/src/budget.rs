@@ -108,16 +108,16 @@ impl MemoryBudget {
         self.total
     }
 
-    /// Returns the share of the block cache, the memtables and the rows that are read ahead.
+    /// Returns the share of the block cache and the memtables of all tasks.
     #[must_use]
     pub fn storage(&self) -> u64 {
         self.storage
     }
 
-    /// Returns the part of [`storage`](Self::storage) for the rows that are read ahead.
+    /// Returns the limit on the rows that are read ahead. Like the input queues, they fit into the allocator's share.
     #[cfg(feature = "rocksdb")]
     pub(crate) fn read_ahead(&self) -> usize {
-        usize::try_from(self.storage / 16).map_or(MAX_READ_AHEAD_BYTES, |bytes| bytes.min(MAX_READ_AHEAD_BYTES))
+        usize::try_from(self.total / 50).map_or(MAX_READ_AHEAD_BYTES, |bytes| bytes.min(MAX_READ_AHEAD_BYTES))
     }
 
     /// Returns the share of the typed caches of all stores.

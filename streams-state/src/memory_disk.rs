@@ -109,7 +109,8 @@ impl MemoryDisk {
         self.lock().readers = Some(Arc::new(ReaderPool::immediate(usize::MAX / 2)));
     }
 
-    /// Returns the number of lookups and scans that tasks have made themselves, and that a slow disk would make them wait for.
+    /// Returns the number of lookups and scans that tasks have made themselves, and that a slow disk would make them
+    /// wait for.
     #[must_use]
     pub fn direct_reads(&self) -> u64 {
         self.lock().direct_reads.load(Ordering::Relaxed)

@@ -1,7 +1,8 @@
 //! A store's committed rows, with those that were read before a record needs them.
 //!
-//! These rows lie below the overlay, so a later write hides them. Only an apply can make one stale, and it removes the keys
-//! that it writes. A reader fills a [`Job`] and never touches the index, so that removal also covers a read in flight.
+//! These rows are below the overlay, so a later write hides them. Only an apply can make one stale, and it removes the
+//! keys that it writes. A reader fills a [`Job`] and never touches the index, so that removal also covers a read in
+//! flight.
 
 pub(crate) mod job;
 pub(crate) mod pool;
@@ -13,7 +14,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::job::{Found, Job, Read};
 use self::pool::{PoolUser, ReaderPool};
@@ -38,7 +39,7 @@ struct Slot {
     index: usize,
 }
 
-/// What an overlay reads from.
+/// The rows below an overlay.
 #[derive(Debug)]
 pub(crate) struct Base {
     pub(crate) family: Family,
@@ -104,6 +105,8 @@ impl Base {
     /// Turns the requests into jobs, and starts them.
     pub(crate) fn submit(&mut self, batch: BatchId, pool: &Arc<ReaderPool>) {
         let mut requested = std::mem::take(&mut self.requested);
+        let mut seen = FxHashSet::with_capacity_and_hasher(requested.len(), rustc_hash::FxBuildHasher);
+        requested.retain(|read| seen.insert((Arc::clone(&read.key), read.until.is_some())));
         let job_size = pool.arrange(&mut requested);
         let mut requested = requested.into_iter();
         while requested.len() > 0 {
@@ -128,7 +131,9 @@ impl Base {
 
     /// Frees the rows of a batch whose records have been processed.
     pub(crate) fn release(&mut self, batch: BatchId) {
-        for (_, job) in self.jobs.extract_if(.., |(id, _)| *id == batch) {
+        let jobs = Vec::from_iter(self.jobs.extract_if(.., |(id, _)| *id == batch));
+        // The readers take the first jobs first.
+        for (_, job) in jobs.into_iter().rev() {
             job.cancel();
             let is_own = |slot: &Slot| Arc::ptr_eq(&slot.job, &job);
             for Read { key, until } in job.reads() {
@@ -176,7 +181,7 @@ impl Base {
 
     /// Forgets all rows. It waits for the reads in flight, so that no reader keeps the database open.
     pub(crate) fn clear(&mut self) {
-        for (_, job) in self.jobs.drain(..) {
+        for (_, job) in self.jobs.drain(..).rev() {
             job.cancel();
         }
         self.requested = Vec::new();

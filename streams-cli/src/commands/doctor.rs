@@ -34,8 +34,8 @@ pub(crate) struct Args {
     /// Where to read event ids from in the inputs: key, value, header:NAME, or a field of a JSON value
     #[arg(long, value_name = "FIELD")]
     id: Option<IdField>,
-    /// The HTTP URL of an instance whose dropped records, expired records and slow disk are also reported; may be repeated. Its token is read from
-    /// `INSTANCE_TOKEN`
+    /// The HTTP URL of an instance whose dropped records, expired records and slow disk are also reported; may be
+    /// repeated. Its token is read from `INSTANCE_TOKEN`
     #[arg(long, value_name = "URL")]
     instance: Vec<String>,
     /// Dropped records are a warning or an error if the last one is more recent than this, otherwise a note

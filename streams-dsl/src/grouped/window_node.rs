@@ -244,7 +244,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F> WindowNode<K, V, A, F, WindowLayout<K>> {
-    /// Names the row that a record will update in a window, and those that its change will read downstream.
+    /// Requests the row that a record will update in a window, and those that its change will read downstream.
     pub(super) fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>, window: Window) {
         self.store.read_window_ahead(rows, record.key(), window.start_ms);
         if !self.clocks.emits_on_close() && !self.store.is_cached() {

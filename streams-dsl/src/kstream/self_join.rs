@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use streams_core::__private::{Loss, lose};
 use streams_core::codec::JoinSide;
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::JoinWindowStore;
 use streams_core::{ProcessResult, Record};
@@ -109,6 +111,12 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             self.emit_unstored(cx, record, JoinSide::Right)?;
         }
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
+        let (from_ms, to_ms) = self.windows.match_range(JoinSide::Left, record.timestamp_ms());
+        self.store.read_ahead(rows, record.key(), from_ms, to_ms);
+        self.children.read_ahead(rows, record.without_value());
     }
 }
 

@@ -6,7 +6,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RecordContext, TaskContext, catch_user,
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, RecordContext, TaskContext, Upcoming,
+    catch_user,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::stores::{KeyValueStore, TableStore, TaskStores, Update};
@@ -305,6 +306,10 @@ impl<K: 'static, V: 'static, V2: Clone + 'static, T: ValueTransformer<K, V, V2>>
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
         }
     }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
+        crate::node::read_update_ahead(rows, self.store.as_ref(), &self.children, record);
+    }
 }
 
 /// Returns a view that transforms a row on each lookup.
@@ -389,5 +394,9 @@ impl<K: 'static, V: Clone + 'static, V2, T: ValueTransformer<K, V, V2>> TableVie
 
     fn is_pending(&self, cx: &TaskContext, key: &K) -> ProcessResult<bool> {
         self.parent.is_pending(cx, key)
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
+        self.parent.read_ahead(rows, key);
     }
 }

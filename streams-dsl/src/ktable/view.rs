@@ -36,7 +36,7 @@ pub(crate) trait TableView<K, V> {
         Ok(false)
     }
 
-    /// Names the stored rows that a lookup of `key` will read.
+    /// Requests the stored rows that a lookup of `key` will read.
     fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _key: &K) {}
 }
 

@@ -23,7 +23,8 @@ fn write(driver: &mut TopologyTestDriver, topics: &[&str], from_ms: i64) {
     backlog.unwrap();
 }
 
-/// Fills the stores, restarts, and then sends each key twice more. `build` writes to `out`, and reads the topics `inputs`.
+/// Fills the stores, restarts, and then sends each key twice more. `build` writes to `out`, and reads the topics
+/// `inputs`.
 fn check(inputs: &[&str], build: impl Fn(&StreamsBuilder)) {
     check_with_caches(&[0, 1 << 20], inputs, build);
 }

@@ -40,7 +40,7 @@ fn ids_and_accounts_are_read_ahead() {
 
     assert_eq!(service.due(), number("1200"));
     assert!(of_events < CUSTOMERS / 4, "{of_events} direct reads for the events");
-    // A final statement looks for an earlier row of its period, which a filter answers on a real disk.
+    // A final statement looks for an earlier row of its period, which a filter rules out on a real disk.
     assert!(
         of_closing < 2 * CUSTOMERS,
         "{of_closing} direct reads for the month's end"

@@ -159,7 +159,7 @@ impl StateDirectory {
     #[must_use]
     pub fn memory_in_use(&self) -> Vec<(&'static str, u64)> {
         #[cfg(feature = "rocksdb")]
-        let in_use = self.shared.in_use(self.readers.bytes());
+        let in_use = self.shared.in_use();
         #[cfg(not(feature = "rocksdb"))]
         let in_use = Vec::new();
         in_use

@@ -179,7 +179,7 @@ impl Overlay<Base> {
         self.open.get(hash, key) != Found::Nothing || self.frozen.get(hash, key) != Found::Nothing
     }
 
-    /// Forgets what was read ahead of the rows that the frozen epoch has written.
+    /// Forgets the rows that were read ahead and that the frozen epoch has written.
     pub(crate) fn invalidate_frozen(&mut self) {
         if self.base.has_read_ahead() {
             self.frozen.changes(&mut |change| self.base.invalidate(change));

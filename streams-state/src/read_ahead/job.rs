@@ -48,7 +48,6 @@ impl Job {
     /// Returns `None` if the pool's memory is used up.
     pub(super) fn new(mut reads: Vec<Read>, family: Family, pool: &Arc<ReaderPool>) -> Option<Arc<Self>> {
         reads.sort_unstable_by(|a, b| (a.until.is_some(), &a.key).cmp(&(b.until.is_some(), &b.key)));
-        reads.dedup_by(|a, b| a.key == b.key && a.until == b.until);
         let mut bytes = 0;
         for read in &reads {
             bytes += OVERHEAD_BYTES + read.key.len() + read.until.as_deref().map_or(0, <[u8]>::len);

@@ -106,7 +106,8 @@ impl ReaderPool {
         self.score.store(score, Ordering::Relaxed);
     }
 
-    /// Returns how many records a task may read ahead. It leaves each store that is doing so an equal share of the memory.
+    /// Returns how many records a task may read ahead. It leaves each store that is doing so an equal share of the
+    /// memory.
     pub(crate) fn depth(&self) -> usize {
         let most = if self.is_slow() { SLOW_DEPTH } else { FAST_DEPTH };
         most.min(self.max_bytes / RECORD_BYTES / (self.users.load(Ordering::Relaxed) + 1))
@@ -117,7 +118,7 @@ impl ReaderPool {
         PoolUser(Arc::clone(self))
     }
 
-    #[cfg(any(test, feature = "rocksdb"))]
+    #[cfg(test)]
     pub(crate) fn bytes(&self) -> usize {
         self.bytes.load(Ordering::Relaxed)
     }
@@ -133,7 +134,8 @@ impl ReaderPool {
         self.bytes.fetch_sub(bytes, Ordering::Relaxed);
     }
 
-    /// Puts a batch into the order of its jobs, and returns their size. On a slow disk, the first record's rows come first.
+    /// Puts a batch into the order of its jobs, and returns their size. On a slow disk, the first record's rows come
+    /// first.
     pub(super) fn arrange(&self, reads: &mut [Read]) -> usize {
         if self.is_slow() {
             return reads.len().div_ceil(MIN_READERS).clamp(1, SLOW_JOB_READS);
@@ -142,7 +144,7 @@ impl ReaderPool {
         FAST_JOB_READS
     }
 
-    /// Passes a job to the readers. While the page cache answers, this thread runs it.
+    /// Passes a job to the readers. While the files are in the page cache, this thread runs it.
     pub(super) fn start(&self, job: &Arc<Job>) {
         match &self.readers {
             Readers::Threads(_) if !self.is_slow() => drop(job.run()),

@@ -149,6 +149,17 @@ fn a_large_value_does_not_exceed_the_memory() {
 }
 
 #[test]
+fn a_repeated_key_is_read_once() {
+    let (disk, mut state) = slow_disk(1 << 20);
+    let mut requests = ReadRequests(&mut state);
+    for number in 0..1_000_u32 {
+        requests.row(ID, &(number % 20).to_be_bytes());
+    }
+    requests.submit();
+    assert_eq!(disk.take_reads().len(), 20);
+}
+
+#[test]
 fn unused_reads_pause_the_requests() {
     for (used_every, expected) in [(1, 2_000), (2, 2_000), (10, super::SAMPLE_READS)] {
         let (disk, mut state) = slow_disk(1 << 20);

@@ -72,7 +72,7 @@ pub(crate) struct SharedMemory {
 
 impl std::fmt::Debug for SharedMemory {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("SharedMemory").field("in_use", &self.in_use(0)).finish()
+        f.debug_struct("SharedMemory").field("in_use", &self.in_use()).finish()
     }
 }
 
@@ -81,7 +81,7 @@ impl SharedMemory {
         let bytes = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
         // The LRU cache evicts data blocks before filters and indexes. In the clock cache, random reads displace those too.
         let mut options = LruCacheOptions::default();
-        options.set_capacity(bytes(budget.storage()) - budget.read_ahead());
+        options.set_capacity(bytes(budget.storage()));
         options.set_num_shard_bits(shard_bits(budget.storage()));
         let cache = Cache::new_lru_cache_opts(&options);
         // Memtables are charged to the cache. Reaching the shared limit starts a flush and stalls nothing. RocksDB still
@@ -98,10 +98,10 @@ impl SharedMemory {
         }
     }
 
-    pub(crate) fn in_use(&self, read_ahead_bytes: usize) -> Vec<(&'static str, u64)> {
+    pub(crate) fn in_use(&self) -> Vec<(&'static str, u64)> {
         vec![
             // Memtables are charged to the cache.
-            ("storage", (self.cache.get_usage() + read_ahead_bytes) as u64),
+            ("storage", self.cache.get_usage() as u64),
             ("block-cache-pinned-usage", self.cache.get_pinned_usage() as u64),
             ("memtable-usage", self.memtables.get_usage() as u64),
         ]

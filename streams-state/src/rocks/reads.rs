@@ -18,7 +18,7 @@ use crate::family::EachValue;
 use crate::range::{Cursor, Direction, KeyRange};
 use crate::read_ahead::pool::Speed;
 
-/// The page cache answers within this time, and [`FAST_BLOCK`] for each block.
+/// A read from the page cache ends within this time, and [`FAST_BLOCK`] for each block.
 const FAST_READ: Duration = Duration::from_micros(200);
 const FAST_BLOCK: Duration = Duration::from_micros(50);
 /// A read is very slow if it takes this long.
@@ -54,7 +54,7 @@ pub(super) struct ReadCounters {
     wait_ns: AtomicU64,
 }
 
-/// Who makes a read.
+/// The origin of a read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reader {
     StreamThread,

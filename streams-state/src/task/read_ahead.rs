@@ -16,9 +16,9 @@ use crate::versioned::layout::latest_key;
 
 /// Reading ahead decodes a key twice and copies its row, so it starts when reads from files cost a record this much.
 const MIN_COST_NS: u64 = 2_000;
-/// It takes at least this much time in such reads to tell.
+/// It takes at least this much time in such reads to decide.
 const MIN_SAMPLE_NS: u64 = 2_000_000;
-/// It stops after this many cheaper records. They are more than a batch, whose cost comes at once.
+/// It stops after this many cheaper records. They are more than a batch, whose cost arrives together.
 const SAMPLE_RECORDS: u64 = 8_192;
 /// The largest time with a leading zero. A range that ends there stays within the prefix that the filters know.
 const LATEST_MS: i64 = i64::MAX >> 7;
@@ -35,7 +35,7 @@ pub(super) struct ReadAheadState {
 }
 
 impl TaskState {
-    /// Forgets all that was read ahead.
+    /// Forgets all rows that were read ahead.
     pub(super) fn clear_read_ahead(&mut self) {
         for store in &mut self.stores {
             store.overlay.base_mut().clear();

@@ -290,7 +290,7 @@ metrics! {
     BLOCK_CACHE_USAGE: State "block-cache-usage" Gauge Bytes Java => "RocksDB: bytes in the block cache, which all stores of the process share.";
     BLOCK_CACHE_PINNED_USAGE: State "block-cache-pinned-usage" Gauge Bytes Java => "RocksDB: pinned bytes in the block cache, which all stores of the process share.";
     STORAGE_READS_TOTAL: State "storage-reads-total" Counter Count Ours => "RocksDB: lookups and seeks. Excludes reads served by the record cache or by uncommitted writes.";
-    BLOCK_CACHE_MISSES_TOTAL: State "block-cache-misses-total" Counter Count Ours => "RocksDB: lookups and seeks that missed the block cache and read from a file. Divide by `storage-reads-total` for the miss ratio.";
+    BLOCK_CACHE_MISSES_TOTAL: State "block-cache-misses-total" Counter Count Ours => "RocksDB: lookups and seeks that missed the block cache and read from a file. Divide by `storage-reads-total` for the miss ratio. It is an upper bound while rows are read ahead, because a batch counts its blocks.";
     BLOCK_CACHE_MISS_BYTES_TOTAL: State "block-cache-miss-bytes-total" Counter Bytes Ours => "RocksDB: bytes that lookups and seeks read from files. The operating system may serve them from its page cache.";
     DISK_WAIT_TIME_TOTAL: State "disk-wait-time-ns-total" Counter Nanoseconds Ours => "RocksDB: time that the stream thread waited for reads which took longer than the page cache needs. Its rate, summed by thread and divided by 10⁹, is the fraction of time that a thread waits for its disk.";
     ESTIMATE_NUM_KEYS: State "estimate-num-keys" Gauge Count Java => "RocksDB: estimated number of keys.";

@@ -76,10 +76,11 @@ pub trait Processor<KIn, VIn, KOut, VOut>: 'static {
         Err(NO_TIMER_METHOD.into())
     }
 
-    /// Names the rows that a queued record or a timer will read. While the state is too large for memory, the task calls this
-    /// about a thousand records early, and other threads wait for the disk in the meantime.
+    /// Requests the rows that a queued record or a timer will read. While the state is too large for memory, the task
+    /// calls this about a thousand records early, and other threads wait for the disk in the meantime.
     ///
-    /// It only affects speed. It can be called for a record that never arrives, twice, or not at all. A panic is ignored.
+    /// It only affects speed. It can be called for a record that never arrives, twice, or not at all. A panic is
+    /// ignored.
     ///
     /// ```
     /// use std::rc::Rc;
@@ -478,7 +479,7 @@ where
         if let Ok(processor) = self.node.processor.try_borrow() {
             let _ = catch_user(|| processor.read_ahead(rows, record));
         }
-        // A processor that could change the key is followed by a repartition topic, so a store below it gets this key.
+        // Only a processor that keeps the key has stores below it, unless the topology was built by hand.
         if let Some(key) = (record.key() as &dyn std::any::Any)
             .downcast_ref()
             .filter(|_| !record.is_timer())

@@ -138,7 +138,7 @@ pub trait FixedKeyProcessor<K, V, VOut>: 'static {
         Err(NO_TIMER_METHOD.into())
     }
 
-    /// Names the rows that a queued record or a timer will read; see [`Processor::read_ahead`].
+    /// Requests the rows that a queued record or a timer will read; see [`Processor::read_ahead`].
     fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _record: Upcoming<'_, K, V>) {}
 
     /// Runs when the task is revoked, closed or rebuilt after an abort. The processor can no longer write.

@@ -35,7 +35,7 @@ pub(crate) use node::BuiltGraph;
 pub use node::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RawRecord, SourceFactory, SourceNode};
 pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
-pub(crate) use read_ahead::Lookahead;
+pub(crate) use read_ahead::{Lookahead, SOON_MS};
 pub use read_ahead::{ReadAhead, Upcoming};
 pub use record_context::RecordContext;
 #[doc(hidden)]

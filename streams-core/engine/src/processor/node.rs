@@ -28,8 +28,8 @@ pub trait Downstream<K, V> {
     /// Returns only failures that stop the thread, not those that a handler skips.
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult;
 
-    /// Names the rows that the node will read for a later record, and shows it to the children that will get its key. It runs
-    /// none of the user's closures and changes nothing.
+    /// Requests the rows that the node will read for a later record, and shows it to the children that will get its
+    /// key. It runs none of the user's closures and changes nothing.
     fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _record: Upcoming<'_, K, V>) {}
 }
 
@@ -231,8 +231,8 @@ pub trait SourceNode {
         Ok(None)
     }
 
-    /// Shows a queued record to the children's [`read_ahead`](Downstream::read_ahead). Breaks if a serde is unavailable, so that
-    /// the next records do not wait for it too. Updates no counter and calls no handler.
+    /// Shows a queued record to the children's [`read_ahead`](Downstream::read_ahead). Breaks if a serde is
+    /// unavailable, so that the next records do not wait for it too. Updates no counter and calls no handler.
     fn read_ahead(&self, _rows: &mut ReadAhead<'_>, _raw: RawRecord<'_>, _times: RecordTimes) -> ControlFlow<()> {
         ControlFlow::Continue(())
     }

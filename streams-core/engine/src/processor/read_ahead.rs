@@ -1,4 +1,5 @@
-//! Lets nodes name the rows that later records will read, so that other threads can wait for the disk in the meantime.
+//! Lets nodes request the rows that later records will read, so that other threads can wait for the disk in the
+//! meantime.
 
 use std::collections::VecDeque;
 use std::ops::{Deref, Range};
@@ -9,10 +10,13 @@ use super::TaskContext;
 
 /// Reading ahead for a single record would only move its read to another thread.
 const MIN_BATCH: usize = 2;
+/// Timers and windows are read ahead if they are due within this much event time. Later ones would hold memory for
+/// long.
+pub(crate) const SOON_MS: i64 = 60_000;
 
 /// Collects the rows to read ahead. Pass it to a store's `read_ahead`.
 ///
-/// Naming a row changes no result. A row that was not named is read when it is needed.
+/// Requesting a row changes no result. A row that was not requested is read when it is needed.
 pub struct ReadAhead<'a> {
     pub(crate) cx: &'a mut TaskContext,
 }
@@ -87,7 +91,8 @@ impl<'a, K, V> Upcoming<'a, K, V> {
         self.key
     }
 
-    /// Deserializes the value. Returns `None` for a timer, and if the value is unreadable or a step upstream computes it.
+    /// Deserializes the value. Returns `None` for a timer, for an unreadable value, and if a step upstream can change
+    /// the record.
     #[must_use]
     pub fn value(&self) -> Option<&'a V> {
         match self.value {
@@ -137,6 +142,8 @@ pub(crate) struct Lookahead {
     taken: u64,
     /// The batches that have items left, each with the number of items up to its end.
     batches: VecDeque<(BatchId, u64)>,
+    /// Whether the last scan found fewer items than it could have taken.
+    is_exhausted: bool,
 }
 
 impl Lookahead {
@@ -146,8 +153,8 @@ impl Lookahead {
         self.taken += 1;
     }
 
-    /// Frees the rows of the items that were taken. Returns the indexes of those of the `waiting` items whose rows should be
-    /// named now. The caller then calls [`submit`](Self::submit).
+    /// Frees the rows of the items that were taken. Returns the indexes of those of the `waiting` items whose rows
+    /// should be requested now. The caller then calls [`submit`](Self::submit).
     pub(crate) fn next_batch(&mut self, cx: &mut TaskContext, waiting: usize) -> Option<Range<usize>> {
         while let Some(&(batch, end)) = self.batches.front()
             && end <= self.taken
@@ -165,6 +172,19 @@ impl Lookahead {
     pub(crate) fn submit(&mut self, cx: &mut TaskContext, items: &Range<usize>) {
         let batch = ReadRequests(&mut cx.state).submit();
         self.batches.push_back((batch, self.taken + items.end as u64));
+    }
+
+    /// Like [`next_batch`](Self::next_batch), for items that only a scan can count. After a scan that found few, the
+    /// next one waits until those are taken.
+    pub(crate) fn next_scan(&mut self, cx: &mut TaskContext) -> Option<Range<usize>> {
+        let has_items = self.batches.back().is_some_and(|(_, end)| *end > self.taken);
+        self.next_batch(cx, if self.is_exhausted && has_items { 0 } else { usize::MAX })
+    }
+
+    /// Starts the reads for the first `found` of the items that a scan was to find.
+    pub(crate) fn submit_scan(&mut self, cx: &mut TaskContext, items: &Range<usize>, found: usize) {
+        self.is_exhausted = found < items.len();
+        self.submit(cx, &(items.start..items.start + found));
     }
 
     /// Frees all rows, at the end of the sequence.

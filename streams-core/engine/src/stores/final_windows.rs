@@ -171,7 +171,8 @@ impl ClosedWindows {
         }
     }
 
-    /// Lets `name` add the rows that the next results will read downstream. Call it before each [`next_row`](Self::next_row).
+    /// Lets `request` add the rows that the next results will read downstream. Call it before each
+    /// [`next_row`](Self::next_row).
     ///
     /// # Errors
     /// Fails if rows cannot be read.
@@ -179,7 +180,7 @@ impl ClosedWindows {
         &mut self,
         store: &TypedStore<WindowLayout<K>, V>,
         cx: &mut TaskContext,
-        name: &dyn Fn(&mut ReadAhead<'_>, &Windowed<K>),
+        request: &dyn Fn(&mut ReadAhead<'_>, &Windowed<K>),
     ) -> ProcessResult {
         if !cx.reads_ahead() {
             return Ok(());
@@ -193,7 +194,7 @@ impl ClosedWindows {
         for row in self.copied.as_slice().iter().take(next.end).skip(next.start) {
             let identity = self.bytes.get(row.key.clone()).unwrap_or_default();
             if let Ok(key) = store.layout.decode(&store.base.topic, identity) {
-                name(&mut ReadAhead { cx }, &key);
+                request(&mut ReadAhead { cx }, &key);
             }
         }
         self.lookahead.submit(cx, &next);

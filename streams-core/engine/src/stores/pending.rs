@@ -10,7 +10,7 @@ use super::layout::{Layout, SessionLayout, WindowLayout};
 use super::managed::ValueAndTimestamp;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
-use crate::processor::{Lookahead, ReadAhead, TaskContext};
+use crate::processor::{Lookahead, ReadAhead, SOON_MS, TaskContext};
 use crate::{Window, Windowed};
 
 /// A layout for windowed keys.
@@ -157,8 +157,11 @@ where
         cx: &mut TaskContext,
         last_end_ms: i64,
     ) -> ProcessResult<Option<(Windowed<K>, ValueAndTimestamp<V>)>> {
-        if self.first_end_ms().is_some_and(|end_ms| end_ms <= last_end_ms) && cx.reads_ahead() {
-            self.read_ahead(cx);
+        let soon_ms = last_end_ms.saturating_add(SOON_MS);
+        match self.first_end_ms().filter(|end_ms| *end_ms <= soon_ms) {
+            None => self.lookahead.borrow_mut().finish(cx),
+            Some(end_ms) if end_ms <= last_end_ms && cx.reads_ahead() => self.read_ahead(cx, soon_ms),
+            Some(_) => {}
         }
         while let Some((end_ms, start_ms, key)) = self.take_entry(last_end_ms) {
             self.lookahead.borrow_mut().pop();
@@ -180,17 +183,20 @@ where
         self.windows.borrow().first().map(|(end_ms, ..)| *end_ms)
     }
 
-    /// Reads the rows of the windows that close next.
-    fn read_ahead(&self, cx: &mut TaskContext) {
+    /// Reads the rows of the next windows that end at or before `last_end_ms`.
+    fn read_ahead(&self, cx: &mut TaskContext, last_end_ms: i64) {
         let (windows, mut lookahead) = (self.windows.borrow(), self.lookahead.borrow_mut());
-        let Some(next) = lookahead.next_batch(cx, windows.len()) else {
-            return;
-        };
+        let Some(next) = lookahead.next_scan(cx) else { return };
+        let mut found = 0;
         for (end_ms, start_ms, key) in windows.iter().take(next.end).skip(next.start) {
+            if *end_ms > last_end_ms {
+                break;
+            }
+            found += 1;
             let mut identity = self.store.layout.identity(key, Window::new(*start_ms, *end_ms));
             self.store.read_bytes_ahead(&mut ReadAhead { cx }, &mut identity);
         }
-        lookahead.submit(cx, &next);
+        lookahead.submit_scan(cx, &next, found);
     }
 
     fn take_entry(&self, last_end_ms: i64) -> Option<(i64, i64, Box<[u8]>)> {

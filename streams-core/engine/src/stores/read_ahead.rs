@@ -1,4 +1,4 @@
-//! Names the rows of typed stores that will be read soon, unless their caches have them.
+//! Requests the rows of typed stores that will be read soon, unless their caches have them.
 
 use std::ops::RangeInclusive;
 
@@ -19,7 +19,8 @@ impl StoreBuilder {
 }
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
-    /// Names a row that a record will read or write. See [`Processor::read_ahead`](crate::processor::Processor::read_ahead).
+    /// Requests a row that a record will read or write. See
+    /// [`Processor::read_ahead`](crate::processor::Processor::read_ahead).
     pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &L::Key) {
         let encode = |out: &mut Vec<u8>| self.layout.encode(&self.base.topic, key, out);
         self.with_key(encode, |identity| self.read_identity_ahead(rows, identity));
@@ -33,7 +34,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         }
     }
 
-    /// Names a row for [`read_bytes`](Self::read_bytes), which takes no value from the cache that the storage has too.
+    /// Requests a row for [`read_bytes`](Self::read_bytes), which takes no value from the cache that the storage has
+    /// too.
     pub(super) fn read_bytes_ahead(&self, rows: &mut ReadAhead<'_>, identity: &mut Vec<u8>) {
         let is_answer = |slot: &Slot<V>| slot.unserialized || self.caches_bytes.get();
         if !self.cache.borrow().peek(identity).is_some_and(is_answer) {
@@ -46,17 +48,21 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         rows.requests().row(self.base.id, identity);
     }
 
-    /// Passes the bytes that `encode` writes to `name`, unless it fails or the key is null.
-    fn with_key(&self, encode: impl FnOnce(&mut Vec<u8>) -> Result<bool, SerdeError>, name: impl FnOnce(&mut Vec<u8>)) {
+    /// Passes the bytes that `encode` writes to `request`, unless it fails or the key is null.
+    fn with_key(
+        &self,
+        encode: impl FnOnce(&mut Vec<u8>) -> Result<bool, SerdeError>,
+        request: impl FnOnce(&mut Vec<u8>),
+    ) {
         let mut bytes = self.key_buffer.take();
         bytes.clear();
         if matches!(encode(&mut bytes), Ok(true)) {
-            name(&mut bytes);
+            request(&mut bytes);
         }
         self.key_buffer.replace(bytes);
     }
 
-    /// Names the rows that the listener will read for the next entries of a flush.
+    /// Requests the rows that the listener will read for the next entries of a flush.
     pub(super) fn read_ahead_of_flush(&self, cx: &mut TaskContext, entries: std::ops::Range<usize>) {
         let Some(listener) = self.listener.borrow().clone() else {
             return;
@@ -75,21 +81,21 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 }
 
 impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
-    /// Names the rows whose serialized keys start with `prefix`. Up to 32 KiB of them are read ahead.
+    /// Requests the rows whose serialized keys start with `prefix`. Up to 32 KiB of them are read ahead.
     pub fn read_prefix_ahead(&self, rows: &mut ReadAhead<'_>, prefix: &[u8]) {
         rows.requests().prefix(self.base.id, prefix);
     }
 }
 
 impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
-    /// Names a key's row in the window that starts at `start_ms`.
+    /// Requests a key's row in the window that starts at `start_ms`.
     #[doc(hidden)]
     pub fn read_window_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, start_ms: i64) {
         let encode = |out: &mut Vec<u8>| self.layout.encode_parts(&self.base.topic, key, start_ms, out);
         self.with_key(encode, |identity| self.read_identity_ahead(rows, identity));
     }
 
-    /// Names the rows that [`fetch_key`](Self::fetch_key) will return for these window starts.
+    /// Requests the rows that [`fetch_key`](Self::fetch_key) will return for these window starts.
     pub fn read_key_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, starts_ms: RangeInclusive<i64>) {
         if let Some(key) = self.base.key_ahead(self.layout.key_serde(), key) {
             rows.requests().rows_of_key(self.base.id, &key, starts_ms);
@@ -98,7 +104,7 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
 }
 
 impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
-    /// Names the sessions that [`find`](Self::find) will return for a key and the earliest end.
+    /// Requests the sessions that [`find`](Self::find) will return for a key and the earliest end.
     pub fn read_key_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, from_end_ms: i64) {
         let Some(key) = self.base.key_ahead(self.layout.key_serde(), key) else {
             return;

@@ -96,7 +96,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         }
     }
 
-    /// Names a key's latest row, which a record will read or write.
+    /// Requests a key's latest row, which a record will read or write.
     pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
         match self {
             TableStore::Plain(store) => store.read_ahead(rows, key),

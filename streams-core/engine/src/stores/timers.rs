@@ -15,7 +15,7 @@ use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder};
 use crate::Headers;
 use crate::error::{BoxError, ProcessResult};
-use crate::processor::{Lookahead, PunctuationType, PunctuatorId, ReadAhead, TaskContext};
+use crate::processor::{Lookahead, PunctuationType, PunctuatorId, ReadAhead, SOON_MS, TaskContext};
 use crate::serde::SharedSerde;
 
 /// The length of `clock ++ time`, and of `0 ++ id`.
@@ -109,8 +109,6 @@ struct Alarm {
     /// The keys of the next sorted rows, last first, if their timers were due when they were read.
     due: Vec<Box<[u8]>>,
     lookahead: Lookahead,
-    /// The timers that are left of a look ahead which has reached the last one. The next scan waits for them.
-    last_timers: usize,
 }
 
 impl<K: 'static> TimerStore<K> {
@@ -267,52 +265,51 @@ impl<K: 'static> TimerStore<K> {
                 from: vec![tag(clock)],
                 due: Vec::new(),
                 lookahead: Lookahead::default(),
-                last_timers: 0,
             });
             self.take_due(cx, clock, -1)?;
         }
         Ok(true)
     }
 
-    /// Reads the rows of the next timers ahead, and lets `name` add those that a timer's key and time will need.
+    /// Reads the rows of the timers that are due soon after `time_ms`, and lets `request` add those that a timer's key
+    /// and time will need.
     pub(crate) fn read_ahead(
         &self,
         cx: &mut TaskContext,
         clock: PunctuationType,
-        name: &dyn Fn(&mut ReadAhead<'_>, &K, i64),
+        time_ms: i64,
+        request: &dyn Fn(&mut ReadAhead<'_>, &K, i64),
     ) -> ProcessResult {
         let mut alarms = self.alarms.borrow_mut();
         let Some(alarm) = alarms.iter_mut().find(|alarm| alarm.clock == clock) else {
             return Ok(());
         };
-        let waiting = if alarm.last_timers > 0 {
-            alarm.last_timers
-        } else {
-            usize::MAX
-        };
-        let Some(timers) = alarm.lookahead.next_batch(cx, waiting) else {
+        let Some(timers) = alarm.lookahead.next_scan(cx) else {
             return Ok(());
         };
-        let end = [tag(clock) + 1];
+        let at_ms = time_ms.max(0).saturating_add(SOON_MS);
+        let end = Timer { clock, at_ms, id: 0 }.due();
+        if end <= alarm.from {
+            return Ok(());
+        }
         let sorted = self.rows.range(
             cx,
             Bound::Included(&alarm.from),
             Bound::Excluded(&end),
             Direction::Forward,
         )?;
-        let mut named = timers.start..timers.start;
+        let mut found = 0;
         for row in sorted.take(timers.end).skip(timers.start) {
-            named.end += 1;
+            found += 1;
             let (sorted, _) = self.rows.state(cx, row)?;
             let (due, id, key) = self.split(cx, &sorted)?;
             if let (Some(timer), Ok(decoded)) = (Timer::decode(due, 0), self.rows.decode(cx, &*self.key, key)) {
                 let mut rows = ReadAhead { cx };
                 rows.requests().row(self.rows.base.id, &[&[0][..], id, key].concat());
-                name(&mut rows, &decoded, timer.at_ms);
+                request(&mut rows, &decoded, timer.at_ms);
             }
         }
-        alarm.last_timers = if named == timers { 0 } else { named.end };
-        alarm.lookahead.submit(cx, &named);
+        alarm.lookahead.submit_scan(cx, &timers, found);
         Ok(())
     }
 
@@ -343,18 +340,23 @@ impl<K: 'static> TimerStore<K> {
                     },
                 )?;
             }
-            let Some(sorted) = alarm.due.pop() else { return Ok(None) };
+            let Some(sorted) = alarm.due.pop() else {
+                alarm.lookahead.finish(cx);
+                return Ok(None);
+            };
             let (due, id, key) = self.split(cx, &sorted)?;
             let timer = self.decode(cx, due, i64::from_be_bytes(*id))?;
             alarm.from = sorted.to_vec();
             if timer.at_ms > time_ms {
+                if timer.at_ms >= time_ms.saturating_add(SOON_MS) {
+                    alarm.lookahead.finish(cx);
+                }
                 alarm.due.clear();
                 cx.punctuations
                     .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
                 return Ok(None);
             }
             alarm.lookahead.pop();
-            alarm.last_timers = alarm.last_timers.saturating_sub(1);
             let row = [&[0][..], id, key].concat();
             let is_current = self.rows.get(cx, &row)?.as_deref() == Some(due);
             if is_current {

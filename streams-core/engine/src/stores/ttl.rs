@@ -85,7 +85,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         &self.base.name
     }
 
-    /// Names a row that a record will read or write. See
+    /// Requests a row that a record will read or write. See
     /// [`Processor::read_ahead`](crate::processor::Processor::read_ahead).
     pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
         if let Some(key) = self.base.key_ahead(&self.key, key) {

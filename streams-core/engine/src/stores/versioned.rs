@@ -77,7 +77,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         &self.base.name
     }
 
-    /// Names a key's latest version, which a record will read or replace. See
+    /// Requests a key's latest version, which a record will read or replace. See
     /// [`Processor::read_ahead`](crate::processor::Processor::read_ahead).
     pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
         if let Some(key) = self.base.key_ahead(&self.key, key) {

@@ -1,4 +1,4 @@
-//! Shows the queued records to the nodes, which name the rows that those will read.
+//! Shows the queued records to the nodes, which request the rows that those will read.
 
 use super::Task;
 use crate::processor::{RawRecord, ReadAhead, RecordTimes};

@@ -8,7 +8,9 @@ use std::sync::Arc;
 use streams_core::__private::{Loss, lose};
 use streams_core::codec::{combined_key_prefix, split_combined_key};
 use streams_core::murmur3::hash128;
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
@@ -104,5 +106,11 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
             }
         }
         Ok(())
+    }
+
+    fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, KO, Change<VO>>) {
+        if let Ok(Ok((prefix, _))) = streams_core::processor::catch_user(|| self.prefix(record.key())) {
+            self.store.read_prefix_ahead(rows, &prefix);
+        }
     }
 }

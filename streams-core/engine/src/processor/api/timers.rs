@@ -67,7 +67,7 @@ where
                 break;
             }
             if cx.reads_ahead() {
-                timers.read_ahead(cx, clock, &|rows, key, at_ms| {
+                timers.read_ahead(cx, clock, time_ms, &|rows, key, at_ms| {
                     self.read_ahead(rows, Upcoming::of_timer(key, at_ms))
                 })?;
             }
