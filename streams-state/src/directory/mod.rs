@@ -124,7 +124,7 @@ impl StateDirectory {
             #[cfg(feature = "rocksdb")]
             sst_writers: Arc::new(crate::sst_writers::SstWriterPool::new(&config.memory)),
             #[cfg(feature = "rocksdb")]
-            readers: Arc::new(ReaderPool::new(config.memory.read_ahead())),
+            readers: Arc::new(ReaderPool::new(&config.memory)),
             #[cfg(feature = "rocksdb")]
             shared: crate::rocks::SharedMemory::new(&config.memory, config.statistics),
             memory: config.memory,

@@ -7,9 +7,14 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use super::job::{Job, Read};
 
 /// Readers mostly wait, so there are many more of them than CPUs.
-const READERS_PER_CPU: usize = 16;
-const MIN_READERS: usize = 32;
+#[cfg(feature = "rocksdb")]
+const READERS_PER_CPU: usize = 32;
+const MIN_READERS: usize = 4;
+#[cfg(feature = "rocksdb")]
 const MAX_READERS: usize = 128;
+/// An allocator can keep 2 MiB for each thread, so a process gets one reader for this much of its memory limit.
+#[cfg(feature = "rocksdb")]
+const MEMORY_PER_READER: u64 = 16 << 20;
 /// The most reads of a job on a slow disk. A record waits for its whole job.
 const SLOW_JOB_READS: usize = 8;
 /// RocksDB divides a larger lookup into batches of this size.
@@ -20,12 +25,14 @@ const SLOW_DEPTH: usize = 1_024;
 const FAST_DEPTH: usize = 4_096;
 /// The memory that the depth assumes for a record's reads.
 const RECORD_BYTES: usize = 512;
-/// The disk counts as slow from half of this score on.
-const TOP_SCORE: usize = 8;
+/// The disk counts as slow from half of this score on. A busy CPU delays some reads too, so it takes a run of slow ones.
+const TOP_SCORE: usize = 32;
+const VERY_SLOW_SCORE: usize = 4;
 
 #[derive(Debug)]
 pub(crate) struct ReaderPool {
     max_bytes: usize,
+    threads: usize,
     bytes: AtomicUsize,
     /// The number of stores that have jobs.
     users: AtomicUsize,
@@ -53,7 +60,7 @@ pub(crate) enum Speed {
     Fast,
     /// Longer, which a busy CPU can explain too.
     Slow,
-    /// So long that the stream thread must not make another batch of reads itself.
+    /// So long that the stream thread must not make many more such reads itself.
     VerySlow,
 }
 
@@ -69,8 +76,13 @@ impl Drop for PoolUser {
 
 impl ReaderPool {
     #[cfg(feature = "rocksdb")]
-    pub(crate) fn new(max_bytes: usize) -> Self {
-        Self::with(max_bytes, Readers::Threads(OnceLock::new()))
+    pub(crate) fn new(budget: &crate::MemoryBudget) -> Self {
+        let cpus = std::thread::available_parallelism().map_or(1, usize::from);
+        let affordable = usize::try_from(budget.total() / MEMORY_PER_READER).unwrap_or(usize::MAX);
+        ReaderPool {
+            threads: affordable.min(READERS_PER_CPU * cpus).clamp(MIN_READERS, MAX_READERS),
+            ..Self::with(budget.read_ahead(), Readers::Threads(OnceLock::new()))
+        }
     }
 
     pub(crate) fn simulated(max_bytes: usize) -> Self {
@@ -84,6 +96,7 @@ impl ReaderPool {
     fn with(max_bytes: usize, readers: Readers) -> Self {
         ReaderPool {
             max_bytes,
+            threads: MIN_READERS,
             bytes: AtomicUsize::new(0),
             users: AtomicUsize::new(0),
             score: AtomicUsize::new(0),
@@ -101,7 +114,7 @@ impl ReaderPool {
         let score = match (speed, self.score.load(Ordering::Relaxed)) {
             (Speed::Fast, score) => score.saturating_sub(1),
             (Speed::Slow, score) => TOP_SCORE.min(score + 1),
-            (Speed::VerySlow, _) => TOP_SCORE,
+            (Speed::VerySlow, score) => TOP_SCORE.min(score + VERY_SLOW_SCORE),
         };
         self.score.store(score, Ordering::Relaxed);
     }
@@ -138,7 +151,7 @@ impl ReaderPool {
     /// first.
     pub(super) fn arrange(&self, reads: &mut [Read]) -> usize {
         if self.is_slow() {
-            return reads.len().div_ceil(MIN_READERS).clamp(1, SLOW_JOB_READS);
+            return reads.len().div_ceil(self.threads).clamp(1, SLOW_JOB_READS);
         }
         reads.sort_unstable_by(|a, b| a.key.cmp(&b.key));
         FAST_JOB_READS
@@ -150,7 +163,11 @@ impl ReaderPool {
             Readers::Threads(_) if !self.is_slow() => drop(job.run()),
             Readers::Immediate => drop(job.run()),
             // Without a reader, the stream thread runs the job when it needs a result.
-            Readers::Threads(queue) => drop(queue.get_or_init(start_readers).send(Arc::downgrade(job))),
+            Readers::Threads(queue) => drop(
+                queue
+                    .get_or_init(|| start_readers(self.threads))
+                    .send(Arc::downgrade(job)),
+            ),
             Readers::Simulated(jobs) => jobs
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
@@ -167,11 +184,10 @@ impl ReaderPool {
     }
 }
 
-fn start_readers() -> Sender<Weak<Job>> {
-    let cpus = std::thread::available_parallelism().map_or(1, usize::from);
+fn start_readers(threads: usize) -> Sender<Weak<Job>> {
     let (sender, receiver) = channel();
     let receiver = Arc::new(Mutex::new(receiver));
-    for _ in 0..(READERS_PER_CPU * cpus).clamp(MIN_READERS, MAX_READERS) {
+    for _ in 0..threads {
         let (jobs, thread) = (Arc::clone(&receiver), std::thread::Builder::new());
         if let Err(error) = thread.name("state-reader".into()).spawn(move || run_jobs(&jobs)) {
             tracing::warn!(%error, "cannot start another thread that reads state ahead; raise the process's limit on threads");

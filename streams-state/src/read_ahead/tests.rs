@@ -156,7 +156,8 @@ fn a_repeated_key_is_read_once() {
         requests.row(ID, &(number % 20).to_be_bytes());
     }
     requests.submit();
-    assert_eq!(disk.take_reads().len(), 20);
+    // The four readers get five keys each.
+    assert_eq!(disk.take_reads().len(), 4);
 }
 
 #[test]
@@ -191,7 +192,7 @@ mod on_rocksdb {
         let directory = StateDirectory::open(StateDirectoryConfig::new(root.path(), "app")).unwrap();
         for seed in 0..10 {
             let speed = if seed % 2 == 0 { Speed::VerySlow } else { Speed::Fast };
-            (0..8).for_each(|_| directory.readers().note_speed(speed));
+            (0..32).for_each(|_| directory.readers().note_speed(speed));
             let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::key_value("sums")]).unwrap();
             check_against_model(seed, &mut state, &MemoryDisk::default());
             // A task is revoked while its reads are in flight.
@@ -203,6 +204,24 @@ mod on_rocksdb {
     }
 
     #[test]
+    fn a_busy_cpu_is_no_slow_disk() {
+        let (pool, mut random) = (
+            crate::read_ahead::pool::ReaderPool::new(&crate::MemoryBudget::of(1 << 30)),
+            fastrand::Rng::with_seed(1),
+        );
+        for _ in 0..10_000 {
+            pool.note_speed(match random.u8(..100) {
+                0..2 => Speed::VerySlow,
+                2..15 => Speed::Slow,
+                _ => Speed::Fast,
+            });
+            assert!(!pool.is_slow());
+        }
+        (0..4).for_each(|_| pool.note_speed(Speed::VerySlow));
+        assert!(pool.is_slow());
+    }
+
+    #[test]
     fn rows_and_absences_are_read_once() {
         let root = tempfile::tempdir().unwrap();
         let directory = StateDirectory::open(StateDirectoryConfig::new(root.path(), "app")).unwrap();
@@ -210,7 +229,7 @@ mod on_rocksdb {
         let (mut state, visits) = (TaskState::open(&directory, "0_0", specs).unwrap(), StoreId(1));
         state.session_put(visits, b"a", 5, 7, Some(b"2")).unwrap();
         commit(&mut state, b"a", b"1");
-        directory.readers().note_speed(Speed::VerySlow);
+        (0..8).for_each(|_| directory.readers().note_speed(Speed::VerySlow));
         let mut requests = ReadRequests(&mut state);
         requests.row(ID, b"a");
         requests.row(ID, b"b");
