@@ -79,7 +79,6 @@ pub async fn expired_outputs(
 ///
 /// # Errors
 /// See [`topology_lock`].
-#[doc(hidden)]
 pub async fn disk_waits(
     url: &str,
     security: &Security,

@@ -84,7 +84,7 @@ pub use async_trait::async_trait;
 pub use client::StoresClient;
 pub use error::{AskError, ServerError};
 pub use health::HealthSource;
-pub use instance::{disk_waits, dropped_records, expired_outputs, topology_lock};
+pub use instance::{dropped_records, expired_outputs, topology_lock};
 pub use prometheus::{PrometheusOptions, PrometheusRecorder};
 pub use remote::{RemoteRows, RemoteStore};
 pub use security::{Scope, Security};
@@ -96,7 +96,7 @@ pub use views::ViewError;
 /// Public only for other crates of this workspace.
 #[doc(hidden)]
 pub mod __private {
-    pub use crate::instance::{WarmUpStatus, warm_ups};
+    pub use crate::instance::{WarmUpStatus, disk_waits, warm_ups};
     pub use crate::security::change_server;
     #[cfg(feature = "kafka")]
     pub use crate::status::add_finding;

@@ -68,7 +68,9 @@ impl<S: KeyValueStore> Expiring<S> {
     }
 
     /// Deletes a row that [`DeadKeys`] has just returned. That knows its expiry time, so this needs no lookup.
-    #[doc(hidden)]
+    ///
+    /// # Errors
+    /// The storage could not be written.
     pub fn remove_expired(&mut self, key: &[u8], expires_ms: i64) -> Result<(), StateError> {
         self.replace(key, Some(expires_ms), None, 0)
     }

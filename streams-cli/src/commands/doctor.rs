@@ -149,7 +149,7 @@ fn of_instance(
 ) -> Result<Vec<DroppedRecords>, streams_dsl::BoxError> {
     ask_instance(async |security, timeout| {
         expired.extend(streams_http::expired_outputs(url, security, timeout).await?);
-        for (thread, percent) in streams_http::disk_waits(url, security, timeout).await? {
+        for (thread, percent) in streams_http::__private::disk_waits(url, security, timeout).await? {
             disk_waits.push(Finding::of_disk_wait(url, thread, percent));
         }
         streams_http::dropped_records(url, security, timeout).await

@@ -76,7 +76,7 @@ impl<'a, K, V> Upcoming<'a, K, V> {
     }
 
     /// Describes a record whose value is not known yet.
-    #[doc(hidden)]
+    #[must_use]
     pub fn of_key(key: &'a K, timestamp_ms: i64) -> Self {
         Upcoming {
             key,
@@ -114,7 +114,6 @@ impl<'a, K, V> Upcoming<'a, K, V> {
     }
 
     /// Returns the record as a step that computes another value will forward it.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_value<V2>(self) -> Upcoming<'a, K, V2> {
         Upcoming::of_key(self.key, self.timestamp_ms)

@@ -230,7 +230,6 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
     }
 
     /// Requests the rows that [`fetch`](Self::fetch) will return.
-    #[doc(hidden)]
     pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, from_ms: i64, to_ms: i64) {
         let from_ms = from_ms.max(self.seen_from_ms(rows.cx));
         if let Some(key) = self.rows.base.key_ahead(&self.key, key)

@@ -89,7 +89,6 @@ impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
 
 impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
     /// Requests a key's row in the window that starts at `start_ms`.
-    #[doc(hidden)]
     pub fn read_window_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, start_ms: i64) {
         let encode = |out: &mut Vec<u8>| self.layout.encode_parts(&self.base.topic, key, start_ms, out);
         self.with_key(encode, |identity| self.read_identity_ahead(rows, identity));

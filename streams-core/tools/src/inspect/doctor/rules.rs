@@ -285,7 +285,6 @@ fn retention(facts: &Facts) -> Vec<Finding> {
 
 impl Finding {
     /// Creates the finding for a thread that mostly waits for its disk.
-    #[doc(hidden)]
     #[must_use]
     pub fn of_disk_wait(instance: &str, thread: usize, percent: u64) -> Self {
         let reason = format!("thread {thread} waits for its disk {percent} % of the time");
