@@ -23,7 +23,7 @@ pub(super) struct Flow<'a> {
 pub(super) fn check(case: &Case, outcome: &Outcome) -> Verdict {
     for (at, stage) in case.stages.iter().enumerate() {
         let flow = Flow::of(case, outcome, at);
-        let checked = flow.check_causes().and_then(|()| flow.check(outcome));
+        let checked = flow.check_causes(outcome).and_then(|()| flow.check(outcome));
         checked.map_err(|fault| format!("stage {at}, {:?}: {fault}", stage.operator))?;
     }
     Ok(())
@@ -79,8 +79,31 @@ impl<'a> Flow<'a> {
         sent.any(|(at, it)| it.value == value && !self.case.is_punctual(at))
     }
 
+    /// Returns whether the dropped record is the result of a sliding window that exists only because of a late record: the window
+    /// that starts 1 ms after it. That window repeats punctual units, whose own windows had their results in time.
+    fn is_from_window_of_late_record(&self, outcome: &Outcome, dropped: &Dropped) -> bool {
+        for row in &outcome.outputs {
+            let is_sliding = matches!(
+                self.case.stages[row.stage].operator,
+                Operator::Windows {
+                    shape: Shape::Sliding,
+                    ..
+                }
+            );
+            if !is_sliding || row.stage >= self.at || row.step != dropped.step || row.units != dropped.value {
+                continue;
+            }
+            let just_before = |at: &usize| self.case.sent[*at].event_ms + 1 == row.window.0;
+            let openers = Vec::from_iter((0..self.case.sent.len()).filter(just_before));
+            if !openers.is_empty() && !openers.iter().any(|at| self.case.is_punctual(*at)) {
+                return true;
+            }
+        }
+        false
+    }
+
     /// Checks that each dropped record deserved it.
-    fn check_causes(&self) -> Verdict {
+    fn check_causes(&self, outcome: &Outcome) -> Verdict {
         for dropped in &self.dropped {
             // A price is one value, and each letter is one.
             let values = match dropped.value.parse::<u8>() {
@@ -92,7 +115,10 @@ impl<'a> Flow<'a> {
                 (DropReason::InvalidTimestamp, Operator::Source) => self
                     .sent()
                     .any(|(_, it)| it.value == dropped.value && it.event_ms > it.written_ms),
-                (DropReason::Late | DropReason::Expired, _) => values.iter().all(|value| self.may_be_late(value)),
+                (DropReason::Late | DropReason::Expired, _) => {
+                    values.iter().all(|value| self.may_be_late(value))
+                        || self.is_from_window_of_late_record(outcome, dropped)
+                }
                 _ => false,
             };
             if !has_cause {
