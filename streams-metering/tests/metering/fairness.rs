@@ -14,7 +14,7 @@ use crate::harness::*;
 const DAY_MS: i64 = 86_400_000;
 pub(crate) const METERS: [&str; 8] = ["count", "sum", "min", "max", "mean", "latest", "distinct", "level"];
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Used {
     day: i64,
     model: u8,
@@ -117,6 +117,23 @@ impl April {
             }
         }
         amounts
+    }
+
+    /// Returns the least that one of the plans would charge for a meter if it applied to the whole month.
+    fn cheapest_alone(&self, charges: &[Vec<Value>], meter: &str) -> Decimal {
+        let whole_month = April {
+            stays: vec![Stay {
+                days: 0..30,
+                period_days: 30,
+            }],
+            events: self.events.clone(),
+            cancelled_day: None,
+        };
+        let alone = |plan: &Vec<Value>| {
+            let mut amounts = whole_month.amounts(std::slice::from_ref(plan), 30, 0);
+            amounts.remove(&(meter.to_owned(), 0)).unwrap_or_default()
+        };
+        charges.iter().map(alone).min().unwrap()
     }
 
     /// Returns what a model needs of a plan: the peak of the plan's own time, or the running total in a period of its schedule.
@@ -264,8 +281,11 @@ fn check_included_usage(seed: u64) {
         }
     }
     for line in april.bill(&charges, 30) {
+        // Usage that exceeds the included units of every plan in the whole month does not become free by a change.
+        let is_owed =
+            || line.bound.as_ref() == Some(&line.amount) && line.amount <= april.cheapest_alone(&charges, &line.meter);
         assert!(
-            line.amount.is_zero(),
+            line.amount.is_zero() || is_owed(),
             "seed {seed}: {line:?}\n{}",
             describe(&april, &charges, &line.meter)
         );
