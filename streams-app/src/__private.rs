@@ -12,14 +12,18 @@ pub fn arrange_events(
     mut app: App,
     hook: impl FnOnce(&mut Files, &StreamsConfig) -> Result<(), BoxError> + 'static,
 ) -> App {
-    app.memory.arrange.push(Box::new(hook));
+    app.closures
+        .change(|closures| closures.memory.arrange.push(Box::new(hook)));
     app
 }
 
 /// Returns the reader that `--events` uses.
 #[must_use]
 pub fn file_reader(app: &App) -> FileReader {
-    app.memory.read.clone()
+    let closures = app.closures.get();
+    closures
+        .map(|closures| closures.memory.read.clone())
+        .unwrap_or_default()
 }
 
 /// Passes a hidden flag to the application's `streams` commands.
@@ -32,6 +36,7 @@ pub fn command_flag(mut app: App, flag: String) -> App {
 /// Calls `hook` when the brokers are reachable, and before the instance is created.
 #[cfg(feature = "kafka")]
 pub fn change_config(mut app: App, hook: impl Fn(&mut StreamsConfig) -> Result<(), crate::AppError> + 'static) -> App {
-    app.service.config_changes.push(Box::new(hook));
+    app.closures
+        .change(|closures| closures.service.config_changes.push(Box::new(hook)));
     app
 }

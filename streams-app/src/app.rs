@@ -9,8 +9,9 @@ use streams_dsl::{
 };
 
 use crate::args::{self, AppArgs, Command};
+use crate::closures::ThreadBound;
 use crate::error::AppError;
-use crate::extension::{Registered, Replacement};
+use crate::extension::Registered;
 use crate::logging::{self, LogFormat};
 use crate::memory::{self, InMemory};
 use crate::topology::{IntoTopology, Program};
@@ -64,10 +65,9 @@ pub struct App {
     defaults: StreamsConfig,
     args: Option<AppArgs>,
     pub(crate) extensions: Vec<Registered>,
-    pub(crate) replacement: Option<Replacement>,
-    pub(crate) memory: InMemory,
+    pub(crate) closures: ThreadBound,
     #[cfg(feature = "kafka")]
-    pub(crate) service: crate::service::Hooks,
+    pub(crate) service: crate::service::Options,
 }
 
 impl App {
@@ -84,10 +84,9 @@ impl App {
                 .processing_order(ProcessingOrder::EventTime),
             args: None,
             extensions: Vec::new(),
-            replacement: None,
-            memory: InMemory::default(),
+            closures: ThreadBound::default(),
             #[cfg(feature = "kafka")]
-            service: crate::service::Hooks::default(),
+            service: crate::service::Options::default(),
         }
     }
 
@@ -231,11 +230,12 @@ impl App {
         self.defaults.clone().with(properties).map_err(AppError::invalid)
     }
 
-    fn dispatch(self, args: &AppArgs) -> Result<ExitCode, AppError> {
+    fn dispatch(mut self, args: &AppArgs) -> Result<ExitCode, AppError> {
+        let closures = self.closures.take()?;
         let properties = args.properties()?;
         let config = self.config_with(&properties)?;
         let program = self.program.map_err(AppError::invalid)?;
-        if let Some(command) = self.replacement {
+        if let Some(command) = closures.replacement {
             logging::install(args.log.clone(), "error", args.log_format)?;
             return command(&config, program.topology());
         }
@@ -246,17 +246,20 @@ impl App {
         }
         let has_brokers = properties.get("bootstrap.servers").is_some() || default_bootstrap().is_some();
         let needs_memory = args.crash || !args.topic.is_empty();
-        let shows_sample = self.memory.has_sample() && (needs_memory || !(has_brokers || args.selects_input()));
+        let shows_sample = closures.memory.has_sample() && (needs_memory || !(has_brokers || args.selects_input()));
         if shows_sample || !args.events.is_empty() {
             logging::install(args.log.clone(), InMemory::log_filter(&config, args), args.log_format)?;
-            self.memory.run(program.topology(), &config, args)?;
+            closures.memory.run(program.topology(), &config, args)?;
             return Ok(ExitCode::SUCCESS);
         }
         if needs_memory {
             return Err(AppError::invalid("--crash and --topic need --events FILE"));
         }
         #[cfg(feature = "kafka")]
-        return self.service.run(&program, config, args).map(|()| ExitCode::SUCCESS);
+        return self
+            .service
+            .run(closures.service, &program, config, args)
+            .map(|()| ExitCode::SUCCESS);
         #[cfg(not(feature = "kafka"))]
         Err(AppError::invalid(
             "this build cannot connect to Kafka; pass --events FILE, or build it with the feature `kafka`",
@@ -369,6 +372,24 @@ mod tests {
             (counts.read_values_to_list(&mut driver)?, driver.dropped_records()),
             (vec![1], 2)
         );
+        Ok(())
+    }
+
+    #[test]
+    fn an_app_runs_on_another_thread_unless_it_has_closures() -> Result<(), BoxError> {
+        let events = tempfile::NamedTempFile::new()?;
+        std::fs::write(&events, r#"{"key": "a", "value": 1}"#)?;
+        let flags = AppArgs::try_parse_from(["billing", "--events", &events.path().to_string_lossy()])?;
+        let run = |app: App| {
+            std::thread::spawn(move || app.try_run())
+                .join()
+                .map_err(|_| "it panicked")
+        };
+        assert_eq!(run(app().args(flags.clone()))??, ExitCode::SUCCESS);
+
+        let local = std::rc::Rc::new(ExitCode::SUCCESS);
+        let error = run(app().args(flags).run_instead(move |_, _| Ok(*local)))?.err();
+        assert!(error.is_some_and(|error| error.to_string().contains("create it on the thread that runs it")));
         Ok(())
     }
 

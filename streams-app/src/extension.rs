@@ -69,7 +69,8 @@ impl App {
         mut self,
         command: impl FnOnce(&StreamsConfig, &Topology) -> Result<ExitCode, AppError> + 'static,
     ) -> Self {
-        self.replacement = Some(Box::new(command));
+        self.closures
+            .change(|closures| closures.replacement = Some(Box::new(command)));
         self
     }
 

@@ -33,6 +33,7 @@ pub mod __private;
 mod added;
 mod app;
 mod args;
+mod closures;
 mod error;
 mod extension;
 mod logging;

@@ -118,13 +118,15 @@ impl App {
     /// Sets events to process in memory when neither `--events` nor `bootstrap.servers` is given, as a demonstration.
     /// `--crash` and `--topic` select them even if brokers are configured.
     pub fn sample(mut self, events: impl FnOnce() -> Result<Vec<Event>, BoxError> + 'static) -> Self {
-        self.memory.sample = Some(Box::new(events));
+        self.closures
+            .change(|closures| closures.memory.sample = Some(Box::new(events)));
         self
     }
 
     /// Replaces the reader of `--events` files, to support another format. Its error gives exit code 2.
     pub fn read_events(mut self, read: impl Fn(&Path) -> Result<Vec<Event>, BoxError> + 'static) -> Self {
-        self.memory.read = FileReader(Some(Rc::new(read)));
+        self.closures
+            .change(|closures| closures.memory.read = FileReader(Some(Rc::new(read))));
         self
     }
 
@@ -132,21 +134,24 @@ impl App {
     ///
     /// It also enables the record cache, so a table may skip intermediate updates, as it does on brokers.
     pub fn report(mut self, report: impl FnOnce(&mut TopologyTestDriver) -> Result<(), BoxError> + 'static) -> Self {
-        self.memory.report = Some(Box::new(report));
+        self.closures
+            .change(|closures| closures.memory.report = Some(Box::new(report)));
         self
     }
 
     /// Calls `hook` before any event is read.
     #[doc(hidden)]
     pub fn before_events(mut self, hook: impl FnOnce() + 'static) -> Self {
-        self.memory.before.push(Box::new(hook));
+        self.closures
+            .change(|closures| closures.memory.before.push(Box::new(hook)));
         self
     }
 
     /// Calls `hook` when the events are processed and before the output is written, for example to add a summary. An error gives
     /// exit code 1 and no output.
     pub fn after_events(mut self, hook: impl FnOnce(&mut EventsRun) -> Result<(), BoxError> + 'static) -> Self {
-        self.memory.after.push(Box::new(hook));
+        self.closures
+            .change(|closures| closures.memory.after.push(Box::new(hook)));
         self
     }
 }

@@ -19,7 +19,7 @@ use crate::topology::Program;
 use stop::Stop;
 
 pub use hooks::Companion;
-pub(crate) use hooks::Hooks;
+pub(crate) use hooks::{Hooks, Options};
 pub(crate) use stop::exit_if_interrupted;
 
 const CONNECT_TIMEOUT_SECONDS: u32 = 10;
@@ -31,9 +31,15 @@ const SESSION_TIMEOUT_MS: i32 = 8_000;
 /// How often the instance and its companions are checked.
 const POLL: Duration = Duration::from_millis(100);
 
-impl Hooks {
+impl Options {
     /// Runs until a signal arrives or a part stops.
-    pub(crate) fn run(mut self, program: &Program, mut config: StreamsConfig, args: &AppArgs) -> Result<(), AppError> {
+    pub(crate) fn run(
+        self,
+        mut hooks: Hooks,
+        program: &Program,
+        mut config: StreamsConfig,
+        args: &AppArgs,
+    ) -> Result<(), AppError> {
         let seconds = |given: Option<u32>, default| Duration::from_secs(given.unwrap_or(default).into());
         let log_filter = logging::install(args.log.clone(), "info", args.log_format)?;
         let stop_timeout = seconds(args.stop_timeout, STOP_TIMEOUT_SECONDS);
@@ -44,17 +50,17 @@ impl Hooks {
             config.application_server = reachable.map(|address| address.to_string());
         }
         let connect_timeout = seconds(args.connect_timeout, CONNECT_TIMEOUT_SECONDS);
-        let companions = std::mem::take(&mut self.companions);
+        let companions = std::mem::take(&mut hooks.companions);
         let started = preflight::check(&config, address, connect_timeout, &stop).and_then(|()| {
-            for change in &self.config_changes {
+            for change in &hooks.config_changes {
                 change(&mut config)?;
             }
             let streams = create(program, &config, log_filter)?;
             // Listen before the start, so that probes are answered while global stores are restored.
             let server = address
-                .map(|address| http::serve(&streams, address, &self.servers))
+                .map(|address| http::serve(&streams, address, &hooks.servers))
                 .transpose()?;
-            self.start(&streams, config.group_protocol, &stop)?;
+            self.start(&hooks, &streams, config.group_protocol, &stop)?;
             Ok((streams, server))
         });
         let (streams, server) = match started {
@@ -97,8 +103,14 @@ impl Hooks {
     }
 
     /// Passes an instance to the hooks and starts it. From then on, a signal closes it.
-    fn start(&self, streams: &Arc<KafkaStreams>, protocol: GroupProtocol, stop: &Stop) -> Result<(), AppError> {
-        for hook in &self.before_start {
+    fn start(
+        &self,
+        hooks: &Hooks,
+        streams: &Arc<KafkaStreams>,
+        protocol: GroupProtocol,
+        stop: &Stop,
+    ) -> Result<(), AppError> {
+        for hook in &hooks.before_start {
             hook(streams).map_err(|error| AppError::new(Exit::Unavailable, error))?;
         }
         // Choosing another group protocol also opts out of topology changes by rolling deploy.

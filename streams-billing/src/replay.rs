@@ -4,14 +4,11 @@ mod start;
 
 use std::collections::BTreeSet;
 use std::io::Write as _;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
-use signal_hook::consts::{SIGINT, SIGTERM};
-use signal_hook::iterator::Signals;
 use streams_app::ProgressBar;
-use streams_core::__private::{dropped_records_topic, progress_bars};
+use streams_core::__private::{StopSignal, StopSignals, dropped_records_topic, exit_now, progress_bars};
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::reset::Reset;
@@ -227,19 +224,20 @@ impl Replay {
 
     /// Runs it, calls `read` with the watermarks at its start, and deletes it. A signal also deletes it, and then ends the process.
     pub(crate) fn run<T>(&self, read: impl FnOnce(&Watermarks) -> Result<T, BoxError>) -> Result<T, BoxError> {
-        let [is_interrupted, is_done] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
-        for signal in [SIGINT, SIGTERM] {
-            signal_hook::flag::register_conditional_default(signal, Arc::clone(&is_done))?;
-        }
-        signal_hook::flag::register_conditional_shutdown(SIGINT, INTERRUPTED, Arc::clone(&is_interrupted))?;
-        signal_hook::flag::register(SIGINT, is_interrupted)?;
-        let mut signals = Signals::new([SIGINT, SIGTERM])?;
+        let (sender, interrupted) = std::sync::mpsc::channel();
+        let mut was_interrupted = false;
+        let signals = StopSignals::listen(move |signal| {
+            if signal == StopSignal::Interrupt && std::mem::replace(&mut was_interrupted, true) {
+                exit_now(INTERRUPTED);
+            }
+            let _ = sender.send(());
+        })?;
         // Whoever creates or deletes topics holds the lock.
-        let (handle, instance) = (signals.handle(), Mutex::new(None));
+        let instance = Mutex::new(None);
         let lock = || instance.lock().unwrap_or_else(PoisonError::into_inner);
         std::thread::scope(|scope| {
             scope.spawn(|| {
-                if signals.forever().next().is_some() {
+                if interrupted.into_iter().next().is_some() {
                     let id = &self.config.application_id;
                     let _ = writeln!(
                         std::io::stderr(),
@@ -248,7 +246,7 @@ impl Replay {
                     let mut locked = lock();
                     self.delete(locked.take());
                     let _ = std::fs::remove_dir_all(self.state.path());
-                    signal_hook::low_level::exit(INTERRUPTED);
+                    exit_now(INTERRUPTED);
                 }
             });
             let run = || {
@@ -265,8 +263,7 @@ impl Replay {
             let result = run();
             let mut locked = lock();
             self.delete(locked.take());
-            is_done.store(true, Ordering::SeqCst);
-            handle.close();
+            drop(signals);
             result
         })
     }

@@ -182,6 +182,5 @@ pub(crate) fn ask_instance<T>(
     if let Some(file) = std::env::var_os("INSTANCE_TLS_CA").filter(|file| !file.is_empty()) {
         security = security.authorities(file);
     }
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    Ok(runtime.block_on(request(&security, TIMEOUT))?)
+    Ok(streams_core::__private::BlockingRuntime::new()?.block_on(request(&security, TIMEOUT))?)
 }

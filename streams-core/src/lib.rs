@@ -25,14 +25,21 @@
 #[doc(hidden)]
 pub mod __private {
     #[cfg(feature = "kafka")]
-    pub use streams_core_client::{__private::create_short_log, client_set::ClientSet, target::group_target};
+    pub use streams_core_client::__private::{StopSignal, StopSignals, create_short_log, exit_now};
+    #[cfg(feature = "kafka")]
+    pub use streams_core_client::{client_set::ClientSet, target::group_target};
     pub use streams_core_engine::__private::*;
     pub use streams_core_group::__private::*;
     pub use streams_core_record::__private::*;
     pub use streams_core_tools::__private::*;
     #[cfg(feature = "kafka")]
     pub use streams_core_tools::kafka::__private::*;
+
+    #[cfg(feature = "blocking-runtime")]
+    pub use crate::blocking_runtime::BlockingRuntime;
 }
+#[cfg(feature = "blocking-runtime")]
+mod blocking_runtime;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;

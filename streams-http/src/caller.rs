@@ -1,11 +1,13 @@
 //! The HTTP client for requests to other instances.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use axum::Router;
 use axum::body::Bytes;
+use axum::extract::NestedPath;
 use axum::http::request::Builder;
-use axum::http::{Request, StatusCode, header};
+use axum::http::{Request, StatusCode, Uri, header};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_openssl::client::legacy::HttpsConnector;
 use hyper_util::client::legacy::Client;
@@ -25,6 +27,29 @@ pub(crate) const TIMEOUT: &str = "x-streams-timeout-ms";
 /// The maximum response size. A page has 1 MiB of rows, and base64 adds a third.
 const MAX_BYTES: usize = 64 << 20;
 
+/// The path under which the program has nested a server's routes in its own router. Only a request shows it.
+#[derive(Clone, Default)]
+pub(crate) struct Mount(Arc<Mutex<Option<NestedPath>>>);
+
+impl Mount {
+    /// Returns routes that note the path of each request.
+    pub(crate) fn observe(self, routes: Router) -> Router {
+        routes.layer(axum::middleware::map_request(move |request: axum::extract::Request| {
+            *self.0.lock().unwrap_or_else(PoisonError::into_inner) = request.extensions().get().cloned();
+            std::future::ready(request)
+        }))
+    }
+
+    /// Returns `uri` under that path, or `None` if the routes are not nested.
+    fn apply(&self, uri: &Uri) -> Option<Uri> {
+        let nested = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()?;
+        let path = format!("{}{}", nested.as_str().trim_end_matches('/'), uri.path_and_query()?);
+        let mut parts = uri.clone().into_parts();
+        parts.path_and_query = Some(path.parse().ok()?);
+        Uri::from_parts(parts).ok()
+    }
+}
+
 /// An HTTP client with a connection pool.
 #[derive(Clone)]
 pub(crate) struct Caller {
@@ -34,6 +59,7 @@ pub(crate) struct Caller {
     tokens: Vec<Arc<str>>,
     /// The path prefix, for applications that share a port.
     prefix: String,
+    pub(crate) mount: Mount,
 }
 
 impl Caller {
@@ -46,6 +72,7 @@ impl Caller {
             scheme: if security.tls { "https" } else { "http" },
             tokens: readers.map(|(token, _)| Arc::clone(token)).collect(),
             prefix: String::new(),
+            mount: Mount::default(),
         })
     }
 
@@ -90,24 +117,8 @@ impl Caller {
         let failed = |reason: String| Problem::new(503, format!("{host} did not answer: {reason}"));
         let exchange = async {
             let request = request.body(Full::new(Bytes::from(body)));
-            let (request, mut tokens) = (request.map_err(|error| failed(error.to_string()))?, self.tokens.iter());
-            let response = loop {
-                let mut request = request.clone();
-                if let Some(token) = tokens.next() {
-                    let value = format!("Bearer {token}").try_into();
-                    let value = value.map_err(|_| failed("the token is not a valid header".to_owned()))?;
-                    request.headers_mut().insert(header::AUTHORIZATION, value);
-                }
-                let response = self.client.request(request).await;
-                let response = response.map_err(|error| failed(causes(&error)))?;
-                if tokens.len() == 0 || ![StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&response.status())
-                {
-                    break response;
-                }
-            };
-            let status = response.status();
-            let body = Limited::new(response.into_body(), MAX_BYTES).collect().await;
-            let body = body.map_err(|error| failed(error.to_string()))?.to_bytes();
+            let request = request.map_err(|error| failed(error.to_string()))?;
+            let (status, body) = self.exchange_under_mount(request).await.map_err(failed)?;
             if status == StatusCode::OK {
                 return Ok(body);
             }
@@ -116,6 +127,38 @@ impl Caller {
         match tokio::time::timeout(timeout, exchange).await {
             Ok(answered) => answered,
             Err(_) => Err(failed(format!("timed out after {} ms", timeout.as_millis()))),
+        }
+    }
+
+    async fn exchange_under_mount(&self, request: Request<Full<Bytes>>) -> Result<(StatusCode, Bytes), String> {
+        if let Some(uri) = self.mount.apply(request.uri()) {
+            let mut nested = request.clone();
+            *nested.uri_mut() = uri;
+            let (status, body) = self.exchange(nested).await?;
+            // The port of `application.server` may serve the same routes without the path.
+            if status != StatusCode::NOT_FOUND || serde_json::from_slice::<Problem>(&body).is_ok() {
+                return Ok((status, body));
+            }
+        }
+        self.exchange(request).await
+    }
+
+    /// Tries each token until one is accepted.
+    async fn exchange(&self, request: Request<Full<Bytes>>) -> Result<(StatusCode, Bytes), String> {
+        let mut tokens = self.tokens.iter();
+        loop {
+            let mut request = request.clone();
+            if let Some(token) = tokens.next() {
+                let value = format!("Bearer {token}").try_into();
+                let value = value.map_err(|_| "the token is not a valid header")?;
+                request.headers_mut().insert(header::AUTHORIZATION, value);
+            }
+            let response = self.client.request(request).await.map_err(|error| causes(&error))?;
+            let status = response.status();
+            if tokens.len() == 0 || ![StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&status) {
+                let body = Limited::new(response.into_body(), MAX_BYTES).collect().await;
+                return Ok((status, body.map_err(|error| error.to_string())?.to_bytes()));
+            }
         }
     }
 }

@@ -14,7 +14,7 @@ use tokio::net::TcpListener;
 use tokio::sync::oneshot;
 
 use crate::auth;
-use crate::caller::Caller;
+use crate::caller::{Caller, Mount};
 use crate::error::ServerError;
 use crate::health::{self, CHECK_LIMIT_MS, Checks, Closures, HealthSource};
 use crate::operations;
@@ -237,17 +237,21 @@ impl StateServer {
 
     /// Returns all routes, for mounting in your own server. That server must handle TLS itself.
     ///
+    /// If you nest them under a path such as `/streams`, queries are forwarded to that path at other instances.
+    ///
     /// # Errors
     /// Returns [`ServerError::Tls`] if the TLS files for requests to other instances are invalid.
     pub fn router(&self) -> Result<Router, ServerError> {
-        let mut routes = self.own_routes(self, None)?;
+        let mount = Mount::default();
+        let mut routes = self.own_routes(self, None, &mount)?;
         let mut checks = self.checks_of(self);
         for (name, application) in &self.applications {
-            routes = routes.nest(&format!("/{name}"), application.own_routes(self, Some(name))?);
+            routes = routes.nest(&format!("/{name}"), application.own_routes(self, Some(name), &mount)?);
             for (check, source) in &application.health {
                 checks.sources.push((format!("{name}/{check}"), Arc::clone(source)));
             }
         }
+        let routes = mount.observe(routes);
         if checks.sources.is_empty() {
             return Ok(routes);
         }
@@ -255,9 +259,9 @@ impl StateServer {
     }
 
     /// Returns one application's routes on the port of `server`.
-    fn own_routes(&self, server: &StateServer, name: Option<&str>) -> Result<Router, ServerError> {
+    fn own_routes(&self, server: &StateServer, name: Option<&str>, mount: &Mount) -> Result<Router, ServerError> {
         let security = server.security.for_mounted(&self.security);
-        let routes = self.guarded_routes(&security, name)?;
+        let routes = self.guarded_routes(&security, name, mount)?;
         #[cfg(feature = "kafka")]
         if let Some(instance) = &self.page {
             let status = status::router(instance.clone(), server.checks_of(self), &self.pages, &self.findings);
@@ -268,14 +272,15 @@ impl StateServer {
     }
 
     /// Returns the routes that require the token.
-    fn guarded_routes(&self, security: &Security, name: Option<&str>) -> Result<Router, ServerError> {
+    fn guarded_routes(&self, security: &Security, name: Option<&str>, mount: &Mount) -> Result<Router, ServerError> {
         let (mut routes, has_tokens) = (
             auth::require(self.others.clone(), READ, OPERATE),
             security.tokens().is_some(),
         );
         let mut added = Router::new();
         if let Some(stores) = &self.stores {
-            let caller = Caller::new(security)?;
+            let mut caller = Caller::new(security)?;
+            caller.mount = mount.clone();
             let app = Arc::new(App {
                 stores: Arc::clone(stores),
                 caller: match name {

@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic)]
 
 mod health;
+mod nested;
 mod operations;
 mod placement;
 mod prometheus;

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use tokio::runtime::Runtime;
+use streams_core::__private::BlockingRuntime;
 use tokio::time::{Instant, timeout};
 use tokio_postgres::{Client, Transaction};
 
@@ -64,7 +64,7 @@ pub struct BlockingDatabase {
 #[derive(Debug)]
 struct Session {
     client: Option<Client>,
-    runtime: Runtime,
+    runtime: BlockingRuntime,
 }
 
 impl BlockingDatabase {
@@ -86,7 +86,7 @@ impl BlockingDatabase {
         self
     }
 
-    /// Runs `work` on a connection and blocks until it completes. Must not be called inside a tokio runtime.
+    /// Runs `work` on a connection and blocks until it completes.
     ///
     /// # Errors
     /// Returns the error of `work`, a connection error, or [`OutboxError::DatabaseSlow`] on timeout. After an error or
@@ -157,7 +157,7 @@ impl BlockingDatabase {
         if let Some(session) = self.idle.lock().unwrap_or_else(PoisonError::into_inner).pop() {
             return Ok(session);
         }
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = BlockingRuntime::new();
         let runtime = runtime.map_err(|error| {
             OutboxError::Config(format!(
                 "failed to start the async runtime for a database connection: {error}"
@@ -170,13 +170,5 @@ impl BlockingDatabase {
 impl From<Database> for BlockingDatabase {
     fn from(database: Database) -> Self {
         Self::new(database)
-    }
-}
-
-impl Drop for BlockingDatabase {
-    /// The owning topology may be dropped in async code, where dropping a runtime normally panics.
-    fn drop(&mut self) {
-        let idle = self.idle.get_mut().unwrap_or_else(PoisonError::into_inner);
-        idle.drain(..).for_each(|session| session.runtime.shutdown_background());
     }
 }

@@ -62,9 +62,9 @@ use std::time::Duration;
 
 use object_store::ObjectStore;
 use object_store::local::LocalFileSystem;
+use streams_core::__private::BlockingRuntime;
 use streams_core::snapshots::{LoadedSnapshot, SavedSnapshot, SnapshotStore, SnapshotWanted, TaskSnapshot, Transfer};
 use streams_state::BoxError;
-use tokio::runtime::Runtime;
 
 pub use error::SnapshotError;
 use files::Hashes;
@@ -87,8 +87,7 @@ pub struct ObjectSnapshots {
     /// The *a* of the garbage collection rules.
     age: Duration,
     hashes: Hashes,
-    /// `None` only during drop.
-    runtime: Option<Runtime>,
+    runtime: BlockingRuntime,
 }
 
 /// Omits the store, whose output may contain credentials.
@@ -133,7 +132,7 @@ impl ObjectSnapshots {
             attempt: ATTEMPT,
             age: ATTEMPT,
             hashes: Hashes::default(),
-            runtime: Some(runtime.map_err(SnapshotError::Threads)?),
+            runtime: runtime.map_err(SnapshotError::Threads)?.into(),
         })
     }
 
@@ -189,19 +188,9 @@ impl ObjectSnapshots {
         work: impl Future<Output = Result<T, SnapshotError>>,
         transfer: Transfer<'_>,
     ) -> Result<T, BoxError> {
-        let runtime = self.runtime.as_ref().ok_or(SnapshotError::Stopped)?;
-        runtime
+        self.runtime
             .block_on(stop::unless_stopped(work, transfer))
             .map_err(Into::into)
-    }
-}
-
-impl Drop for ObjectSnapshots {
-    fn drop(&mut self) {
-        // This may run in an async context, which must not block.
-        if let Some(runtime) = self.runtime.take() {
-            runtime.shutdown_background();
-        }
     }
 }
 

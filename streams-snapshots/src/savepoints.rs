@@ -109,17 +109,14 @@ impl SavepointStorage for Directory {
 struct Objects(ObjectSnapshots);
 
 impl Objects {
-    /// Runs a request on the store's own threads, so that the caller may be any thread.
-    fn run<T: Send + 'static, F: Future<Output = object_store::Result<T>> + Send + 'static>(
+    fn run<T, F: Future<Output = object_store::Result<T>>>(
         &self,
         path: &str,
         request: impl FnOnce(Arc<dyn ObjectStore>, Path) -> F,
     ) -> Result<T, BoxError> {
         let path = path.split('/').fold(self.0.prefix.clone(), Path::join);
-        let (request, (sender, receiver)) = (request(Arc::clone(&self.0.store), path), std::sync::mpsc::channel());
-        let runtime = self.0.runtime.as_ref().ok_or(SnapshotError::Stopped)?;
-        runtime.spawn(async move { drop(sender.send(request.await)) });
-        Ok(receiver.recv()?.map_err(SnapshotError::store)?)
+        let request = request(Arc::clone(&self.0.store), path);
+        Ok(self.0.runtime.block_on(request).map_err(SnapshotError::store)?)
     }
 }
 

@@ -127,6 +127,11 @@ fn file_above(start: &Path, path: &str) -> Option<PathBuf> {
 #[doc = include_str!("../../docs/guide/src/app.md")]
 pub struct AppGuide;
 
+/// The guide's chapter on embedding.
+#[cfg(doctest)]
+#[doc = include_str!("../../docs/guide/src/embedding.md")]
+pub struct EmbeddingGuide;
+
 /// The Rust blocks of the guide's page on testing, as doctests.
 #[cfg(doctest)]
 #[doc = include_str!("../../docs/guide/src/testing.md")]

@@ -39,6 +39,8 @@ mod connections;
 mod dsl_examples;
 #[path = "crash/edition.rs"]
 mod edition;
+#[path = "crash/embedding.rs"]
+mod embedding;
 #[path = "crash/eos.rs"]
 mod eos;
 #[path = "crash/event_time.rs"]

@@ -16,11 +16,15 @@ type StartCompanion = Box<dyn FnOnce(&Arc<KafkaStreams>) -> Result<Box<dyn Compa
 
 #[derive(Default)]
 pub(crate) struct Hooks {
-    pub(super) address: Option<SocketAddr>,
     pub(super) servers: Vec<ChangeServer>,
     pub(crate) config_changes: Vec<ChangeConfig>,
     pub(super) before_start: Vec<BeforeStart>,
     pub(super) companions: Vec<StartCompanion>,
+}
+
+#[derive(Default)]
+pub(crate) struct Options {
+    pub(super) address: Option<SocketAddr>,
     pub(super) until: Option<RunUntil>,
     /// Further hidden flags for `streams` commands.
     pub(crate) command_flags: Vec<String>,
@@ -72,13 +76,15 @@ impl App {
     /// let app = App::new("billing", topology).http(|server| server.health(|| true, database_is_up));
     /// ```
     pub fn http(mut self, change: impl Fn(StateServer) -> StateServer + 'static) -> Self {
-        self.service.servers.push(Box::new(change));
+        self.closures
+            .change(|closures| closures.service.servers.push(Box::new(change)));
         self
     }
 
     /// Calls `hook` with the instance before it starts, to set listeners, error handlers or a snapshot store.
     pub fn before_start(mut self, hook: impl Fn(&KafkaStreams) -> Result<(), BoxError> + 'static) -> Self {
-        self.service.before_start.push(Box::new(hook));
+        self.closures
+            .change(|closures| closures.service.before_start.push(Box::new(hook)));
         self
     }
 
@@ -98,7 +104,7 @@ impl App {
         start: impl FnOnce(&Arc<KafkaStreams>) -> Result<C, BoxError> + 'static,
     ) -> Self {
         let boxed: StartCompanion = Box::new(|streams| Ok(Box::new(start(streams)?)));
-        self.service.companions.push(boxed);
+        self.closures.change(|closures| closures.service.companions.push(boxed));
         self
     }
 

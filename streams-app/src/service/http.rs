@@ -78,8 +78,12 @@ pub(super) fn serve(
         Some(tokens) => StateServer::of(streams).security(tokens),
     };
     let mut server = server.security(tls()?);
-    if let Some(recorder) = RECORDER.get_or_init(|| PrometheusRecorder::default().install().ok()) {
-        server = server.metrics(recorder.clone());
+    match RECORDER.get_or_init(|| PrometheusRecorder::default().install().ok()) {
+        Some(recorder) => server = server.metrics(recorder.clone()),
+        None => tracing::warn!(
+            "the program has installed its own metrics recorder, which gets the application's metrics; /metrics is \
+             served only if you add it with `App::http`"
+        ),
     }
     for change in changes {
         server = change_server(server, change);

@@ -3,8 +3,7 @@
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-use signal_hook::consts::{SIGINT, SIGTERM};
-use signal_hook::iterator::{Handle, Signals};
+use streams_core::__private::{StopSignal, StopSignals, exit_now};
 use streams_dsl::KafkaStreams;
 
 use crate::error::{AppError, Exit};
@@ -15,7 +14,7 @@ const MARGIN: Duration = Duration::from_secs(2);
 /// Handles signals until it is dropped.
 pub(crate) struct Stop {
     shared: Arc<Shared>,
-    signals: Handle,
+    _signals: StopSignals,
 }
 
 struct Shared {
@@ -37,7 +36,6 @@ struct State {
 impl Stop {
     pub(super) fn on_signals(timeout: Duration, logs_json: bool) -> Result<Self, AppError> {
         let failed = |error| AppError::new(Exit::Unavailable, format!("cannot handle signals: {error}"));
-        let mut signals = Signals::new([SIGTERM, SIGINT]).map_err(failed)?;
         let shared = Arc::new(Shared {
             state: Mutex::default(),
             changed: Condvar::new(),
@@ -49,12 +47,10 @@ impl Stop {
         let (for_signals, for_deadline) = (Arc::clone(&shared), Arc::clone(&shared));
         let stop = Stop {
             shared,
-            signals: signals.handle(),
+            _signals: StopSignals::listen(move |signal| for_signals.on_signal(signal)).map_err(failed)?,
         };
-        let thread = |name: &str| std::thread::Builder::new().name(name.to_owned());
-        let on_signals = move || signals.forever().for_each(|signal| for_signals.on_signal(signal));
-        thread("signals").spawn(on_signals).map_err(failed)?;
-        thread("stop").spawn(move || for_deadline.enforce()).map_err(failed)?;
+        let thread = std::thread::Builder::new().name("stop".to_owned());
+        thread.spawn(move || for_deadline.enforce()).map_err(failed)?;
         Ok(stop)
     }
 
@@ -101,7 +97,6 @@ impl Stop {
 impl Drop for Stop {
     fn drop(&mut self) {
         self.finish();
-        self.signals.close();
     }
 }
 
@@ -136,11 +131,11 @@ impl Shared {
         AppError::new(Exit::Interrupted, message)
     }
 
-    fn on_signal(&self, signal: i32) {
+    fn on_signal(&self, signal: StopSignal) {
         let was_requested = std::mem::replace(&mut self.lock().is_requested, true);
         self.changed.notify_all();
         // Supervisors can send SIGTERM twice: to the process and to its group.
-        if was_requested && signal == SIGINT {
+        if was_requested && signal == StopSignal::Interrupt {
             self.exit(&AppError::new(Exit::Interrupted, "interrupted by a second Ctrl-C"));
         }
     }
@@ -172,6 +167,6 @@ impl Shared {
 /// Ends the process without running RocksDB's static destructors, which could crash the threads that are still working.
 pub(crate) fn exit_if_interrupted(error: &AppError) {
     if error.exit() == Exit::Interrupted {
-        signal_hook::low_level::exit(Exit::Interrupted as i32);
+        exit_now(Exit::Interrupted as i32);
     }
 }

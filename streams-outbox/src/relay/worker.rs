@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use streams_core::__private::BlockingRuntime;
 use streams_core::processor::catch_user;
-use tokio::runtime::Runtime;
 
 use super::log::Log;
 use super::settings::RelayConfig;
@@ -26,7 +26,7 @@ pub struct RelayWorker {
     rows: Box<dyn OutboxSource>,
     log: Log,
     events: Vec<ClaimedEvent>,
-    runtime: Runtime,
+    runtime: BlockingRuntime,
     outbox: String,
     began: Instant,
     measured_ms: Option<i64>,
@@ -47,7 +47,7 @@ impl RelayWorker {
             );
             return Err(OutboxError::Config(reason));
         }
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = BlockingRuntime::new();
         let runtime = runtime
             .map_err(|error| OutboxError::Config(format!("failed to start the relay's async runtime: {error}")))?;
         let house_ms = i64::try_from(HOUSE.min(config.lease / 3).as_millis()).unwrap_or(i64::MAX);

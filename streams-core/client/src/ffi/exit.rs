@@ -31,3 +31,9 @@ pub(crate) fn register() {
 
 #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
 pub(crate) fn register() {}
+
+/// Ends the process without running static destructors, which could crash the threads that are still working.
+pub fn exit_now(code: i32) -> ! {
+    // SAFETY: `_exit` has no preconditions.
+    unsafe { libc::_exit(code) }
+}

@@ -20,6 +20,7 @@ mod interceptors;
 pub(crate) mod list;
 pub(crate) mod produce;
 pub(crate) mod signal;
+pub(crate) mod stop_signals;
 mod sys;
 mod token;
 mod version;
