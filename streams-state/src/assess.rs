@@ -27,7 +27,7 @@ pub struct ChangelogFacts {
     pub high_watermark: i64,
     /// The topic's clean-up policy.
     pub cleanup: Cleanup,
-    /// The topic's `delete.retention.ms`.
+    /// The topic's `delete.retention.ms`. With a negative value, as on Redpanda, tombstones are never removed.
     pub delete_retention_ms: i64,
     /// If the changelog is a source topic of the task, the group's committed offset (or else the log start offset).
     /// `None` for an internal changelog.
@@ -47,7 +47,8 @@ impl ChangelogFacts {
     pub fn oldest_state_ms(&self) -> Option<i64> {
         let windows = matches!(self.store, StoreKind::Window { .. });
         let trimmed = windows && self.cleanup == Cleanup::CompactDelete && self.log_start > 0;
-        (self.cleanup != Cleanup::Delete && !trimmed).then_some(self.delete_retention_ms / 2)
+        let removes_tombstones = self.cleanup != Cleanup::Delete && self.delete_retention_ms >= 0;
+        (removes_tombstones && !trimmed).then_some(self.delete_retention_ms / 2)
     }
 
     /// Returns whether a store whose position is before the log start offset is better than a full restore from that

@@ -46,7 +46,7 @@
 //!
 //! - [`Kafka`]: starts, stops, kills, pauses and restarts a broker. [`Topics`] manages its topics.
 //! - [`Listener`]: TLS and authentication. [`KafkaCluster`]: several brokers, one of which can be killed.
-//! - [`Proxy`]: cuts, delays or half-closes client connections ([`Link`]).
+//! - [`Proxy`]: cuts, delays or half-closes client connections ([`Link`]), or imitates another [`Service`].
 //! - [`NewRecord`]: input with keys, timestamps, headers and tombstones. [`Transaction`]: aborted and open
 //!   transactions.
 //! - [`Collector`], [`Record`] and [`latest_by_key`]: read-committed output up to the last stable offset.
@@ -106,7 +106,7 @@ pub use kafka::{BOOTSTRAP_VARIABLE, Kafka, KafkaCluster, KafkaOptions, Listener,
 #[cfg(feature = "kafka")]
 pub use produce::{NewRecord, Transaction};
 #[cfg(feature = "kafka")]
-pub use proxy::{Link, Proxy};
+pub use proxy::{Link, Proxy, Service};
 pub use seed::{SEED_VARIABLE, Seeded};
 #[cfg(feature = "kafka")]
 pub use supervise::Exit;

@@ -2,6 +2,7 @@
 
 mod pump;
 mod requests;
+mod service;
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -9,6 +10,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use self::service::Imitation;
+pub use self::service::Service;
 use crate::error::{Error, Result};
 
 /// The maximum number of open connections. Additional ones are rejected.
@@ -102,6 +105,7 @@ struct Shared {
 struct State {
     link: Link,
     target: Option<SocketAddr>,
+    service: Option<Service>,
     connections: Vec<Arc<Connection>>,
     closed: bool,
     /// The number of requests by API key.
@@ -116,6 +120,7 @@ struct Connection {
     broker: TcpStream,
     /// Whether responses were discarded, which makes the connection unusable.
     torn: AtomicBool,
+    imitation: Option<Imitation>,
 }
 
 impl Connection {
@@ -157,6 +162,11 @@ impl Proxy {
     /// Sets the target of new connections.
     pub fn lead_to(&self, target: SocketAddr) {
         self.handle.shared.lock().target = Some(target);
+    }
+
+    /// Makes the broker look like another service to new connections. They must not use TLS.
+    pub fn imitate(&self, service: Service) {
+        self.handle.shared.lock().service = Some(service);
     }
 
     /// Sets the network condition, including for open connections.
@@ -272,6 +282,7 @@ impl Shared {
             client: client.try_clone().ok()?,
             broker,
             torn: AtomicBool::new(false),
+            imitation: self.lock().service.map(|service| Imitation::new(service, target)),
         });
         let mut state = self.lock();
         if state.closed || state.link == Link::Cut {

@@ -10,6 +10,7 @@ pub use crate::membership::codec::empty_transaction::{
 };
 pub use crate::membership::codec::list_offsets::high_watermarks::HighWatermarksRequest;
 pub use crate::membership::codec::probe::{LogSlice, ProbeRequest};
+pub use crate::membership::codec::requirements::{BASIC_REQUESTS, Requirement, TRANSACTION_REQUESTS, request_name};
 pub use crate::membership::codec::warm_up::{Advice, Report, StateCopy, Target};
 
 use crate::membership::codec::consumer_protocol::{self, Assignment, Subscription};

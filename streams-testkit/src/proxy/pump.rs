@@ -8,6 +8,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 
 use super::requests::{Scanner, is_write};
+use super::service::{read_frame, write_frame};
 use super::{Connection, Link, Shared};
 
 /// The maximum bytes in flight per direction.
@@ -24,6 +25,17 @@ pub(super) fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> std::io
 
 /// Forwards requests until either side closes.
 pub(super) fn requests(shared: &Shared, connection: &Connection) {
+    if let Some(imitation) = &connection.imitation {
+        let mut own_connection = None;
+        while let Some(mut frame) = read_frame(&connection.client)
+            && shared.pass() != Passage::Closed
+            && let Some(api_key) = imitation.request(&mut frame, &mut own_connection)
+            && write_frame(&connection.broker, &frame).is_some()
+        {
+            *shared.lock().requests.entry(api_key).or_default() += 1;
+        }
+        return;
+    }
     let (mut buffer, mut scanner) = (vec![0; CHUNK], Scanner::default());
     while let Some(mut bytes) = read(&connection.client, &mut buffer) {
         let passage = shared.pass();
@@ -53,7 +65,7 @@ pub(super) fn responses(shared: &Shared, connection: &Connection) {
         let mut buffer = vec![0; CHUNK];
         // Once a chunk is delayed, all later ones take the same way, so that none overtakes it.
         let mut queue: Option<SyncSender<Delayed>> = None;
-        while let Some(bytes) = read(&connection.broker, &mut buffer) {
+        while let Some(bytes) = read_response(connection, &mut buffer) {
             shared.lock().response_bytes += bytes.len();
             let delay = match shared.pass() {
                 Passage::Closed => return,
@@ -90,6 +102,17 @@ fn deliver(delayed: &Receiver<Delayed>, connection: &Connection) {
             return;
         }
     }
+}
+
+/// Reads a chunk, or a whole frame if it must be changed.
+fn read_response<'b>(connection: &Connection, buffer: &'b mut Vec<u8>) -> Option<&'b [u8]> {
+    let Some(imitation) = &connection.imitation else {
+        return read(&connection.broker, buffer);
+    };
+    let mut frame = read_frame(&connection.broker)?;
+    imitation.response(&mut frame)?;
+    *buffer = [&u32::try_from(frame.len()).ok()?.to_be_bytes()[..], &frame].concat();
+    Some(buffer)
 }
 
 /// Reads a chunk. Returns `None` at the end of the stream or on an error.

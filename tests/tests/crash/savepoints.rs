@@ -4,8 +4,12 @@
 mod disaster;
 #[path = "savepoints/s3.rs"]
 mod s3;
+#[path = "savepoints/services.rs"]
+mod services;
 #[path = "savepoints/site.rs"]
 mod site;
+#[path = "savepoints/trial.rs"]
+mod trial;
 
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;

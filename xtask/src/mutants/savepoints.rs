@@ -15,7 +15,7 @@ pub(super) fn topology_of(mutant: &Mutant) -> &'static str {
     }
 }
 
-pub(super) const SAVEPOINTS: [Mutant; 9] = [
+pub(super) const SAVEPOINTS: [Mutant; 10] = [
     Mutant {
         name: "save-torn-commit",
         rule: "savepoints",
@@ -39,8 +39,17 @@ pub(super) const SAVEPOINTS: [Mutant; 9] = [
         rule: "savepoints",
         what: "a cut has the offsets of a commit whose manifest lies above it",
         file: CUT,
-        old: "let markers = batches",
-        new: "for (key, value) in waiting.values().filter(|_| BROKEN) { let _ = copies.read(key.as_bytes(), value); }\nlet markers = batches",
+        old: "Ok(manifests.into_values()",
+        new: "for (key, value) in waiting.values().filter(|_| BROKEN) { let _ = copies.read(key.as_bytes(), value); }\nOk(manifests.into_values()",
+        tests: &[Tests::OwnCrate],
+    },
+    Mutant {
+        name: "save-without-links",
+        rule: "savepoints",
+        what: "a cut lacks a manifest that compaction has removed",
+        file: CUT,
+        old: "*position >= recent.start)",
+        new: "*position >= recent.start && !BROKEN)",
         tests: &[Tests::OwnCrate],
     },
     Mutant {

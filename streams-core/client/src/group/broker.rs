@@ -1,5 +1,7 @@
 //! Requests to individual brokers that librdkafka lacks: transactions, producers and batch headers.
 
+use streams_core_group::__private::Requirement;
+
 use super::GroupTarget;
 use super::connection::Connection;
 use super::coordinator::{address, connect};
@@ -137,6 +139,15 @@ pub fn offers_of(target: &GroupTarget, broker: &Broker) -> Result<ApiVersionsRes
     repeat(target, || {
         Ok(Session::to(&address(&broker.host, broker.port), target)?.offers)
     })
+}
+
+/// Returns those of `requirements` that a broker does not meet. It makes one attempt, and returns none if that fails.
+pub fn unmet_requirements(target: &GroupTarget, requirements: &[Requirement]) -> Vec<String> {
+    let Ok(session) = Session::any(target) else {
+        return Vec::new();
+    };
+    let unmet = requirements.iter().filter(|it| !it.is_met_by(&session.offers));
+    unmet.map(ToString::to_string).collect()
 }
 
 /// Returns whether this client has Read on the group. Listing ACLs needs a permission that applications lack, so this

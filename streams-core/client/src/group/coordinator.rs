@@ -53,7 +53,10 @@ pub(super) fn version_of<R: Request>(
     version.ok_or_else(|| {
         SessionError::Fatal(MembershipError::BrokersTooOld {
             group: target.group_id.clone(),
-            reason: format!("they do not support API key {} at version {lowest}", R::API_KEY),
+            reason: format!(
+                "they do not support {} at version {lowest}",
+                streams_core_group::__private::request_name(R::API_KEY)
+            ),
         })
     })
 }

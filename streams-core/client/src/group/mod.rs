@@ -8,7 +8,7 @@
 //! The connection is secured like the consumer's ([`crate::security`]).
 
 mod addresses;
-mod broker;
+pub(crate) mod broker;
 mod classic;
 mod clock;
 mod connection;

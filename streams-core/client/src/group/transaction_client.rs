@@ -42,6 +42,12 @@ pub struct TransactionClient {
 fn missing(failed: Failed) -> Missing {
     match failed {
         Failed::Retry(cause) => Missing::Unavailable(cause),
+        Failed::Fatal(
+            error @ MembershipError::RequestUnknown {
+                request: DescribeProducersRequest::API_KEY | transactions::DescribeTransactionsRequest::API_KEY,
+                ..
+            },
+        ) => Missing::Unsupported(error.to_string()),
         Failed::Fatal(error @ MembershipError::RequestUnknown { .. }) => Missing::Refused(error.to_string()),
         Failed::Fatal(error) => Missing::Unavailable(error.to_string()),
     }

@@ -45,7 +45,7 @@ pub fn locked_versioned_changelogs(lock: &TopologyLock, application_id: &str) ->
 /// `setting` returns the topic's current values. Brokers reject a lag above `max.compaction.lag.ms`.
 pub fn raised_compaction_lag<'c>(setting: impl Fn(&str) -> Option<&'c str>) -> Option<(String, String)> {
     let number = |name| setting(name)?.trim().parse::<i64>().ok();
-    let longest_ms = number(UPPER_LAG_CONFIG).unwrap_or(i64::MAX);
+    let longest_ms = number(UPPER_LAG_CONFIG).filter(|ms| *ms >= 0).unwrap_or(i64::MAX);
     let is_shorter = number(LOWER_LAG_CONFIG).is_some_and(|lag_ms| lag_ms < longest_ms);
     is_shorter.then(|| (LOWER_LAG_CONFIG.to_owned(), longest_ms.to_string()))
 }
@@ -77,6 +77,7 @@ mod tests {
         assert_eq!(raised(Some("90000000"), None), Some(longest.clone()));
         assert_eq!(raised(Some("90000000"), Some(&longest)), Some(longest.clone()));
         assert_eq!(raised(Some("90000000"), Some("99000000")).as_deref(), Some("99000000"));
+        assert_eq!(raised(Some("90000000"), Some("-1")), Some(longest.clone()));
         assert_eq!(raised(Some(&longest), Some(&longest)), None);
         assert_eq!(raised(None, None), None, "the service has no such setting");
     }

@@ -184,8 +184,9 @@ pub enum MembershipError {
     ClusterAuthorization,
     /// A broker does not support a request that only operators need.
     #[error(
-        "{server} does not support version {version} of request {request}; listing and describing transactions \
-         requires Kafka 3.0 or newer, and other requests require Kafka 2.8"
+        "{server} does not support version {version} of the request {}; listing and describing transactions \
+         requires Kafka 3.0 or newer, and other requests require Kafka 2.8",
+        super::codec::requirements::request_name(*request)
     )]
     RequestUnknown {
         /// The broker.

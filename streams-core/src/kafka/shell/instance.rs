@@ -56,6 +56,9 @@ use streams_core_engine::partitioning::JoinChecks;
 use streams_core_engine::publish::{ClientMetrics, ReplicaMetrics};
 use supervise::Supervisor;
 
+/// How long a start that needs no brokers waits for them, in milliseconds.
+const START_WAIT_MS: u64 = 2_000;
+
 impl Inner {
     /// Changes the state if the transition is valid, and notifies the listener.
     pub(super) fn become_state(&self, next: State) -> bool {
@@ -87,6 +90,7 @@ impl Inner {
     pub(super) fn start(self: &Arc<Self>) -> ProcessResult {
         let directory = self.open_directory()?;
         let ids = ClientIds::new(&self.config, &directory.identity().process_id);
+        self.check_request_versions(&ids)?;
         let mut cluster = self.cluster(&ids)?;
         (self.inputs).watch(format!("{}-patterns", ids.client_id()), cluster.admin())?;
         let inputs = self.inputs.current();
@@ -156,6 +160,28 @@ impl Inner {
         Ok(())
     }
 
+    /// Fails if the brokers respond, and lack a request version that transactions need.
+    fn check_request_versions(&self, ids: &ClientIds) -> ProcessResult {
+        if self.config.processing_guarantee == crate::config::ProcessingGuarantee::AtLeastOnce {
+            return Ok(());
+        }
+        let mut target = group_target(&self.config, ids, 1)?;
+        target.request_timeout_ms = START_WAIT_MS;
+        let requirements = &streams_core_group::__private::TRANSACTION_REQUESTS;
+        let missing = streams_core_client::__private::unmet_requirements(&target, requirements);
+        if missing.is_empty() {
+            return Ok(());
+        }
+        Err(Box::new(Error::Kafka {
+            what: "starting with exactly-once".to_owned(),
+            code: "UNSUPPORTED_VERSION".to_owned(),
+            message: format!(
+                "the brokers do not offer {}; use brokers that do, or set processing.guarantee=at_least_once",
+                missing.join(", ")
+            ),
+        }))
+    }
+
     /// Creates a source of metadata that also prepares the application's own topics.
     fn cluster(&self, ids: &ClientIds) -> ProcessResult<Cluster> {
         let admin = admin(with_tokens(&self.config, self.config.admin_properties(ids)))?;
@@ -166,11 +192,9 @@ impl Inner {
     /// Checks for a restore before the global stores and a rolling deploy use the directory. If the brokers do not respond, the
     /// stream threads check later.
     fn follow_restores(&self, directory: &Arc<StateDirectory>, ids: &ClientIds) -> ProcessResult<Arc<Restores>> {
-        /// How long a start that needs no brokers waits for them, in milliseconds.
-        const WAIT_MS: u64 = 2_000;
         let restores = Arc::new(Restores::new(&self.config, directory));
         let mut target = group_target(&self.config, ids, 1)?;
-        target.request_timeout_ms = WAIT_MS;
+        target.request_timeout_ms = START_WAIT_MS;
         if directory.identity().origin == IdentityOrigin::Created && !self.rolling_deploys.load(Ordering::Relaxed) {
             return Ok(restores);
         }

@@ -72,7 +72,10 @@ impl ClusterTopic {
     }
 
     pub(super) fn tombstone_retention_ms(&self) -> i64 {
-        self.config("delete.retention.ms").parse().unwrap_or(0)
+        match self.config("delete.retention.ms").parse() {
+            Ok(..0) => i64::MAX,
+            configured => configured.unwrap_or(0),
+        }
     }
 }
 

@@ -56,7 +56,7 @@ impl SavepointError {
 
     pub(super) fn missing(cause: Missing) -> Self {
         match cause {
-            Missing::Refused(_) => SavepointError::cluster(cause),
+            Missing::Refused(_) | Missing::Unsupported(_) => SavepointError::cluster(cause),
             Missing::Deleted | Missing::Unavailable(_) => SavepointError::NoCut(format!("cannot read a log: {cause}")),
         }
     }

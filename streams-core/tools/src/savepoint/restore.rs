@@ -110,6 +110,8 @@ pub struct RestorePlan<'r> {
     routes: Vec<Route>,
     created: BTreeMap<String, TopicSettings>,
     starts: BTreeMap<TopicPartition, Start>,
+    /// The inputs that are the topics on which the savepoint was created.
+    originals: std::collections::BTreeSet<String>,
     /// The mirrored inputs that get `LogAppendTime`.
     taken_over: Vec<String>,
     blockers: Vec<String>,
@@ -173,6 +175,7 @@ impl<'r> RestorePlan<'r> {
             routes: Vec::new(),
             created: BTreeMap::new(),
             starts: BTreeMap::new(),
+            originals: std::collections::BTreeSet::new(),
             taken_over: Vec::new(),
             blockers: Vec::new(),
             evidence: Evidence::default(),
@@ -400,7 +403,9 @@ impl<'r> RestorePlan<'r> {
 /// Brokers delete and compact by the records' timestamps, but the restored application continues from the savepoint's time.
 fn extend_retention(settings: &mut TopicSettings, age_ms: i64) {
     let number = |name: &str| settings.configs.get(name)?.parse::<i64>().ok();
-    let longest_lag_ms = number("max.compaction.lag.ms").unwrap_or(i64::MAX);
+    let longest_lag_ms = number("max.compaction.lag.ms")
+        .filter(|ms| *ms >= 0)
+        .unwrap_or(i64::MAX);
     for (name, most_ms) in [("retention.ms", i64::MAX), ("min.compaction.lag.ms", longest_lag_ms)] {
         if let Some(value) = settings.configs.get_mut(name)
             && let Ok(ms @ 1..) = value.parse::<i64>()

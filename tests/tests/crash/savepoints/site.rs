@@ -40,11 +40,16 @@ pub(super) struct Spec {
     pub(super) id: String,
     /// The prefix of the user's topics.
     pub(super) name: String,
-    bootstrap: String,
+    pub(super) bootstrap: String,
     pub(super) location: String,
+    settings: BTreeMap<String, String>,
 }
 
 impl Spec {
+    pub(super) fn set(&mut self, setting: &str, value: &str) {
+        self.settings.insert(setting.to_owned(), value.to_owned());
+    }
+
     pub(super) fn topic(&self, name: &str) -> String {
         format!("{}.{name}", self.name)
     }
@@ -100,6 +105,9 @@ impl Spec {
         let app = App::new(&self.id, self.topology()).args(streams_app::AppArgs::default());
         app.defaults(|mut config| {
             config.bootstrap_servers.clone_from(&self.bootstrap);
+            for (setting, value) in &self.settings {
+                config = config.property(setting, value).unwrap();
+            }
             match self.version {
                 Version::AtLeastOnce => config
                     .processing_guarantee(ProcessingGuarantee::AtLeastOnce)
@@ -132,7 +140,7 @@ fn child() {
     };
     match std::env::var("JOB").as_deref() {
         Ok("save") => drop(Save::new(&savepoints, &topology, &config).run(progress).unwrap()),
-        Ok(line) if line.starts_with("savepoint ") => {
+        Ok(line) if line.starts_with("savepoint ") || line == "trial" => {
             let printed = streams_cli::ask(line.split(' '), Some((&config, &topology)));
             println!("{}{}", printed.out, printed.err);
             std::process::exit(printed.exit_code.into());
@@ -175,6 +183,7 @@ impl<'k> Site<'k> {
             name: name.to_owned(),
             bootstrap: kafka.bootstrap().to_owned(),
             location: folder.path().join("savepoints").display().to_string(),
+            settings: BTreeMap::new(),
         };
         kafka
             .create_topic(&spec.topic("usage"), PARTITIONS, &APPEND_TIME)
@@ -281,6 +290,11 @@ impl<'k> Site<'k> {
         let mut instance = self.program("refused").start().unwrap();
         assert_exits(&mut instance, 1, reason);
         self.stop(instance);
+    }
+
+    pub(super) fn ask(&self, command: &str) -> streams_cli::Printed {
+        let (config, topology) = (self.spec.app().config().unwrap(), self.spec.topology());
+        streams_cli::ask(command.split(' '), Some((&config, &topology)))
     }
 
     /// Runs `streams savepoint`, and returns its output.

@@ -74,9 +74,12 @@ pub enum Missing {
     /// The topic or the records were deleted.
     #[error("it was deleted")]
     Deleted,
-    /// A permission is missing, the brokers do not support the request, or the response cannot be parsed.
+    /// A permission is missing, the brokers reject the request, or the response cannot be parsed.
     #[error("{0}")]
     Refused(String),
+    /// The brokers do not offer a request that describes producers or transactions.
+    #[error("{0}")]
+    Unsupported(String),
     /// A later attempt may succeed.
     #[error("{0}")]
     Unavailable(String),

@@ -38,7 +38,7 @@ pub(super) fn judge(
         let mut verdicts = Vec::new();
         for records in open {
             verdicts.push(match history.judge(records, logs) {
-                Err(Missing::Refused(_)) => Err(Unknown::Unreadable),
+                Err(Missing::Refused(_) | Missing::Unsupported(_)) => Err(Unknown::Unreadable),
                 verdict => verdict?,
             });
         }

@@ -225,7 +225,7 @@ fn read_stable(slice: &LogSlice, targets: &mut BTreeSet<Target>, commits: &mut [
         }
         return targets.retain(|target| target.offset < stable_end || !is_held_back);
     };
-    let last = last.last_offset.max(first.offset);
+    let (last, mut again) = (last.last_offset.max(first.offset), Vec::new());
     while let Some(target) = targets.first().copied().filter(|target| target.offset <= last) {
         targets.pop_first();
         let Some(Probed { part, producer }) = target.of(commits) else {
@@ -239,10 +239,17 @@ fn read_stable(slice: &LogSlice, targets: &mut BTreeSet<Target>, commits: &mut [
         part.end = match found {
             Err(reason) => End::Unknown(reason),
             Ok(found) if is_aborted(slice, found.id, part.probed) => End::Aborted,
+            // On Redpanda, the next offset can be the invisible start of another transaction.
+            Ok(_) if target.offset > part.probed && batch_at(slice, target.offset).is_none() => {
+                let offset = part.probed;
+                again.push(Target { offset, ..target });
+                End::Open
+            }
             Ok(_) if batch_at(slice, target.offset).is_none_or(is_emptied) => End::Unknown(Unknown::Deleted),
             Ok(_) => End::Committed,
         };
     }
+    targets.extend(again);
 }
 
 /// Searches a `read_uncommitted` fetch for markers. Targets that have none stay, unless the log ends here.

@@ -21,13 +21,13 @@ pub(super) enum Request {
 
 /// Each refused request, with the reason.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Refusals(BTreeMap<Request, String>);
+pub(super) struct Refusals(BTreeMap<Request, Missing>);
 
 impl Refusals {
     /// Records a failed request if it was refused.
     pub(super) fn note(&mut self, request: Request, missing: &Missing) {
-        if let Missing::Refused(cause) = missing {
-            self.0.insert(request, cause.clone());
+        if matches!(missing, Missing::Refused(_) | Missing::Unsupported(_)) {
+            self.0.insert(request, missing.clone());
         }
     }
 
@@ -68,10 +68,11 @@ impl Refusals {
         lifted
     }
 
-    /// Returns the affected topics, each with the reason.
+    /// Returns the affected topics, each with the reason. An unsupported request is left out, because no operator can mend it.
     pub(super) fn by_topic(&self) -> BTreeMap<String, String> {
         let mut topics = BTreeMap::new();
-        for (request, cause) in &self.0 {
+        for (request, missing) in &self.0 {
+            let Missing::Refused(cause) = missing else { continue };
             let topic = match request {
                 Request::Fetch(topic) | Request::Manifests(topic) | Request::Producers(topic) => &**topic,
                 Request::Describe(_) => "lost markers in all topics",

@@ -53,6 +53,7 @@ pub mod offset_commit;
 pub mod offset_fetch;
 pub(crate) mod probe;
 mod reader;
+pub(crate) mod requirements;
 pub mod sasl;
 #[doc(hidden)]
 pub mod scram;

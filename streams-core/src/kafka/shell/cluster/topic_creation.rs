@@ -94,7 +94,10 @@ fn remedy(error: &ClientError, waited_ms: i64, task_timeout_ms: i64) -> Option<&
             "rename the store or the repartition topic, change application.id, or delete the topic whose name \
                  collides",
         ),
-        code::INVALID_CONFIG => Some("correct the `topic.` setting, or the logging configuration of the store"),
+        code::INVALID_CONFIG => Some(
+            "correct the `topic.` setting, or the logging configuration of the store. An empty value, as in \
+             `topic.segment.bytes=`, leaves a config out",
+        ),
         code::POLICY_VIOLATION | code::INVALID_PARTITIONS | code::INVALID_REQUEST | code::INVALID_ARG => Some(
             "adjust replication.factor, the `topic.` settings or the number of partitions, or create the topic \
              manually",

@@ -43,7 +43,10 @@ pub(super) fn versions(facts: &Facts) -> Vec<Finding> {
     const LINK: &str = "groups.md";
     let too_old = |broker: &BrokerFacts| {
         let (reason, remedy) = match facts.group_protocol {
-            _ if !broker.is_supported => ("the broker is older than Kafka 2.8", "upgrade the broker"),
+            _ if !broker.is_supported => (
+                "the application cannot run without these request versions",
+                "upgrade the broker to Kafka 2.8 or later, or use another service",
+            ),
             Some(GroupProtocol::Streams) if !broker.has_streams_groups => (
                 "the broker does not support streams groups, which group.protocol requires; the application will not \
                  start",

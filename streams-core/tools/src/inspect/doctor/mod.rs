@@ -79,9 +79,9 @@ pub struct Facts {
 /// A broker's features.
 #[derive(Clone, Debug, Default)]
 pub struct BrokerFacts {
-    /// Its id and address.
+    /// Its id and address, and the request versions that it lacks.
     pub name: String,
-    /// Whether it is Kafka 2.8 or later.
+    /// Whether it has the request versions that the application needs.
     pub is_supported: bool,
     /// Whether consumer groups (KIP-848) are enabled.
     pub has_consumer_groups: bool,

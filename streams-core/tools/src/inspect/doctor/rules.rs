@@ -392,7 +392,9 @@ fn replicas(facts: &Facts) -> Vec<Finding> {
             let reason = format!("only {} of {} replicas are in sync", topic.in_sync, topic.replicas);
             add(Severity::Warning, reason, "start the brokers that are down");
         }
-        if facts.brokers > 1 && topic.replicas == 1 {
+        // These services keep the records in object storage.
+        let is_diskless = |name: &String| name.starts_with("automq.") || name.starts_with("warpstream.");
+        if facts.brokers > 1 && topic.replicas == 1 && !topic.configs.keys().any(is_diskless) {
             let reason =
                 "the topic has only one replica; acknowledged records are lost if that broker's disk fails".to_owned();
             add(

@@ -1,14 +1,14 @@
 //! Collects cluster facts for the doctor: broker features, this client's permissions and partition counts.
 
+use streams_core_group::__private::{BASIC_REQUESTS, TRANSACTION_REQUESTS};
+
 use super::Inspector;
 use crate::config::ClientIds;
 use crate::inspect::Permission;
 use crate::inspect::doctor::{BrokerFacts, Facts, Role};
 use crate::kafka::group::{may_read_group, may_write_transactions, offers_of};
-use crate::membership::codec::Request as _;
 use crate::membership::codec::api_versions::ApiVersionsResponse;
 use crate::membership::codec::metadata::{Metadata, NOT_ASKED, TopicMetadata};
-use crate::membership::codec::transactions::DescribeProducersRequest;
 use crate::topology::{Topology, TopologyError, TopologyPlan};
 
 pub(super) const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
@@ -27,7 +27,7 @@ impl Inspector {
         for broker in &metadata.brokers {
             let name = format!("broker {} ({}:{})", broker.id, broker.host, broker.port);
             match offers_of(target, broker) {
-                Ok(offers) => facts.offers.push(broker_facts(name, &offers)),
+                Ok(offers) => facts.offers.push(broker_facts(name, &offers, facts.is_exactly_once)),
                 Err(error) => facts.silent_brokers.push((name, error.to_string())),
             }
         }
@@ -43,12 +43,20 @@ impl Inspector {
 }
 
 /// Derives a broker's features from its API versions. Brokers do not report their release.
-fn broker_facts(name: String, offers: &ApiVersionsResponse) -> BrokerFacts {
+fn broker_facts(name: String, offers: &ApiVersionsResponse, is_exactly_once: bool) -> BrokerFacts {
+    let mut requirements = BASIC_REQUESTS.to_vec();
+    if is_exactly_once {
+        requirements.extend(TRANSACTION_REQUESTS);
+    }
+    requirements.retain(|requirement| !requirement.is_met_by(offers));
+    let missing = Vec::from_iter(requirements.iter().map(ToString::to_string));
     let mut features = offers.finalized_features.iter().flatten();
     BrokerFacts {
-        name,
-        // This request was added in Kafka 2.8.
-        is_supported: offers.highest(DescribeProducersRequest::API_KEY, i16::MAX).is_some(),
+        name: match missing.is_empty() {
+            true => name,
+            false => format!("{name}, without {}", missing.join(", ")),
+        },
+        is_supported: missing.is_empty(),
         has_consumer_groups: features.any(|feature| feature.name == "group.version" && feature.level > 0),
         has_streams_groups: offers.streams_version() > Some(0),
         requests: offers.api_keys.iter().map(|offer| (offer.api_key, offer.max)).collect(),

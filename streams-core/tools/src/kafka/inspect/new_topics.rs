@@ -7,10 +7,12 @@ use crate::BoxError;
 use crate::config::ProcessingOrder;
 use crate::inspect::doctor::InputNeeds;
 use crate::kafka::admin::TopicSpec;
-use crate::kafka::errors::ClientErrorKind;
+use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::cluster_metadata;
 use crate::kafka::upgrade::Topics as _;
 use crate::topology::{InternalTopicDefaults, Topology};
+
+const MIN_IN_SYNC: &str = "min.insync.replicas";
 
 /// The choices for topics that are missing.
 pub struct NewTopics {
@@ -60,12 +62,12 @@ pub fn create_topics(
         stated => stated,
     };
     topics.retain(|name, _| !existing.contains_key(name));
-    let specs = Vec::from_iter(topics.into_iter().map(|(name, mut configs)| {
+    let mut specs = Vec::from_iter(topics.into_iter().map(|(name, mut configs)| {
         let groups = plan.copartition_groups.iter();
         let mut joined = groups
             .filter(|group| group.iter().any(|topic| **topic == name))
             .flatten();
-        configs.extend((replicas >= 3).then(|| ("min.insync.replicas", "2".to_owned())));
+        configs.extend((replicas >= 3).then(|| (MIN_IN_SYNC, "2".to_owned())));
         TopicSpec {
             partitions: joined
                 .find_map(|topic| existing.get(&**topic).copied())
@@ -78,16 +80,29 @@ pub fn create_topics(
             name,
         }
     }));
+    // A hosted service may not allow this config.
+    let is_rejected = |error: &ClientError| matches!(&*error.name, "POLICY_VIOLATION" | "INVALID_CONFIG");
+    if replicas >= 3 && validate(inspector, &specs)?.as_ref().is_some_and(is_rejected) {
+        for spec in &mut specs {
+            spec.configs.retain(|(name, _)| name != MIN_IN_SYNC);
+        }
+    }
     if wanted.applies {
         for spec in &specs {
             clients.create_everywhere(spec)?;
         }
         return Ok(specs);
     }
-    let results = clients.admin.validate_topics(&specs, clients.timeout_ms)?;
-    let mut errors = results.into_iter().filter_map(|(_, result)| result.err());
-    match errors.find(|error| error.kind != ClientErrorKind::TopicExists) {
+    match validate(inspector, &specs)? {
         Some(error) => Err(error.into()),
         None => Ok(specs),
     }
+}
+
+/// Returns the first reason why the brokers would not create these topics.
+fn validate(inspector: &Inspector, specs: &[TopicSpec]) -> Result<Option<ClientError>, ClientError> {
+    let clients = &inspector.clients;
+    let results = clients.admin.validate_topics(specs, clients.timeout_ms)?;
+    let mut errors = results.into_iter().filter_map(|(_, result)| result.err());
+    Ok(errors.find(|error| error.kind != ClientErrorKind::TopicExists))
 }

@@ -10,7 +10,7 @@ use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
 use crate::runtime::Ranges;
 use crate::savepoint::anchor::{Digest, Miss, Search, Target};
-use crate::savepoint::cluster::{ClusterTopic, Edge, SaveCluster, list_one, offset_in, partitions_of};
+use crate::savepoint::cluster::{ClusterTopic, Edge, SaveCluster, count, list_one, offset_in, partitions_of};
 use crate::savepoint::index::SavedTopic;
 use crate::savepoint::{OnProgress, Progress, Result};
 use crate::topics::alter_command;
@@ -78,7 +78,11 @@ impl RestorePlan<'_> {
         progress: OnProgress<'_>,
     ) -> Result<()> {
         let (name, count) = (&saved.name, found.settings.partitions);
-        let (is_original, decision) = (found.has_id(saved.id), self.options.inputs.get(name));
+        let is_original = found.has_id(saved.id) || self.has_saved_offsets(cluster, saved, found, progress)?;
+        if is_original {
+            self.originals.insert(name.clone());
+        }
+        let decision = self.options.inputs.get(name);
         if count < saved.settings.partitions {
             let had = saved.settings.partitions;
             self.blockers.push(format!(
@@ -144,6 +148,38 @@ impl RestorePlan<'_> {
             ));
         }
         Ok(())
+    }
+
+    /// Recognizes the original topic on brokers without topic ids: its records are where the savepoint has left them.
+    fn has_saved_offsets(
+        &self,
+        cluster: &mut dyn SaveCluster,
+        saved: &SavedTopic,
+        found: &ClusterTopic,
+        progress: OnProgress<'_>,
+    ) -> Result<bool> {
+        let is_same_cluster = self.index.is_foreign(self.target.cluster.as_deref()) == Some(false);
+        let is_chosen = self.options.inputs.get(&saved.name) == Some(&InputStart::Beginning);
+        let has_partitions = found.settings.partitions >= saved.settings.partitions;
+        if found.id != [0; 16] || !is_same_cluster || is_chosen || !has_partitions {
+            return Ok(false);
+        }
+        let mut logs = Ranges::new();
+        for at in saved.partitions() {
+            let log = list_one(cluster, &at, Edge::Start)?..list_one(cluster, &at, Edge::End)?;
+            logs.insert(at, log);
+        }
+        let mut between = Ranges::new();
+        for (at, offset) in self.search(cluster, saved, found, &logs, progress)? {
+            let position = saved.position(at.partition).map_or(0, |position| position.offset);
+            match (offset, logs.get(&at)) {
+                (Ok(offset), Some(log)) if (log.start..=log.end).contains(&position) => {
+                    between.insert(at, offset.min(position)..offset.max(position));
+                }
+                _ => return Ok(false),
+            }
+        }
+        Ok(count(cluster, &between, Reach::Stable)? == 0)
     }
 
     /// At the end of an input, time follows the clock. Records that a mirror delivered after that would be late.

@@ -163,7 +163,7 @@ impl List<'_> {
                 let text = format!("{name} keeps records for {hours} h, and the savepoint is {age_hours} h old");
                 self.possible(RiskKind::MissingInput, text);
             }
-            if !found.has_id(saved.id) {
+            if !plan.originals.contains(name) {
                 let text = format!(
                     "{name} is not the original topic, so lost or repeated records after the savepoint go unnoticed"
                 );

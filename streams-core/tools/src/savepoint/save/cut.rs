@@ -6,7 +6,7 @@
 //! 1. Follow the logs until little is left.
 //! 2. Read the copy up to its end, the *base*. Then read the logs up to their ends, which covers every manifest below the base.
 //! 3. Take the copy's new end as the cut. Whatever was read, or has replaced a row in a compaction, is committed below it.
-//! 4. Check that no commit below the cut is torn.
+//! 4. Check that no commit below the cut is torn, and that compaction has removed no manifest between the base and the cut.
 //! 5. Read the *tails*: the remaining records of the manifests between the base and the cut. Every one must still be there.
 
 mod tails;
@@ -15,16 +15,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use streams_core_engine::__private::{LogCopy, Reach};
-use streams_core_record::__private::{CommitMarks, Manifest};
+use streams_core_record::__private::{CommitMarks, Manifest, OutputRange};
 
 use super::follower::{Follower, overtaken};
 use super::{Point, health};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{CopyReader, SavedOffsets, topic_name};
-use crate::membership::codec::fetch::BatchKind;
 use crate::runtime::Ranges;
-use crate::savepoint::cluster::{ClusterGroup, Edge, SaveCluster, count, list_one};
+use crate::savepoint::cluster::{ClusterGroup, Edge, SaveCluster, list_one};
 use crate::savepoint::index::Position;
 use crate::savepoint::layout::Layout;
 use crate::savepoint::{OnProgress, Result, SavepointError};
@@ -56,7 +55,7 @@ pub(super) fn of_running(
     let time_ms = cluster.now_ms();
     let recent = base..list_one(cluster, &copy.at, Edge::End)?;
     let manifests = read_manifests(cluster, &copy, recent.clone(), &mut copies)?;
-    check_outcomes(cluster, recent)?;
+    check_outcomes(cluster, recent.clone())?;
     for input in manifests.iter().flat_map(|manifest| &manifest.inputs) {
         if !layout.topics.contains_key(&*input.at.topic) {
             let topic = &input.at.topic;
@@ -69,6 +68,7 @@ pub(super) fn of_running(
     if find_copy(cluster, layout, &after)? != copy {
         return Err(overtaken(&copy.at));
     }
+    check_links(cluster, &copy, recent, &manifests, &after)?;
     let mut offsets = copies.finish().map_err(SavepointError::unreadable)?;
     offsets.retain(|at, _| layout.topics.contains_key(&*at.topic));
     check_offsets(layout, &offsets, &before, &after)?;
@@ -139,26 +139,57 @@ fn read_manifests(
                 None => Ok(()),
             };
         };
+        let mut found = 0;
         for input in &manifest.inputs {
             if let Some((key, value)) = waiting.remove(&format!("{}:{}", input.at.topic, input.at.partition)) {
                 copies
                     .read(key.as_bytes(), &value)
                     .map_err(SavepointError::unreadable)?;
+                found += 1;
             }
+        }
+        let lacks_copies = |own: &OutputRange| own.at == copy.at && own.first >= range.start && found < own.records;
+        if manifest.outputs.iter().any(lacks_copies) && !manifests.contains_key(&manifest.position) {
+            return Err(overtaken(&copy.at));
         }
         manifests.insert(manifest.position, manifest);
         Ok(())
     })?;
-    let batches = cluster
-        .batches(&copy.at, range.clone())
-        .map_err(SavepointError::missing)?;
-    let markers = batches
-        .iter()
-        .filter(|batch| matches!(batch.kind, BatchKind::Marker { .. }));
-    if markers.count() as i64 + count(cluster, &ranges, Reach::All)? != range.end - range.start {
-        return Err(overtaken(&copy.at));
-    }
     Ok(manifests.into_values().collect())
+}
+
+/// Follows each input's commits from the group's offsets back to the base, and fails if a manifest is missing. Gaps in the
+/// offsets prove nothing, because Redpanda has one before each transaction.
+fn check_links(
+    cluster: &mut dyn SaveCluster,
+    copy: &LogCopy,
+    recent: Range<i64>,
+    manifests: &[Manifest],
+    group: &ClusterGroup,
+) -> Result<()> {
+    let mut known = BTreeMap::from_iter(manifests.iter().map(|it| (it.position, it.inputs.clone())));
+    let above = recent.end..list_one(cluster, &copy.at, Edge::End)?;
+    let ranges = Ranges::from([(copy.at.clone(), above)]);
+    cluster.read(&ranges, Reach::Stable, &mut |_, record| {
+        if let Some(manifest) = Manifest::of_record(record).map_err(SavepointError::unreadable)? {
+            known.insert(manifest.position, manifest.inputs);
+        }
+        Ok(())
+    })?;
+    for (at, committed) in &group.offsets {
+        let metadata = CommitMetadata::decode(&committed.metadata).unwrap_or_default();
+        let marks = CommitMarks::of(&metadata).filter(|_| metadata.is_copied_to(copy.id));
+        let mut next = marks.and_then(|marks| marks.commit);
+        while let Some(position) = next.filter(|position| *position >= recent.start) {
+            let inputs = known.get(&position).ok_or_else(|| overtaken(&copy.at))?;
+            let previous = inputs
+                .iter()
+                .find(|input| input.at == *at)
+                .and_then(|input| input.previous);
+            next = previous.filter(|previous| *previous < position);
+        }
+    }
+    Ok(())
 }
 
 /// Fails unless every commit below the cut is known to be whole, or was repaired below the base.

@@ -97,7 +97,7 @@ impl Checks {
         for (topic, cause) in &status.skipped {
             let message = format!(
                 "cannot check {topic} ({cause}), so a torn commit or a lost marker can go unnoticed; the checks need Read on \
-                 every written topic, and Kafka 3.0"
+                 every written topic"
             );
             conditions.raise(ConditionKind::TopicUnchecked, topic, &message, system_ms);
         }
