@@ -20,6 +20,7 @@ mod savepoint;
 mod state;
 mod tasks;
 mod topics;
+mod trial;
 mod txn;
 mod upgrade;
 
@@ -51,6 +52,7 @@ enum Command {
     Read(read::Args),
     Audit(audit::Args),
     Doctor(doctor::Args),
+    Trial(trial::Args),
     Txn(txn::Args),
     State(state::Args),
     Changelog(changelog::Args),
@@ -82,6 +84,7 @@ impl Cli {
             Command::Describe(args) => describe::run(args, target, application),
             Command::Read(args) => read::run(args, target, application),
             Command::Doctor(args) => doctor::run(args, target, application),
+            Command::Trial(args) => trial::run(args, target, application, console),
             Command::Audit(args) => audit::run(args, target, application),
             Command::Txn(args) => txn::run(args, target, application),
             Command::State(args) => state::run(args, target, application),

@@ -1,0 +1,167 @@
+//! The trial's application: its names and settings, and their removal.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use streams_core::__private::{StopSignal, StopSignals, exit_now, group_target, is_reserved, matches_pattern};
+use streams_core::config::ClientIds;
+use streams_core::kafka::admin::AdminClient;
+use streams_core::kafka::group::{EmptyGroupOutcome, delete_group};
+use streams_core::kafka::properties::ClientProperties;
+use streams_dsl::ProcessingGuarantee;
+use streams_dsl::prelude::*;
+
+pub(super) const REQUEST_MS: u64 = 15_000;
+pub(super) const STORE: &str = "counts";
+const POLL: Duration = Duration::from_millis(100);
+/// A killed member stays in its group for up to 45 s.
+const MAX_POLLS: u32 = 500;
+/// The number of random hexadecimal digits that end an id.
+const ID_DIGITS: usize = 12;
+const INTERRUPTED: i32 = 130;
+/// What follows the id in the names of the topics.
+const TOPICS: [&str; 8] = [
+    "input",
+    "output",
+    "counts-repartition",
+    "counts-changelog",
+    "committed-offsets",
+    "topology-history",
+    "dropped-records",
+    "savepoints",
+];
+
+pub(super) struct Temporary {
+    pub(super) config: StreamsConfig,
+    pub(super) topology: Topology,
+    pub(super) input: String,
+    /// The start of the ids of all trials with this prefix.
+    stem: String,
+    is_interrupted: Arc<AtomicBool>,
+    _signals: StopSignals,
+}
+
+impl Temporary {
+    /// Fails if the real application would read one of its topics.
+    pub(super) fn new(prefix: &str, real: &StreamsConfig, real_topology: &Topology) -> Result<Self, BoxError> {
+        let stem = format!("{prefix}-trial-");
+        let random = uuid::Uuid::new_v4().simple().to_string();
+        let id = format!("{stem}{}", random.get(..ID_DIGITS).unwrap_or_default());
+        let topics = TOPICS.map(|name| format!("{id}-{name}"));
+        let is_read =
+            |topic: &String| matches_pattern(real_topology, topic) && !is_reserved(real_topology, real, topic);
+        if topics.iter().any(is_read) {
+            let remedy = "pass a --prefix that it does not match";
+            return Err(format!("a topic pattern of the application would read the topics of {id}; {remedy}").into());
+        }
+
+        let [input, output, ..] = topics;
+        let builder = StreamsBuilder::new();
+        let by_value = builder
+            .stream::<String, String>(&input)
+            .group_by(|_, value| value.clone());
+        by_value.count(STORE).to_stream().to(&output);
+        // A static member would stay in the group after each stop.
+        let config = real.clone().property("main.consumer.group.instance.id", "")?;
+        let mut config = config.state_dir(directory_of(&id).join("state"));
+        config.application_id = id;
+        config.num_stream_threads = 1;
+        config.client_id = None;
+        config.process_id = None;
+        config.application_server = None;
+        config.errors_dead_letter_queue_topic_name = None;
+
+        let is_interrupted = Arc::new(AtomicBool::new(false));
+        let flag = Arc::clone(&is_interrupted);
+        let signals = StopSignals::listen(move |signal| {
+            if flag.swap(true, Ordering::SeqCst) && signal == StopSignal::Interrupt {
+                exit_now(INTERRUPTED);
+            }
+        })?;
+        Ok(Temporary {
+            config,
+            topology: builder.build()?,
+            input,
+            stem,
+            is_interrupted,
+            _signals: signals,
+        })
+    }
+
+    pub(super) fn directory(&self) -> PathBuf {
+        directory_of(&self.config.application_id)
+    }
+
+    pub(super) fn is_exactly_once(&self) -> bool {
+        self.config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2
+    }
+
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.is_interrupted.load(Ordering::SeqCst)
+    }
+
+    pub(super) fn client(&self, properties: Vec<(String, String)>) -> ClientProperties {
+        ClientProperties::new(properties, self.config.oauthbearer_token_callback())
+    }
+
+    /// Removes this trial, and those that were killed before they could do so.
+    pub(super) fn remove_all(&self) -> Result<(), BoxError> {
+        let _ = std::fs::remove_dir_all(self.directory());
+        let properties = self.config.admin_properties(&ClientIds::new(&self.config, "trial"));
+        let admin = AdminClient::new(self.client(properties))?;
+        let topics = BTreeSet::from_iter(admin.list_topics(REQUEST_MS)?.into_iter().map(|(name, _)| name));
+        let mut result = Ok(());
+        for id in BTreeSet::from_iter(topics.iter().filter_map(|topic| self.trial_of(topic))) {
+            let own = Vec::from_iter(
+                topics
+                    .iter()
+                    .map(String::as_str)
+                    .filter(|topic| self.trial_of(topic) == Some(id)),
+            );
+            if let Err(error) = self.remove(&admin, id, &own) {
+                result =
+                    Err(format!("delete the group {id} and the topics that start with it yourself: {error}").into());
+            }
+        }
+        result
+    }
+
+    /// Returns the id of the trial that a topic belongs to.
+    fn trial_of<'t>(&self, topic: &'t str) -> Option<&'t str> {
+        let (digits, name) = topic.strip_prefix(&self.stem)?.split_once('-')?;
+        let is_id = digits.len() == ID_DIGITS && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+        topic
+            .get(..self.stem.len() + ID_DIGITS)
+            .filter(|_| is_id && TOPICS.contains(&name))
+    }
+
+    fn remove(&self, admin: &AdminClient, id: &str, topics: &[&str]) -> Result<(), BoxError> {
+        let mut target = group_target(&self.config, &ClientIds::new(&self.config, "trial"), 1)?;
+        id.clone_into(&mut target.group_id);
+        let delete_empty_group = || Ok(delete_group(&target)? != EmptyGroupOutcome::HasMembers);
+        let of_group = wait_for("the group's members to leave", delete_empty_group);
+        for (_, deleted) in admin.delete_topics(topics, REQUEST_MS)? {
+            deleted?;
+        }
+        let _ = std::fs::remove_dir_all(directory_of(id));
+        of_group
+    }
+}
+
+fn directory_of(id: &str) -> PathBuf {
+    std::env::temp_dir().join(id)
+}
+
+#[allow(clippy::disallowed_methods, reason = "polls the brokers")]
+pub(super) fn wait_for(what: &str, mut is_done: impl FnMut() -> Result<bool, BoxError>) -> Result<(), BoxError> {
+    for _ in 0..MAX_POLLS {
+        if is_done()? {
+            return Ok(());
+        }
+        std::thread::sleep(POLL);
+    }
+    Err(format!("waited {} s for {what}", (POLL * MAX_POLLS).as_secs()).into())
+}
