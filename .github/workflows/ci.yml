@@ -14,7 +14,11 @@ concurrency:
 
 jobs:
   ci:
-    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        host: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.host }}
     timeout-minutes: 90
     container:
       # The compiler whose messages streams-dsl/tests/compile_errors.rs pins.
@@ -29,6 +33,21 @@ jobs:
           path: |
             ~/.cache/kafka-streams-rust
             /usr/local/cargo/registry
-          key: rust-1.95.0-${{ hashFiles('Cargo.lock') }}
-          restore-keys: rust-1.95.0-
+          key: rust-1.95.0-${{ runner.arch }}-${{ hashFiles('Cargo.lock') }}
+          restore-keys: rust-1.95.0-${{ runner.arch }}-
       - run: bash .ci/run
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo xtask test core
+
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo run -p invoices
+      - run: cargo run -p saas-billing

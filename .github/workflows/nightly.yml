@@ -17,7 +17,7 @@ jobs:
       matrix:
         # Every stage except billing-year, prebuilt-rocksdb and s3, which need data or programs that the image lacks.
         stages:
-          - properties features docs msrv advisories sbom fuzz
+          - properties features docs msrv platforms advisories sbom fuzz
           - simulator seeds seeds-classic seeds-savepoints differential
           - ledger topologies
           - mutants
@@ -45,8 +45,8 @@ jobs:
           path: |
             ~/.cache/kafka-streams-rust
             /usr/local/cargo/registry
-          key: rust-1.95.0-${{ hashFiles('Cargo.lock') }}
-          restore-keys: rust-1.95.0-
+          key: rust-1.95.0-${{ runner.arch }}-${{ hashFiles('Cargo.lock') }}
+          restore-keys: rust-1.95.0-${{ runner.arch }}-
       - if: contains(matrix.stages, 'browser')
         run: apt-get update -q && apt-get install -y -q --no-install-recommends chromium chromium-driver
       # The schema registry in `slow` needs Java 21, and Debian 12 has only 17.
@@ -61,3 +61,32 @@ jobs:
           export CARGO_TARGET_DIR="$HOME/.cache/kafka-streams-rust/target"
           read -ra stages <<<"$STAGES"
           cargo xtask nightly "${stages[@]}"
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - run: brew install openjdk@21 maven llvm openssl@3 pkgconf
+      - run: env -u JAVA_HOME cargo xtask demo
+      - run: cargo xtask new billing --dir ../billing
+      - name: Test the generated service
+        working-directory: ../billing
+        run: JAVA_HOME="$(brew --prefix openjdk@21)/libexec/openjdk.jdk/Contents/Home" cargo test
+
+  alpine:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: rust:1.95.0-alpine
+      options: --init
+    env:
+      # The build loads libclang, which a static program cannot do.
+      RUSTFLAGS: -C target-feature=-crt-static
+    steps:
+      - run: apk add bash build-base clang-dev git linux-headers maven openjdk21 openssl-dev pkgconf
+      - uses: actions/checkout@v4
+      - run: cargo xtask new billing --dir ../billing
+      - name: Test the generated service
+        working-directory: ../billing
+        run: cargo test

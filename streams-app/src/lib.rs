@@ -27,6 +27,7 @@
 //! | `kafka` | brokers and HTTP, with state in memory | librdkafka |
 //! | `rocksdb` (default; implies `kafka`) | state on disk, the `streams` commands | RocksDB |
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 #[doc(hidden)]
 pub mod __private;

@@ -28,6 +28,7 @@
 //!
 //! The guide's chapter "Metering" describes them.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]

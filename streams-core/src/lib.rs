@@ -20,6 +20,7 @@
 //! assert!((0..4).contains(&partition_for_key(b"tenant-1", 4))); // the partition that Java chooses
 //! ```
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 /// Items that are public only for the other crates of this workspace. They may change in any release.
 #[doc(hidden)]

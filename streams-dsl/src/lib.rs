@@ -71,6 +71,7 @@
 //! Unix epoch in names that end in `_ms`. Types, topics and settings use Kafka Streams' names, and each page lists its
 //! Java counterpart.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod builder;
 mod config;

@@ -53,6 +53,7 @@
 //! `max_staleness_ms` allows standby replicas that were caught up at most that long ago, and `max_lag` those at most
 //! that many offsets behind.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod auth;
 mod caller;

@@ -77,6 +77,7 @@
 //! `kafka_streams_outbox_failures_total`. With the label `provider`: `kafka_streams_provider_breaker` (0 closed, 1 half
 //! open, 2 open).
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod blocking;
 mod database;

@@ -27,6 +27,7 @@
 //! - A 128-bit integer in a flattened struct, or in an untagged or internally tagged enum.
 //! - More than 128 levels of nesting, or 100 in Protobuf. Avro counts records, arrays and maps.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 #[cfg(feature = "avro")]
 mod avro;

@@ -40,6 +40,7 @@
 //! A load writes an entry under `unfinished` and refreshes it every *a*. This protects its files from deletion, but
 //! saves do not build on it.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod collect;
 mod error;

@@ -58,6 +58,7 @@
 //!
 //! Every wait has a timeout, and its error reports the observed state.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 // The simulator's tests reuse the example's topologies.
 #[cfg(all(test, feature = "simulate"))]

@@ -56,7 +56,7 @@ mod tests {
         assert_eq!(profile, section(&template, "release"));
         let allocator = |text: &str| {
             text.lines()
-                .find(|line| line.starts_with("mimalloc"))
+                .rfind(|line| line.starts_with("mimalloc"))
                 .map(str::to_owned)
         };
         assert!(allocator(&ours).is_some() && allocator(&ours) == allocator(&template));

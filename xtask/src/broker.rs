@@ -1,6 +1,5 @@
 //! `cargo xtask broker`: a local Kafka for experiments.
 
-use std::os::unix::process::CommandExt as _;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result};
@@ -21,7 +20,10 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     }
     // With the demo's settings, the librdkafka that the demo has compiled is reused.
     let call = call(Prebuilt::find(&cache_dir()).as_ref(), &args);
-    let error = call.process().exec();
+    #[cfg(unix)]
+    let error = std::os::unix::process::CommandExt::exec(&mut call.process());
+    #[cfg(not(unix))]
+    let error = std::io::Error::other("the broker does not run on Windows; use WSL 2");
     Err(error).with_context(|| format!("cannot start `{}`", call.shown()))
 }
 

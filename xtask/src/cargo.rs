@@ -33,6 +33,9 @@ pub(crate) const CPP_PACKAGES: [&str; 2] = ["librocksdb-sys", "rdkafka-sys"];
 /// The variables that make the dev profile link a prebuilt RocksDB. They are not set if it compiles RocksDB.
 pub(crate) static ROCKSDB_ENV: OnceLock<Vec<(&str, OsString)>> = OnceLock::new();
 
+/// The JDK for the testkit and for Maven. The `java` on the PATH can be a stub or too old.
+pub(crate) static JAVA_HOME: OnceLock<PathBuf> = OnceLock::new();
+
 /// The niceness of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Priority {
@@ -116,6 +119,7 @@ impl Invocation {
         if let Some(rocksdb) = ROCKSDB_ENV.get().filter(|_| !self.has("--profile")) {
             command.envs(rocksdb.iter().cloned());
         }
+        command.envs(JAVA_HOME.get().map(|home| ("JAVA_HOME", home)));
         command.envs(self.env.iter().map(|(key, value)| (key, value)));
         unity::apply(&mut command);
         command

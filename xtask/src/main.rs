@@ -17,6 +17,7 @@ mod msrv;
 mod mutants;
 mod new;
 mod nightly;
+mod platforms;
 mod prebuilt;
 mod progress;
 mod release;

@@ -13,6 +13,10 @@ mod savepoints;
 mod unsimulated;
 mod warm_ups;
 
+#[cfg(unix)]
+use std::os::unix::fs::symlink;
+#[cfg(windows)]
+use std::os::windows::fs::symlink_dir as symlink;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode, Output};
 use std::time::Instant;
@@ -161,7 +165,7 @@ impl Copy {
         }
         if from.is_dir() && !to.exists() {
             let link = std::fs::read_link(&from).with_context(|| format!("read the link {}", from.display()))?;
-            return std::os::unix::fs::symlink(link, &to).with_context(|| format!("link {}", to.display()));
+            return symlink(link, &to).with_context(|| format!("link {}", to.display()));
         }
         let Ok(bytes) = std::fs::read(&from) else {
             return Ok(()); // a link to a directory

@@ -101,6 +101,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.extend(security());
     stages.push(Stage::check("fuzz", fuzz::run));
     stages.push(Stage::check("msrv", msrv::check));
+    stages.push(Stage::check("platforms", crate::platforms::check));
     stages.push(lint::deny::advisories());
     Ok(stages)
 }

@@ -220,6 +220,10 @@ fn with_patch_version(manifest: &str, patch: u32) -> Result<String> {
     let found = found.and_then(|(before, rest)| Some((before, rest.split_once('"')?)));
     let (before, (version, after)) = found.context("the release's Cargo.toml has no workspace version")?;
     let (minor, _) = version.rsplit_once('.').context("the release's version has no dot")?;
+    let after = after.replace(
+        &format!("version = \"={version}\""),
+        &format!("version = \"={minor}.{patch}\""),
+    );
     Ok(format!("{before}{START}{minor}.{patch}\"{after}"))
 }
 
@@ -238,6 +242,8 @@ mod tests {
         let manifest =
             |version| format!("[workspace.package]\nversion = \"{version}\"\na = {{ version = \"0.1.0\" }}\n");
         assert_eq!(with_patch_version(&manifest("0.1.0"), 999)?, manifest("0.1.999"));
+        let exact = |version| manifest(version) + &format!("b = {{ version = \"={version}\" }}\n");
+        assert_eq!(with_patch_version(&exact("0.1.5"), 994)?, exact("0.1.994"));
         assert!(with_patch_version("[workspace]\n", 999).is_err());
         Ok(())
     }

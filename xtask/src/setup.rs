@@ -84,7 +84,7 @@ const TOOLS: [Tool; 7] = [
     },
     Tool {
         name: "JDK 17 or newer",
-        why: "runs Kafka for the tests and the demo",
+        why: "runs Kafka for the tests and the demo; JAVA_HOME can name one",
         find: find::jdk,
         unless: &["KAFKA_BOOTSTRAP"],
         packages: [DEBIAN_JDK, "java-21-openjdk-devel", "jdk21-openjdk", "openjdk@21"],
@@ -121,6 +121,9 @@ pub(crate) fn ensure(needs: Needs) -> Result<()> {
     rust_components()?;
     let tools: Vec<&Tool> = TOOLS.iter().filter(|tool| tool.is_needed(needs)).collect();
     ensure_tools(&tools)?;
+    if let Some(home) = find::jdk_home() {
+        crate::cargo::JAVA_HOME.get_or_init(|| home);
+    }
     match needs {
         Needs::Rust => Ok(()),
         _ => crate::prebuilt::link_if_present(),

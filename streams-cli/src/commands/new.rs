@@ -3,7 +3,10 @@
 //! xtask includes this file as `cargo xtask new`, which needs no C++. So it must use nothing else of this crate.
 
 use std::io;
+#[cfg(unix)]
 use std::os::unix::fs::{PermissionsExt, symlink};
+#[cfg(windows)]
+use std::os::windows::fs::symlink_dir as symlink;
 use std::path::{Path, PathBuf};
 
 use serde_json::json;
@@ -266,8 +269,9 @@ fn create(directory: &Path, files: &[(&str, String)], link: Option<PathBuf>) -> 
         path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
         std::fs::write(path, text)
     });
-    let written = written
-        .and_then(|()| std::fs::set_permissions(directory.join(SECRETS), PermissionsExt::from_mode(0o600)))
-        .and_then(|()| link.map_or(Ok(()), |checkout| symlink(checkout, directory.join(LINK))));
+    #[cfg(unix)]
+    let written =
+        written.and_then(|()| std::fs::set_permissions(directory.join(SECRETS), PermissionsExt::from_mode(0o600)));
+    let written = written.and_then(|()| link.map_or(Ok(()), |checkout| symlink(checkout, directory.join(LINK))));
     written.inspect_err(|_| drop(std::fs::remove_dir_all(directory)))
 }

@@ -4,6 +4,7 @@
 //! The engine does no I/O and reads no clock. It receives records, results and the time as values, and returns output
 //! records and effects for its caller to execute.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 #[doc(hidden)]
 pub mod __private;

@@ -1,5 +1,6 @@
 //! Records, serdes, byte formats and hashes: the lowest layer of `streams-core`, which re-exports it. It does no I/O.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 #[doc(hidden)]
 pub mod __private;

@@ -3,6 +3,7 @@
 //! [`inspect`], [`upgrade`] and [`reshard`] compute reports and plans from values. The module `kafka` (feature `kafka`)
 //! reads those values from a cluster and executes the plans.
 #![forbid(unsafe_code)]
+#![cfg_attr(docsrs, feature(doc_cfg))]
 
 pub mod inspect;
 #[cfg(feature = "kafka")]

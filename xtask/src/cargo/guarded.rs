@@ -6,7 +6,6 @@
 
 use std::fs::File;
 use std::io;
-use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 
@@ -57,7 +56,9 @@ fn run(command: &Command, mut guarded: Command) -> io::Result<ExitStatus> {
             None => guarded.env_remove(key),
         };
     }
-    let mut child = guarded.stdin(Stdio::piped()).process_group(0).spawn()?;
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(&mut guarded, 0);
+    let mut child = guarded.stdin(Stdio::piped()).spawn()?;
     // Keep the pipe open until the command exits; `wait` would close it first.
     let lifeline = child.stdin.take();
     let status = child.wait();

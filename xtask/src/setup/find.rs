@@ -74,17 +74,38 @@ pub(crate) fn openssl() -> Option<String> {
     })
 }
 
-/// Finds JDK 17 or later in `JAVA_HOME`, on the PATH or in the distributions' usual directories.
+/// Describes the JDK that [`jdk_home`] finds.
 pub(crate) fn jdk() -> Option<String> {
-    let told = std::env::var_os("JAVA_HOME").map(PathBuf::from);
-    let on_path = on_path("javac").and_then(|path| Some(path.canonicalize().ok()?.parent()?.parent()?.to_owned()));
-    let installed = subdirectories("/usr/lib/jvm")
-        .into_iter()
-        .chain(subdirectories("/opt/homebrew/opt"));
-    told.into_iter().chain(on_path).chain(installed).find_map(|home| {
-        let version = jdk_version(&home)?;
-        (version >= 17).then(|| format!("{} (version {version})", home.display()))
-    })
+    let home = jdk_home()?;
+    Some(format!("{} (version {})", home.display(), jdk_version(&home)?))
+}
+
+/// Finds JDK 17 or later in `JAVA_HOME`, on the PATH, through macOS's `java_home` or in the usual directories.
+pub(crate) fn jdk_home() -> Option<PathBuf> {
+    let mut homes = Vec::from_iter(std::env::var_os("JAVA_HOME").map(PathBuf::from));
+    if let Some(javac) = on_path("javac").and_then(|path| path.canonicalize().ok()) {
+        homes.extend(javac.ancestors().nth(2).map(Path::to_owned));
+    }
+    if let Ok(registered) = Command::new("/usr/libexec/java_home").output() {
+        homes.push(String::from_utf8_lossy(&registered.stdout).trim().into());
+    }
+    for parent in ["/usr/lib/jvm", "/opt/homebrew/opt", "/usr/local/opt"] {
+        homes.extend(subdirectories(parent));
+    }
+    first_jdk(homes)
+}
+
+fn first_jdk(directories: Vec<PathBuf>) -> Option<PathBuf> {
+    for directory in directories {
+        // Homebrew keeps the JDK there, and links only its programs to the top.
+        let of_homebrew = directory.join("libexec/openjdk.jdk/Contents/Home");
+        for home in [directory, of_homebrew] {
+            if jdk_version(&home) >= Some(17) {
+                return Some(home);
+            }
+        }
+    }
+    None
 }
 
 /// Returns the major version of the JDK in a directory, from a line such as `JAVA_VERSION="17.0.15"` in `release`.
@@ -203,6 +224,19 @@ mod tests {
     #[test]
     fn a_folder_without_a_compiler_is_no_jdk() {
         assert_eq!(jdk_version(Path::new("/usr")), None);
+    }
+
+    #[test]
+    fn homebrews_jdk_is_found() -> std::io::Result<()> {
+        let keg = std::env::temp_dir().join(format!("xtask-openjdk@21-{}", std::process::id()));
+        let home = keg.join("libexec/openjdk.jdk/Contents/Home");
+        for directory in [&keg, &home] {
+            std::fs::create_dir_all(directory.join("bin"))?;
+            std::fs::write(directory.join("bin/javac"), "")?;
+        }
+        std::fs::write(home.join("release"), "JAVA_VERSION=\"21.0.9\"\n")?;
+        assert_eq!(first_jdk(vec!["/usr".into(), keg.clone()]), Some(home));
+        std::fs::remove_dir_all(keg)
     }
 
     #[test]
