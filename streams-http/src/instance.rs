@@ -10,6 +10,9 @@ use streams_core::topology::TopologyLock;
 use crate::caller::Caller;
 use crate::{AskError, Security};
 
+/// A thread mostly waits for its disk from this share of its time on.
+pub(crate) const SLOW_DISK_PERCENT: u64 = 50;
+
 /// Fetches the topology lockfile (`/topology.lock`) from the instance at `url`, such as `https://billing-1:9404`. It
 /// lists the stores, their formats and the topics. Not in Java.
 ///
@@ -99,7 +102,7 @@ pub async fn disk_waits(
     let mut status: Status = status(url, security, timeout).await?;
     status
         .threads
-        .retain(|thread| thread.disk_wait_percent >= crate::status::SLOW_DISK_PERCENT);
+        .retain(|thread| thread.disk_wait_percent >= SLOW_DISK_PERCENT);
     Ok(status
         .threads
         .iter()

@@ -3,8 +3,6 @@
 mod document;
 mod findings;
 
-pub(crate) use findings::SLOW_DISK_PERCENT;
-
 use std::sync::Arc;
 
 use axum::http::{StatusCode, header};

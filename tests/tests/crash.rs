@@ -104,6 +104,8 @@ mod scrape;
 mod shipping;
 #[path = "crash/shop.rs"]
 mod shop;
+#[path = "crash/slow_disk.rs"]
+mod slow_disk;
 #[path = "crash/smoke.rs"]
 mod smoke;
 #[cfg(feature = "test-hooks")]

@@ -51,6 +51,8 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let others = vec![
         release::api_check(),
         bare_api,
+        // The standalone command enables fewer features of the other crates than an application does.
+        Invocation::new(["clippy", "-p", "streams-cli", "--", "-D", "warnings"]),
         without_cpp.args(["--", "-D", "warnings"]),
     ];
     stages.push(Stage::cargo_each("features", [each_alone.concat(), others].concat()));

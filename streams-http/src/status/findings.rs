@@ -7,12 +7,12 @@ use streams_core::metrics::{DroppedRecords, ProblemCount};
 use streams_core::operations::{HandOver, OperationsStatus};
 use streams_core::runtime::TaskPhase;
 
+use crate::instance::SLOW_DISK_PERCENT;
+
 /// How long a failure counts as recent, in milliseconds.
 const RECENT_MS: i64 = 5 * 60_000;
 /// Matches the alert `KafkaStreamsThreadStuck`.
 const STUCK_SECONDS: f64 = 60.0;
-/// A thread mostly waits for its disk from this share of its time on.
-pub(crate) const SLOW_DISK_PERCENT: u64 = 50;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
