@@ -40,6 +40,8 @@ mod api;
 #[cfg(feature = "kafka")]
 mod committed;
 #[cfg(feature = "kafka")]
+mod dispatch;
+#[cfg(feature = "kafka")]
 mod explain;
 #[cfg(feature = "kafka")]
 mod export;
@@ -83,7 +85,7 @@ pub struct Billing {
     strict: bool,
     #[cfg(feature = "kafka")]
     #[command(flatten)]
-    service: service::Args,
+    service: dispatch::Args,
 }
 
 impl Billing {

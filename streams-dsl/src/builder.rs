@@ -14,7 +14,7 @@ use crate::config::{Consumed, Materialized};
 use crate::graph::{Kind, Shared, Source};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::StateStore;
 
 use streams_core::topology::TopologyConfig;
@@ -167,7 +167,7 @@ impl StreamsBuilder {
             types: (TypeId::of::<(K, V)>(), std::any::type_name::<(K, V)>()),
         };
         let node = self.shared.with(|graph| {
-            let name = graph.names.node(Step::Source, consumed.name.as_deref());
+            let name = graph.names.node(NameKind::Source, consumed.name.as_deref());
             graph.add(name, &[], Kind::Source(source))
         });
         KStream {

@@ -6,7 +6,7 @@
 
 /// A kind of node with a generated name. A named step allocates an index too, unless its variant states otherwise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Step {
+pub(crate) enum NameKind {
     /// `stream`, and the source part of `table` and `global_table`.
     Source,
     /// The table part of `table` and `global_table`.
@@ -83,62 +83,62 @@ pub(crate) enum Step {
     Distinct,
 }
 
-impl Step {
+impl NameKind {
     pub(crate) const fn prefix(self) -> &'static str {
         match self {
-            Step::Source => "KSTREAM-SOURCE-",
-            Step::TableSource => "KTABLE-SOURCE-",
-            Step::Filter => "KSTREAM-FILTER-",
-            Step::SelectKey => "KSTREAM-KEY-SELECT-",
-            Step::Map => "KSTREAM-MAP-",
-            Step::MapValues => "KSTREAM-MAPVALUES-",
-            Step::FlatMap => "KSTREAM-FLATMAP-",
-            Step::FlatMapValues => "KSTREAM-FLATMAPVALUES-",
-            Step::Peek => "KSTREAM-PEEK-",
-            Step::ForEach => "KSTREAM-FOREACH-",
-            Step::Process => "KSTREAM-PROCESSOR-",
-            Step::ProcessValues => "KSTREAM-PROCESSVALUES-",
-            Step::Merge => "KSTREAM-MERGE-",
-            Step::Branch => "KSTREAM-BRANCH-",
-            Step::Sink => "KSTREAM-SINK-",
-            Step::Repartition => "KSTREAM-REPARTITION-",
-            Step::ToTable => "KSTREAM-TOTABLE-",
-            Step::Aggregate => "KSTREAM-AGGREGATE-",
-            Step::Reduce => "KSTREAM-REDUCE-",
-            Step::CogroupAggregate => "COGROUPKSTREAM-AGGREGATE-",
-            Step::CogroupMerge => "COGROUPKSTREAM-MERGE-",
-            Step::Windowed => "KSTREAM-WINDOWED-",
-            Step::JoinThis => "KSTREAM-JOINTHIS-",
-            Step::OuterThis => "KSTREAM-OUTERTHIS-",
-            Step::JoinOther => "KSTREAM-JOINOTHER-",
-            Step::OuterOther => "KSTREAM-OUTEROTHER-",
-            Step::Join => "KSTREAM-JOIN-",
-            Step::LeftJoin => "KSTREAM-LEFTJOIN-",
-            Step::TableFilter => "KTABLE-FILTER-",
-            Step::TableMapValues => "KTABLE-MAPVALUES-",
-            Step::TransformValues => "KTABLE-TRANSFORMVALUES-",
-            Step::Suppress => "KTABLE-SUPPRESS-",
-            Step::ToStream => "KTABLE-TOSTREAM-",
-            Step::TableSelect => "KTABLE-SELECT-",
-            Step::TableAggregate => "KTABLE-AGGREGATE-",
-            Step::TableReduce => "KTABLE-REDUCE-",
-            Step::TableMerge => "KTABLE-MERGE-",
-            Step::TableJoinThis => "KTABLE-JOINTHIS-",
-            Step::TableJoinOther => "KTABLE-JOINOTHER-",
-            Step::ForeignRegistration => "KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-",
-            Step::ForeignStore => "KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-",
-            Step::ForeignProcessor => "KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-",
-            Step::ForeignResponse => "KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-",
-            Step::ForeignResolver => "KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-RESOLVER-PROCESSOR-",
-            Step::ForeignOutput => "KTABLE-FK-JOIN-OUTPUT-",
-            Step::TableSink => "KTABLE-SINK-",
-            Step::ForeignSource => "KTABLE-SOURCE-",
-            Step::SideOutput => "KSTREAM-SIDEOUTPUT-",
-            Step::DropDuplicates => "KSTREAM-DROPDUPLICATES-",
-            Step::Late => "KSTREAM-LATE-",
-            Step::BadRecords => "KSTREAM-BADRECORDS-",
-            Step::CountWindow => "KSTREAM-COUNTWINDOW-",
-            Step::Distinct => "KSTREAM-DISTINCT-",
+            NameKind::Source => "KSTREAM-SOURCE-",
+            NameKind::TableSource => "KTABLE-SOURCE-",
+            NameKind::Filter => "KSTREAM-FILTER-",
+            NameKind::SelectKey => "KSTREAM-KEY-SELECT-",
+            NameKind::Map => "KSTREAM-MAP-",
+            NameKind::MapValues => "KSTREAM-MAPVALUES-",
+            NameKind::FlatMap => "KSTREAM-FLATMAP-",
+            NameKind::FlatMapValues => "KSTREAM-FLATMAPVALUES-",
+            NameKind::Peek => "KSTREAM-PEEK-",
+            NameKind::ForEach => "KSTREAM-FOREACH-",
+            NameKind::Process => "KSTREAM-PROCESSOR-",
+            NameKind::ProcessValues => "KSTREAM-PROCESSVALUES-",
+            NameKind::Merge => "KSTREAM-MERGE-",
+            NameKind::Branch => "KSTREAM-BRANCH-",
+            NameKind::Sink => "KSTREAM-SINK-",
+            NameKind::Repartition => "KSTREAM-REPARTITION-",
+            NameKind::ToTable => "KSTREAM-TOTABLE-",
+            NameKind::Aggregate => "KSTREAM-AGGREGATE-",
+            NameKind::Reduce => "KSTREAM-REDUCE-",
+            NameKind::CogroupAggregate => "COGROUPKSTREAM-AGGREGATE-",
+            NameKind::CogroupMerge => "COGROUPKSTREAM-MERGE-",
+            NameKind::Windowed => "KSTREAM-WINDOWED-",
+            NameKind::JoinThis => "KSTREAM-JOINTHIS-",
+            NameKind::OuterThis => "KSTREAM-OUTERTHIS-",
+            NameKind::JoinOther => "KSTREAM-JOINOTHER-",
+            NameKind::OuterOther => "KSTREAM-OUTEROTHER-",
+            NameKind::Join => "KSTREAM-JOIN-",
+            NameKind::LeftJoin => "KSTREAM-LEFTJOIN-",
+            NameKind::TableFilter => "KTABLE-FILTER-",
+            NameKind::TableMapValues => "KTABLE-MAPVALUES-",
+            NameKind::TransformValues => "KTABLE-TRANSFORMVALUES-",
+            NameKind::Suppress => "KTABLE-SUPPRESS-",
+            NameKind::ToStream => "KTABLE-TOSTREAM-",
+            NameKind::TableSelect => "KTABLE-SELECT-",
+            NameKind::TableAggregate => "KTABLE-AGGREGATE-",
+            NameKind::TableReduce => "KTABLE-REDUCE-",
+            NameKind::TableMerge => "KTABLE-MERGE-",
+            NameKind::TableJoinThis => "KTABLE-JOINTHIS-",
+            NameKind::TableJoinOther => "KTABLE-JOINOTHER-",
+            NameKind::ForeignRegistration => "KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-",
+            NameKind::ForeignStore => "KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-",
+            NameKind::ForeignProcessor => "KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-",
+            NameKind::ForeignResponse => "KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-",
+            NameKind::ForeignResolver => "KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-RESOLVER-PROCESSOR-",
+            NameKind::ForeignOutput => "KTABLE-FK-JOIN-OUTPUT-",
+            NameKind::TableSink => "KTABLE-SINK-",
+            NameKind::ForeignSource => "KTABLE-SOURCE-",
+            NameKind::SideOutput => "KSTREAM-SIDEOUTPUT-",
+            NameKind::DropDuplicates => "KSTREAM-DROPDUPLICATES-",
+            NameKind::Late => "KSTREAM-LATE-",
+            NameKind::BadRecords => "KSTREAM-BADRECORDS-",
+            NameKind::CountWindow => "KSTREAM-COUNTWINDOW-",
+            NameKind::Distinct => "KSTREAM-DISTINCT-",
         }
     }
 }
@@ -184,14 +184,14 @@ impl Names {
     }
 
     /// Returns the given node name, or else a generated one. Allocates an index in both cases.
-    pub(crate) fn node(&mut self, step: Step, given: Option<&str>) -> String {
+    pub(crate) fn node(&mut self, step: NameKind, given: Option<&str>) -> String {
         let number = self.draw();
         given.map_or_else(|| format!("{}{number:010}", step.prefix()), str::to_owned)
     }
 
     /// Names a node like [`node`](Self::node), but a given name allocates no index (`process`, `process_values`,
     /// `repartition`).
-    pub(crate) fn node_unless_given(&mut self, step: Step, given: Option<&str>) -> String {
+    pub(crate) fn node_unless_given(&mut self, step: NameKind, given: Option<&str>) -> String {
         given.map_or_else(|| self.node(step, None), str::to_owned)
     }
 
@@ -214,26 +214,27 @@ impl Names {
         };
         let topic = |name: String| format!("{name}-topic");
         ForeignNames {
-            registration_topic: topic(name(Step::ForeignRegistration, "subscription-registration")),
-            send: name(Step::ForeignRegistration, "subscription-registration-processor"),
-            registration_sink: name(Step::TableSink, "subscription-registration-sink"),
-            registration_source: name(Step::ForeignSource, "subscription-registration-source"),
-            store: name(Step::ForeignStore, "subscription-store"),
-            receive: name(Step::ForeignProcessor, "subscription-receive"),
-            join_foreign: name(Step::ForeignProcessor, "subscription-join-foreign"),
-            foreign_join: name(Step::ForeignProcessor, "foreign-join-subscription"),
-            response_topic: topic(name(Step::ForeignResponse, "subscription-response")),
-            response_sink: name(Step::TableSink, "subscription-response-sink"),
-            response_source: name(Step::ForeignSource, "subscription-response-source"),
-            resolve: name(Step::ForeignResolver, "subscription-response-resolver"),
-            result: name(Step::ForeignOutput, "result"),
+            registration_topic: topic(name(NameKind::ForeignRegistration, "subscription-registration")),
+            send: name(NameKind::ForeignRegistration, "subscription-registration-processor"),
+            registration_sink: name(NameKind::TableSink, "subscription-registration-sink"),
+            registration_source: name(NameKind::ForeignSource, "subscription-registration-source"),
+            store: name(NameKind::ForeignStore, "subscription-store"),
+            receive: name(NameKind::ForeignProcessor, "subscription-receive"),
+            join_foreign: name(NameKind::ForeignProcessor, "subscription-join-foreign"),
+            foreign_join: name(NameKind::ForeignProcessor, "foreign-join-subscription"),
+            response_topic: topic(name(NameKind::ForeignResponse, "subscription-response")),
+            response_sink: name(NameKind::TableSink, "subscription-response-sink"),
+            response_source: name(NameKind::ForeignSource, "subscription-response-source"),
+            resolve: name(NameKind::ForeignResolver, "subscription-response-resolver"),
+            result: name(NameKind::ForeignOutput, "result"),
         }
     }
 
     /// Names a repartition after `prefix` and allocates three indexes. Node names are generated only if the prefix
     /// looks generated (`BaseRepartitionNode`, `KStreamImpl.createRepartitionedSource`).
     pub(crate) fn repartition(&mut self, prefix: &str) -> RepartitionNames {
-        let [sink, filter, source] = [Step::Sink, Step::Filter, Step::Source].map(|step| self.node(step, None));
+        let [sink, filter, source] =
+            [NameKind::Sink, NameKind::Filter, NameKind::Source].map(|step| self.node(step, None));
         let topic = if prefix.ends_with("-repartition") {
             prefix.to_owned()
         } else {
@@ -271,14 +272,14 @@ mod tests {
     #[test]
     fn explicit_name_consumes_an_index_for_nodes_but_not_stores() {
         let mut names = Names::default();
-        assert_eq!(names.node(Step::Source, Some("src")), "src");
+        assert_eq!(names.node(NameKind::Source, Some("src")), "src");
         assert_eq!(names.store("KSTREAM-AGGREGATE-", Some("counts")), "counts");
         assert_eq!(
             names.store("KSTREAM-AGGREGATE-", None),
             "KSTREAM-AGGREGATE-STATE-STORE-0000000001"
         );
-        assert_eq!(names.node_unless_given(Step::Process, Some("mine")), "mine");
-        assert_eq!(names.node(Step::Aggregate, None), "KSTREAM-AGGREGATE-0000000002");
+        assert_eq!(names.node_unless_given(NameKind::Process, Some("mine")), "mine");
+        assert_eq!(names.node(NameKind::Aggregate, None), "KSTREAM-AGGREGATE-0000000002");
     }
 
     #[test]
@@ -290,7 +291,7 @@ mod tests {
         let named = names.repartition("counts");
         assert_eq!(named.source, "counts-repartition-source");
         assert_eq!(names.repartition("rp-repartition").topic, "rp-repartition");
-        assert_eq!(names.node(Step::Sink, None), "KSTREAM-SINK-0000000009");
+        assert_eq!(names.node(NameKind::Sink, None), "KSTREAM-SINK-0000000009");
         assert!(!is_generated("COGROUPKSTREAM-AGGREGATE-STATE-STORE-0000000003"));
     }
 }

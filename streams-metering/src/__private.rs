@@ -7,7 +7,7 @@
 use streams_dsl::queries::TaskRows;
 use streams_dsl::{BoxError, Headers};
 
-pub use crate::history::{
+pub use crate::import::{
     CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, NewEvent, Placement, SortedCommands, UNSORTED,
     UsageOrder, UsagePlace, WRITTEN_HEADER, written,
 };

@@ -5,7 +5,7 @@ use streams_core::fuzzing::{Target, law, read_back, serde_is_stable, valid};
 use streams_dsl::{DefaultSerde, Headers, Serde};
 
 use crate::event::Decoded;
-use crate::history::ImportMarker;
+use crate::import::ImportMarker;
 use crate::issued::{Approval, figures};
 use crate::ledger::page::{Encoding, PageWriter, expand};
 use crate::ledger::{AccountRow, AccountRowSerde, outcomes};

@@ -30,7 +30,7 @@ mod event;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;
-mod history;
+mod import;
 #[doc(hidden)]
 pub mod inspect;
 mod issued;

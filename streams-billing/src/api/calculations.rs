@@ -29,12 +29,12 @@ pub(super) struct Calculation {
     #[serde(skip_serializing_if = "Option::is_none")]
     per_event: Option<Percentage>,
     /// They add up to the amount.
-    steps: Vec<Step>,
+    steps: Vec<PriceStep>,
     amount: Decimal,
 }
 
 #[derive(Serialize)]
-struct Step {
+struct PriceStep {
     kind: Kind,
     /// The plan's percentage, cap or minimum.
     term: Option<Decimal>,
@@ -58,10 +58,10 @@ enum Kind {
     Other,
 }
 
-impl Step {
+impl PriceStep {
     fn new(kind: Kind, term: Option<&Decimal>, amount: Decimal) -> Self {
         let term = term.cloned();
-        Step { kind, term, amount }
+        PriceStep { kind, term, amount }
     }
 }
 
@@ -135,7 +135,7 @@ impl Bill<'_> {
             };
             calculation.steps = self.steps(line, &calculation.items, &(&calculation.amount - &bound));
             if !bound.is_zero() {
-                calculation.steps.push(Step::new(Kind::Bound, None, bound));
+                calculation.steps.push(PriceStep::new(Kind::Bound, None, bound));
             }
         }
         all
@@ -170,7 +170,7 @@ impl Bill<'_> {
     }
 
     /// Two plans can have one name and version, so this takes the one that explains the amount best.
-    fn steps(&self, line: &Line, items: &[Item], amount: &Decimal) -> Vec<Step> {
+    fn steps(&self, line: &Line, items: &[Item], amount: &Decimal) -> Vec<PriceStep> {
         let mut candidates = Vec::new();
         for PricePlan { plan, .. } in self.plans_of(line) {
             let charge = line.charge.and_then(|index| plan.charges.get(index));
@@ -183,13 +183,13 @@ impl Bill<'_> {
                 }
                 (LineKind::Minimum, _, Some(minimum)) if !self.is_correction => {
                     let mut steps = prorated(Kind::PlanMinimum, minimum.round(plan.rounding), self.total);
-                    steps.push(Step::new(Kind::OtherLines, None, &line.amount - self.total));
+                    steps.push(PriceStep::new(Kind::OtherLines, None, &line.amount - self.total));
                     candidates.push(steps);
                 }
                 _ => {}
             }
         }
-        let doubt = |step: &Step| match step.kind {
+        let doubt = |step: &PriceStep| match step.kind {
             Kind::Price | Kind::Discount | Kind::Bound | Kind::Fee | Kind::PlanMinimum | Kind::OtherLines => 0,
             Kind::Rounding => 1,
             Kind::Cap | Kind::Minimum if step.term.as_ref() == Some(amount) => 1,
@@ -202,19 +202,25 @@ impl Bill<'_> {
         let best = candidates.into_iter().min_by_key(|steps| steps.iter().map(doubt).max());
         match best {
             Some(steps) if !is_ambiguous => steps,
-            _ if items.is_empty() => vec![Step::new(Kind::Price, None, amount.clone())],
+            _ if items.is_empty() => vec![PriceStep::new(Kind::Price, None, amount.clone())],
             _ => self.usage_steps(items, amount, &Adjustments::default(), rounding_like(&line.amount)),
         }
     }
 
-    fn usage_steps(&self, items: &[Item], amount: &Decimal, adjust: &Adjustments, rounding: Rounding) -> Vec<Step> {
+    fn usage_steps(
+        &self,
+        items: &[Item],
+        amount: &Decimal,
+        adjust: &Adjustments,
+        rounding: Rounding,
+    ) -> Vec<PriceStep> {
         let exact: Decimal = Vec::from_iter(items.iter().map(Item::amount)).iter().sum();
         let (price, percent) = (exact.round(rounding), &adjust.discount_percent);
         let discounted = (&exact - &exact.percent(percent)).round(rounding);
         let (discount, rest) = (&discounted - &price, amount - &discounted);
-        let mut steps = vec![Step::new(Kind::Price, None, price)];
+        let mut steps = vec![PriceStep::new(Kind::Price, None, price)];
         if !discount.is_zero() {
-            steps.push(Step::new(Kind::Discount, Some(percent), discount));
+            steps.push(PriceStep::new(Kind::Discount, Some(percent), discount));
         }
         if rest.is_zero() {
             return steps;
@@ -227,21 +233,21 @@ impl Bill<'_> {
             .filter(|_| self.is_correction || rest.is_positive());
         let is_at_bound = cap.or(minimum) == Some(amount);
         steps.push(match (cap, minimum) {
-            _ if is_tiny(&rest, rounding) && !is_at_bound => Step::new(Kind::Rounding, None, rest),
-            (Some(_), Some(_)) => Step::new(Kind::CapOrMinimum, None, rest),
-            (Some(_), None) => Step::new(Kind::Cap, cap, rest),
-            (None, Some(_)) => Step::new(Kind::Minimum, minimum, rest),
-            (None, None) => Step::new(Kind::Other, None, rest),
+            _ if is_tiny(&rest, rounding) && !is_at_bound => PriceStep::new(Kind::Rounding, None, rest),
+            (Some(_), Some(_)) => PriceStep::new(Kind::CapOrMinimum, None, rest),
+            (Some(_), None) => PriceStep::new(Kind::Cap, cap, rest),
+            (None, Some(_)) => PriceStep::new(Kind::Minimum, minimum, rest),
+            (None, None) => PriceStep::new(Kind::Other, None, rest),
         });
         steps
     }
 }
 
-fn prorated(kind: Kind, whole: Decimal, part: &Decimal) -> Vec<Step> {
+fn prorated(kind: Kind, whole: Decimal, part: &Decimal) -> Vec<PriceStep> {
     let rest = part - &whole;
-    let mut steps = vec![Step::new(kind, None, whole)];
+    let mut steps = vec![PriceStep::new(kind, None, whole)];
     if !rest.is_zero() {
-        steps.push(Step::new(Kind::Proration, None, rest));
+        steps.push(PriceStep::new(Kind::Proration, None, rest));
     }
     steps
 }

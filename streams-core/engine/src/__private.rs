@@ -45,10 +45,10 @@ pub use crate::test_driver::restart::{compact_changelogs, restart_on_slow_disk};
 pub use crate::topics::versions::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
 pub use crate::topology::collisions::{ReservedKey, key_collisions};
 pub use crate::topology::edition::{EditionRules, awaited_clocks, edition_rules, edition_warning};
-pub use crate::topology::history::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,
 };
+pub use crate::topology::old_records::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::order::describe_order;
 pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};
 pub use crate::topology::timing::delays::Upstream;

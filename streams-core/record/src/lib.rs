@@ -8,6 +8,7 @@ pub mod codec;
 pub mod fetch;
 pub mod headers;
 pub mod java_hash;
+mod log_record;
 pub mod murmur2;
 pub mod murmur3;
 pub mod output;

@@ -7,7 +7,7 @@ use streams_core::{BoxError, ProcessResult, Record};
 use super::StreamsBuilder;
 use crate::config::Consumed;
 use crate::kstream::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl StreamsBuilder {
@@ -45,7 +45,7 @@ impl StreamsBuilder {
     pub fn dead_letters(&self, topic: &str) -> KStream<RawBytes, FailedRecord> {
         let letters = self.stream_with::<RawBytes, RawBytes>(topic, Consumed::default());
         let factory = factory::<RawBytes, RawBytes, RawBytes, FailedRecord, _>(ReadDeadLetters);
-        letters.step(Step::MapValues, factory, Keys::Kept(letters.key.clone()), None)
+        letters.step(NameKind::MapValues, factory, Keys::Kept(letters.key.clone()), None)
     }
 }
 

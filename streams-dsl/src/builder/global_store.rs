@@ -7,7 +7,7 @@ use streams_core::processor::{NodeBuilder, Processor, ProcessorNode, ProcessorSu
 use super::StreamsBuilder;
 use crate::config::Consumed;
 use crate::graph::{GlobalTable, Kind};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::StateStore;
 
 impl StreamsBuilder {
@@ -66,8 +66,8 @@ impl StreamsBuilder {
             move |builder: &mut NodeBuilder<'_>| ProcessorNode::<P, (), ()>::build::<KIn, VIn>(builder, supplier.get());
         self.shared.with(|graph| {
             let given = consumed.name.as_ref().map(|name| format!("{name}-source"));
-            let source_name = graph.names.node(Step::Source, given.as_deref());
-            let name = graph.names.node(Step::TableSource, consumed.name.as_deref());
+            let source_name = graph.names.node(NameKind::Source, given.as_deref());
+            let name = graph.names.node(NameKind::TableSource, consumed.name.as_deref());
             let table = GlobalTable {
                 source_name: source_name.into(),
                 topic: topic.into(),

@@ -9,7 +9,7 @@ use super::StreamsBuilder;
 use crate::config::{Consumed, Materialized};
 use crate::graph::{GlobalTable, Kind, TableSource};
 use crate::ktable::{GlobalKTable, KTable, TableFlags, View, request_old_if_stored, source_factory};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::{Shape, StateStore};
 
 impl StreamsBuilder {
@@ -80,10 +80,10 @@ impl StreamsBuilder {
         let (node, store_name) = self.shared.with(|graph| {
             let store_name = graph.names.store(&format!("{topic}-"), materialized.name.as_deref());
             let source_name = graph.names.node(
-                Step::Source,
+                NameKind::Source,
                 consumed.name.as_ref().map(|name| format!("{name}-source")).as_deref(),
             );
-            let name = graph.names.node(Step::TableSource, consumed.name.as_deref());
+            let name = graph.names.node(NameKind::TableSource, consumed.name.as_deref());
             let store = StateStore::of(
                 &store_name,
                 Arc::clone(&key),
@@ -140,10 +140,10 @@ impl StreamsBuilder {
             }
             let store_name = graph.names.store(&format!("{topic}-"), materialized.name.as_deref());
             let source_name = graph.names.node(
-                Step::Source,
+                NameKind::Source,
                 consumed.name.as_ref().map(|name| format!("{name}-source")).as_deref(),
             );
-            let name = graph.names.node(Step::TableSource, consumed.name.as_deref());
+            let name = graph.names.node(NameKind::TableSource, consumed.name.as_deref());
             let store = StateStore::of(
                 &store_name,
                 Arc::clone(&key),

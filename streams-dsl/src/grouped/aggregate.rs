@@ -16,11 +16,11 @@ use super::adder::{Adder, TryAdd};
 use super::store::{Names, Seed, some_unless_null};
 use crate::config::Materialized;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::ForwardChanges;
 
 pub(super) const AGGREGATE: Names = Names {
-    step: Step::Aggregate,
+    step: NameKind::Aggregate,
     burns_if_unnamed: false,
 };
 

@@ -18,7 +18,7 @@ use super::windowed::{WindowKind, sizes};
 use crate::config::Materialized;
 use crate::graph::{CogroupInputs, Companion, Graph, Lookups, NodeId, Processor, Timing, WindowSizes};
 use crate::ktable::{KTable, TableFlags, View};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::{Shape, StateStore};
 use crate::windows::{CalendarWindows, SessionWindows, SlidingWindows, TimeWindows};
 
@@ -165,7 +165,7 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
             if inputs.iter().any(|input| !input.builder().same_as(&builder)) {
                 graph.found("cannot cogroup streams from different builders");
             }
-            let step = Step::CogroupAggregate;
+            let step = NameKind::CogroupAggregate;
             let store = graph.names.store(step.prefix(), materialized.name.as_deref());
             let definition =
                 StateStore::of(&store, Arc::clone(&key), Arc::clone(&how.nulls), shape, materialized).definition();
@@ -207,7 +207,7 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
             graph
                 .copartitions
                 .push(inputs.iter().flat_map(|input| input.read_from()).collect());
-            let name = graph.names.node(Step::CogroupMerge, None);
+            let name = graph.names.node(NameKind::CogroupMerge, None);
             let node = graph.add(name, &nodes, Processor::stateless(how.merge()));
             if let Some(added) = graph.node_mut(node) {
                 if let Kind::Windows(windows, _) = how.kind

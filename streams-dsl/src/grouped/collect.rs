@@ -22,7 +22,7 @@ use crate::config::Materialized;
 use crate::graph::{Kind, LateOutlet, Lookups, Processor, Timing};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::serdes::Chosen;
 
 /// The values of a closed window, ordered by event time and then by arrival. They are read from the store one by one.
@@ -180,7 +180,7 @@ impl<V: 'static> Collection<V> {
     ) -> (Self, Materialized<K, i64>) {
         let name = materialized.name.as_ref().map(|name| format!("{name}-values"));
         let builder = &grouped.stream.builder;
-        let name = builder.with(|graph| graph.names.store(Step::Aggregate.prefix(), name.as_deref()));
+        let name = builder.with(|graph| graph.names.store(NameKind::Aggregate.prefix(), name.as_deref()));
         let position: SharedSerde<(i64, i64)> = Arc::new(PairSerde(i64::shared(), i64::shared()));
         let pair = PairSerde(grouped.store_key(&materialized), position);
         let placement = pair.placement();
@@ -239,7 +239,7 @@ impl<V: 'static> Collection<V> {
             if let Some(Kind::Processor(count)) = graph.node_mut(counts.node).map(|node| &mut node.kind) {
                 count.uses.push(Arc::clone(&store_name));
             }
-            let name = graph.names.node(Step::ToStream, None);
+            let name = graph.names.node(NameKind::ToStream, None);
             let mut uses = counts.view.stores.clone();
             uses.push(store_name);
             let node = graph.add(

@@ -6,10 +6,10 @@ use super::store::Names;
 use super::{KGroupedStream, TimeWindowedKStream};
 use crate::config::Materialized;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 
 pub(super) const COUNT: Names = Names {
-    step: Step::Aggregate,
+    step: NameKind::Aggregate,
     burns_if_unnamed: true,
 };
 

@@ -15,11 +15,11 @@ use super::KGroupedStream;
 use super::store::{Names, Seed, some_unless_null};
 use crate::config::Materialized;
 use crate::kstream::KStream;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::serdes::Chosen;
 
 const COUNT_WINDOW: Names = Names {
-    step: Step::CountWindow,
+    step: NameKind::CountWindow,
     burns_if_unnamed: false,
 };
 

@@ -19,7 +19,7 @@ use crate::config::Materialized;
 use crate::graph::{Kind, Lookups, Processor, Timing};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::Shape;
 
 impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
@@ -60,7 +60,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
             Ok(AnyNode::new::<K, V>(Rc::new(node)))
         });
         let (node, sources) = self.stream.builder.with(|graph| {
-            let name = graph.names.node(Step::Distinct, None);
+            let name = graph.names.node(NameKind::Distinct, None);
             let (parent, sources) = self.input(graph, &store);
             (
                 graph.add(
@@ -142,7 +142,7 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
     ) -> (Self, StoreDefinition) {
         counts.reject_versioned(&grouped.stream.builder, "count_distinct");
         let name = counts.name.as_ref().map(|name| format!("{name}-items"));
-        let prefix = Step::Distinct.prefix();
+        let prefix = NameKind::Distinct.prefix();
         let store = grouped
             .stream
             .builder

@@ -7,10 +7,10 @@ use super::store::{Names, some_unless_null};
 use super::{KGroupedStream, TimeWindowedKStream};
 use crate::config::Materialized;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 
 pub(super) const REDUCE: Names = Names {
-    step: Step::Reduce,
+    step: NameKind::Reduce,
     burns_if_unnamed: false,
 };
 

@@ -10,7 +10,7 @@ use streams_core::{Headers, ProcessResult, Record, Window};
 
 use super::adder::{Adder, TryAdd};
 use super::emission::EmitsClosed;
-use super::sliding_plan::{Base, Plan, Step};
+use super::sliding_plan::{Base, Plan, WindowWrite};
 use super::store::Seed;
 use super::window_node::{NewRow, Parts, WindowNode};
 use crate::node::ForwardChanges;
@@ -100,7 +100,7 @@ where
         self.node.clocks.is_closed(window.end_ms, observed)
     }
 
-    fn apply(&self, cx: &mut TaskContext, steps: &[Step<'_>], record: Record<'_, K, V>) -> ProcessResult {
+    fn apply(&self, cx: &mut TaskContext, steps: &[WindowWrite<'_>], record: Record<'_, K, V>) -> ProcessResult {
         for step in steps {
             let window = self.window(step.start_ms);
             if self.is_closed(cx, window) {
@@ -117,7 +117,7 @@ where
     fn apply_all_or_none(
         &self,
         cx: &mut TaskContext,
-        steps: &[Step<'_>],
+        steps: &[WindowWrite<'_>],
         record: Record<'_, K, V>,
         add: &TryAdd<K, V, A>,
     ) -> ProcessResult {

@@ -3,7 +3,7 @@
 use streams_core::stores::StoredWindow;
 
 /// One write to a window. No step reads what another step of the same record writes.
-pub(super) struct Step<'w> {
+pub(super) struct WindowWrite<'w> {
     pub(super) start_ms: i64,
     pub(super) base: Base<'w>,
 }
@@ -25,12 +25,12 @@ pub(super) struct Plan<'w> {
     time_ms: i64,
     difference_ms: i64,
     rows: &'w [StoredWindow],
-    steps: Vec<Step<'w>>,
+    steps: Vec<WindowWrite<'w>>,
 }
 
 impl<'w> Plan<'w> {
     /// `rows` are the key's windows that start from twice the difference before the record to 1 ms after it, oldest first.
-    pub(super) fn steps(time_ms: i64, difference_ms: i64, rows: &'w [StoredWindow]) -> Vec<Step<'w>> {
+    pub(super) fn steps(time_ms: i64, difference_ms: i64, rows: &'w [StoredWindow]) -> Vec<WindowWrite<'w>> {
         let steps = Vec::new();
         let mut plan = Plan {
             time_ms,
@@ -125,6 +125,6 @@ impl<'w> Plan<'w> {
     }
 
     fn push(&mut self, start_ms: i64, base: Base<'w>) {
-        self.steps.push(Step { start_ms, base });
+        self.steps.push(WindowWrite { start_ms, base });
     }
 }

@@ -15,7 +15,7 @@ use super::store::some_unless_null;
 use crate::config::{Grouped, Materialized};
 use crate::kstream::{KStream, Keys};
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node;
 use crate::serdes::Chosen;
 
@@ -152,7 +152,7 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
         let name = builder.with(|graph| {
             graph
                 .names
-                .store(Step::Aggregate.prefix(), materialized.name.as_deref())
+                .store(NameKind::Aggregate.prefix(), materialized.name.as_deref())
         });
         let part_name = format!("{name}-parts");
         builder.with(|graph| graph.partial_results.push(format!("{name}-repartition")));
@@ -195,7 +195,7 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
         });
         let stream = &self.grouped.stream;
         stream.step(
-            Step::SelectKey,
+            NameKind::SelectKey,
             factory,
             Keys::Changed,
             Some(Arc::clone(&self.grouped.value)),

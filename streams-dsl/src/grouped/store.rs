@@ -14,14 +14,14 @@ use super::emission::{Clocks, EmitStrategy, Windowing};
 use crate::config::Materialized;
 use crate::graph::{Graph, Lookups, NodeId, Processor, Shared, Timing};
 use crate::ktable::{KTable, RequestOld, StoreView, TableFlags, TableView, View};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::{Shape, StateStore};
 use crate::windows::Closing;
 
 /// An aggregation's names and the name indexes that it allocates.
 #[derive(Clone, Copy)]
 pub(super) struct Names {
-    pub(super) step: Step,
+    pub(super) step: NameKind,
     /// `count` with an unnamed `Materialized` allocates one more name index.
     pub(super) burns_if_unnamed: bool,
 }

@@ -20,7 +20,7 @@ use super::store::some_unless_null;
 use crate::config::Materialized;
 use crate::graph::{Companion, Graph, Kind, Lookups, NodeId, Processor, Repartition, Shared, Timing};
 use crate::ktable::{KTable, RequestOld, TableFlags, View};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::{Shape, StateStore};
 
@@ -86,7 +86,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             add: Box::new(one_more::<K, V>),
             subtract: Box::new(|_: &K, _: &V, count: Option<i64>| count.map(|count| count - 1)),
         };
-        self.add_aggregation(Step::TableAggregate, materialized.into(), functions)
+        self.add_aggregation(NameKind::TableAggregate, materialized.into(), functions)
     }
 
     /// Combines the values of each group.
@@ -129,7 +129,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
                 some_unless_null(&*unless_null, subtract(key, value, result?))
             }),
         };
-        self.add_aggregation(Step::TableReduce, materialized, functions)
+        self.add_aggregation(NameKind::TableReduce, materialized, functions)
     }
 
     /// Aggregates the rows of each group, starting from `init`.
@@ -172,7 +172,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
                 some_unless_null(&*unless_null, subtract(key, value, aggregate?))
             }),
         };
-        self.add_aggregation(Step::TableAggregate, materialized, functions)
+        self.add_aggregation(NameKind::TableAggregate, materialized, functions)
     }
 
     pub(super) fn aggregate_rows<A: 'static>(
@@ -185,13 +185,13 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             add: Box::new(add),
             subtract: Box::new(subtract),
         };
-        self.add_aggregation(Step::TableAggregate, materialized, functions)
+        self.add_aggregation(NameKind::TableAggregate, materialized, functions)
     }
 
     /// Adds the repartition, node and store, numbered in Java's order (`KGroupedTableImpl.doAggregate`).
     fn add_aggregation<A: 'static>(
         &self,
-        step: Step,
+        step: NameKind,
         materialized: Materialized<K, A>,
         functions: Functions<K, V, A>,
     ) -> KTable<K, A> {
@@ -202,9 +202,9 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
         let (node, source, store_name) = self.builder.with(|graph| {
             let store_name = graph
                 .names
-                .store(Step::TableAggregate.prefix(), materialized.name.as_deref());
-            let sink = graph.names.node(Step::Sink, None);
-            let source = graph.names.node(Step::Source, None);
+                .store(NameKind::TableAggregate.prefix(), materialized.name.as_deref());
+            let sink = graph.names.node(NameKind::Sink, None);
+            let source = graph.names.node(NameKind::Source, None);
             let name = graph.names.node(step, None);
             let (source, is_new) = self.input(graph, &store_name, sink, source);
             let factory = factory(store_name.as_str().into(), Arc::clone(&flags), functions);

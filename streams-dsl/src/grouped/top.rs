@@ -15,7 +15,7 @@ use crate::config::Materialized;
 use crate::graph::Shared;
 use crate::kstream::KStream;
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::Shape;
 
 /// The result of `top_n`: values by descending score. Its default serde is Java's list format.
@@ -150,8 +150,11 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
         materialized.reject_versioned(&self.builder, "top_n");
         let name = materialized.name.as_ref().map(|name| format!("{name}-ranks"));
         let (store, source) = self.builder.with(|graph| {
-            let store = graph.names.store(Step::TableAggregate.prefix(), name.as_deref());
-            let (sink, source) = (graph.names.node(Step::Sink, None), graph.names.node(Step::Source, None));
+            let store = graph.names.store(NameKind::TableAggregate.prefix(), name.as_deref());
+            let (sink, source) = (
+                graph.names.node(NameKind::Sink, None),
+                graph.names.node(NameKind::Source, None),
+            );
             let (source, _) = self.input(graph, &store, sink, source);
             (store, source)
         });

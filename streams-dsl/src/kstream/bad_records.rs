@@ -7,7 +7,7 @@ use streams_core::{ProcessResult, Record};
 
 use super::KStream;
 use crate::graph::{Graph, Kind, NodeId, Processor, Timing};
-use crate::names::Step;
+use crate::names::NameKind;
 
 /// A topic name as stored in the graph.
 #[derive(Clone)]
@@ -64,7 +64,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 cx.take_bad_records(full, children);
                 Ok(AnyNode::new::<K, V>(std::rc::Rc::new(GoodRecords)))
             };
-            let name = graph.names.node(Step::BadRecords, None);
+            let name = graph.names.node(NameKind::BadRecords, None);
             let kind = Processor::using(Arc::new(factory), Vec::new(), Timing::of_dropped_records());
             let node = graph.add(name, &[self.node], kind);
             if let Some(added) = graph.node_mut(node) {

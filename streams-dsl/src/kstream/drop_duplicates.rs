@@ -19,7 +19,7 @@ use super::{KStream, Keys};
 use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::grouped::pair::PairSerde;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::{Shape, StateStore};
 use crate::windows::millis;
 
@@ -284,7 +284,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if within.within_ms < 1 {
                 graph.found("the deduplication interval must be at least 1 ms");
             }
-            let prefix = Step::DropDuplicates.prefix();
+            let prefix = NameKind::DropDuplicates.prefix();
             graph.names.store(prefix, materialized.name.as_deref())
         });
         let key = self.key.clone().unwrap_or_else(K::shared);
@@ -310,7 +310,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             .definition();
         let clock = Arc::clone(&parts.clock);
         let node = self.builder.with(|graph| {
-            let name = graph.names.node(Step::DropDuplicates, None);
+            let name = graph.names.node(NameKind::DropDuplicates, None);
             let kind = Processor::with_store(
                 parts.factory(key, value),
                 definition,

@@ -6,7 +6,7 @@ use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -40,7 +40,12 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             parts,
             keep: Arc::clone(&keep),
         });
-        self.step(Step::Filter, factory, Keys::Kept(self.key.clone()), self.value.clone())
+        self.step(
+            NameKind::Filter,
+            factory,
+            Keys::Kept(self.key.clone()),
+            self.value.clone(),
+        )
     }
 
     /// Returns a stream of the records for which `drop` returns `false`.

@@ -7,7 +7,7 @@ use streams_core::{ProcessResult, Record};
 
 use super::KStream;
 use crate::graph::Processor;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -31,7 +31,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             parts,
             action: Arc::clone(&action),
         });
-        self.terminal(Step::ForEach, None, Processor::stateless(factory))
+        self.terminal(NameKind::ForEach, None, Processor::stateless(factory))
     }
 }
 

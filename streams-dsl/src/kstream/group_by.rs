@@ -8,7 +8,7 @@ use super::select_key::select_key_factory;
 use super::{KStream, Keys};
 use crate::config::Grouped;
 use crate::grouped::KGroupedStream;
-use crate::names::Step;
+use crate::names::NameKind;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Groups the records by key for counting, reducing or aggregating. If keys may have changed, the aggregation
@@ -73,7 +73,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         grouped: Grouped<K2, V>,
     ) -> KGroupedStream<K2, V> {
         let selected = self.step(
-            Step::SelectKey,
+            NameKind::SelectKey,
             select_key_factory(select),
             Keys::Changed,
             self.value.clone(),

@@ -13,7 +13,7 @@ use super::self_join::SelfJoin;
 use super::{KStream, Keys};
 use crate::config::StreamJoined;
 use crate::graph::{Delay, Graph, GraphNode, Lookups, NodeId, OneStoreJoin, Processor, Timing};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 use crate::stores::{join_window_store, unmatched_store};
 use crate::windows::JoinWindows;
@@ -243,23 +243,23 @@ struct JoinNames {
 impl JoinNames {
     fn draw(graph: &mut Graph, join_type: JoinType, name: Option<&str>, store: Option<&str>) -> Self {
         let (this_step, this_suffix) = match join_type.keeps_right() {
-            true => (Step::OuterThis, "-outer-this-join"),
-            false => (Step::JoinThis, "-this-join"),
+            true => (NameKind::OuterThis, "-outer-this-join"),
+            false => (NameKind::JoinThis, "-this-join"),
         };
         let (other_step, other_suffix) = match join_type.keeps_left() {
-            true => (Step::OuterOther, "-outer-other-join"),
-            false => (Step::JoinOther, "-other-join"),
+            true => (NameKind::OuterOther, "-outer-other-join"),
+            false => (NameKind::JoinOther, "-other-join"),
         };
         let mut draw = |step, suffix: &str| {
             let generated = graph.names.node(step, None);
             let given = name.map(|name| format!("{name}{suffix}"));
             (given.unwrap_or_else(|| generated.clone()), generated)
         };
-        let this_windowed = draw(Step::Windowed, "-this-windowed").0;
-        let other_windowed = draw(Step::Windowed, "-other-windowed").0;
+        let this_windowed = draw(NameKind::Windowed, "-this-windowed").0;
+        let other_windowed = draw(NameKind::Windowed, "-other-windowed").0;
         let (this, this_generated) = draw(this_step, this_suffix);
         let (other, other_generated) = draw(other_step, other_suffix);
-        let merge = draw(Step::Merge, "-merge").0;
+        let merge = draw(NameKind::Merge, "-merge").0;
         let of_store = |suffix: &str, generated: &str| match store {
             Some(store) => format!("{store}{suffix}-store"),
             None => format!("{generated}-store"),

@@ -16,7 +16,7 @@ use super::{KStream, Keys};
 use crate::config::Joined;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::ktable::{GlobalKTable, TableView};
-use crate::names::Step;
+use crate::names::NameKind;
 
 type Selector<K, V, KG> = dyn Fn(&K, &V) -> KG + Send + Sync;
 
@@ -129,7 +129,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 graph.found("cannot join a stream with a global table from a different builder");
             }
             // Java uses this name for the inner join too.
-            let name = graph.names.node(Step::LeftJoin, joined.name.as_deref());
+            let name = graph.names.node(NameKind::LeftJoin, joined.name.as_deref());
             let node = graph.add(
                 name,
                 &[self.node],

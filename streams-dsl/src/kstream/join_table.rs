@@ -19,7 +19,7 @@ use super::{KStream, Keys};
 use crate::config::Joined;
 use crate::graph::{Processor, Timing};
 use crate::ktable::{KTable, TableView};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::lose_record;
 use crate::windows::millis;
 
@@ -95,7 +95,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: TableKey<KT>,
     {
         let joiner = move |key: &K, value: &V, row: Option<&VT>| Ok(row.map(|row| join(key, value, row)));
-        self.add_table_join(table, Step::Join, Arc::new(joiner), joined)
+        self.add_table_join(table, NameKind::Join, Arc::new(joiner), joined)
     }
 
     /// Joins like [`join_table`](Self::join_table), but passes `None` if no row matches or the key is null. Records
@@ -140,13 +140,13 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: TableKey<KT>,
     {
         let joiner = move |key: &K, value: &V, row: Option<&VT>| Ok(Some(join(key, value, row)));
-        self.add_table_join(table, Step::LeftJoin, Arc::new(joiner), joined)
+        self.add_table_join(table, NameKind::LeftJoin, Arc::new(joiner), joined)
     }
 
     pub(super) fn add_table_join<KT: 'static, VT: 'static, V2: 'static>(
         &self,
         table: &KTable<KT, VT>,
-        step: Step,
+        step: NameKind,
         joiner: Arc<Joiner<K, V, VT, V2>>,
         joined: Joined<K, V>,
     ) -> KStream<K, V2>
@@ -156,7 +156,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let key = joined.key.resolve(self.key.as_ref());
         let value = joined.value.resolve(self.value.as_ref());
         let stream = self.for_join(joined.name.as_deref(), Arc::clone(&key), Arc::clone(&value));
-        let (view, is_left) = (table.view.clone(), step == Step::LeftJoin);
+        let (view, is_left) = (table.view.clone(), step == NameKind::LeftJoin);
         let (stores, stored_by, lookups) = (view.stores.clone(), view.stored_by.clone(), view.lookups);
         let (key_serde, same_builder) = (Arc::clone(&key), self.builder.same_as(&table.builder));
         let history_ms = self.builder.with(|graph| graph.history_ms(&stored_by));

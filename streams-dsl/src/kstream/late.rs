@@ -11,7 +11,7 @@ use streams_core::{BoxError, Change, ProcessResult, Record};
 use super::KStream;
 use crate::graph::{Graph, Kind, LateOutlet, NodeId, Processor, Shared, Timing};
 use crate::ktable::KTable;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, PassThrough};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -160,7 +160,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
 
 /// Adds a node for late records below `parent`.
 pub(crate) fn add_late(graph: &mut Graph, parent: NodeId, kind: Kind) -> NodeId {
-    let name = graph.names.node(Step::Late, None);
+    let name = graph.names.node(NameKind::Late, None);
     let node = graph.add(name, &[parent], kind);
     if let Some(added) = graph.node_mut(node) {
         // This node creates new keys and values, so a downstream repartition must not move above it.

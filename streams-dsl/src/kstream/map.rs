@@ -6,7 +6,7 @@ use streams_core::processor::{Downstream, TaskContext};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -53,7 +53,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             parts,
             map: Arc::clone(&map),
         });
-        self.step(Step::Map, factory, Keys::Changed, None)
+        self.step(NameKind::Map, factory, Keys::Changed, None)
     }
 }
 

@@ -6,7 +6,7 @@ use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -50,7 +50,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             parts,
             map: Arc::clone(&map),
         });
-        self.step(Step::MapValues, factory, Keys::Kept(self.key.clone()), None)
+        self.step(NameKind::MapValues, factory, Keys::Kept(self.key.clone()), None)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::KStream;
 use crate::graph::Processor;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -30,7 +30,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if !same_builder {
                 graph.found("cannot merge streams from different builders");
             }
-            let name = graph.names.node(Step::Merge, None);
+            let name = graph.names.node(NameKind::Merge, None);
             let parents: &[_] = if same_builder {
                 &[self.node, other.node]
             } else {

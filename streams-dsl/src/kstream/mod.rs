@@ -43,7 +43,7 @@ use streams_core::processor::NodeFactory;
 use streams_core::serde::SharedSerde;
 
 use crate::graph::{Kind, NodeId, Processor, Shared};
-use crate::names::Step;
+use crate::names::NameKind;
 
 pub use drop_duplicates::DuplicatesWithin;
 pub use join_as_of::AsOf;
@@ -128,7 +128,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Adds a stateless step downstream of this one.
     pub(crate) fn step<K2: 'static, V2: 'static>(
         &self,
-        step: Step,
+        step: NameKind,
         factory: Arc<dyn NodeFactory>,
         keys: Keys<K2>,
         value: Option<SharedSerde<V2>>,
@@ -136,11 +136,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(step, None);
             let node = graph.add(name, &[self.node], Processor::stateless(factory));
-            let changes_key = matches!(step, Step::Map | Step::FlatMap | Step::SelectKey);
+            let changes_key = matches!(step, NameKind::Map | NameKind::FlatMap | NameKind::SelectKey);
             graph.key_changes.extend(changes_key.then_some(node));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.key_changing = changes_key;
-                added.flags.value_changing = matches!(step, Step::MapValues | Step::FlatMapValues);
+                added.flags.value_changing = matches!(step, NameKind::MapValues | NameKind::FlatMapValues);
             }
             node
         });
@@ -164,7 +164,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Adds a terminal node, which produces no stream.
-    pub(crate) fn terminal(&self, step: Step, name: Option<&str>, kind: Kind) -> crate::Step {
+    pub(crate) fn terminal(&self, step: NameKind, name: Option<&str>, kind: Kind) -> crate::Step {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(step, name);
             graph.add(name, &[self.node], kind)

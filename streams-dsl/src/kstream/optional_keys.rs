@@ -7,7 +7,7 @@ use streams_core::processor::{Downstream, DropReason, ReadAhead, TaskContext, Up
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<Option<K>, V> {
@@ -32,7 +32,7 @@ impl<K: 'static, V: 'static> KStream<Option<K>, V> {
     #[must_use]
     pub fn drop_null_keys(&self) -> KStream<K, V> {
         let factory = factory::<Option<K>, V, K, V, _>(DropNullKeys);
-        self.step(Step::Filter, factory, Keys::Kept(None), self.value.clone())
+        self.step(NameKind::Filter, factory, Keys::Kept(None), self.value.clone())
     }
 
     /// Replaces each null key with the key that `replace` computes from the value. Grouping or joining the result
@@ -55,7 +55,7 @@ impl<K: 'static, V: 'static> KStream<Option<K>, V> {
             parts,
             replace: Arc::clone(&replace),
         });
-        self.step(Step::SelectKey, factory, Keys::Changed, self.value.clone())
+        self.step(NameKind::SelectKey, factory, Keys::Changed, self.value.clone())
     }
 }
 

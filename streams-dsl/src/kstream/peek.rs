@@ -6,7 +6,7 @@ use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -27,7 +27,12 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             parts,
             look: Arc::clone(&look),
         });
-        self.step(Step::Peek, factory, Keys::Kept(self.key.clone()), self.value.clone())
+        self.step(
+            NameKind::Peek,
+            factory,
+            Keys::Kept(self.key.clone()),
+            self.value.clone(),
+        )
     }
 }
 

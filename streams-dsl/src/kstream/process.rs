@@ -7,7 +7,7 @@ use streams_core::processor::{NodeBuilder, Processor, ProcessorNode, ProcessorSu
 use super::{KStream, Keys};
 use crate::config::Connect;
 use crate::graph;
-use crate::names::Step;
+use crate::names::NameKind;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Runs a typed processor for each record, with access to stores, schedules and forwarding. `supplier` creates one
@@ -51,7 +51,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         });
         let stores = connect.stores.iter().map(|store| store.as_str().into()).collect();
         let node = self.builder.with(|graph| {
-            let name = graph.names.node_unless_given(Step::Process, connect.name.as_deref());
+            let name = graph
+                .names
+                .node_unless_given(NameKind::Process, connect.name.as_deref());
             let timing = graph::Timing::of_processor(connect.delay());
             let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
             if let Some(added) = graph.node_mut(node) {

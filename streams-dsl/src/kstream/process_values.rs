@@ -7,7 +7,7 @@ use streams_core::processor::{FixedKey, FixedKeyProcessor, NodeBuilder, Processo
 use super::{KStream, Keys};
 use crate::config::Connect;
 use crate::graph;
-use crate::names::Step;
+use crate::names::NameKind;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Runs a processor that can change each record's value, event time and headers, but not its key. Grouping or
@@ -61,7 +61,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let node = self.builder.with(|graph| {
             let name = graph
                 .names
-                .node_unless_given(Step::ProcessValues, connect.name.as_deref());
+                .node_unless_given(NameKind::ProcessValues, connect.name.as_deref());
             let timing = graph::Timing::of_processor(connect.delay());
             let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
             if connect.stores.is_empty() && connect.max_delay.is_none() {

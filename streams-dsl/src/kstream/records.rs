@@ -9,7 +9,7 @@ use streams_core::{Headers, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::graph::Processor;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 /// An output record of a step: key, value, event time and headers.
@@ -58,7 +58,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// ```
     #[must_use]
     pub fn filter_record(&self, keep: impl Fn(&Record<'_, K, V>) -> bool + Send + Sync + 'static) -> KStream<K, V> {
-        self.pass_step(Step::Filter, keep)
+        self.pass_step(NameKind::Filter, keep)
     }
 
     /// Returns a stream of the records for which `drop`, given the entire record, returns `false`.
@@ -69,7 +69,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
 
     /// Calls `look` like [`peek`](Self::peek), but with the entire record.
     pub fn peek_record(&self, look: impl Fn(&Record<'_, K, V>) + Send + Sync + 'static) -> KStream<K, V> {
-        self.pass_step(Step::Peek, move |record| {
+        self.pass_step(NameKind::Peek, move |record| {
             look(record);
             true
         })
@@ -86,7 +86,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             };
             Pass { parts, keep }
         });
-        self.terminal(Step::ForEach, None, Processor::stateless(factory))
+        self.terminal(NameKind::ForEach, None, Processor::stateless(factory))
     }
 
     /// Maps values like [`map_values`](Self::map_values), but passes the entire record to `map`.
@@ -102,7 +102,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         &self,
         map: impl Fn(&Record<'_, K, V>) -> V2 + Send + Sync + 'static,
     ) -> KStream<K, V2> {
-        self.values_step(Step::MapValues, move |record| Some(map(record)))
+        self.values_step(NameKind::MapValues, move |record| Some(map(record)))
     }
 
     /// Maps values like [`flat_map_values`](Self::flat_map_values), but passes the entire record to `map`.
@@ -114,7 +114,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     where
         I: IntoIterator<Item = V2> + 'static,
     {
-        self.values_step(Step::FlatMapValues, map)
+        self.values_step(NameKind::FlatMapValues, map)
     }
 
     /// Selects a key like [`select_key`](Self::select_key), but passes the entire record to `select`.
@@ -128,7 +128,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             parts,
             select: Arc::clone(&select),
         });
-        self.step(Step::SelectKey, factory, Keys::Changed, self.value.clone())
+        self.step(NameKind::SelectKey, factory, Keys::Changed, self.value.clone())
     }
 
     /// Maps like [`map`](Self::map), but the closure takes and returns an entire record.
@@ -147,7 +147,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         &self,
         map: impl Fn(&Record<'_, K, V>) -> NewRecord<K2, V2> + Send + Sync + 'static,
     ) -> KStream<K2, V2> {
-        self.records_step(Step::Map, move |record| Some(map(record)))
+        self.records_step(NameKind::Map, move |record| Some(map(record)))
     }
 
     /// Maps like [`flat_map`](Self::flat_map), but the closure takes and returns entire records.
@@ -159,7 +159,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     where
         I: IntoIterator<Item = NewRecord<K2, V2>> + 'static,
     {
-        self.records_step(Step::FlatMap, map)
+        self.records_step(NameKind::FlatMap, map)
     }
 
     /// Updates each record's event time and headers, and keeps its key, value and partition. Sibling steps see the
@@ -188,14 +188,18 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             update: Arc::clone(&update),
         });
         self.step(
-            Step::ProcessValues,
+            NameKind::ProcessValues,
             factory,
             Keys::Kept(self.key.clone()),
             self.value.clone(),
         )
     }
 
-    fn pass_step(&self, step: Step, keep: impl Fn(&Record<'_, K, V>) -> bool + Send + Sync + 'static) -> KStream<K, V> {
+    fn pass_step(
+        &self,
+        step: NameKind,
+        keep: impl Fn(&Record<'_, K, V>) -> bool + Send + Sync + 'static,
+    ) -> KStream<K, V> {
         let keep = Arc::new(keep);
         let factory = factory::<K, V, K, V, _>(move |parts| {
             let keep = Arc::clone(&keep);
@@ -209,7 +213,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
 
     fn values_step<V2: 'static, I>(
         &self,
-        step: Step,
+        step: NameKind,
         map: impl Fn(&Record<'_, K, V>) -> I + Send + Sync + 'static,
     ) -> KStream<K, V2>
     where
@@ -225,7 +229,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
 
     fn records_step<K2: 'static, V2: 'static, I>(
         &self,
-        step: Step,
+        step: NameKind,
         map: impl Fn(&Record<'_, K, V>) -> I + Send + Sync + 'static,
     ) -> KStream<K2, V2>
     where

@@ -13,7 +13,7 @@ use streams_core::{ProcessResult, Record};
 use super::KStream;
 use crate::config::Repartitioned;
 use crate::graph::{FilterFactory, Graph, Kind, NodeId, Repartition};
-use crate::names::{RepartitionNames, Step};
+use crate::names::{NameKind, RepartitionNames};
 use crate::node::{Parts, factory, lose_record};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -54,7 +54,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let node = self.builder.with(|graph| {
             let prefix = graph
                 .names
-                .node_unless_given(Step::Repartition, repartitioned.name.as_deref());
+                .node_unless_given(NameKind::Repartition, repartitioned.name.as_deref());
             let names = graph.names.repartition(&prefix);
             parts.add(graph, names, self.node)
         });

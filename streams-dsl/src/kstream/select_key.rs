@@ -6,7 +6,7 @@ use streams_core::processor::{Downstream, NodeFactory, TaskContext};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -23,7 +23,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     #[must_use]
     pub fn select_key<K2: 'static>(&self, select: impl Fn(&K, &V) -> K2 + Send + Sync + 'static) -> KStream<K2, V> {
         self.step(
-            Step::SelectKey,
+            NameKind::SelectKey,
             select_key_factory(select),
             Keys::Changed,
             self.value.clone(),

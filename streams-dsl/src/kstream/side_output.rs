@@ -7,7 +7,7 @@ use streams_core::processor::{AnyNode, NodeBuilder, SideOutput};
 
 use super::{KStream, Keys};
 use crate::graph::Processor;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, PassThrough};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -50,7 +50,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if !graph.node(self.node).is_some_and(|node| node.flags.is_processor) {
                 graph.found(format!("the side output `{output}` must be read from the stream that `process` or `process_values` returned"));
             }
-            let name = graph.names.node(Step::SideOutput, None);
+            let name = graph.names.node(NameKind::SideOutput, None);
             let node = graph.add(name, &[self.node], Processor::stateless(Arc::new(factory)));
             if let Some(added) = graph.node_mut(node) {
                 // A repartition downstream cannot move above the node that gives its records their types.

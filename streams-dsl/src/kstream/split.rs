@@ -8,7 +8,7 @@ use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, ReadAh
 
 use super::{KStream, Keys};
 use crate::graph::Processor;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 
 /// An optional branch name. A string converts into it: `"late".into()`.
@@ -71,7 +71,12 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             };
             Ok(AnyNode::new::<K, V>(std::rc::Rc::new(split)))
         });
-        let stream = self.step(Step::Branch, factory, Keys::Kept(self.key.clone()), self.value.clone());
+        let stream = self.step(
+            NameKind::Branch,
+            factory,
+            Keys::Kept(self.key.clone()),
+            self.value.clone(),
+        );
         BranchedKStream { stream, branches }
     }
 }
@@ -106,9 +111,10 @@ impl<K: 'static, V: 'static> BranchedKStream<K, V> {
         let builder = &self.stream.builder;
         let node = builder.with(|graph| {
             let own = name.0.unwrap_or_else(|| position.to_string());
-            let full_name = graph
-                .names
-                .node(Step::Branch, Some(&format!("{}{own}", graph.name(self.stream.node))));
+            let full_name = graph.names.node(
+                NameKind::Branch,
+                Some(&format!("{}{own}", graph.name(self.stream.node))),
+            );
             let factory = factory::<K, V, K, V, _>(PassThrough);
             graph.add(full_name, &[self.stream.node], Processor::stateless(factory))
         });

@@ -9,7 +9,7 @@ use streams_core::topology::{SinkTopic, SourceTopic};
 use super::KStream;
 use crate::config::Produced;
 use crate::graph::Kind;
-use crate::names::Step;
+use crate::names::NameKind;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Writes the records to a topic, which must exist.
@@ -83,7 +83,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             partitioner: produced.partitioner,
         };
         self.terminal(
-            Step::Sink,
+            NameKind::Sink,
             produced.name.as_deref(),
             Kind::Sink {
                 topic,

@@ -8,7 +8,7 @@ use super::{KStream, RepartitionParts};
 use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::{Shape, StateStore};
 
 impl<K: 'static, N: 'static> KStream<K, N> {
@@ -60,8 +60,10 @@ impl<K: 'static, V: Clone + 'static> UpdatesOf<K, V> for KStream<K, Option<V>> {
         let value = materialized.value.resolve(None);
         let flags = Arc::new(TableFlags::default());
         let (node, store_name, source) = self.builder.with(|graph| {
-            let name = graph.names.node(Step::ToTable, None);
-            let store_name = graph.names.store(Step::ToTable.prefix(), materialized.name.as_deref());
+            let name = graph.names.node(NameKind::ToTable, None);
+            let store_name = graph
+                .names
+                .store(NameKind::ToTable.prefix(), materialized.name.as_deref());
             let mut parent = self.node;
             if self.key_changed {
                 let parts = RepartitionParts {

@@ -9,7 +9,7 @@ use super::join_node::JoinType;
 use super::{KStream, TableKey};
 use crate::config::{Joined, StreamJoined};
 use crate::ktable::{GlobalKTable, KTable};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::windows::JoinWindows;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
@@ -57,7 +57,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: TableKey<KT>,
     {
         let joiner = move |key: &K, value: &V, row: Option<&VT>| row.map(|row| join(key, value, row)).transpose();
-        self.add_table_join(table, Step::Join, Arc::new(joiner), joined)
+        self.add_table_join(table, NameKind::Join, Arc::new(joiner), joined)
     }
 
     /// Joins like [`left_join_table`](Self::left_join_table), with a closure that can fail as in [`try_join_table`](Self::try_join_table).
@@ -86,7 +86,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: TableKey<KT>,
     {
         let joiner = move |key: &K, value: &V, row: Option<&VT>| join(key, value, row).map(Some);
-        self.add_table_join(table, Step::LeftJoin, Arc::new(joiner), joined)
+        self.add_table_join(table, NameKind::LeftJoin, Arc::new(joiner), joined)
     }
 
     /// Joins like [`join_global`](Self::join_global), with a closure that can fail as in [`try_join_table`](Self::try_join_table).

@@ -17,14 +17,14 @@ use super::view::{TableView, View};
 use super::{KTable, RequestOld};
 use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::{Shape, StateStore};
 
 /// The behaviour of a derived table, apart from its row function.
 #[derive(Clone, Copy)]
 pub(super) struct Rules {
-    pub(super) step: Step,
+    pub(super) step: NameKind,
     /// If old values are known, skips the tombstone for a row that did not exist (`KTableFilter`). A versioned table
     /// still sends it, because it is a version with its own timestamp.
     pub(super) skip_absent: bool,
@@ -94,7 +94,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         });
         let view = match stored {
             Some(store) => View::of_store(node, &store),
-            None => self.derived_view(compute, matches!(rules.step, Step::TableFilter)),
+            None => self.derived_view(compute, matches!(rules.step, NameKind::TableFilter)),
         };
         KTable {
             builder: self.builder.clone(),

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use super::KTable;
 use super::derived::Rules;
 use crate::config::Materialized;
-use crate::names::Step;
+use crate::names::NameKind;
 
 const RULES: Rules = Rules {
-    step: Step::TableFilter,
+    step: NameKind::TableFilter,
     skip_absent: true,
 };
 

@@ -12,7 +12,7 @@ use super::KTable;
 use crate::config::Grouped;
 use crate::graph::Processor;
 use crate::grouped::KGroupedTable;
-use crate::names::Step;
+use crate::names::NameKind;
 
 impl<K: 'static, V: 'static> KTable<K, V> {
     /// Regroups the rows by the key and value that `select` returns, for counting, reducing or aggregating.
@@ -52,7 +52,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let serdes = (self.key.clone(), key.clone(), value.clone());
         let factory = factory(serdes, Arc::clone(&drops_unchanged), Arc::new(select));
         let node = self.builder.with(|graph| {
-            let name = graph.names.node(Step::TableSelect, grouped.name.as_deref());
+            let name = graph.names.node(NameKind::TableSelect, grouped.name.as_deref());
             (self.request_old)(graph, true);
             graph.add(name, &[self.node], Processor::stateless(factory))
         });

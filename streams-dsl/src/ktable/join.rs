@@ -11,7 +11,7 @@ use super::view::View;
 use super::{KTable, RequestOld, merge};
 use crate::config::Materialized;
 use crate::graph::{Companion, Lookups, Processor, Timing};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::{Shape, StateStore};
 use crate::windows::Closing;
 
@@ -182,7 +182,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             let explicit = materialized.explicit;
             explicit.then(|| {
                 self.builder
-                    .with(|graph| graph.names.store(Step::TableMerge.prefix(), None))
+                    .with(|graph| graph.names.store(NameKind::TableMerge.prefix(), None))
             })
         });
         let merge = merge::factory::<K, V2>(stored.as_deref().map(Arc::from), Arc::clone(&flags));
@@ -205,12 +205,12 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             for stored_by in self.view.stored_by.iter().chain(&other.view.stored_by) {
                 graph.materialize(*stored_by);
             }
-            let name = graph.names.node(Step::TableMerge, None);
+            let name = graph.names.node(NameKind::TableMerge, None);
             let this = Processor::using(this_side, other.view.stores.clone(), other.view.reader_timing());
-            let this_name = graph.names.node(Step::TableJoinThis, None);
+            let this_name = graph.names.node(NameKind::TableJoinThis, None);
             let this = graph.add(this_name, &[self.node], this);
             let that = Processor::using(other_side, self.view.stores.clone(), self.view.reader_timing());
-            let that_name = graph.names.node(Step::TableJoinOther, None);
+            let that_name = graph.names.node(NameKind::TableJoinOther, None);
             let that = graph.add(that_name, &[other_node], that);
             let kind = match &stored {
                 None => Processor::stateless(merge),

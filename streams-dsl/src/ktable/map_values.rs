@@ -7,10 +7,10 @@ use streams_core::serde::{DefaultSerde, SharedSerde};
 use super::KTable;
 use super::derived::Rules;
 use crate::config::Materialized;
-use crate::names::Step;
+use crate::names::NameKind;
 
 const RULES: Rules = Rules {
-    step: Step::TableMapValues,
+    step: NameKind::TableMapValues,
     skip_absent: false,
 };
 

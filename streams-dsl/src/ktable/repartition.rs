@@ -7,7 +7,7 @@ use streams_core::serde::{DefaultSerde, OptionSerde};
 use super::KTable;
 use crate::config::Materialized;
 use crate::kstream::RepartitionParts;
-use crate::names::Step;
+use crate::names::NameKind;
 
 impl<K: DefaultSerde, V: Clone + 'static> KTable<K, V> {
     /// Repartitions the table so that each row is in the murmur2 partition of its key.
@@ -51,7 +51,7 @@ impl<K: DefaultSerde, V: Clone + 'static> KTable<K, V> {
         let node = self.builder.with(|graph| {
             let prefix = graph
                 .names
-                .node_unless_given(Step::Repartition, materialized.name.as_deref());
+                .node_unless_given(NameKind::Repartition, materialized.name.as_deref());
             let names = graph.names.repartition(&prefix);
             graph.loaded_first.push(names.topic.clone());
             parts.add(graph, names, updates.node)

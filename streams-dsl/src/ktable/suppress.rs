@@ -18,7 +18,7 @@ use super::{KTable, RequestOld};
 use crate::config::{Suppressed, Until, WhenFull};
 use crate::graph::{Graph, Lookups, Processor, Suppression, Timing};
 use crate::grouped::SuppressLink;
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::stores::suppress_buffer;
 use crate::windows::finals::{Finals, WindowClock};
 use crate::windows::silent_inputs::awaits_inputs;
@@ -72,8 +72,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             let (name, store) = match &suppressed.name {
                 Some(name) => (name.clone(), format!("{name}-store")),
                 None => {
-                    let name = graph.names.node(Step::Suppress, None);
-                    (name, graph.names.store(Step::Suppress.prefix(), None))
+                    let name = graph.names.node(NameKind::Suppress, None);
+                    (name, graph.names.store(NameKind::Suppress.prefix(), None))
                 }
             };
             let store: Arc<str> = store.into();

@@ -9,7 +9,7 @@ use streams_core::{Change, ProcessResult, Record};
 use super::KTable;
 use crate::graph::{NodeId, Processor};
 use crate::kstream::{KStream, Keys};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KTable<K, V> {
@@ -28,7 +28,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     pub fn to_stream(&self) -> KStream<K, Option<V>> {
         let factory = factory::<K, Change<V>, K, Option<V>, _>(ToStream);
         let node = self.builder.with(|graph| {
-            let name = graph.names.node(Step::ToStream, None);
+            let name = graph.names.node(NameKind::ToStream, None);
             graph.add(name, &[self.node], Processor::stateless(factory))
         });
         self.updates_at(node)
@@ -51,7 +51,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
         // The nodes have the names of `to_stream().flat_map_values(…)`, so replacing that renames nothing.
         self.to_stream()
-            .step(Step::FlatMapValues, factory, Keys::Kept(Some(key)), Some(value))
+            .step(NameKind::FlatMapValues, factory, Keys::Kept(Some(key)), Some(value))
     }
 
     /// Returns the stream of `node`, which emits updates of this table.

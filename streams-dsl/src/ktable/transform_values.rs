@@ -19,7 +19,7 @@ use super::view::{TableView, View};
 use super::{KTable, RequestOld};
 use crate::config::{Connect, Materialized};
 use crate::graph::{Lookups, Processor, Timing};
-use crate::names::Step;
+use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::{Shape, StateStore};
 
@@ -158,7 +158,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             Arc::clone(&supplier),
         );
         let node = self.builder.with(|graph| {
-            let name = graph.names.node(Step::TransformValues, connect.name.as_deref());
+            let name = graph.names.node(NameKind::TransformValues, connect.name.as_deref());
             let timing = Timing::immediate(Lookups::Unknown);
             let kind = match &stored {
                 None => Processor::using(factory, uses.clone(), timing),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::book::Book;
-use super::history::statement_expiry;
+use super::past_statements::statement_expiry;
 use super::rows::Table;
 use super::window::{PeriodRow, period_key};
 use super::{Fallible, Output};

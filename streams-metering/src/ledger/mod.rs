@@ -18,11 +18,11 @@ mod expiry;
 mod explain;
 mod guard;
 mod head;
-mod history;
 mod migration;
 mod notices;
 pub(crate) mod outcomes;
 pub(crate) mod page;
+mod past_statements;
 mod query;
 mod replay;
 mod rows;
@@ -56,10 +56,10 @@ pub use self::explain::{ExplainedEvent, ExplainedUsage};
 use self::guard::Guard;
 pub use self::guard::{COMPARED, compared_mark};
 pub(crate) use self::head::{AccountRow, AccountRowSerde};
-pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
 use self::outcomes::Report;
 pub use self::outcomes::{CommandRecord, Outcome, Preview};
+pub use self::past_statements::RecentReject;
 pub use self::query::{
     AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, plans_between,
     remembered, statement_by_id, subscriptions,

@@ -13,7 +13,7 @@ use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, append, bina
 use super::{Metering, counter, now};
 use crate::digest::digest;
 use crate::event::Details;
-use crate::history::UNSORTED;
+use crate::import::UNSORTED;
 use crate::meter::{Aggregation, ReadingRef};
 use crate::rating::{Fact, FactKind};
 use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time, problems};

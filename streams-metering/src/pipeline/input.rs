@@ -11,7 +11,7 @@ use super::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Received};
 use super::{Metering, counter, dedupe, now, step};
 use crate::error::check_name;
 use crate::event::Details;
-use crate::history::{ImportMarker, written};
+use crate::import::{ImportMarker, written};
 use crate::issued::APPROVAL_HEADER;
 use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
 

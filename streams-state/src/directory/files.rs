@@ -9,8 +9,8 @@ use crate::error::StateError;
 
 /// The newest format of a state directory, and of the databases in it, that this version reads.
 pub const FORMAT: u32 = 1;
-const MARKER: &str = "format";
-const MARKER_TEXT: &str = "kafka streams for rust, state format ";
+const FORMAT_FILE: &str = "format";
+const FORMAT_TEXT: &str = "kafka streams for rust, state format ";
 const LOCK: &str = "lock";
 /// The file that holds the topology that last ran in the directory.
 pub const DEPLOYED_TOPOLOGY: &str = "deployed-topology";
@@ -18,7 +18,7 @@ pub const DEPLOYED_TOPOLOGY: &str = "deployed-topology";
 const DATA_FILES: [&str; 4] = [
     super::identity::NAME,
     super::restored::NAME,
-    super::history::NAME,
+    super::input_history::NAME,
     DEPLOYED_TOPOLOGY,
 ];
 
@@ -54,8 +54,8 @@ pub(super) fn check_application_id(id: &str) -> Result<(), StateError> {
 }
 
 /// Returns `true` if the format marker exists, and `false` if the directory is missing, new or partly deleted.
-pub(super) fn check_marker(folder: &Path) -> Result<bool, StateError> {
-    let marker = folder.join(MARKER);
+pub(super) fn check_format_file(folder: &Path) -> Result<bool, StateError> {
+    let marker = folder.join(FORMAT_FILE);
     let text = match std::fs::read_to_string(&marker) {
         Ok(text) => text,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return check_unmarked(folder),
@@ -78,13 +78,13 @@ pub(super) fn check_marker(folder: &Path) -> Result<bool, StateError> {
 
 /// Parses the format number from a marker. Returns `None` if the content is not a marker.
 pub(crate) fn marked_format(text: &str) -> Option<u32> {
-    let rest = text.strip_prefix(MARKER_TEXT)?;
+    let rest = text.strip_prefix(FORMAT_TEXT)?;
     rest.lines().next()?.trim().parse().ok()
 }
 
 /// Returns a marker's content.
-pub(crate) fn marker_text(format: u32) -> String {
-    format!("{MARKER_TEXT}{format}\n")
+pub(crate) fn format_text(format: u32) -> String {
+    format!("{FORMAT_TEXT}{format}\n")
 }
 
 /// Accepts the remains of a crash during the first start, or of a cleaner of old files. Hidden files belong to the file system:
@@ -96,7 +96,7 @@ fn check_unmarked(folder: &Path) -> Result<bool, StateError> {
     }
     let is_known = |name: &str| {
         let file = name.trim_end_matches(".new").trim_end_matches(".tmp");
-        [MARKER, LOCK].contains(&file)
+        [FORMAT_FILE, LOCK].contains(&file)
             || DATA_FILES.contains(&file)
             || TaskFolder::parse(name).is_some()
             || name.starts_with(super::restored::BEFORE)
@@ -111,8 +111,8 @@ fn check_unmarked(folder: &Path) -> Result<bool, StateError> {
     }
 }
 
-pub(super) fn write_marker(folder: &Path) -> Result<(), StateError> {
-    write_atomically(folder, MARKER, |_| Ok(marker_text(FORMAT).into_bytes()))
+pub(super) fn write_format_file(folder: &Path) -> Result<(), StateError> {
+    write_atomically(folder, FORMAT_FILE, |_| Ok(format_text(FORMAT).into_bytes()))
 }
 
 /// Writes a file atomically, so that a reader sees either the old or the new content. The content may depend on the new

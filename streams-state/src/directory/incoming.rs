@@ -9,7 +9,7 @@ use super::{StateDirectory, TaskLease};
 use crate::error::StateError;
 
 /// The marker file of imported state that has not been validated against the changelogs yet.
-const IMPORT_MARKER: &str = "brought-from-elsewhere";
+const UNVALIDATED_FILE: &str = "brought-from-elsewhere";
 
 /// A staging directory for importing the state of a task that has none locally. If the task is opened in the meantime,
 /// the import is too late. When this is dropped, its files stay for the next attempt.
@@ -84,7 +84,7 @@ impl IncomingState {
             return self.too_late();
         }
         let failed = |error| StateError::io("rename", &self.folder, error);
-        std::fs::write(self.folder.join(IMPORT_MARKER), b"").map_err(failed)?;
+        std::fs::write(self.folder.join(UNVALIDATED_FILE), b"").map_err(failed)?;
         std::fs::File::open(&self.folder)
             .and_then(|folder| folder.sync_all())
             .map_err(failed)?;
@@ -113,13 +113,13 @@ impl IncomingState {
 /// Returns whether a task's state was imported and has not been validated yet.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn is_from_copy(task: &Path) -> bool {
-    task.join(IMPORT_MARKER).exists()
+    task.join(UNVALIDATED_FILE).exists()
 }
 
 /// Marks imported state as validated.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn trust_copy(task: &Path) -> Result<(), StateError> {
-    let mark = task.join(IMPORT_MARKER);
+    let mark = task.join(UNVALIDATED_FILE);
     match std::fs::remove_file(&mark) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(StateError::io("remove", &mark, error)),
         _ => Ok(()),

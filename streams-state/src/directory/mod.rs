@@ -3,9 +3,9 @@
 
 mod cleanup;
 pub(crate) mod files;
-mod history;
 pub(crate) mod identity;
 mod incoming;
+mod input_history;
 pub(crate) mod restored;
 mod task_folder;
 
@@ -23,12 +23,12 @@ pub use cleanup::TaskDirectory;
 #[cfg(feature = "rocksdb")]
 pub(crate) use cleanup::set_aside;
 pub use files::FORMAT as STATE_FORMAT;
-pub use history::InputHistory;
 use identity::IdentityFile;
 pub use identity::{IdentityOrigin, ProcessIdentity};
 pub use incoming::IncomingState;
 #[cfg(feature = "rocksdb")]
 pub(crate) use incoming::{is_from_copy, trust_copy};
+pub use input_history::InputHistory;
 
 /// The name of this library's subdirectory in the application's directory. The number is the format version.
 pub(crate) const DIRECTORY: &str = "rust-v1";
@@ -95,18 +95,18 @@ impl StateDirectory {
         files::reject_java_directory(&config.state_dir)?;
         files::check_application_id(&config.application_id)?;
         let folder = config.state_dir.join(&config.application_id).join(DIRECTORY);
-        files::check_marker(&folder)?;
+        files::check_format_file(&folder)?;
         files::create_private_dir(&folder)?;
         let lock = files::lock(&folder)?;
         // Check again, now that the lock excludes other writers.
         let mut set_aside = 0;
-        if !files::check_marker(&folder)? {
+        if !files::check_format_file(&folder)? {
             set_aside = cleanup::set_aside_all(&folder)?;
-            files::write_marker(&folder)?;
+            files::write_format_file(&folder)?;
         }
         cleanup::remove_leftovers(&folder)?;
         // Write the history first, because an identity without a history indicates a run whose commits are unknown.
-        if !IdentityFile::exists(&folder) && !folder.join(history::NAME).exists() {
+        if !IdentityFile::exists(&folder) && !folder.join(input_history::NAME).exists() {
             InputHistory::default().store(&folder)?;
         }
         let (identity_file, origin) = IdentityFile::load_or_create(&folder, config.process_id.as_deref())?;

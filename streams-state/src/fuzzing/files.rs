@@ -1,7 +1,7 @@
 //! The decoders of the files in a state directory.
 
 use super::law;
-use crate::directory::files::{holder, marked_format, marker_text};
+use crate::directory::files::{format_text, holder, marked_format};
 use crate::directory::identity::IdentityFile;
 use crate::directory::restored::LastRestore;
 
@@ -22,12 +22,12 @@ pub(super) fn marker(bytes: &[u8]) -> Result<(), String> {
     let Some(format) = text(bytes).and_then(marked_format) else {
         return Ok(());
     };
-    let again = marked_format(&marker_text(format));
+    let again = marked_format(&format_text(format));
     law(again == Some(format), "a format marker is read back as it was")
 }
 
 pub(super) fn marker_seeds() -> Vec<Vec<u8>> {
-    [1, u32::MAX].map(|format| marker_text(format).into_bytes()).into()
+    [1, u32::MAX].map(|format| format_text(format).into_bytes()).into()
 }
 
 pub(super) fn lock(mut bytes: &[u8]) -> Result<(), String> {

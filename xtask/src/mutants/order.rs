@@ -34,7 +34,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         name: "trust-old-polls",
         rule: "11",
         what: "an earlier poll's idleness holds although older input has arrived since",
-        file: "streams-core/engine/src/runtime/processing/watermarks/history.rs",
+        file: "streams-core/engine/src/runtime/processing/watermarks/earlier_polls.rs",
         old: "*bound_ms = i64::MIN;",
         new: "*bound_ms = if BROKEN { *bound_ms } else { i64::MIN };",
         tests: &[Tests::OwnCrate],

@@ -1,7 +1,7 @@
 //! Dropped records. Each is counted by reason, logged, and added to the totals that the task commits. [`loss`] also writes it.
 
 mod deduplication;
-mod history;
+mod history_start;
 pub(crate) mod loss;
 pub(crate) mod released;
 

@@ -27,6 +27,8 @@ mod unchecked;
 
 use std::collections::BTreeMap;
 
+use streams_core_record::__private::LogRecord;
+
 pub use background::Check;
 pub use commit::{Commit, End};
 pub use logs::{Decision, GroupState, LogCopy, Missing, Reach, TopicIds, TransactionLogs, walk};
@@ -41,7 +43,6 @@ use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::topic_name;
 use crate::error::{Error, ProcessResult};
 use crate::task::CommittedOffset;
-use crate::test_driver::LogRecord;
 use lost_markers::{Blocked, LostMarkers};
 use offsets::{Committed, Offsets};
 use refusals::Refusals;

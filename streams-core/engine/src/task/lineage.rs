@@ -8,7 +8,7 @@ use super::TaskInput;
 use crate::TopicPartition;
 use crate::processor::TaskContext;
 use crate::topology::Topology;
-use crate::topology::history::inputs_of_state;
+use crate::topology::old_records::inputs_of_state;
 
 /// The restore marks of inputs, from sources other than the group's offsets.
 pub(crate) type KnownRestores = BTreeMap<TopicPartition, RestoreMarks>;

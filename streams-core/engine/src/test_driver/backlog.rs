@@ -1,8 +1,8 @@
 //! Processes a backlog that need not fit in memory.
 
+use super::LogRecord;
 use super::broker::MemoryBroker;
 use super::driver::TopologyTestDriver;
-use super::log::LogRecord;
 use crate::TopicPartition;
 use crate::config::ProcessingOrder;
 use crate::error::{BoxError, Error, ProcessResult};

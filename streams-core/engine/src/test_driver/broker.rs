@@ -6,7 +6,8 @@ pub(crate) mod repair;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::log::{Log, LogRecord};
+use super::LogRecord;
+use super::log::Log;
 use crate::TopicPartition;
 use crate::runtime::{ProgressRequest, ProgressResponse};
 use markers::{Faults, Marker};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use super::batch_of;
 use super::broker::MemoryBroker;
-use super::log::LogRecord;
 use crate::TopicPartition;
-use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionBatch, PartitionId};
+use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionId};
 use crate::runtime::{Assignment, CallFailure, FailureClass, Outcome};
 
 #[derive(Debug)]
@@ -101,26 +101,4 @@ impl MemoryConsumer {
         }
         fetched
     }
-}
-
-/// Builds a batch of records as a consumer delivers it.
-#[must_use]
-pub fn batch_of(id: PartitionId, incarnation: u64, records: &[LogRecord]) -> PartitionBatch {
-    let mut batch = PartitionBatch::new(id, incarnation);
-    for record in records {
-        let headers = record
-            .headers
-            .iter()
-            .map(|header| (&*header.key, header.value.as_deref()));
-        // A batch only rejects records at a size that tests never reach.
-        let _ = batch.push(
-            record.offset,
-            record.timestamp_ms,
-            -1,
-            record.key.as_deref(),
-            record.value.as_deref(),
-            headers,
-        );
-    }
-    batch
 }

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::LogRecord;
 use super::backlog::{Backlog, FETCH_RECORDS};
 use super::broker::MemoryBroker;
-use super::log::LogRecord;
 use super::restart::{Crashes, ProcessSeed};
 use super::shell::MemoryShell;
 use crate::config::{ProcessingOrder, StreamsConfig};

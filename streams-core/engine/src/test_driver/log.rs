@@ -4,22 +4,7 @@ mod batches;
 
 use std::collections::BTreeMap;
 
-use crate::Headers;
-
-/// A record in a log.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LogRecord {
-    /// Its offset.
-    pub offset: i64,
-    /// Event time, milliseconds since the Unix epoch.
-    pub timestamp_ms: i64,
-    /// The key; `None` is null.
-    pub key: Option<Vec<u8>>,
-    /// The value; `None` is null.
-    pub value: Option<Vec<u8>>,
-    /// The headers.
-    pub headers: Headers,
-}
+use super::LogRecord;
 
 #[derive(Clone, Debug)]
 enum Entry {
@@ -250,6 +235,7 @@ impl Log {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Headers;
 
     fn record(value: &str) -> LogRecord {
         LogRecord {

@@ -16,12 +16,14 @@ pub use backlog::Backlog;
 #[doc(hidden)]
 pub use broker::{MemoryBroker, ProducerSession, TransactionError};
 #[doc(hidden)]
-pub use consumer::{MemoryConsumer, batch_of};
+pub use consumer::MemoryConsumer;
 pub use driver::{DriverOptions, TopologyTestDriver};
 #[doc(hidden)]
-pub use log::{Log, LogRecord};
+pub use log::Log;
 #[doc(hidden)]
 pub use shell::{MemoryShell, any_partition, facts, log_record, start_of};
 #[doc(hidden)]
 pub use streams_core_group::test_coordinator::{ClassicCoordinator, HeldAnswer};
+#[doc(hidden)]
+pub use streams_core_record::__private::{LogRecord, batch_of};
 pub use typed::{TestInput, TestOutput, TestRecord};

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use streams_state::{ChangelogFacts, Cleanup};
 
+use super::LogRecord;
+use super::batch_of;
 use super::broker::{MemoryBroker, ProducerSession, TransactionError};
-use super::consumer::{MemoryConsumer, batch_of};
-use super::log::LogRecord;
+use super::consumer::MemoryConsumer;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{Fetched, PartitionId};
 use crate::murmur2::partition_for_key;

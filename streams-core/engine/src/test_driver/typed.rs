@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::LogRecord;
 use super::driver::TopologyTestDriver;
-use super::log::LogRecord;
 use crate::error::{Error, ProcessResult};
 use crate::serde::{DefaultSerde, Serde, SerdeError, SharedSerde};
 use crate::{Headers, TaskId, TopicPartition};

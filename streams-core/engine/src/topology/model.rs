@@ -277,7 +277,7 @@ pub struct Topology {
     pub(crate) joins: super::joins::Joins,
     #[doc(hidden)]
     pub time: super::TimeSettings,
-    pub(crate) history: super::history::History,
+    pub(crate) history: super::old_records::History,
     /// See [`declare_partial_results`](Self::declare_partial_results).
     pub(crate) partial_results: std::collections::BTreeSet<String>,
     /// The nodes that give their records new keys.

@@ -1,6 +1,6 @@
 //! Resets an application, so that it restarts without any of its state.
 
-mod history;
+mod retained_input;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use streams_core_engine::__private::inputs_of_state;
 use streams_state::{InputHistory, StateDirectory, StateDirectoryConfig};
 
-use self::history::Past;
+use self::retained_input::Past;
 use super::admin::OffsetSpec;
 use super::at_time::offsets_at;
 use super::group::{BOUNDED_RUN_SUFFIX, EmptyGroupOutcome, delete_group, set_offsets};

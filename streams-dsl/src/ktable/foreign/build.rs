@@ -15,7 +15,7 @@ use super::{foreign_table, receive};
 use crate::config::{KeyPartitioner, Materialized, TableJoined};
 use crate::graph::{Graph, Kind, Lookups, NodeId, Processor, Repartition, Timing};
 use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
-use crate::names::{ForeignNames, Step};
+use crate::names::{ForeignNames, NameKind};
 use crate::stores::{Shape, StateStore, Stores};
 
 impl<K: 'static, V: Clone + 'static> KTable<K, V> {
@@ -48,7 +48,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             let names = graph.names.foreign_join(joined.name.as_deref());
             let store_name = graph
                 .names
-                .store(Step::ForeignOutput.prefix(), materialized.name.as_deref());
+                .store(NameKind::ForeignOutput.prefix(), materialized.name.as_deref());
             let send = SendFactory {
                 key: Arc::clone(&self.key),
                 value: Arc::clone(&self.value),

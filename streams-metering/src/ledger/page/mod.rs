@@ -1,7 +1,7 @@
 //! The bytes of a page of facts, and of a slice's tail. Each page can be decoded without any other row.
 //!
 //! A *plain* page has, for each fact, the account's number of statements and the [`Fact`], in postcard. A *compact* page is
-//! [`MARKER`] and a list of entries, and expands to exactly the plain page. Its numbers and byte strings are also in postcard.
+//! [`COMPACT_PREFIX`] and a list of entries, and expands to exactly the plain page. Its numbers and byte strings are also in postcard.
 //!
 //! | First byte of an entry | What follows |
 //! |---|---|
@@ -28,7 +28,7 @@ use crate::pipeline::wire::append;
 use crate::rating::Fact;
 
 /// No plain page starts like this, because the second byte is no kind of fact.
-const MARKER: [u8; 2] = [0, 0x7f];
+const COMPACT_PREFIX: [u8; 2] = [0, 0x7f];
 const LAYOUT: u8 = 0xe0;
 const PLAIN: u8 = 0xe1;
 const SLOTS: usize = 7;
@@ -71,7 +71,7 @@ struct Context {
 impl Context {
     /// Reads a compact page, and expands it into `plain` if that is given.
     fn read(&mut self, page: &[u8], mut plain: Option<&mut Vec<u8>>) -> Result<()> {
-        let mut rest = page.get(MARKER.len()..).unwrap_or_default();
+        let mut rest = page.get(COMPACT_PREFIX.len()..).unwrap_or_default();
         while !rest.is_empty() {
             match take::<u8>(&mut rest)? {
                 LAYOUT => {
@@ -150,7 +150,7 @@ fn offset_index(partition: i32) -> usize {
 
 /// Returns a page of either kind as a plain one.
 pub(crate) fn expand(page: &[u8]) -> Result<Cow<'_, [u8]>> {
-    if !page.starts_with(&MARKER) {
+    if !page.starts_with(&COMPACT_PREFIX) {
         return Ok(Cow::Borrowed(page));
     }
     let mut plain = Vec::with_capacity(4 * page.len());
@@ -180,7 +180,7 @@ impl PageWriter {
     /// Continues a page of either kind.
     pub(crate) fn resume(page: Vec<u8>) -> Result<Self> {
         let mut context = Context::default();
-        if page.starts_with(&MARKER) {
+        if page.starts_with(&COMPACT_PREFIX) {
             context.read(&page, None)?;
         }
         Ok(PageWriter { page, context })
@@ -188,7 +188,7 @@ impl PageWriter {
 
     /// Appends the postcard bytes of a [`Fact`]. The page grows in small steps, because each cached account holds one.
     pub(crate) fn push(&mut self, statements: u32, fact: &[u8], encoding: Encoding) -> Result<()> {
-        let is_compact = self.page.starts_with(&MARKER);
+        let is_compact = self.page.starts_with(&COMPACT_PREFIX);
         if encoding == Encoding::Plain {
             let mut buffer = [0; 5];
             let statements = postcard::to_slice(&statements, &mut buffer)?;
@@ -202,7 +202,7 @@ impl PageWriter {
             return Ok(());
         }
         if !is_compact {
-            let earlier = std::mem::replace(&mut self.page, MARKER.to_vec());
+            let earlier = std::mem::replace(&mut self.page, COMPACT_PREFIX.to_vec());
             if !earlier.is_empty() {
                 self.page.push(PLAIN);
                 append_bytes(&earlier, &mut self.page)?;

@@ -42,7 +42,7 @@ impl Charged {
 }
 
 /// A run with its place in a track.
-struct Step<'r, 'a> {
+struct PlacedRun<'r, 'a> {
     track: usize,
     run: &'r mut Run<'a>,
     /// The lines that bring their earlier charges into the track.
@@ -50,8 +50,8 @@ struct Step<'r, 'a> {
 }
 
 /// Returns the runs of all tracks by their starts.
-fn steps<'r, 'a>(tracks: &'r mut [Track<'a>]) -> Vec<Step<'r, 'a>> {
-    let mut steps = Vec::<Step<'r, 'a>>::new();
+fn steps<'r, 'a>(tracks: &'r mut [Track<'a>]) -> Vec<PlacedRun<'r, 'a>> {
+    let mut steps = Vec::<PlacedRun<'r, 'a>>::new();
     for (track, Track { runs, .. }) in tracks.iter_mut().enumerate() {
         for run in runs {
             let brought = match steps.last().filter(|last| last.track == track) {
@@ -62,7 +62,7 @@ fn steps<'r, 'a>(tracks: &'r mut [Track<'a>]) -> Vec<Step<'r, 'a>> {
                     run.keys().filter(|line| !known.contains(line)).collect()
                 }
             };
-            steps.push(Step { track, run, brought });
+            steps.push(PlacedRun { track, run, brought });
         }
     }
     steps.sort_by_key(|step| step.run.range.start);
@@ -76,7 +76,7 @@ pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
     let steps = steps(tracks);
     let last = steps.iter().rfind(|step| !step.brought.is_empty());
     let last_start = last.map(|step| step.run.range.start);
-    for Step { track, run, brought } in steps {
+    for PlacedRun { track, run, brought } in steps {
         let Some(charged) = totals.get_mut(track) else { continue };
         for earlier in brought.into_iter().filter_map(|line| history.get(line)) {
             charged.amount += &earlier.amount;

@@ -12,6 +12,8 @@ mod rewrite;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core_record::__private::LogRecord;
+
 pub use report::{RepairError, RepairReport, RepairedCommit};
 use streams_core_record::__private::{CommitMarks, Manifest, OutputRange};
 
@@ -21,7 +23,6 @@ use super::lost_markers::Blocked;
 use super::survey::{Survey, record_of};
 use super::{CommitChecks, ProducerEvent, offsets};
 use crate::codec::offset_copy::CopyWriter;
-use crate::test_driver::LogRecord;
 use crate::{BoxError, GroupOffset, Headers, TopicPartition};
 use evidence::Evidence;
 use plan::Plan;

@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use streams_core_record::__private::Manifest;
 
+use streams_core_record::__private::LogRecord;
+
 use super::commit::{Commit, End, Search, Unknown};
 use super::logs::{Decision, LogCopy, Missing, Reach, TransactionLogs};
 use super::offsets::Offsets;
 use super::probe::probe;
 use super::refusals::{Refusals, Request};
 use crate::Headers;
-use crate::test_driver::LogRecord;
 
 /// How far back from the end of the copy the last manifest of an input without marks is searched for, in offsets.
 pub(super) const UNMARKED_OFFSETS: i64 = 20_000;

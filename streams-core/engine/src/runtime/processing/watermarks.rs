@@ -4,7 +4,7 @@
 //! establishes it instead, from how far they have read and which records they still hold. Input that is blocked or
 //! waiting therefore never counts as silence.
 
-mod history;
+mod earlier_polls;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -23,9 +23,9 @@ use crate::{TaskId, TopicPartition};
 /// What earlier polls have established.
 #[derive(Default)]
 pub(super) struct PollHistory {
-    inputs: BTreeMap<TopicPartition, history::Stillness>,
+    inputs: BTreeMap<TopicPartition, earlier_polls::Stillness>,
     /// For ordered topics and, in log time, for input topics.
-    segments: BTreeMap<(Timeline, TopicPartition), history::Segments>,
+    segments: BTreeMap<(Timeline, TopicPartition), earlier_polls::Segments>,
     metadata: BTreeMap<TopicPartition, DecodedMetadata>,
 }
 
@@ -35,7 +35,7 @@ struct DecodedMetadata {
 }
 
 impl PollHistory {
-    fn segments_of(&mut self, timeline: Timeline, input: &TopicPartition) -> &mut history::Segments {
+    fn segments_of(&mut self, timeline: Timeline, input: &TopicPartition) -> &mut earlier_polls::Segments {
         self.segments.entry((timeline, input.clone())).or_default()
     }
 
@@ -337,7 +337,7 @@ impl StreamThreadCore {
     ) -> i64 {
         let delay_ms = self.topology.time.max_input_delay_ms;
         let stillness = self.processing.polls.inputs.entry(input.clone());
-        let stillness = stillness.or_insert_with(|| history::Stillness::new(end, finished_ms));
+        let stillness = stillness.or_insert_with(|| earlier_polls::Stillness::new(end, finished_ms));
         let since_ms = stillness.observe(end, finished_ms, written_by_ms, delay_ms);
         delivered_ms.filter(|time_ms| *time_ms >= since_ms).unwrap_or(i64::MIN)
     }

@@ -44,7 +44,7 @@ impl Hazard {
 
 /// One step from a value to a part of it.
 #[derive(Clone, Copy)]
-pub(super) enum Step<'a> {
+pub(super) enum PathSegment<'a> {
     Root,
     Field(&'a str),
     /// A position in a tuple.
@@ -60,7 +60,7 @@ pub(super) enum Step<'a> {
 pub(super) struct Position<'a> {
     pub(super) observer: &'a Observer,
     pub(super) parent: Option<&'a Position<'a>>,
-    pub(super) step: Step<'a>,
+    pub(super) step: PathSegment<'a>,
     /// The enum variant whose fields are the children of this position; empty if there is none.
     pub(super) variant: &'static str,
     /// The nesting depth as JSON counts it.
@@ -111,9 +111,9 @@ impl Position<'_> {
         for position in self.ancestors() {
             position.variant.hash(&mut hasher);
             match position.step {
-                Step::Field(name) => name.hash(&mut hasher),
-                Step::Index(index) => index.hash(&mut hasher),
-                Step::Root | Step::Element | Step::Key(_) => position.depth.hash(&mut hasher),
+                PathSegment::Field(name) => name.hash(&mut hasher),
+                PathSegment::Index(index) => index.hash(&mut hasher),
+                PathSegment::Root | PathSegment::Element | PathSegment::Key(_) => position.depth.hash(&mut hasher),
             }
         }
         hasher.finish()
@@ -124,10 +124,10 @@ impl Position<'_> {
         let mut path = String::new();
         for position in self.ancestors().collect::<Vec<_>>().into_iter().rev() {
             match position.step {
-                Step::Field(name) => path.extend([".", name]),
-                Step::Index(index) => path.extend([".", &index.to_string()]),
-                Step::Element => path.push_str("[]"),
-                Step::Root | Step::Key(_) => {}
+                PathSegment::Field(name) => path.extend([".", name]),
+                PathSegment::Index(index) => path.extend([".", &index.to_string()]),
+                PathSegment::Element => path.push_str("[]"),
+                PathSegment::Root | PathSegment::Key(_) => {}
             }
             if !position.variant.is_empty() {
                 path.extend([".", position.variant]);

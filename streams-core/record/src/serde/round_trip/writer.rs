@@ -10,7 +10,7 @@ use ::serde::ser::{
 };
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
-use super::hazards::{Hazard, Observer, Position, Step};
+use super::hazards::{Hazard, Observer, PathSegment, Position};
 use super::{Encoding, MAX_WRITE_DEPTH, trace};
 use crate::serde::json_value::non_finite_name;
 
@@ -29,7 +29,7 @@ impl<'a, T: ?Sized> Observed<'a, T> {
         let at = Position {
             observer,
             parent: None,
-            step: Step::Root,
+            step: PathSegment::Root,
             variant: "",
             depth: 0,
             wrappers: 0,
@@ -48,7 +48,7 @@ impl<T: Serialize + ?Sized> Serialize for Observed<'_, T> {
 
 impl<'a> Position<'a> {
     #[inline]
-    fn child<T: ?Sized>(&'a self, step: Step<'a>, value: &'a T) -> Observed<'a, T> {
+    fn child<T: ?Sized>(&'a self, step: PathSegment<'a>, value: &'a T) -> Observed<'a, T> {
         let at = Position {
             parent: Some(self),
             step,
@@ -100,7 +100,7 @@ impl<'a> Position<'a> {
     /// A number or a boolean. JSON writes it as a string if it is a key.
     #[inline]
     fn scalar(&self) {
-        if matches!(self.step, Step::Key(_)) && self.observer.encoding == Encoding::Json {
+        if matches!(self.step, PathSegment::Key(_)) && self.observer.encoding == Encoding::Json {
             self.report(Hazard::NonStringKey);
         }
     }
@@ -236,7 +236,7 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
 
     #[inline]
     fn serialize_str(self, value: &str) -> Result<S::Ok, S::Error> {
-        if let Step::Key(Some(field_name)) = self.at.step {
+        if let PathSegment::Key(Some(field_name)) = self.at.step {
             value.clone_into(&mut field_name.borrow_mut());
         }
         self.inner.serialize_str(value)
@@ -297,7 +297,7 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
         value: &T,
     ) -> Result<S::Ok, S::Error> {
         let at = self.at.deeper::<S::Error>()?;
-        let value = at.child(Step::Field(variant), value);
+        let value = at.child(PathSegment::Field(variant), value);
         self.inner.serialize_newtype_variant(name, index, variant, &value)
     }
 
@@ -315,7 +315,7 @@ macro_rules! unnamed_parts {
 
             #[inline]
             fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), C::Error> {
-                let step: fn(usize) -> Step<'static> = $step;
+                let step: fn(usize) -> PathSegment<'static> = $step;
                 self.next_index += 1;
                 self.inner.$method(&self.at.child(step(self.next_index - 1), value))
             }
@@ -329,10 +329,10 @@ macro_rules! unnamed_parts {
 }
 
 unnamed_parts! {
-    SerializeSeq::serialize_element, |_| Step::Element;
-    SerializeTuple::serialize_element, Step::Index;
-    SerializeTupleStruct::serialize_field, Step::Index;
-    SerializeTupleVariant::serialize_field, Step::Index;
+    SerializeSeq::serialize_element, |_| PathSegment::Element;
+    SerializeTuple::serialize_element, PathSegment::Index;
+    SerializeTupleStruct::serialize_field, PathSegment::Index;
+    SerializeTupleVariant::serialize_field, PathSegment::Index;
 }
 
 macro_rules! named_parts {
@@ -343,12 +343,12 @@ macro_rules! named_parts {
 
             #[inline]
             fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> Result<(), C::Error> {
-                self.inner.serialize_field(name, &self.at.child(Step::Field(name), value))
+                self.inner.serialize_field(name, &self.at.child(PathSegment::Field(name), value))
             }
 
             #[inline]
             fn skip_field(&mut self, name: Name) -> Result<(), C::Error> {
-                self.at.child(Step::Field(name), &()).at.report(Hazard::Omitted);
+                self.at.child(PathSegment::Field(name), &()).at.report(Hazard::Omitted);
                 self.inner.skip_field(name)
             }
 
@@ -371,7 +371,7 @@ impl<M: SerializeMap> SerializeMap for Map<'_, M> {
         // A key that is not a string leaves the name empty.
         self.field_name.iter_mut().for_each(|name| name.get_mut().clear());
         self.inner
-            .serialize_key(&self.at.child(Step::Key(self.field_name.as_ref()), key))
+            .serialize_key(&self.at.child(PathSegment::Key(self.field_name.as_ref()), key))
     }
 
     #[inline]
@@ -386,7 +386,7 @@ impl<M: SerializeMap> SerializeMap for Map<'_, M> {
         let step = self
             .field_name
             .as_mut()
-            .map_or(Step::Element, |name| Step::Field(name.get_mut()));
+            .map_or(PathSegment::Element, |name| PathSegment::Field(name.get_mut()));
         self.inner.serialize_value(&self.at.child(step, value))
     }
 

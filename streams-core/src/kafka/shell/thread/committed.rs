@@ -1,14 +1,14 @@
 //! Reads the group's committed offsets through the consumer, and bypasses it if it gets no response for too long.
 
+mod audit_state;
 mod auditor;
 mod copy_topic;
-mod history;
 mod inputs;
 mod logs;
 mod topic_ids;
 
+pub(crate) use audit_state::SharedHistory;
 pub(crate) use auditor::Auditor;
-pub(crate) use history::SharedHistory;
 pub(crate) use inputs::InputCheck;
 
 use crate::TopicPartition;

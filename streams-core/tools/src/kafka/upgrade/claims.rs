@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use streams_core_group::__private::{ShareClaim, ShareClaims, SharePlan};
 
-use super::history::History;
+use super::topology_history::History;
 use super::{RollingDeploy, UpgradeError};
 use crate::TaskId;
 use crate::kafka::group::describe_classic_group;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use streams_core_record::__private::task_progress;
 
-use super::history::History;
+use super::topology_history::History;
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;

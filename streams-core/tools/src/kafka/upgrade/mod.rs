@@ -6,11 +6,11 @@ mod drain;
 mod error;
 mod file;
 mod group;
-mod history;
 mod records;
 mod recreate_topics;
 mod report;
 mod rolling;
+mod topology_history;
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::drain::{self, DRAIN_MS, DrainWatch};
-use super::history::{History, Version};
+use super::topology_history::{History, Version};
 use super::{Clients, MAX_STEPS, UpgradeError};
 use crate::codec::drain_request::Request;
 use crate::config::StreamsConfig;

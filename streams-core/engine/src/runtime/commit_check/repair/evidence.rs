@@ -5,6 +5,8 @@ use std::ops::RangeInclusive;
 
 use streams_core_record::__private::{Manifest, OutputRange};
 
+use streams_core_record::__private::LogRecord;
+
 use super::super::commit::{Commit, End, Unknown};
 use super::super::logs::{LogCopy, Missing, Reach, fetch_one, walk};
 use super::super::probe::{is_aborted, is_emptied, marker_end};
@@ -14,7 +16,6 @@ use super::{PAUSE_MS, RepairClient, RepairError};
 use crate::TopicPartition;
 use crate::fetch::FetchedRecord;
 use crate::membership::codec::fetch::BatchKind;
-use crate::test_driver::LogRecord;
 use crate::topology::is_repartition_name;
 
 /// How long the repair waits for another producer's transaction that is older than a torn commit, in milliseconds.

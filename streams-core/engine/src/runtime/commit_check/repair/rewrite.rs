@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use streams_core_record::__private::{Manifest, task_progress};
 
+use streams_core_record::__private::{LogRecord, batch_of};
+
 use super::super::offsets::{Offset, Offsets};
 use super::evidence::Tail;
 use crate::TopicPartition;
 use crate::codec::{SOURCE_TIME_HEADER, SourceTime, pack, row_pack};
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::restore::REPAIRED_HEADER;
-use crate::test_driver::{LogRecord, batch_of};
 
 /// The keys of some records, and of the rows in those that are row packs.
 #[derive(Default)]

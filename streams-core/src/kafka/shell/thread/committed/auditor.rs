@@ -7,7 +7,7 @@ mod starts;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::history::SharedHistory;
+use super::audit_state::SharedHistory;
 use super::logs::{ClusterLogs, retry};
 use super::topic_ids::TopicIds;
 use super::{Committed, OWN_MS};

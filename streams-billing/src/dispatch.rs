@@ -1,0 +1,173 @@
+//! The flags and commands of a billing service that need brokers.
+
+use std::io::{BufWriter, ErrorKind, Write};
+use std::process::ExitCode;
+use std::sync::{Arc, OnceLock};
+
+use streams_app::__private::{AddedSwitch, Chosen, Switch, change_config, command_flag, file_reader};
+use streams_app::http::__private::add_finding;
+use streams_app::{App, AppError, Exit};
+use streams_core::topology::{NodeKind, SinkTopic};
+use streams_dsl::inspect::Inspector;
+use streams_dsl::{BoxError, Topology};
+use streams_metering::__private::generation;
+use streams_metering::inspect::{LEDGER_NODE, Pipeline};
+
+use crate::service::{Service, TIMEOUT_MS};
+use crate::{api, explain, export, import, reconcile, startup, verify};
+
+#[derive(Clone, Default, clap::Args)]
+#[group(id = "billing-service")]
+pub(crate) struct Args {
+    #[command(flatten)]
+    accept_writes: Switch<AcceptWrites>,
+    /// Copy statements to the table `statements` of this PostgreSQL database
+    #[arg(long, value_name = "URL", env = "APP_DATABASE", hide_env_values = true)]
+    database: Option<String>,
+    /// The topic of statements, for --database, explain, reconcile and verify [default: the one that the pipeline writes]
+    #[arg(long, value_name = "TOPIC", global = true)]
+    statements: Option<String>,
+    #[command(subcommand)]
+    command: Option<Command>,
+    #[command(flatten)]
+    import: Chosen<import::Args>,
+    #[command(flatten)]
+    reconcile: Chosen<reconcile::Args>,
+}
+
+#[derive(Clone, Default)]
+struct AcceptWrites;
+
+impl AddedSwitch for AcceptWrites {
+    const PREFIXED: &str = "builtin-accept-writes";
+
+    fn flag() -> clap::Arg {
+        clap::Arg::new("accept_writes")
+            .long("accept-writes")
+            .env("APP_ACCEPT_WRITES")
+            .value_parser(clap::builder::BoolishValueParser::new())
+            .help("Take events and commands over HTTP, and write them to the input topics; needs INSTANCE_TOKEN")
+    }
+}
+
+#[derive(Clone, clap::Subcommand)]
+enum Command {
+    Explain(explain::Args),
+    #[command(skip)]
+    Import(import::Args),
+    #[command(skip)]
+    Reconcile(reconcile::Args),
+    /// Recompute the statements from the input topics, and compare them with those that were issued
+    ///
+    /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
+    /// release would do to the bills. Exits with 0 only if there is no difference.
+    Verify(verify::Args),
+}
+
+impl Args {
+    pub(crate) fn apply(self, app: App, pipeline: &Pipeline) -> App {
+        let statements = self.statements.or_else(|| statements_topic(app.topology()?));
+        let statements = statements
+            .ok_or("the pipeline's statements are not written to a topic as they are; pass --statements TOPIC");
+        let pipeline = pipeline.clone();
+        let added = self
+            .import
+            .0
+            .map(Command::Import)
+            .or(self.reconcile.0.map(Command::Reconcile));
+        let Some(command) = self.command.or(added) else {
+            let imported = pipeline.clone();
+            let app = change_config(app, move |config| import::adopt_cutover(config, &imported));
+            let app = guard(app, pipeline.clone(), statements.clone().ok());
+            let app = serve(app, pipeline.clone(), self.accept_writes.is_on);
+            let Some(url) = self.database else { return app };
+            let supervisor = export::Supervisor::default();
+            let watched = supervisor.clone();
+            let app = app.http(move |server| {
+                let watched = watched.clone();
+                add_finding(server, "Export failing", move || watched.fault())
+            });
+            let app = command_flag(app, format!("--also-runs={}", export::SUFFIX));
+            return app.companion(move |billing| supervisor.start(billing, url, statements?, generation(&pipeline)));
+        };
+        let reader = file_reader(&app);
+        app.run_instead(move |config, topology| {
+            let mut config = config.clone();
+            // Only this command replays the input before the service's first start.
+            if matches!(command, Command::Reconcile(_)) {
+                import::adopt_cutover(&mut config, &pipeline)?;
+            }
+            let config = &config;
+            let run = || -> Result<bool, BoxError> {
+                let service = || -> Result<_, BoxError> {
+                    Ok(Service {
+                        config,
+                        pipeline: &pipeline,
+                        inspector: Inspector::new(config)?.within_ms(TIMEOUT_MS),
+                        statements: statements?,
+                    })
+                };
+                let mut out = BufWriter::new(std::io::stdout().lock());
+                let is_fine = match &command {
+                    Command::Explain(args) => explain::run(args, &service()?, &mut out)?,
+                    Command::Import(args) => args
+                        .run((topology, config), (&pipeline, &reader), &mut out)
+                        .map(|()| true)?,
+                    Command::Reconcile(args) => args.run(&service()?, topology, &mut out)?,
+                    Command::Verify(args) => verify::run(args, &service()?, &mut out)?,
+                };
+                out.flush()?;
+                Ok(is_fine)
+            };
+            let is_closed = |error: &BoxError| {
+                let error = error.downcast_ref::<std::io::Error>();
+                error.is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)
+            };
+            match run() {
+                Ok(true) => Ok(ExitCode::SUCCESS),
+                Err(error) if !is_closed(&error) => Err(AppError::new(Exit::Invalid, error)),
+                _ => Ok(ExitCode::FAILURE),
+            }
+        })
+    }
+}
+
+/// Keeps a replay from contradicting the statements in `topic`.
+fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
+    if let Some(topic) = &topic {
+        app = command_flag(app, format!("--also-reads={topic}"));
+        app = command_flag(app, "--reconciles".to_owned());
+    }
+    app.before_start(move |streams| startup::prepare(streams.config(), &pipeline, topic.as_deref()))
+}
+
+/// Adds the HTTP API.
+fn serve(mut app: App, pipeline: Pipeline, accepts_writes: bool) -> App {
+    let mut inputs = api::Inputs::default();
+    inputs.is_enabled = accepts_writes;
+    if accepts_writes {
+        let flags = pipeline.topics().map(|topic| format!("--also-writes={topic}"));
+        let (inputs, pipeline) = (inputs.clone(), pipeline.clone());
+        app = (flags.into_iter().fold(app, command_flag))
+            .before_start(move |streams| inputs.start(streams.config(), &pipeline));
+    }
+    let application_id = Arc::new(OnceLock::new());
+    let shared = Arc::clone(&application_id);
+    app = app.before_start(move |streams| {
+        shared.get_or_init(|| streams.config().application_id.clone());
+        Ok(())
+    });
+    app.http(move |server| api::add(server, &pipeline, &inputs, Arc::clone(&application_id)))
+}
+
+fn statements_topic(topology: &Topology) -> Option<String> {
+    topology.nodes().iter().find_map(|node| match &node.kind {
+        NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            ..
+        } if !topic.internal && node.parents.iter().any(|parent| &**parent == LEDGER_NODE) => {
+            Some(topic.name.to_string())
+        }
+        _ => None,
+    })
+}
