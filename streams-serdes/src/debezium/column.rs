@@ -34,6 +34,36 @@ const COLUMN: &str = "$streams_serdes::debezium::Column";
 /// assert_eq!(bio.value().unwrap_or("the previous text".to_owned()), "the previous text");
 /// # Ok::<(), serde_json::Error>(())
 /// ```
+///
+/// This table keeps the previous value:
+///
+/// ```
+/// use serde::{Deserialize, Serialize};
+/// use streams_dsl::prelude::*;
+/// use streams_dsl::serdes::OptionSerde;
+/// use streams_serdes::debezium::{Column, ConnectJsonWithSchema, Envelope, Operation};
+///
+/// #[derive(Clone, Serialize, Deserialize)]
+/// struct Article { title: String, body: Column<String> }
+/// impl DefaultSerde for Article { type Serde = Json<Self>; }
+///
+/// let builder = StreamsBuilder::new();
+/// let changes = Consumed::with(String::shared(), OptionSerde(ConnectJsonWithSchema));
+/// let articles: KTable<String, Article> = builder
+///     .stream_with::<String, Option<Envelope<Article>>>("shop.public.articles", changes)
+///     .flat_map_values(|_key, change| change.clone())
+///     .group_by_key()
+///     .aggregate_opt(
+///         |_key, change, old: Option<Article>| match (change.after.clone(), old) {
+///             (Some(new), Some(old)) if new.body == Column::Unchanged => Some(Article { body: old.body, ..new }),
+///             (None, old) if change.op != Operation::Delete => old,
+///             (new, _) => new,
+///         },
+///         "articles",
+///     );
+/// # builder.build()?;
+/// # Ok::<(), BoxError>(())
+/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Column<T> {
     /// The column's value, which is serialized as a plain `T`.

@@ -62,6 +62,13 @@ impl DropDetails {
 impl FailedRecord {
     /// Returns the operator, reason and window. They are written under an [`Edition`](crate::config::Edition), and for the results
     /// of windows and buffers.
+    ///
+    /// | Header | Value |
+    /// |---|---|
+    /// | `__streams.errors.operator` | The node that dropped the record. |
+    /// | `__streams.errors.reason` | The reason, such as `late`. |
+    /// | `__streams.errors.window` | The window that it missed or whose result it is, as `START..END` in milliseconds. |
+    /// | `__streams.errors.released.by` | The store or node that released the row. |
     #[must_use]
     pub fn details(&self) -> Option<DropDetails> {
         let text = |name: &str| {

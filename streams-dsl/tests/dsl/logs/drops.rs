@@ -386,7 +386,7 @@ const CASES: &[Case] = &[
 
 /// Returns the guide's rows as place and reason.
 fn rows_of_the_guide() -> BTreeSet<(String, String)> {
-    let page = include_str!("../../../../docs/guide/src/errors.md");
+    let page = include_str!("../../../../docs/internals.md");
     let table = page
         .lines()
         .skip_while(|line| !line.contains("| Reasons in `dropped-records-total` |"));
