@@ -39,7 +39,7 @@ fn every_chapter_is_in_the_summary_and_its_examples_are_tests() {
     }
     assert!(include_str!("../../../streams-serdes/src/lib.rs").contains("/guide/src/formats.md\")]"));
     tested.insert("formats.md".to_owned());
-    for chapter in ["app.md", "testing.md"] {
+    for chapter in ["app.md", "embedding.md", "testing.md"] {
         assert!(include_str!("../../../tests/src/lib.rs").contains(&format!("/guide/src/{chapter}\")]")));
         tested.insert(chapter.to_owned());
     }

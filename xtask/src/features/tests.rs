@@ -102,8 +102,14 @@ fn calls_without_cpp_reach_no_cpp_package_and_no_async_runtime() -> Result<()> {
         let tree = tree(call)?;
         // The released API includes the HTTP and PostgreSQL crates, which always need tokio and OpenSSL.
         let is_api = call.packages() == [release::API_PACKAGE];
-        let others = ["cc", "tokio"].into_iter().filter(|_| !is_api);
-        for package in CPP_PACKAGES.into_iter().chain(others) {
+        let others: &[&str] = if is_api {
+            &[]
+        } else if call.shown().contains("--features blocking-runtime ") {
+            &["cc"]
+        } else {
+            &["cc", "tokio"]
+        };
+        for package in CPP_PACKAGES.iter().chain(others) {
             assert!(
                 subtrees(&tree, package).is_empty(),
                 "`{}` reaches {package}",

@@ -215,8 +215,8 @@ pub(crate) const ALL: [Mutant; 35] = [
         rule: "2.4 b",
         what: "the tail is replayed although tombstones may have been compacted away",
         file: "streams-state/src/assess.rs",
-        old: "(self.cleanup != Cleanup::Delete && !trimmed).then_some(",
-        new: "(!BROKEN && self.cleanup != Cleanup::Delete && !trimmed).then_some(",
+        old: "(removes_tombstones && !trimmed).then_some(",
+        new: "(!BROKEN && removes_tombstones && !trimmed).then_some(",
         tests: &[Tests::OwnCrate, Tests::Engine("")],
     },
     Mutant {
