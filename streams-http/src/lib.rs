@@ -66,6 +66,7 @@ mod health;
 mod instance;
 mod json;
 mod operations;
+mod path_parameter;
 mod prometheus;
 mod remote;
 mod routes;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::rejection::{JsonRejection, QueryRejection};
-use axum::extract::{DefaultBodyLimit, Path, Query, State};
+use axum::extract::{DefaultBodyLimit, Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -19,6 +19,7 @@ use tokio::time::Instant;
 
 use crate::caller::{Caller, HOPS, TIMEOUT};
 use crate::json::{key_bytes, to_json};
+use crate::path_parameter::PathParameter;
 use crate::search::Search;
 use crate::wire::{Answer, Ask, Bytes, Problem};
 
@@ -149,7 +150,7 @@ async fn lock(State(app): Shared) -> Result<String, Problem> {
 /// Handles a query with raw keys and values.
 async fn raw_query(
     State(app): Shared,
-    Path(store): Path<String>,
+    PathParameter(store): PathParameter,
     headers: HeaderMap,
     body: Result<Json<Ask>, JsonRejection>,
 ) -> Result<Json<Answer>, Problem> {
@@ -288,7 +289,7 @@ fn place(text: &str) -> Option<(i32, Option<Vec<u8>>)> {
 /// Returns rows as JSON.
 async fn rows(
     State(app): Shared,
-    Path(store): Path<String>,
+    PathParameter(store): PathParameter,
     headers: HeaderMap,
     wanted: Result<Query<Wanted>, QueryRejection>,
 ) -> Result<Json<Value>, Problem> {

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::rejection::{PathRejection, QueryRejection};
-use axum::extract::{Path, Query};
+use axum::extract::Query;
+use axum::extract::rejection::QueryRejection;
 use axum::http::{HeaderMap, Request, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
@@ -16,6 +16,7 @@ use streams_core::query::{HostInfo, LocalStores, QueryDecision, QueryError};
 use tokio::time::Instant;
 
 use crate::caller::{HOPS, TIMEOUT, in_path};
+use crate::path_parameter::PathParameter;
 use crate::routes::{App, MAX_HOPS, blocking, bounds};
 use crate::wire::Problem;
 use crate::{Scope, StateServer, auth};
@@ -164,11 +165,10 @@ pub fn view_with_standbys(
 pub(crate) fn router(app: &Arc<App>, views: &[View]) -> Router {
     views.iter().fold(Router::new(), |router, view| {
         let (app, path, scopes, view) = (Arc::clone(app), &view.path, view.scopes, view.clone());
-        let handler = async move |key: Result<Path<String>, PathRejection>,
+        let handler = async move |PathParameter(key): PathParameter,
                                   query: Result<Query<Parameters>, QueryRejection>,
                                   uri: Uri,
                                   headers: HeaderMap| {
-            let Path(key) = key.map_err(|error| Problem::new(400, error.body_text()))?;
             let Query(query) = query.map_err(|error| Problem::new(400, error.body_text()))?;
             let call = Call {
                 app,

@@ -256,7 +256,7 @@ fn an_old_broker_is_asked_for_its_versions_in_the_old_form() {
         out.i16(2);
         Some(out.into_bytes())
     });
-    assert!(fatal(old.address()).contains("API key 10"));
+    assert!(fatal(old.address()).contains("FindCoordinator"));
 }
 
 #[test]

@@ -90,8 +90,9 @@ impl Inner {
     pub(super) fn start(self: &Arc<Self>) -> ProcessResult {
         let directory = self.open_directory()?;
         let ids = ClientIds::new(&self.config, &directory.identity().process_id);
-        self.check_request_versions(&ids)?;
         let mut cluster = self.cluster(&ids)?;
+        // An OAuth token is shared only while a client exists, so the check must follow the admin client.
+        self.check_request_versions(&ids)?;
         (self.inputs).watch(format!("{}-patterns", ids.client_id()), cluster.admin())?;
         let inputs = self.inputs.current();
         let short_session_ms = lock(&self.running).short_session_ms;
