@@ -82,7 +82,11 @@ mod absent {
             match self.0 {}
         }
 
-        pub(crate) fn merge_eagerly(&self, _: usize, _: bool) {
+        pub(crate) fn postpone_compactions(&self, _: usize, _: usize) {
+            match self.0 {}
+        }
+
+        pub(crate) fn resume_compactions(&self, _: usize) {
             match self.0 {}
         }
 

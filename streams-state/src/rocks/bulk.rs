@@ -11,11 +11,6 @@ use crate::error::StateError;
 /// The directory in which files are written before they are ingested.
 const DIRECTORY: &str = "ingest";
 
-/// The number of level-0 files that triggers a compaction: RocksDB's default, and the value during a restore.
-/// Compacting during a restore rewrites rows just before more files arrive. Both are below 20, where RocksDB slows down
-/// writers.
-const MERGED_FROM: (&str, &str) = ("4", "12");
-
 impl Database {
     /// Writes sorted rows to a file for [`ingest`](Self::ingest). `None` deletes.
     pub(crate) fn make_file(&self, family: usize, number: u64, rows: &BulkRows) -> Result<PathBuf, StateError> {
@@ -49,19 +44,6 @@ impl Database {
             .db()
             .ingest_external_file_cf_opts(self.family(family)?, &how, vec![file]);
         ingested.map_err(|error| self.scope.error("ingest an SST file", error))
-    }
-
-    /// Sets whether a store is compacted after a few files, or only after many because more will follow. A newly opened
-    /// database compacts eagerly. Best effort.
-    pub(crate) fn merge_eagerly(&self, family: usize, eagerly: bool) {
-        let files = if eagerly { MERGED_FROM.0 } else { MERGED_FROM.1 };
-        let options = [("level0_file_num_compaction_trigger", files)];
-        let set = self
-            .family(family)
-            .map(|family| self.db().set_options_cf(family, &options));
-        if let Ok(Err(error)) = set {
-            tracing::debug!(task = %self.scope.task, %error, "cannot change the compaction trigger for a restore");
-        }
     }
 }
 

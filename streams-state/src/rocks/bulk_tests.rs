@@ -79,6 +79,35 @@ fn rule_2_9_rows_of_a_failed_file_go_into_the_next() {
     assert_eq!(rows(&mut state, id).len(), 20);
 }
 
+#[test]
+fn a_restore_collects_many_files_without_stalling_writers() {
+    const FILES: u8 = 50;
+    let is_stalled = |state: &TaskState| {
+        let property = |name| state.database().unwrap().db().property_int_value(name).unwrap();
+        property("rocksdb.is-write-stopped") != Some(0) || property("rocksdb.actual-delayed-write-rate") != Some(0)
+    };
+    let root = tempfile::tempdir().unwrap();
+    let (mut state, id) = open(root.path(), 100);
+    // Each pair fills a file, which overlaps all others.
+    let pairs = (0..FILES).flat_map(|number| [number, 200 - number]);
+    let log = Vec::from_iter(pairs.map(|number| (number, Some(vec![number; 100]))));
+    state.begin_full_restore(id).unwrap();
+    for from in (0..log.len()).step_by(2) {
+        feed(&mut state, id, &log, from, from + 2);
+    }
+    state.keep_full_restore(id).unwrap();
+    // The first file goes to the last level.
+    assert_eq!(state.database().unwrap().files_in_level_0(0), u64::from(FILES) - 1);
+    assert!(!is_stalled(&state));
+
+    drop(state);
+    let (mut state, id) = open(root.path(), 100);
+    assert!(!is_stalled(&state));
+    state.finish_full_restore(id, at(log.len())).unwrap();
+    assert!(!is_stalled(&state));
+    assert_eq!(rows(&mut state, id).len(), log.len());
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 

@@ -19,6 +19,7 @@ mod open;
 mod options;
 pub(crate) mod positions;
 mod reads;
+mod restore_compaction;
 mod statistics;
 #[cfg(test)]
 mod tests;
@@ -70,6 +71,8 @@ pub(crate) struct Database {
     scope: Scope,
     /// The layout of each store's SST files.
     layouts: Vec<options::TableLayout>,
+    /// The number of open tasks for which its options were chosen.
+    open_tasks: usize,
     /// One for each store. Only those of expiring stores have an effect.
     expiries: Vec<expiry::Expiry>,
     read_options: ReadOptions,

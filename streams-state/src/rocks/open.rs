@@ -105,11 +105,12 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         Ok(Families { metadata, stores })
     })?;
     let db = Arc::new(db);
-    Ok(Arc::new(Database {
+    let database = Database {
         conversion: Conversion::start(&db, &scope.task, stores),
         db,
         scope: scope.clone(),
         layouts: stores.iter().map(|store| TableLayout::of(store)).collect(),
+        open_tasks: tasks,
         expiries,
         read_options: ReadOptions::default(),
         read_counters: stores.iter().map(|_| ReadCounters::default()).collect(),
@@ -117,7 +118,9 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         file_read_ns: std::sync::atomic::AtomicU64::new(0),
         snapshots: AtomicUsize::new(0),
         lease: Arc::clone(lease),
-    }))
+    };
+    database.tolerate_restored_files();
+    Ok(Arc::new(database))
 }
 
 /// Returns a store's column family name. It never collides with the default family, which holds the metadata.

@@ -25,7 +25,9 @@ const FILE_BUFFER_BYTES: u64 = 128 << 10;
 /// The size at which the manifest is rolled over. Every flush appends to it, and opening reads all of it.
 const MANIFEST_BYTES: usize = 4 << 20;
 /// The number of flushed memtables that RocksDB compacts together (`level0_file_num_compaction_trigger`).
-const LEVEL_0_FILES: u64 = 4;
+pub(super) const LEVEL_0_FILES: u64 = 4;
+/// RocksDB's default.
+const LEVEL_BASE_BYTES: u64 = 256 << 20;
 /// RocksDB's default.
 const MAX_FILE_BYTES: u64 = 64 << 20;
 /// Memtables are charged to random shards in pieces of 256 KiB, which would fill some shards of RocksDB's default size.
@@ -148,6 +150,15 @@ impl SharedMemory {
         full.min(0.05) * (TASKS / TASKS.max(tasks as f64)).powi(2)
     }
 
+    /// Returns the size of the level below level 0. Each compaction of level 0 rewrites that level, so it must not be much
+    /// larger. RocksDB's default assumes flushes of 64 MiB.
+    pub(super) fn level_base_bytes(&self, tasks: usize, layout: TableLayout) -> u64 {
+        match layout {
+            TableLayout::Compact | TableLayout::Metadata => LEVEL_BASE_BYTES,
+            _ => LEVEL_0_FILES * self.memtable_bytes.min(log_bytes(tasks)),
+        }
+    }
+
     /// Returns the column family options for a process with `tasks` open tasks, including this one.
     pub(super) fn family_options(&self, tasks: usize, layout: TableLayout) -> Options {
         let mut table = BlockBasedOptions::default();
@@ -184,13 +195,9 @@ impl SharedMemory {
         options.set_max_write_buffer_number(3);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_level_compaction_dynamic_level_bytes(true);
-        if !matches!(layout, TableLayout::Compact | TableLayout::Metadata) {
-            // Each compaction of level 0 rewrites the next level, so that level must not be much larger. RocksDB's
-            // default of 256 MiB assumes flushes of 64 MiB.
-            let level_0_bytes = LEVEL_0_FILES * self.memtable_bytes.min(log_bytes(tasks));
-            options.set_max_bytes_for_level_base(level_0_bytes);
-            options.set_target_file_size_base((4 * level_0_bytes).min(MAX_FILE_BYTES));
-        }
+        let level_base_bytes = self.level_base_bytes(tasks, layout);
+        options.set_max_bytes_for_level_base(level_base_bytes);
+        options.set_target_file_size_base((4 * level_base_bytes).min(MAX_FILE_BYTES));
         // Lets a lookup skip the memtable search for a key that is not in it.
         if !matches!(layout, TableLayout::Metadata) {
             options.set_memtable_prefix_bloom_ratio(self.filter_ratio(tasks));

@@ -335,7 +335,7 @@ impl TaskState {
             database.add_row(&mut batch, &MetadataRow::Store(&spec.name, metadata));
             database.remove_row(&mut batch, &MetadataRow::FromZero(&spec.name, None));
             database.write(batch)?;
-            database.merge_eagerly(*family, true);
+            database.resume_compactions(*family);
         }
         self.metadata.set_store(id, Some(metadata));
         let store = self.store_mut(id)?;

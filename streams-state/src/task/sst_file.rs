@@ -132,14 +132,13 @@ impl File {
     }
 
     fn take_over(&self, file: Option<&std::path::Path>) -> Result<(), StateError> {
+        // The first file can be smaller than the others, and is often the only one.
+        if self.number == 2 {
+            self.database.postpone_compactions(self.family, self.rows.bytes());
+        }
         let mut batch = self.database.batch();
         match file {
-            Some(file) => {
-                if self.number == 1 {
-                    self.database.merge_eagerly(self.family, false);
-                }
-                self.database.ingest(self.family, file)?;
-            }
+            Some(file) => self.database.ingest(self.family, file)?,
             None => {
                 for (key, value) in self.rows.iter() {
                     let change = value.map_or(Change::Delete(key), |value| Change::Put(key, value));
