@@ -51,13 +51,20 @@ enum Cleaning {
     ChangelogsAndInputs,
 }
 
+/// How far an attempt to save has come. It reads the copy of the offsets from its start, and next lists its end as the cut.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Following,
+    BeforeCut,
+    AfterCut,
+}
+
 pub(super) struct SimulatedCluster<'w, 's> {
     world: &'w mut World<'s>,
     application: Application,
     pace: Pace,
     cleaning: Cleaning,
-    /// How often the end of the copy of the offsets was listed. An attempt lists its base, and then its cut.
-    listings: u32,
+    phase: Phase,
     /// The time that has passed while the world stood still.
     waited_ms: i64,
     pub(super) recovery: Recovery,
@@ -67,7 +74,7 @@ pub(super) struct SimulatedCluster<'w, 's> {
     pub(super) deployed: Option<TopologyLock>,
     /// The number of changes after which the process is killed.
     pub(super) requests_left: Option<u64>,
-    /// The end of the copy of the offsets, as it was last listed.
+    /// The end of the copy of the offsets at the last cut.
     pub(super) cut: i64,
     /// Whether a check has met a marker fault or a missing permission.
     pub(super) has_met_fault: bool,
@@ -100,7 +107,7 @@ impl<'w, 's> SimulatedCluster<'w, 's> {
                 0 => Cleaning::ChangelogsAndInputs,
                 _ => Cleaning::Changelogs,
             },
-            listings: 0,
+            phase: Phase::Following,
             world,
             application,
             waited_ms: 0,
@@ -131,7 +138,7 @@ impl<'w, 's> SimulatedCluster<'w, 's> {
                 let ms = self.world.random_ms(longest_ms);
                 self.pass(ms);
             }
-            Pace::Commits if self.listings > 0 && self.world.rng.below(4) == 0 => self.wait_for_commit(),
+            Pace::Commits if self.phase != Phase::Following && self.world.rng.below(4) == 0 => self.wait_for_commit(),
             Pace::Commits => {}
         }
         if self.world.rng.below(12) == 0 {
@@ -240,7 +247,11 @@ impl SaveCluster for SimulatedCluster<'_, '_> {
 
     fn list(&mut self, partitions: &[TopicPartition], edge: Edge) -> Result<BTreeMap<TopicPartition, i64>> {
         self.delay();
-        let is_cut = edge == Edge::End && partitions == [copy_partition()] && self.listings % 2 == 1;
+        let is_copy = partitions == [copy_partition()];
+        if is_copy && edge == Edge::Start {
+            self.phase = Phase::BeforeCut;
+        }
+        let is_cut = is_copy && edge == Edge::End && self.phase == Phase::BeforeCut;
         if is_cut && matches!(self.pace, Pace::Commits) {
             for _ in 0..=self.world.rng.below(6) {
                 self.wait_for_commit();
@@ -255,9 +266,9 @@ impl SaveCluster for SimulatedCluster<'_, '_> {
                 Edge::End => log.high_watermark(),
                 Edge::Time(time_ms) => log.offset_of_time(time_ms),
             };
-            if edge == Edge::End && *at == copy_partition() {
+            if is_cut {
                 self.cut = offset;
-                self.listings += 1;
+                self.phase = Phase::AfterCut;
             }
             offsets.insert(at.clone(), offset);
         }
