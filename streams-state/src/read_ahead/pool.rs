@@ -27,6 +27,7 @@ const FAST_DEPTH: usize = 4_096;
 const RECORD_BYTES: usize = 512;
 /// The disk counts as slow from half of this score on. A busy CPU delays some reads too, so it takes a run of slow ones.
 const TOP_SCORE: usize = 32;
+#[cfg(feature = "rocksdb")]
 const VERY_SLOW_SCORE: usize = 4;
 
 #[derive(Debug)]
