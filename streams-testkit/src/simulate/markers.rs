@@ -3,6 +3,8 @@
 //! Every run has the [checks](super::checks), so that an ordinary fault must raise no alarm. After an alarm, an operator stops all
 //! instances and [repairs](super::repair) the commit. A fault that goes unnoticed leaves a wrong result.
 
+use std::collections::BTreeSet;
+
 use streams_core::__private::{Marker, MarkerFate, MemoryTransactions};
 use streams_core::TopicPartition;
 use streams_core::test_driver::MemoryBroker;
@@ -32,6 +34,8 @@ pub(super) struct MarkerFaults {
     grant_ms: Option<i64>,
     /// Whether commits are also torn in the topics that the application reads. Such a repair is often not exact, and ends the run.
     tears_sources: bool,
+    /// The changelogs whose history lacks expired rows, because their commit was aborted there unnoticed.
+    pub(super) with_gaps: BTreeSet<String>,
 }
 
 impl MarkerFaults {
@@ -118,6 +122,14 @@ impl World<'_> {
         }
     }
 
+    /// Returns whether a commit may be aborted there unnoticed: in offsets that it has not changed, or in window rows
+    /// that expired and were purged before its check.
+    fn may_be_harmless(&self, wrong: &Marker) -> bool {
+        let Some(at) = &wrong.at else { return wrong.commits };
+        let is_changelog = self.scenario.changelogs.iter().any(|it| *it.topic == *at.topic);
+        wrong.commits && is_changelog && self.broker.log(at).is_some_and(|log| wrong.is_purged_in(log))
+    }
+
     /// Acts as the operator whom an open transaction has alerted, and fails the run if a torn commit stays unnoticed.
     pub(super) fn watch_markers(&mut self) {
         if self
@@ -153,12 +165,17 @@ impl World<'_> {
                 self.repair();
             }
         } else if self.healed && self.now_ms - since_ms > FOUND_WITHIN_MS {
-            if transactions.lost().is_empty() && transactions.wrong().all(|it| it.at.is_none() && it.commits) {
-                // A commit of nothing but unchanged offsets may be aborted unnoticed. For any other commit, this restart
-                // raises an alarm or changes a result, and either fails the run.
+            let wrong = Vec::from_iter(transactions.wrong().cloned());
+            let may_be_harmless = wrong.iter().all(|marker| self.may_be_harmless(marker));
+            let mut transactions = MemoryTransactions(&mut self.broker);
+            if transactions.lost().is_empty() && may_be_harmless {
+                // If it is not, this restart raises an alarm or changes a result, or a store differs from its changelog.
+                // Each of those fails the run.
                 transactions.forget_torn();
+                let changelogs = wrong.iter().filter_map(|marker| marker.at.as_ref());
+                self.markers.with_gaps.extend(changelogs.map(|at| at.topic.to_string()));
                 self.repairs.read_offsets = None;
-                self.profile.count("restart after an unnoticed abort of offsets");
+                self.profile.count("restart after an unnoticed abort");
                 return self.crash_all();
             }
             let faults = Vec::from_iter(transactions.wrong().chain(transactions.lost()));

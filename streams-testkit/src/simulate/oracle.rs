@@ -1,7 +1,7 @@
 //! The expected result of a run: the outputs and changelogs of a fault-free run, and stores that equal their
 //! changelogs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use streams_core::TopicPartition;
 use streams_core::codec::BufferedValue;
@@ -35,6 +35,8 @@ pub(super) struct Written {
     outputs: BTreeMap<String, Vec<(i32, LogRecord)>>,
     /// The last value of each key.
     changelogs: BTreeMap<String, BTreeMap<Bytes, Bytes>>,
+    /// The changelogs from whose history a marker fault has removed expired rows.
+    with_gaps: BTreeSet<String>,
     /// For the changelogs of windowed aggregations.
     windows: BTreeMap<String, LoggedWindows>,
     /// The headers of each deleted key's last tombstone, which compaction may have removed.
@@ -86,6 +88,7 @@ impl Written {
             late: late.sum(),
             outputs: outputs.collect(),
             changelogs: changelogs.collect(),
+            with_gaps: world.markers.with_gaps.clone(),
             windows: windows::of(world),
             deletions: deletions.collect(),
         }
@@ -151,7 +154,7 @@ impl Written {
         for topic in expected
             .changelogs
             .keys()
-            .filter(|topic| compare(topic) != Compare::ByLaw)
+            .filter(|topic| compare(topic) != Compare::ByLaw && !self.with_gaps.contains(*topic))
         {
             let (found, expected) = (
                 self.comparable_rows(topic, expected),
