@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use calls::{
     any_call, brings_ways_together, calls, each_call, is_padding_stream_join, is_self_join, is_stored_join,
     is_stream_join, is_suppress, is_windowed_aggregate, leads_to, needs_old_values, needs_stream_time, remove_calls,
-    remove_setting, text, window_kind,
+    remove_setting, repartition_second_inputs, text, window_kind,
 };
 
 /// Whose case is changed.
@@ -419,6 +419,15 @@ pub(crate) const KNOWN: &[Known] = &[
         compared: Compared::InOrder,
         applies: |case| case.pointer(OPTIMIZATION).is_some(),
         remove: |case| remove_setting(case, OPTIMIZATION),
+    },
+    Known {
+        id: "cogroup-of-rekeyed-inputs",
+        reason: "Java gives the repartition topics of a cogroup's unnamed inputs one name, and so rejects two of them.",
+        side: Side::Both,
+        refusal: Some("-repartition-filter is already added"),
+        compared: Compared::InOrder,
+        applies: |case| any_call(case, |call| text(call, "op") == Some("cogroup")),
+        remove: repartition_second_inputs,
     },
 ];
 

@@ -70,6 +70,22 @@ pub(super) fn each_call(case: &mut Value, change: impl Fn(&mut Value)) {
     calls.into_iter().flatten().for_each(change);
 }
 
+/// Repartitions the second input of each cogroup before it is grouped.
+pub(super) fn repartition_second_inputs(case: &mut Value) {
+    let cogroups = calls(case).iter().filter(|call| text(call, "op") == Some("cogroup"));
+    let inputs = Vec::from_iter(cogroups.filter_map(|call| call.get("with").cloned()));
+    let mut topology = Vec::new();
+    for mut call in calls(case).to_vec() {
+        if inputs.contains(&call["let"]) {
+            let name = format!("{}r", text(&call, "let").unwrap_or_default());
+            topology.push(serde_json::json!({ "op": "repartition", "of": call["of"], "let": name }));
+            call["of"] = name.into();
+        }
+        topology.push(call);
+    }
+    case["topology"] = topology.into();
+}
+
 /// Removes calls, and connects their consumers to their inputs.
 pub(super) fn remove_calls(case: &mut Value, is: impl Fn(&Value) -> bool) {
     while let Some(at) = calls(case).iter().position(&is) {
