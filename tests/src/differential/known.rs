@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use calls::{
     any_call, brings_ways_together, calls, each_call, is_padding_stream_join, is_self_join, is_stored_join,
     is_stream_join, is_suppress, is_windowed_aggregate, leads_to, needs_old_values, needs_stream_time, remove_calls,
-    remove_setting, repartition_second_inputs, text, window_kind,
+    remove_setting, repartition_cogroup_inputs, text, window_kind,
 };
 
 /// Whose case is changed.
@@ -44,7 +44,7 @@ pub(crate) struct Known {
     /// Why we differ.
     pub(crate) reason: &'static str,
     pub(crate) side: Side,
-    /// The entry applies only if Java rejects the topology with this message.
+    /// The entry applies only if Java rejects the topology with this message, perhaps after other causes are removed.
     pub(crate) refusal: Option<&'static str>,
     /// How records are compared without it.
     pub(crate) compared: Compared,
@@ -427,7 +427,7 @@ pub(crate) const KNOWN: &[Known] = &[
         refusal: Some("-repartition-filter is already added"),
         compared: Compared::InOrder,
         applies: |case| any_call(case, |call| text(call, "op") == Some("cogroup")),
-        remove: repartition_second_inputs,
+        remove: repartition_cogroup_inputs,
     },
 ];
 

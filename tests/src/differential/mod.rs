@@ -44,7 +44,7 @@ pub fn run(java: &mut Java, seed: u64, topologies: u64, mut tell: impl FnMut(&st
         let (mine, theirs) = both(java, &case)?;
         report.count(&case, &mine);
         if difference(&mine, &theirs).is_some() {
-            match explained(java, &case, &theirs)? {
+            match explained(java, &case)? {
                 Some(causes) => report.known(&causes),
                 None => {
                     let found = finding(java, seed, &case)?;
@@ -93,35 +93,44 @@ fn kind((mine, theirs): &(Outcome, Outcome)) -> [(bool, bool); 2] {
 fn is_unexplained(java: &mut Java, case: &Value, of_kind: [(bool, bool); 2]) -> Result<bool, String> {
     let outcomes = both(java, case)?;
     let differs = kind(&outcomes) == of_kind && difference(&outcomes.0, &outcomes.1).is_some();
-    Ok(differs && explained(java, case, &outcomes.1)?.is_none())
+    Ok(differs && explained(java, case)?.is_none())
 }
 
 /// The known causes without which the two agree: one if one is enough, else all that apply, if they are.
-fn explained(java: &mut Java, case: &Value, theirs: &Outcome) -> Result<Option<Vec<&'static str>>, String> {
-    let applies = |known: &&Known| (known.applies)(case) && known.refusal.is_none_or(|text| theirs.refuses_with(text));
+fn explained(java: &mut Java, case: &Value) -> Result<Option<Vec<&'static str>>, String> {
+    let applies = |known: &&Known| (known.applies)(case) && known.refusal.is_none();
     let causes: Vec<&'static Known> = KNOWN.iter().filter(applies).collect();
-    let mut choices: Vec<Vec<&Known>> = causes.iter().map(|known| vec![*known]).collect();
+    let mut choices = vec![Vec::new()];
+    choices.extend(causes.iter().map(|known| vec![*known]));
     for (at, one) in causes.iter().enumerate() {
         choices.extend(causes.iter().skip(at + 1).map(|other| vec![*one, *other]));
     }
     choices.push(causes);
-    for choice in choices {
-        if !choice.is_empty() && agree_without(java, case, &choice)? {
+    for mut choice in choices {
+        if agree_without(java, case, &mut choice)? && !choice.is_empty() {
             return Ok(Some(choice.iter().map(|known| known.id).collect()));
         }
     }
     Ok(None)
 }
 
-fn agree_without(java: &mut Java, case: &Value, causes: &[&Known]) -> Result<bool, String> {
+/// Adds the known causes for which Java rejects the case. Removing one cause can reveal such another.
+fn agree_without(java: &mut Java, case: &Value, causes: &mut Vec<&'static Known>) -> Result<bool, String> {
     let (mut our_case, mut java_case) = (case.clone(), case.clone());
-    for known in causes {
+    for known in causes.iter() {
         (known.remove)(&mut java_case);
         if known.side == Side::Both {
             (known.remove)(&mut our_case);
         }
     }
     let mut theirs = javas(&java.run(&java_case)?);
+    for known in KNOWN {
+        let is_refusal = known.refusal.is_some_and(|text| theirs.refuses_with(text));
+        if is_refusal && (known.applies)(case) && causes.iter().all(|cause| cause.id != known.id) {
+            causes.push(known);
+            return agree_without(java, case, causes);
+        }
+    }
     let compared = causes
         .iter()
         .map(|known| known.compared)

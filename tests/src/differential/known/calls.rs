@@ -70,10 +70,10 @@ pub(super) fn each_call(case: &mut Value, change: impl Fn(&mut Value)) {
     calls.into_iter().flatten().for_each(change);
 }
 
-/// Repartitions the second input of each cogroup before it is grouped.
-pub(super) fn repartition_second_inputs(case: &mut Value) {
+/// Repartitions each input of a cogroup before it is grouped. Records with equal times then follow the inputs' order.
+pub(super) fn repartition_cogroup_inputs(case: &mut Value) {
     let cogroups = calls(case).iter().filter(|call| text(call, "op") == Some("cogroup"));
-    let inputs = Vec::from_iter(cogroups.filter_map(|call| call.get("with").cloned()));
+    let inputs = Vec::from_iter(cogroups.filter_map(|call| call.get("with").or(call.get("of")).cloned()));
     let mut topology = Vec::new();
     for mut call in calls(case).to_vec() {
         if inputs.contains(&call["let"]) {
