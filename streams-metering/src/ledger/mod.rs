@@ -24,6 +24,7 @@ pub(crate) mod outcomes;
 pub(crate) mod page;
 mod past_statements;
 mod query;
+mod read_ahead;
 mod replay;
 mod rows;
 mod series;
@@ -233,13 +234,8 @@ impl Processor<String, Entry, String, Statement> for Ledger {
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, String, Entry>) {
-        let Some(stores) = &self.stores else { return };
-        stores.accounts.read_ahead(rows, record.key());
-        // Most events need only the account's head, but a statement needs most of its rows.
-        if record.is_timer() {
-            stores
-                .ledger
-                .read_prefix_ahead(rows, &[record.key().as_bytes(), &[0]].concat());
+        if let Some(stores) = &self.stores {
+            read_ahead::request_rows(stores, rows, record);
         }
     }
 

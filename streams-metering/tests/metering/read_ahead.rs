@@ -9,27 +9,34 @@ use crate::harness::*;
 
 const CUSTOMERS: u64 = 200;
 
-#[test]
-fn ids_and_accounts_are_read_ahead() {
+/// Each customer has sent an event on 2 January.
+fn service() -> Service {
     let metering = Metering::new().meter(Meter::sum("units", "units"));
     let mut service = Service::in_order(metering, ProcessingOrder::LogTime);
-    let customer = |number| json!({"customer": format!("c{number}")});
     for number in 0..CUSTOMERS {
-        service.command("01-01", &with(subscribe("01-01", per_unit("1")), customer(number)));
+        let customer = json!({"customer": format!("c{number}")});
+        service.command("01-01", &with(subscribe("01-01", per_unit("1")), customer));
     }
-    let send_to_all = |service: &mut Service, day: &str| {
-        let backlog = service.driver.with_backlog(|driver| {
-            for number in 0..CUSTOMERS {
-                let subject = json!({"subject": format!("c{number}")});
-                let event = with(units(&format!("{day}-{number}"), day, 3), subject).to_string();
-                driver.pipe("usage", None, Some(event.as_bytes()), time(day).0, Headers::empty())?;
-            }
-            Ok(())
-        });
-        backlog.unwrap();
-        service.driver.pass_time_to(time(day).0 + 60_000).unwrap();
-    };
     send_to_all(&mut service, "01-02");
+    service
+}
+
+fn send_to_all(service: &mut Service, day: &str) {
+    let backlog = service.driver.with_backlog(|driver| {
+        for number in 0..CUSTOMERS {
+            let subject = json!({"subject": format!("c{number}")});
+            let event = with(units(&format!("{day}-{number}"), day, 3), subject).to_string();
+            driver.pipe("usage", None, Some(event.as_bytes()), time(day).0, Headers::empty())?;
+        }
+        Ok(())
+    });
+    backlog.unwrap();
+    service.driver.pass_time_to(time(day).0 + 60_000).unwrap();
+}
+
+#[test]
+fn ids_and_accounts_are_read_ahead() {
+    let mut service = service();
     let disk = restart_on_slow_disk(&mut service.driver).unwrap();
 
     let before = disk.direct_reads();
@@ -45,4 +52,19 @@ fn ids_and_accounts_are_read_ahead() {
         of_closing < 2 * CUSTOMERS,
         "{of_closing} direct reads for the month's end"
     );
+}
+
+#[test]
+fn the_first_events_of_a_period_are_read_ahead() {
+    let mut service = service();
+    service.driver.pass_time_to(time("02-02").0).unwrap();
+    let disk = restart_on_slow_disk(&mut service.driver).unwrap();
+
+    let before = disk.direct_reads();
+    send_to_all(&mut service, "02-03");
+    let reads = disk.direct_reads() - before;
+    service.driver.pass_time_to(time("03-02").0).unwrap();
+
+    assert_eq!(service.due(), number("1200"));
+    assert!(reads < CUSTOMERS / 4, "{reads} direct reads");
 }

@@ -81,6 +81,12 @@ impl ReadRequests<'_> {
         }
     }
 
+    /// Returns whether reads from files take longer than the page cache needs.
+    #[must_use]
+    pub fn is_disk_slow(&self) -> bool {
+        self.0.read_ahead.pool.as_ref().is_some_and(|pool| pool.is_slow())
+    }
+
     /// Requests the row with this changelog key. In a versioned store, that is the latest version.
     pub fn row(&mut self, id: StoreId, key: &[u8]) {
         let key = match self.kind_on_disk(id) {
@@ -137,7 +143,7 @@ impl ReadRequests<'_> {
 
     /// Scans cannot share their work as lookups do, so only a slow disk makes this worthwhile.
     fn range(&mut self, id: StoreId, from: Vec<u8>, until: Vec<u8>) {
-        if from < until && self.0.read_ahead.pool.as_ref().is_some_and(|pool| pool.is_slow()) {
+        if from < until && self.is_disk_slow() {
             let (key, until) = (from.into(), Some(until.into()));
             self.request(id, Read { key, until });
         }

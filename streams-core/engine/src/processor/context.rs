@@ -58,6 +58,8 @@ pub struct TaskContext {
     pub(crate) current: RecordContext,
     pub(crate) restore: Option<RestoreMarks>,
     pub(crate) state: TaskState,
+    /// Empty except while a batch is read ahead.
+    pub(crate) dependent_reads: Vec<super::read_ahead::DependentRead>,
     /// `state.compact.rows`.
     pub(crate) compact_rows: bool,
     pub(crate) traces: TaskTraces,
@@ -112,6 +114,7 @@ impl TaskContext {
             current: RecordContext::of_punctuation(-1),
             restore: None,
             state,
+            dependent_reads: Vec::new(),
             compact_rows: false,
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),

@@ -21,6 +21,9 @@ pub struct ReadAhead<'a> {
     pub(crate) cx: &'a mut TaskContext,
 }
 
+/// Requests the rows that depend on another row, once that has been requested.
+pub(crate) type DependentRead = Box<dyn FnOnce(&mut ReadAhead<'_>)>;
+
 impl ReadAhead<'_> {
     pub(crate) fn requests(&mut self) -> ReadRequests<'_> {
         ReadRequests(&mut self.cx.state)
@@ -167,10 +170,18 @@ impl Lookahead {
         (named <= depth / 2 && end >= named + MIN_BATCH).then_some(named..end)
     }
 
-    /// Starts the reads for the items of a batch.
+    /// Starts the reads for the items of a batch. It waits for those on which further reads depend.
     pub(crate) fn submit(&mut self, cx: &mut TaskContext, items: &Range<usize>) {
-        let batch = ReadRequests(&mut cx.state).submit();
-        self.batches.push_back((batch, self.taken + items.end as u64));
+        loop {
+            let batch = ReadRequests(&mut cx.state).submit();
+            self.batches.push_back((batch, self.taken + items.end as u64));
+            if cx.dependent_reads.is_empty() {
+                return;
+            }
+            for request in std::mem::take(&mut cx.dependent_reads) {
+                request(&mut ReadAhead { cx });
+            }
+        }
     }
 
     /// Like [`next_batch`](Self::next_batch), for items that only a scan can count. After a scan that found few, the

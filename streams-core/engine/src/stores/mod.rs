@@ -23,7 +23,7 @@ pub(crate) mod postponed;
 #[cfg(test)]
 mod raw_write_tests;
 mod read;
-mod read_ahead;
+pub(crate) mod read_ahead;
 mod recent_rows;
 pub(crate) mod session;
 #[cfg(all(test, feature = "rocksdb"))]

@@ -1,8 +1,9 @@
 //! Requests the rows of typed stores that will be read soon, unless their caches have them.
 
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 
-use super::cache::Slot;
+use super::cache::{Held, Slot};
 use super::layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 use super::managed::StoreBuilder;
 use super::typed::TypedStore;
@@ -80,7 +81,39 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     }
 }
 
+/// Requests a row. On a slow disk, it later passes the row to `next`, which requests the rows that depend on it. Earlier
+/// records can still change the row.
+pub fn read_ahead_then<K: 'static, V: 'static>(
+    store: &Rc<TypedStore<KeyValueLayout<K>, V>>,
+    rows: &mut ReadAhead<'_>,
+    key: &K,
+    next: impl FnOnce(&mut ReadAhead<'_>, Option<&V>) + 'static,
+) {
+    store.read_ahead(rows, key);
+    if rows.requests().is_disk_slow()
+        && let Some(identity) = store.base.key_ahead(store.layout.key_serde(), key)
+    {
+        let store = Rc::clone(store);
+        let request = move |rows: &mut ReadAhead<'_>| store.peek(rows, &identity, next);
+        rows.cx.dependent_reads.push(Box::new(request));
+    }
+}
+
 impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
+    /// Reads a row without changing the cache. A failure is reported when its record is processed.
+    fn peek(&self, rows: &mut ReadAhead<'_>, identity: &[u8], read: impl FnOnce(&mut ReadAhead<'_>, Option<&V>)) {
+        match self.cache.borrow().peek(identity).map(|slot| &slot.held) {
+            Some(Held::Value(value, _)) => read(rows, Some(value)),
+            Some(Held::Absent) => read(rows, None),
+            Some(Held::Bytes(..) | Held::Out) => {}
+            None => {
+                if let Ok(row) = self.read_stored(rows.cx, identity, |this, cx, bytes| this.decode_value(cx, bytes)) {
+                    read(rows, row.as_ref().map(|row| &row.value));
+                }
+            }
+        }
+    }
+
     /// Requests the rows whose serialized keys start with `prefix`. Up to 32 KiB of them are read ahead.
     pub fn read_prefix_ahead(&self, rows: &mut ReadAhead<'_>, prefix: &[u8]) {
         rows.requests().prefix(self.base.id, prefix);
