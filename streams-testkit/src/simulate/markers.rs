@@ -36,6 +36,8 @@ pub(super) struct MarkerFaults {
     tears_sources: bool,
     /// The changelogs whose history lacks expired rows, because their commit was aborted there unnoticed.
     pub(super) with_gaps: BTreeSet<String>,
+    /// Whether the instances were restarted to end offsets that had stayed pending.
+    has_restarted: bool,
 }
 
 impl MarkerFaults {
@@ -130,6 +132,19 @@ impl World<'_> {
         wrong.commits && is_changelog && self.broker.log(at).is_some_and(|log| wrong.is_purged_in(log))
     }
 
+    /// Returns whether the only lost markers are in the offsets of transactions without records. Those have no manifest,
+    /// so they stay pending until their thread commits or starts again.
+    fn has_only_pending_offsets(&mut self) -> bool {
+        let lost = MemoryTransactions(&mut self.broker).lost().to_vec();
+        let mut producers = Vec::new();
+        for machine in &self.instances {
+            producers.extend(machine.threads.iter().flatten().map(|thread| &thread.producer));
+        }
+        producers.retain(|producer| producer.outputs.is_empty());
+        let has_no_records = |lost: &Marker| producers.iter().any(|it| it.transactional_id == lost.transactional_id);
+        !lost.is_empty() && lost.iter().all(|lost| lost.at.is_none() && has_no_records(lost))
+    }
+
     /// Acts as the operator whom an open transaction has alerted, and fails the run if a torn commit stays unnoticed.
     pub(super) fn watch_markers(&mut self) {
         if self
@@ -152,7 +167,10 @@ impl World<'_> {
         let idle = threads.clone().filter(|thread| thread.core.status().tasks.is_empty());
         let idle = Vec::from_iter(idle.map(|thread| &thread.producer.transactional_id));
         let running = Vec::from_iter(threads.map(|thread| (&thread.producer.transactional_id, thread.busy_until_ms)));
-        let since_ms = (running.iter().map(|(_, until_ms)| *until_ms)).fold(self.profile.until_ms, i64::max);
+        let mut since_ms = (running.iter().map(|(_, until_ms)| *until_ms)).fold(self.profile.until_ms, i64::max);
+        if self.markers.has_restarted {
+            since_ms = since_ms.max(self.markers.last_ms);
+        }
         let mut transactions = MemoryTransactions(&mut self.broker);
         let is_orphan = |lost: &Marker| {
             running.iter().all(|(id, _)| **id != lost.transactional_id)
@@ -166,6 +184,11 @@ impl World<'_> {
             }
         } else if self.healed && self.now_ms - since_ms > FOUND_WITHIN_MS {
             let wrong = Vec::from_iter(transactions.wrong().cloned());
+            if !self.markers.has_restarted && self.has_only_pending_offsets() {
+                (self.markers.has_restarted, self.markers.last_ms) = (true, self.now_ms);
+                self.profile.count("restart with pending offsets");
+                return self.crash_all();
+            }
             let may_be_harmless = wrong.iter().all(|marker| self.may_be_harmless(marker));
             let mut transactions = MemoryTransactions(&mut self.broker);
             if transactions.lost().is_empty() && may_be_harmless {
