@@ -129,6 +129,12 @@ impl Base {
         }
     }
 
+    /// Waits for a requested row. Returns whether it can now be read without the disk.
+    pub(crate) fn wait_for(&self, key: &[u8]) -> bool {
+        let slot = self.rows.get(key);
+        slot.is_some_and(|slot| slot.job.take(slot.index, &self.family).is_some())
+    }
+
     /// Frees the rows of a batch whose records have been processed.
     pub(crate) fn release(&mut self, batch: BatchId) {
         let jobs = Vec::from_iter(self.jobs.extract_if(.., |(id, _)| *id == batch));

@@ -12,9 +12,9 @@ const READERS_PER_CPU: usize = 32;
 const MIN_READERS: usize = 4;
 #[cfg(feature = "rocksdb")]
 const MAX_READERS: usize = 128;
-/// An allocator can keep 2 MiB for each thread, so a process gets one reader for this much of its memory limit.
+/// An allocator can keep 2 to 4 MiB for each thread, so a process gets one reader for this much of its memory limit.
 #[cfg(feature = "rocksdb")]
-const MEMORY_PER_READER: u64 = 16 << 20;
+const MEMORY_PER_READER: u64 = 12 << 20;
 /// The most reads of a job on a slow disk. A record waits for its whole job.
 const SLOW_JOB_READS: usize = 8;
 /// RocksDB divides a larger lookup into batches of this size.

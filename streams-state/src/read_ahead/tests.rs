@@ -149,6 +149,20 @@ fn a_large_value_does_not_exceed_the_memory() {
 }
 
 #[test]
+fn only_a_row_that_was_read_ahead_is_awaited() {
+    let (disk, mut state) = slow_disk(1_000);
+    commit(&mut state, b"small", b"1");
+    commit(&mut state, b"large", &[0; 2_000]);
+    state.put(ID, b"written", Some(b"2")).unwrap();
+    let keys: [&[u8]; 5] = [b"small", b"absent", b"written", b"large", b"not requested"];
+    for key in &keys[..4] {
+        read_ahead(&disk, &mut state, key);
+    }
+    let is_ready = keys.map(|key| ReadRequests(&mut state).wait_for_row(ID, key));
+    assert_eq!(is_ready, [true, true, true, false, false]);
+}
+
+#[test]
 fn a_repeated_key_is_read_once() {
     let (disk, mut state) = slow_disk(1 << 20);
     let mut requests = ReadRequests(&mut state);

@@ -175,6 +175,13 @@ impl ReadRequests<'_> {
         batch
     }
 
+    /// Waits for a requested row of a key-value store. Returns `false` if reading it would still need the disk, because
+    /// its request was ignored or has failed.
+    pub fn wait_for_row(&mut self, id: StoreId, key: &[u8]) -> bool {
+        let store = self.0.store_mut(id);
+        store.is_ok_and(|store| store.overlay.hides(key) || store.overlay.base_mut().wait_for(key))
+    }
+
     /// Frees the rows of a batch whose records have been processed.
     pub fn release(&mut self, batch: BatchId) {
         for store in &mut self.0.stores {

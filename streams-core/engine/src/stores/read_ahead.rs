@@ -105,12 +105,13 @@ impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
         match self.cache.borrow().peek(identity).map(|slot| &slot.held) {
             Some(Held::Value(value, _)) => read(rows, Some(value)),
             Some(Held::Absent) => read(rows, None),
-            Some(Held::Bytes(..) | Held::Out) => {}
-            None => {
+            None if rows.requests().wait_for_row(self.base.id, identity) => {
                 if let Ok(row) = self.read_stored(rows.cx, identity, |this, cx, bytes| this.decode_value(cx, bytes)) {
                     read(rows, row.as_ref().map(|row| &row.value));
                 }
             }
+            // A batch of direct reads could outlast the transaction.
+            _ => {}
         }
     }
 
