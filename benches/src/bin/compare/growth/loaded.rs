@@ -99,6 +99,12 @@ impl<'a> Loaded<'a> {
 
     pub(super) fn measure(&mut self, access: Access) -> Result<Round> {
         let mut replaced = self.files();
+        // The system may have evicted the files while the other programs ran.
+        for path in replaced.keys() {
+            if let Ok(mut file) = fs::File::open(path) {
+                std::io::copy(&mut file, &mut std::io::sink())?;
+            }
+        }
         self.traffic.write(&mut self.run, access, self.records)?;
         let before_s = self.cpu_s()?;
         let committed = self.run.measure_backlog(self.records)?;
