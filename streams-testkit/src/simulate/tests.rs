@@ -211,6 +211,7 @@ fn seeds_that_once_caused_false_failures_pass() {
             22_939,
             "slow user code comes late to a hanging transaction",
         ),
+        ("logged-metering", 911, "idle commits of several pauses add up"),
     ] {
         let run = entry(name, seed).run(seed..seed + 1);
         run.unwrap_or_else(|failure| panic!("{what}: {failure}"));

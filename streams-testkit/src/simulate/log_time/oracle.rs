@@ -105,11 +105,12 @@ impl World<'_> {
         self.fed >= self.phases.iter().map(Vec::len).sum()
     }
 
-    /// Fails if the application keeps committing without any work. Each thread may do so once, to measure the brokers' clock.
+    /// Fails if the application keeps committing without any work. Each thread may do so once in a pause, to measure the brokers'
+    /// clock.
     fn check_idleness(&mut self, is_recovered: bool, times_ms: Vec<i64>, commits: Vec<(i64, CommitMetadata)>) {
         let (calm, work) = (&mut self.log_time.calm, (self.seen_end, times_ms));
         if calm.work != work || !is_recovered || self.scenario.live_within_ms.is_none() {
-            (calm.work, calm.worked_ms) = (work, self.now_ms);
+            (calm.work, calm.worked_ms, calm.idle_commits) = (work, self.now_ms, 0);
         }
         calm.idle_commits += usize::from(calm.commits != commits && self.now_ms - calm.worked_ms > WIND_DOWN_MS);
         calm.commits = commits;
