@@ -15,7 +15,7 @@ pub(super) fn topology_of(mutant: &Mutant) -> &'static str {
     }
 }
 
-pub(super) const SAVEPOINTS: [Mutant; 10] = [
+pub(super) const SAVEPOINTS: [Mutant; 9] = [
     Mutant {
         name: "save-torn-commit",
         rule: "savepoints",
@@ -41,15 +41,6 @@ pub(super) const SAVEPOINTS: [Mutant; 10] = [
         file: CUT,
         old: "Ok(manifests.into_values()",
         new: "for (key, value) in waiting.values().filter(|_| BROKEN) { let _ = copies.read(key.as_bytes(), value); }\nOk(manifests.into_values()",
-        tests: &[Tests::OwnCrate],
-    },
-    Mutant {
-        name: "save-without-links",
-        rule: "savepoints",
-        what: "a cut lacks a manifest that compaction has removed",
-        file: CUT,
-        old: "*position >= recent.start)",
-        new: "*position >= recent.start && !BROKEN)",
         tests: &[Tests::OwnCrate],
     },
     Mutant {

@@ -2,7 +2,16 @@
 
 use super::list::{Mutant, Tests};
 
-pub(super) const UNSIMULATED: [Mutant; 7] = [
+pub(super) const UNSIMULATED: [Mutant; 8] = [
+    Mutant {
+        name: "save-without-links",
+        rule: "savepoints",
+        what: "a cut lacks a manifest that compaction has removed",
+        file: "streams-core/tools/src/savepoint/save/cut.rs",
+        old: "*position >= recent.start)",
+        new: "*position >= recent.start && !BROKEN)",
+        tests: &[Tests::OwnCrate],
+    },
     Mutant {
         name: "table-overtakes-results",
         rule: "11",

@@ -160,7 +160,7 @@ fn read_manifests(
 
 /// Follows each input's commits from the group's offsets back to the base, and fails if a manifest is missing. Gaps in the
 /// offsets prove nothing, because Redpanda has one before each transaction.
-fn check_links(
+pub(super) fn check_links(
     cluster: &mut dyn SaveCluster,
     copy: &LogCopy,
     recent: Range<i64>,

@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use streams_core_engine::__private::{LogCopy, MemoryTransactions, Missing, Reach, Survey, TransactionLogs as _};
 use streams_core_engine::test_driver::{LogRecord, MemoryBroker};
-use streams_core_record::__private::Manifest;
+use streams_core_record::__private::{CommitMarks, InputRange, Manifest};
 use streams_core_record::Headers;
 
 use super::*;
+use crate::GroupOffset;
+use crate::codec::CommitMetadata;
 use crate::membership::codec::fetch::BatchHead;
 use crate::runtime::Ranges;
 use crate::savepoint::cluster::RecordVisitor;
@@ -114,6 +116,44 @@ fn an_unknown_outcome_is_no_cut() {
     cluster.assert_no_cut(2..2, "the outcome of the pending offset");
     cluster.broker.end_transaction(&session, false).unwrap();
     cut::check_outcomes(&mut cluster, 2..2).unwrap();
+}
+
+#[test]
+fn a_missing_manifest_is_no_cut() {
+    let (mut cluster, input) = (Cluster::default(), TopicPartition::new("in", 0));
+    cluster.broker.create_topic(&copy().at.topic, 1);
+    let manifest = |position, previous| Manifest {
+        position,
+        inputs: vec![InputRange {
+            at: input.clone(),
+            from: 0,
+            to: 1,
+            previous,
+        }],
+        ..Manifest::default()
+    };
+    let mut metadata = CommitMetadata::default();
+    metadata.mark_copied(copy().id);
+    CommitMarks {
+        commit: Some(17),
+        checked: 0,
+    }
+    .add_to(&mut metadata);
+    let committed = GroupOffset {
+        topic: "in".to_owned(),
+        partition: 0,
+        offset: 1,
+        leader_epoch: -1,
+        metadata: metadata.encode().unwrap(),
+    };
+    let mut group = ClusterGroup::default();
+    group.offsets.insert(input.clone(), committed);
+    let mut check = |manifests: &[Manifest]| cut::check_links(&mut cluster, &copy(), 10..20, manifests, &group);
+
+    let [first, second] = [manifest(12, Some(5)), manifest(17, Some(12))];
+    check(&[first.clone(), second.clone()]).unwrap();
+    assert!(matches!(check(&[first]), Err(SavepointError::NoCut(_))));
+    assert!(matches!(check(&[second]), Err(SavepointError::NoCut(_))));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use streams_core::codec::{CommitMetadata, offset_copy};
+use streams_core::fetch::Fetched;
 use streams_core::runtime::{CoreParts, Effect, GroupIdentity, RuntimeSettings, StreamThreadCore};
 use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell};
 use streams_core::topics::Topics;
@@ -13,6 +14,9 @@ use streams_state::TaskState;
 use super::*;
 
 const AHEAD_MS: i64 = 20_000;
+/// Too little to abort the transaction that measures it.
+const SLIGHTLY_AHEAD_MS: i64 = 900;
+const MAX_INPUT_DELAY_MS: i64 = 1_000;
 const STEP_MS: i64 = 50;
 
 struct Instance {
@@ -26,6 +30,11 @@ struct Instance {
     delays_ms: (i64, i64),
     /// Whether commits measure the brokers' clock.
     has_copy: bool,
+    /// Whether the inputs have `LogAppendTime`.
+    has_broker_times: bool,
+    /// No flush ends before this time.
+    stalled_until_ms: i64,
+    stalled_flush: Option<Effect>,
 }
 
 impl Instance {
@@ -75,6 +84,9 @@ impl Instance {
             ahead_ms,
             delays_ms: (0, 0),
             has_copy: true,
+            has_broker_times: false,
+            stalled_until_ms: 0,
+            stalled_flush: None,
         }
     }
 
@@ -109,12 +121,26 @@ impl Instance {
     fn step(&mut self) {
         self.broker_ms += STEP_MS;
         let (core, now_ms) = (&mut self.core, self.broker_ms + self.ahead_ms);
-        core.accept(&mut self.shell.fetch(&self.broker, 100)).unwrap();
+        let mut fetched = self.shell.fetch(&self.broker, 100);
+        for fetched in &mut fetched {
+            if let Fetched::Records(batch) = fetched {
+                batch.has_broker_times = self.has_broker_times;
+            }
+        }
+        core.accept(&mut fetched).unwrap();
         if let Some(request) = core.progress_request(now_ms) {
             core.on_progress(Some(self.broker.progress(&request)), now_ms).unwrap();
         }
         core.process(now_ms, usize::MAX).unwrap();
-        while let Some(effect) = core.next_effect(self.broker_ms + self.ahead_ms).unwrap() {
+        loop {
+            let next = || core.next_effect(self.broker_ms + self.ahead_ms).unwrap();
+            let Some(effect) = self.stalled_flush.take().or_else(next) else {
+                return;
+            };
+            if matches!(effect, Effect::Flush { .. }) && self.broker_ms < self.stalled_until_ms {
+                self.stalled_flush = Some(effect);
+                return;
+            }
             if matches!(effect, Effect::Flush { .. }) && self.has_copy {
                 let committed = self.broker.committed(&TopicPartition::new("in", 0));
                 let is_slow = committed.is_none_or(|(offset, _)| *offset == 0);
@@ -144,17 +170,46 @@ fn a_window_closes_by_the_brokers_clock_even_after_a_slow_commit() {
 }
 
 #[test]
+fn no_window_closes_before_the_brokers_clock_is_measured() {
+    let mut instance = Instance::new(None, (0, 0));
+    instance.write(T);
+    (instance.ahead_ms, instance.broker_ms, instance.stalled_until_ms) = (SLIGHTLY_AHEAD_MS, T + 61_200, T + 61_700);
+    instance.run_until(T + 61_950);
+    assert_eq!(instance.counts(), [0; 0]);
+    instance.run_until(T + 63_000);
+    assert_eq!(instance.counts(), [1]);
+}
+
+#[test]
 fn a_watermark_before_the_cutover_stays_behind_the_brokers_clock() {
-    let (mut instance, mut watermark_ms) = (Instance::new(Some(T + 40_000), (0, 0)), -1);
-    while instance.broker_ms < T + 30_000 {
-        // A task that drops all its input commits the time up to which that input is complete.
-        instance.write(-1);
-        instance.step();
-        let committed = instance.broker.committed(&TopicPartition::new("in", 0));
-        let progress = committed.and_then(|(_, text)| CommitMetadata::decode(text).unwrap().progress());
-        watermark_ms = progress.map_or(watermark_ms, |progress| progress.watermark_ms.max(watermark_ms));
+    for ahead_ms in [AHEAD_MS, SLIGHTLY_AHEAD_MS] {
+        let topology = topology(Some(T + 40_000), |b| tumbling(&events(b, "in")));
+        let (mut instance, mut watermark_ms) = (Instance::of(topology, ahead_ms), -1);
+        while instance.broker_ms < T + 30_000 {
+            // A task that drops all its input commits the time up to which that input is complete.
+            instance.write(-1);
+            instance.step();
+            let committed = instance.broker.committed(&TopicPartition::new("in", 0));
+            let progress = committed.and_then(|(_, text)| CommitMetadata::decode(text).unwrap().progress());
+            watermark_ms = progress.map_or(watermark_ms, |progress| progress.watermark_ms.max(watermark_ms));
+        }
+        assert!(
+            (T..=T + 30_000 - MAX_INPUT_DELAY_MS).contains(&watermark_ms),
+            "{}",
+            watermark_ms - T
+        );
     }
-    assert!((T..T + 30_000).contains(&watermark_ms), "{}", watermark_ms - T);
+}
+
+#[test]
+fn a_slow_clock_trusts_the_brokers_timestamps() {
+    let mut instance = Instance::in_order(ProcessingOrder::LogTime, -600_000, |b| tumbling(&events(b, "in")));
+    (instance.has_copy, instance.has_broker_times) = (false, true);
+    instance.write(T);
+    instance.run_until(T + 70_000);
+    instance.write(T + 70_000);
+    instance.run_until(T + 75_000);
+    assert_eq!(instance.counts(), [1]);
 }
 
 #[test]
