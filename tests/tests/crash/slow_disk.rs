@@ -14,7 +14,7 @@ use crate::application::LIMIT;
 const APP: &str = "slow_disk::app";
 const CUSTOMERS: i64 = 100_000;
 /// The backlog has a record of one customer in this many.
-const BACKLOG_STEP: usize = 25;
+const BACKLOG_STEP: usize = 10;
 const READ_NS: i64 = 10_000_000;
 const HOUR_MS: i64 = 3_600_000;
 
@@ -46,14 +46,14 @@ fn app() {
 }
 
 fn name_of(customer: i64) -> String {
-    // The names are long and do not compress, like UUIDs.
+    // The names do not compress, and are long enough for 25 MB of state.
     let mixed = |round: i64| {
         format!(
             "{:016x}",
             (customer + round).wrapping_mul(0x5851_f42d_4c95_7f2d + 2 * round)
         )
     };
-    [1, 2, 3, 4].map(mixed).concat()
+    (1..=16).map(mixed).collect()
 }
 
 fn doctor_notes_the_disk(id: &str, running: &mut RunningApp) -> bool {
