@@ -9,7 +9,8 @@ use std::ffi::OsString;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_dsl::{Error, GroupProtocol, KafkaStreams, StreamsConfig};
+use streams_core::__private::{APP_SESSION_TIMEOUT_MS, prefer_rolling_deploys};
+use streams_dsl::{Error, KafkaStreams, StreamsConfig};
 use tracing_subscriber::EnvFilter;
 
 use crate::args::AppArgs;
@@ -25,9 +26,6 @@ pub(crate) use stop::exit_if_interrupted;
 const CONNECT_TIMEOUT_SECONDS: u32 = 10;
 /// Less than the 30 s that Kubernetes waits before SIGKILL.
 const STOP_TIMEOUT_SECONDS: u32 = 25;
-/// All results wait for a crashed instance's tasks until the group evicts it. Heartbeats have their own thread, so a backlog
-/// or a restore does not delay them. Brokers allow 6 s by default.
-const SESSION_TIMEOUT_MS: i32 = 8_000;
 /// How often the instance and its companions are checked.
 const POLL: Duration = Duration::from_millis(100);
 
@@ -60,7 +58,7 @@ impl Options {
             let server = address
                 .map(|address| http::serve(&streams, address, &hooks.servers))
                 .transpose()?;
-            self.start(&hooks, &streams, config.group_protocol, &stop)?;
+            self.start(&hooks, &streams, &stop)?;
             Ok((streams, server))
         });
         let (streams, server) = match started {
@@ -103,21 +101,14 @@ impl Options {
     }
 
     /// Passes an instance to the hooks and starts it. From then on, a signal closes it.
-    fn start(
-        &self,
-        hooks: &Hooks,
-        streams: &Arc<KafkaStreams>,
-        protocol: GroupProtocol,
-        stop: &Stop,
-    ) -> Result<(), AppError> {
+    fn start(&self, hooks: &Hooks, streams: &Arc<KafkaStreams>, stop: &Stop) -> Result<(), AppError> {
         for hook in &hooks.before_start {
             hook(streams).map_err(|error| AppError::new(Exit::Unavailable, error))?;
         }
-        // Choosing another group protocol also opts out of topology changes by rolling deploy.
-        if !self.has_no_rolling_deploys && matches!(protocol, GroupProtocol::Auto | GroupProtocol::Classic) {
-            streams.enable_rolling_deploys().map_err(AppError::invalid)?;
+        if !self.has_no_rolling_deploys {
+            prefer_rolling_deploys(streams).map_err(AppError::invalid)?;
         }
-        streams.prefer_session_timeout(SESSION_TIMEOUT_MS);
+        streams.prefer_session_timeout(APP_SESSION_TIMEOUT_MS);
         stop.closes(streams)?;
         let started = match &self.until {
             Some(until) => streams.start_until(until.clone()),

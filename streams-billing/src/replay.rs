@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
 use streams_app::ProgressBar;
-use streams_core::__private::{StopSignal, StopSignals, dropped_records_topic, exit_now, progress_bars};
+use streams_core::__private::{INTERRUPTED, StopSignals, dropped_records_topic, exit_now, progress_bars};
 use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::reset::Reset;
@@ -27,8 +27,6 @@ use crate::committed::Committed;
 use crate::service::{Service, TIMEOUT_MS, now};
 use crate::verify::ALL_TIME;
 
-/// The exit code after a signal.
-const INTERRUPTED: i32 = 130;
 const INCOMPLETE: &str = "the replay is incomplete, because an input ends at an open transaction or at records that are not \
                           replicated yet; repeat this command when `streams lag` shows no records held back";
 
@@ -225,11 +223,7 @@ impl Replay {
     /// Runs it, calls `read` with the watermarks at its start, and deletes it. A signal also deletes it, and then ends the process.
     pub(crate) fn run<T>(&self, read: impl FnOnce(&Watermarks) -> Result<T, BoxError>) -> Result<T, BoxError> {
         let (sender, interrupted) = std::sync::mpsc::channel();
-        let mut was_interrupted = false;
-        let signals = StopSignals::listen(move |signal| {
-            if signal == StopSignal::Interrupt && std::mem::replace(&mut was_interrupted, true) {
-                exit_now(INTERRUPTED);
-            }
+        let signals = StopSignals::for_command(move || {
             let _ = sender.send(());
         })?;
         // Whoever creates or deletes topics holds the lock.

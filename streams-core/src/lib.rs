@@ -26,7 +26,7 @@
 #[doc(hidden)]
 pub mod __private {
     #[cfg(feature = "kafka")]
-    pub use streams_core_client::__private::{StopSignal, StopSignals, create_short_log, exit_now};
+    pub use streams_core_client::__private::{INTERRUPTED, StopSignal, StopSignals, create_short_log, exit_now};
     #[cfg(feature = "kafka")]
     pub use streams_core_client::{client_set::ClientSet, target::group_target};
     pub use streams_core_engine::__private::*;
@@ -38,6 +38,8 @@ pub mod __private {
 
     #[cfg(feature = "blocking-runtime")]
     pub use crate::blocking_runtime::BlockingRuntime;
+    #[cfg(feature = "kafka")]
+    pub use crate::kafka::app_defaults::{APP_SESSION_TIMEOUT_MS, prefer_rolling_deploys};
 }
 #[cfg(feature = "blocking-runtime")]
 mod blocking_runtime;

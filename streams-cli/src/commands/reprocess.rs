@@ -59,7 +59,7 @@ pub(crate) fn run(
     application: Option<&Application>,
     console: &Console,
 ) -> Result<Report, Failure> {
-    let topology = own(application, "streams reprocess")?.topology();
+    let topology = own(application, "reprocess")?.topology();
     let mut until = args.until.map_or_else(RunUntil::now, RunUntil::time_ms);
     if let Some(from) = args.from {
         if args.until.is_some_and(|until| until <= from) {

@@ -45,7 +45,7 @@ pub(crate) fn run(
     application: Option<&Application>,
     console: &mut Console,
 ) -> Result<Report, Failure> {
-    let topology = own(application, "streams reshard")?.topology().clone();
+    let topology = own(application, "reshard")?.topology().clone();
     let reshard = Reshard::new(topology, target.config(application)?, &args.id).overlap_ms(args.overlap_ms);
     let reshard = if args.leave_dead_letters {
         reshard.leave_dead_letters()

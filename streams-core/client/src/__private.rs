@@ -9,7 +9,7 @@ use crate::admin::{AdminClient, TopicSpec};
 use crate::consumer::BatchConsumer;
 use crate::errors::ClientError;
 pub use crate::ffi::exit::exit_now;
-pub use crate::ffi::stop_signals::{StopSignal, StopSignals};
+pub use crate::ffi::stop_signals::{INTERRUPTED, StopSignal, StopSignals};
 pub use crate::group::broker::unmet_requirements;
 pub use crate::group::log_ends::EndsReader;
 pub use crate::group::transaction_client::TransactionClient;

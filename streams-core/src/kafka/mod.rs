@@ -1,5 +1,6 @@
 //! Runs topologies on a Kafka cluster. Start with [`KafkaStreams`].
 
+pub(crate) mod app_defaults;
 mod applications;
 mod mapper;
 mod reprocess;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use streams_core::__private::{NewTopics, create_topics, torn_commits};
+use streams_core::__private::{APP_SESSION_TIMEOUT_MS, NewTopics, create_topics, prefer_rolling_deploys, torn_commits};
 use streams_core::config::ClientIds;
 use streams_core::kafka::ConditionKind;
 use streams_core::kafka::producer::TransactionalProducer;
@@ -10,7 +10,7 @@ use streams_core::kafka::upgrade::Clients;
 use streams_core::output::OutputBuffer;
 use streams_dsl::inspect::{Examination, Inspector};
 use streams_dsl::savepoint::{Restore, Save, Savepoints};
-use streams_dsl::{BoxError, GroupProtocol, KafkaStreams};
+use streams_dsl::{BoxError, KafkaStreams};
 
 use super::Limits;
 use super::temporary::{REQUEST_MS, STORE, Temporary, wait_for};
@@ -19,8 +19,6 @@ use super::temporary::{REQUEST_MS, STORE, Temporary, wait_for};
 const VALUES: [&str; 4] = ["a", "b", "c", "d"];
 const PARTITIONS: i32 = 2;
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(20);
-/// As in `App`.
-const SESSION_TIMEOUT_MS: i32 = 8_000;
 
 /// A request without which the application runs with a limit.
 struct OptionalRequest {
@@ -160,10 +158,8 @@ impl<'t> Steps<'t> {
         let streams = self
             .streams
             .insert(KafkaStreams::new(topology.clone(), config.clone())?);
-        if matches!(config.group_protocol, GroupProtocol::Auto | GroupProtocol::Classic) {
-            streams.enable_rolling_deploys()?;
-        }
-        streams.prefer_session_timeout(SESSION_TIMEOUT_MS);
+        prefer_rolling_deploys(streams)?;
+        streams.prefer_session_timeout(APP_SESSION_TIMEOUT_MS);
         Ok(streams.start()?)
     }
 

@@ -1,12 +1,13 @@
 //! The trial's application: its names and settings, and their removal.
 
 use std::collections::BTreeSet;
+use std::fs::File;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use streams_core::__private::{StopSignal, StopSignals, exit_now, group_target, is_reserved, matches_pattern};
+use streams_core::__private::{StopSignals, group_target, is_reserved, matches_pattern};
 use streams_core::config::ClientIds;
 use streams_core::kafka::admin::AdminClient;
 use streams_core::kafka::group::{EmptyGroupOutcome, delete_group};
@@ -19,10 +20,13 @@ pub(super) const STORE: &str = "counts";
 const POLL: Duration = Duration::from_millis(100);
 /// A killed member stays in its group for up to 45 s.
 const MAX_POLLS: u32 = 500;
-/// The number of random hexadecimal digits that end an id.
-const ID_DIGITS: usize = 12;
-const INTERRUPTED: i32 = 130;
-/// What follows the id in the names of the topics.
+/// An id ends with two numbers of this many hexadecimal digits: its start in Unix seconds, and a random one.
+const DIGITS: usize = 8;
+/// No trial runs this long, even if each of its waits times out.
+const ABANDONED_AFTER_S: i64 = 15 * 60;
+/// A trial locks this file in its directory while it runs.
+const LOCK_FILE: &str = "lock";
+/// What follows the id in the names of the topics, for the check against the application's patterns.
 const TOPICS: [&str; 8] = [
     "input",
     "output",
@@ -42,6 +46,7 @@ pub(super) struct Temporary {
     stem: String,
     is_interrupted: Arc<AtomicBool>,
     _signals: StopSignals,
+    _lock: File,
 }
 
 impl Temporary {
@@ -49,7 +54,7 @@ impl Temporary {
     pub(super) fn new(prefix: &str, real: &StreamsConfig, real_topology: &Topology) -> Result<Self, BoxError> {
         let stem = format!("{prefix}-trial-");
         let random = uuid::Uuid::new_v4().simple().to_string();
-        let id = format!("{stem}{}", random.get(..ID_DIGITS).unwrap_or_default());
+        let id = format!("{stem}{:0DIGITS$x}{random:.DIGITS$}", now_s());
         let topics = TOPICS.map(|name| format!("{id}-{name}"));
         let is_read =
             |topic: &String| matches_pattern(real_topology, topic) && !is_reserved(real_topology, real, topic);
@@ -64,6 +69,9 @@ impl Temporary {
             .stream::<String, String>(&input)
             .group_by(|_, value| value.clone());
         by_value.count(STORE).to_stream().to(&output);
+        std::fs::create_dir_all(directory_of(&id))?;
+        let lock = File::create(directory_of(&id).join(LOCK_FILE))?;
+        lock.lock()?;
         // A static member would stay in the group after each stop.
         let config = real.clone().property("main.consumer.group.instance.id", "")?;
         let mut config = config.state_dir(directory_of(&id).join("state"));
@@ -76,11 +84,7 @@ impl Temporary {
 
         let is_interrupted = Arc::new(AtomicBool::new(false));
         let flag = Arc::clone(&is_interrupted);
-        let signals = StopSignals::listen(move |signal| {
-            if flag.swap(true, Ordering::SeqCst) && signal == StopSignal::Interrupt {
-                exit_now(INTERRUPTED);
-            }
-        })?;
+        let signals = StopSignals::for_command(move || flag.store(true, Ordering::SeqCst))?;
         Ok(Temporary {
             config,
             topology: builder.build()?,
@@ -88,6 +92,7 @@ impl Temporary {
             stem,
             is_interrupted,
             _signals: signals,
+            _lock: lock,
         })
     }
 
@@ -115,6 +120,9 @@ impl Temporary {
         let topics = BTreeSet::from_iter(admin.list_topics(REQUEST_MS)?.into_iter().map(|(name, _)| name));
         let mut result = Ok(());
         for id in BTreeSet::from_iter(topics.iter().filter_map(|topic| self.trial_of(topic))) {
+            if id != self.config.application_id && !self.has_ended(id) {
+                continue;
+            }
             let own = Vec::from_iter(
                 topics
                     .iter()
@@ -131,11 +139,18 @@ impl Temporary {
 
     /// Returns the id of the trial that a topic belongs to.
     fn trial_of<'t>(&self, topic: &'t str) -> Option<&'t str> {
-        let (digits, name) = topic.strip_prefix(&self.stem)?.split_once('-')?;
-        let is_id = digits.len() == ID_DIGITS && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
-        topic
-            .get(..self.stem.len() + ID_DIGITS)
-            .filter(|_| is_id && TOPICS.contains(&name))
+        let (digits, _) = topic.strip_prefix(&self.stem)?.split_once('-')?;
+        let is_id = digits.len() == 2 * DIGITS && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+        topic.get(..self.stem.len() + digits.len()).filter(|_| is_id)
+    }
+
+    /// A trial on this host has ended when its lock is free. Of one on another host, only the age is known.
+    fn has_ended(&self, id: &str) -> bool {
+        if let Ok(lock) = File::open(directory_of(id).join(LOCK_FILE)) {
+            return lock.try_lock().is_ok();
+        }
+        let start = id.get(self.stem.len()..self.stem.len() + DIGITS).unwrap_or_default();
+        i64::from_str_radix(start, 16).is_ok_and(|start_s| now_s() - start_s > ABANDONED_AFTER_S)
     }
 
     fn remove(&self, admin: &AdminClient, id: &str, topics: &[&str]) -> Result<(), BoxError> {
@@ -149,6 +164,10 @@ impl Temporary {
         let _ = std::fs::remove_dir_all(directory_of(id));
         of_group
     }
+}
+
+fn now_s() -> i64 {
+    jiff::Timestamp::now().as_second()
 }
 
 fn directory_of(id: &str) -> PathBuf {

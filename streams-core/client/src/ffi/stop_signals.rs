@@ -20,6 +20,9 @@ pub enum StopSignal {
     Interrupt,
 }
 
+/// The exit code of a command that a signal has ended.
+pub const INTERRUPTED: i32 = 130;
+
 const SIGNALS: [c_int; 2] = [libc::SIGTERM, libc::SIGINT];
 
 type Listener = Box<dyn FnMut(StopSignal) + Send>;
@@ -82,6 +85,20 @@ impl StopSignals {
         let id = registry.last_id;
         registry.listeners.push((id, Box::new(listener)));
         Ok(StopSignals { id })
+    }
+
+    /// Calls `clean_up` for the first signal of a command. A further Ctrl-C ends the process without waiting for it.
+    ///
+    /// # Errors
+    /// Fails like [`listen`](Self::listen).
+    pub fn for_command(clean_up: impl FnOnce() + Send + 'static) -> io::Result<Self> {
+        let mut clean_up = Some(clean_up);
+        Self::listen(move |signal| match clean_up.take() {
+            Some(clean_up) => clean_up(),
+            None if signal == StopSignal::Interrupt => super::exit::exit_now(INTERRUPTED),
+            // Supervisors can send SIGTERM twice: to the process and to its group.
+            None => {}
+        })
     }
 }
 

@@ -123,6 +123,27 @@ fn an_interrupted_trial_is_removed() {
 }
 
 #[test]
+fn a_trial_removes_only_those_that_have_ended() {
+    let site = Site::new(broker(), Version::Good);
+    let of_another_host = |age_s: i64| {
+        let start_s = streams_tests::log_time::now_ms() / 1_000 - age_s;
+        let topic = format!("{}-trial-{start_s:08x}0123abcd-input", site.spec.id);
+        site.kafka.topics().create(&topic, 1, &[]).unwrap();
+        topic
+    };
+    let (mut paused, id) = running_trial(&site);
+    paused.pause().unwrap();
+    let (recent, abandoned) = (of_another_host(60), of_another_host(3_600));
+
+    assert_eq!(site.ask("trial").exit_code, 0);
+    let left = trial_topics(&site);
+    assert!(left.contains(&format!("{id}-input")), "{left:?}");
+    assert!(left.contains(&recent) && !left.contains(&abandoned), "{left:?}");
+    paused.kill().unwrap();
+    std::fs::remove_dir_all(std::env::temp_dir().join(id)).unwrap();
+}
+
+#[test]
 fn a_trial_refuses_names_that_the_application_would_read() {
     let builder = StreamsBuilder::new();
     builder

@@ -68,7 +68,7 @@ impl Refusals {
         lifted
     }
 
-    /// Returns the affected topics, each with the reason. An unsupported request is left out, because no operator can mend it.
+    /// Returns the affected topics, each with the reason. An unsupported request is left out, because no operator can fix it.
     pub(super) fn by_topic(&self) -> BTreeMap<String, String> {
         let mut topics = BTreeMap::new();
         for (request, missing) in &self.0 {

@@ -1,0 +1,20 @@
+//! What `App` sets on an instance before it starts it. `streams trial` runs with the same.
+
+use super::KafkaStreams;
+use crate::config::GroupProtocol;
+use crate::error::ProcessResult;
+
+/// All results wait for a crashed instance's tasks until the group evicts it. Heartbeats have their own thread, so a backlog
+/// or a restore does not delay them. Brokers allow 6 s by default.
+pub const APP_SESSION_TIMEOUT_MS: i32 = 8_000;
+
+/// Enables rolling deploys, unless the settings choose a group protocol without them.
+///
+/// # Errors
+/// Fails like [`KafkaStreams::enable_rolling_deploys`].
+pub fn prefer_rolling_deploys(streams: &KafkaStreams) -> ProcessResult {
+    match streams.config().group_protocol {
+        GroupProtocol::Auto | GroupProtocol::Classic => streams.enable_rolling_deploys(),
+        _ => Ok(()),
+    }
+}
