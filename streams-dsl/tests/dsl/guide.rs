@@ -109,8 +109,7 @@ fn programs_with_crates_above_this_one_are_the_tested_examples_of_those() {
     .map(documentation)
     .concat();
     let mut found = 0;
-    // `tests/tests/offline/msk_iam.rs` compiles the program in `services.md`.
-    for file in chapters().into_iter().filter(|file| file != "services.md") {
+    for file in chapters() {
         let text = chapter(&file);
         let blocks = text
             .split("```text\n")

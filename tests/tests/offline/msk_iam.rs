@@ -33,7 +33,7 @@ const EXPECTED: [&str; 11] = [
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_the_recipe_signs_like_the_signer_of_aws() {
-    let page = std::fs::read_to_string(project_file("docs/guide/src/services.md")).unwrap();
+    let page = std::fs::read_to_string(project_file("docs/amazon-msk.md")).unwrap();
     let mut blocks = page
         .split("```text\n")
         .skip(1)
