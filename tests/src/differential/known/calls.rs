@@ -70,13 +70,14 @@ pub(super) fn each_call(case: &mut Value, change: impl Fn(&mut Value)) {
     calls.into_iter().flatten().for_each(change);
 }
 
-/// Repartitions each input of a cogroup before it is grouped. Records with equal times then follow the inputs' order.
+/// Repartitions the inputs of a cogroup before they are grouped. Records with equal times then follow the inputs' order.
 pub(super) fn repartition_cogroup_inputs(case: &mut Value) {
     let cogroups = calls(case).iter().filter(|call| text(call, "op") == Some("cogroup"));
     let inputs = Vec::from_iter(cogroups.filter_map(|call| call.get("with").or(call.get("of")).cloned()));
     let mut topology = Vec::new();
     for mut call in calls(case).to_vec() {
-        if inputs.contains(&call["let"]) {
+        // `groupBy` would repartition a second time.
+        if inputs.contains(&call["let"]) && text(&call, "op") == Some("groupByKey") {
             let name = format!("{}r", text(&call, "let").unwrap_or_default());
             topology.push(serde_json::json!({ "op": "repartition", "of": call["of"], "let": name }));
             call["of"] = name.into();
