@@ -10,9 +10,9 @@ mod calls;
 use serde_json::{Value, json};
 
 use calls::{
-    any_call, brings_ways_together, calls, each_call, is_padding_stream_join, is_self_join, is_stored_join,
-    is_stream_join, is_suppress, is_windowed_aggregate, leads_to, needs_old_values, needs_stream_time, remove_calls,
-    remove_setting, repartition_cogroup_inputs, text, window_kind,
+    any_call, brings_ways_together, calls, each_call, is_merge_or_cogroup, is_padding_stream_join, is_self_join,
+    is_stored_join, is_stream_join, is_suppress, is_windowed_aggregate, leads_to, needs_old_values, needs_stream_time,
+    remove_calls, remove_setting, repartition_cogroup_inputs, text, window_kind,
 };
 
 /// Whose case is changed.
@@ -205,12 +205,12 @@ pub(crate) const KNOWN: &[Known] = &[
     },
     Known {
         id: "one-task-of-javas-driver-order",
-        reason: "For the same reason the order of records that several sub-topologies write to one topic is another one, \
-                 which in production is any.",
+        reason: "For the same reason the order of records that several sub-topologies write to one topic or one cogroup \
+                 is another one, which in production is any.",
         side: Side::Both,
         refusal: None,
         compared: Compared::ByKey,
-        applies: |case| any_call(case, |call| text(call, "op") == Some("merge")),
+        applies: |case| any_call(case, is_merge_or_cogroup),
         remove: |_| (),
     },
     Known {

@@ -25,6 +25,10 @@ pub(super) fn brings_ways_together(call: &Value) -> bool {
     call.get("with").is_some()
 }
 
+pub(super) fn is_merge_or_cogroup(call: &Value) -> bool {
+    matches!(text(call, "op"), Some("merge" | "cogroup")) && brings_ways_together(call)
+}
+
 pub(super) fn is_suppress(call: &Value) -> bool {
     text(call, "op") == Some("suppress")
 }
