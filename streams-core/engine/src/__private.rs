@@ -33,7 +33,7 @@ pub use crate::stores::final_windows::{ClosedWindows, expect_final_results, firs
 pub use crate::stores::flush::row_bytes;
 pub use crate::stores::join_unmatched::first_unmatched_ms;
 pub use crate::stores::postponed::log_store_after;
-pub use crate::stores::read_ahead::read_ahead_then;
+pub use crate::stores::read_ahead::{is_disk_slow, read_ahead_then};
 pub use crate::stores::session::take_only_session;
 pub use crate::stores::suppress::first_suppressed_key;
 pub use crate::stores::undo::without_backup;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use streams_core::__private::read_ahead_then;
+use streams_core::__private::{is_disk_slow, read_ahead_then};
 use streams_dsl::{ReadAhead, Upcoming};
 
 use super::{AccountRow, Entry, Handles};
@@ -10,7 +10,11 @@ use crate::Time;
 
 /// An event in the current slice needs only the account's head. Anything else needs most of the account's rows.
 pub(super) fn request_rows(stores: &Rc<Handles>, rows: &mut ReadAhead<'_>, record: Upcoming<'_, String, Entry>) {
-    let (customer, prefix) = (record.key(), [record.key().as_bytes(), &[0]].concat());
+    let customer = record.key();
+    if !is_disk_slow(rows) {
+        return stores.accounts.read_ahead(rows, customer);
+    }
+    let prefix = [customer.as_bytes(), &[0]].concat();
     let Some(time) = record.value().and_then(event_time) else {
         stores.accounts.read_ahead(rows, customer);
         if record.is_timer() || record.value().is_some() {
@@ -20,7 +24,7 @@ pub(super) fn request_rows(stores: &Rc<Handles>, rows: &mut ReadAhead<'_>, recor
     };
     let ledger = Rc::clone(&stores.ledger);
     read_ahead_then(&stores.accounts, rows, customer, move |rows, account| {
-        if !account.is_some_and(|account| is_in_current_slice(account, time)) {
+        if !matches!(account, Some(AccountRow::Head(head)) if head.slices.contains(time)) {
             ledger.read_prefix_ahead(rows, &prefix);
         }
     });
@@ -33,9 +37,4 @@ fn event_time(entry: &Entry) -> Option<Time> {
         Entry::Duplicate(time) => Some(*time),
         _ => None,
     }
-}
-
-fn is_in_current_slice(account: &AccountRow, time: Time) -> bool {
-    let AccountRow::Head(head) = account else { return false };
-    head.slices.slice().is_some_and(|slice| slice.range().contains(&time))
 }

@@ -86,8 +86,7 @@ impl Book<'_> {
 
     /// Makes the slice of `time` the current one, and returns it. Returns `None` if that time is no longer kept.
     pub(super) fn slice_at(&mut self, time: Time) -> Fallible<Option<&Slice>> {
-        let current = self.head.slices.slice();
-        if !current.is_some_and(|slice| slice.range().contains(&time)) {
+        if !self.head.slices.contains(time) {
             if time < self.progress()?.kept_from {
                 return Ok(None);
             }

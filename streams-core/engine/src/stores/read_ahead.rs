@@ -81,18 +81,21 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     }
 }
 
-/// Requests a row. On a slow disk, it later passes the row to `next`, which requests the rows that depend on it. Earlier
-/// records can still change the row.
+/// Returns whether reads take longer than the page cache needs. Only then do prefixes and dependent rows repay a request.
+pub fn is_disk_slow(rows: &mut ReadAhead<'_>) -> bool {
+    rows.requests().is_disk_slow()
+}
+
+/// Requests a row, and later passes it to `next`, which requests the rows that depend on it. Earlier records can still
+/// change the row.
 pub fn read_ahead_then<K: 'static, V: 'static>(
     store: &Rc<TypedStore<KeyValueLayout<K>, V>>,
     rows: &mut ReadAhead<'_>,
     key: &K,
     next: impl FnOnce(&mut ReadAhead<'_>, Option<&V>) + 'static,
 ) {
-    store.read_ahead(rows, key);
-    if rows.requests().is_disk_slow()
-        && let Some(identity) = store.base.key_ahead(store.layout.key_serde(), key)
-    {
+    if let Some(mut identity) = store.base.key_ahead(store.layout.key_serde(), key) {
+        store.read_identity_ahead(rows, &mut identity);
         let store = Rc::clone(store);
         let request = move |rows: &mut ReadAhead<'_>| store.peek(rows, &identity, next);
         rows.cx.dependent_reads.push(Box::new(request));

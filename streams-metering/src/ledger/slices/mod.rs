@@ -48,6 +48,10 @@ impl Current {
         self.slice.as_ref()
     }
 
+    pub(super) fn contains(&self, time: Time) -> bool {
+        self.slice.as_ref().is_some_and(|slice| slice.range.contains(&time))
+    }
+
     pub(super) fn heap_bytes(&self) -> usize {
         self.slice.as_ref().map_or(0, |slice| slice.tail.capacity())
     }
