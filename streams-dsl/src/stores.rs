@@ -2,6 +2,7 @@
 
 mod of_operators;
 mod partitioned;
+mod shape;
 mod special;
 mod timed;
 
@@ -13,8 +14,7 @@ use streams_core::__private::MetadataKey;
 use streams_core::query::{ComputedValues, StoreSerdes};
 use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
-    KeyValueLayout, Layout, ManagedStore, SessionLayout, StoreBuilder, StoreFactory, StoreFormats, StoreOptions,
-    TypedStore, WindowEnds, WindowLayout,
+    Layout, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, StoreOptions, TypedStore, WindowEnds,
 };
 use streams_core::topology::{ChangelogDefinition, Placement, StoreDefinition};
 use streams_state::StoreSpec;
@@ -22,8 +22,8 @@ use streams_state::StoreSpec;
 use crate::config::{Materialized, StoreSettings, store_settings};
 use crate::windows::millis;
 pub(crate) use of_operators::{join_window_store, suppress_buffer, unmatched_store};
-use special::{Special, SpecialFactory};
-use timed::{Retention, TtlFactory, VersionedFactory};
+pub(crate) use shape::{KeyValueShape, SessionShape, Shape, StoreShape, WindowShape};
+use timed::{Retention, VersionedFactory};
 
 /// Constructors for the named stores that processors use. Add each store to the builder. Java counterpart: `Stores`.
 ///
@@ -62,7 +62,7 @@ impl Stores {
     /// `timestampedKeyValueStoreBuilder`.
     #[must_use]
     pub fn key_value<K: DefaultSerde, V: DefaultSerde>(name: &str) -> StateStore<K, V> {
-        StateStore::new(name, K::shared(), V::shared(), Shape::KeyValue)
+        StateStore::new(name, K::shared(), V::shared(), KeyValueShape)
     }
 
     /// Defines a store like [`key_value`](Self::key_value), with explicit serdes.
@@ -72,7 +72,7 @@ impl Stores {
         key: impl Serde<K>,
         value: impl Serde<V>,
     ) -> StateStore<K, V> {
-        StateStore::new(name, Arc::new(key), Arc::new(value), Shape::KeyValue)
+        StateStore::new(name, Arc::new(key), Arc::new(value), KeyValueShape)
     }
 
     /// Defines a window store, keyed by key and window start, for windows of `size`.
@@ -85,7 +85,7 @@ impl Stores {
         retention: Duration,
         size: Duration,
     ) -> StateStore<K, V> {
-        let shape = Shape::Window {
+        let shape = WindowShape {
             ends: WindowEnds::Size(millis(size)),
             retention_ms: millis(retention),
             bucket_ms: None,
@@ -99,51 +99,10 @@ impl Stores {
     /// bucket at a commit. Java: `sessionStoreBuilder`.
     #[must_use]
     pub fn session<K: DefaultSerde, V: DefaultSerde>(name: &str, retention: Duration) -> StateStore<K, V> {
-        let shape = Shape::Session {
+        let shape = SessionShape {
             retention_ms: millis(retention),
         };
         StateStore::new(name, K::shared(), V::shared(), shape)
-    }
-}
-
-/// The key layout of a store.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Shape {
-    /// Keys.
-    KeyValue,
-    /// Keys and window starts.
-    Window {
-        /// The rule that derives a window's end from its start.
-        ends: WindowEnds,
-        /// How long rows are kept after their window's start.
-        retention_ms: i64,
-        /// The width of time buckets, if not the default.
-        bucket_ms: Option<i64>,
-    },
-    /// Keys and sessions.
-    Session {
-        /// How long rows are kept after their session's end.
-        retention_ms: i64,
-    },
-}
-
-impl Shape {
-    fn spec(self, name: &str) -> StoreSpec {
-        match self {
-            Shape::KeyValue => StoreSpec::key_value(name),
-            Shape::Window {
-                retention_ms,
-                bucket_ms,
-                ..
-            } => {
-                let spec = StoreSpec::window(name, retention_ms, false);
-                match bucket_ms {
-                    Some(width_ms) => spec.with_buckets_of(width_ms.max(1)),
-                    None => spec,
-                }
-            }
-            Shape::Session { retention_ms } => StoreSpec::session(name, retention_ms),
-        }
     }
 }
 
@@ -159,19 +118,22 @@ pub struct StateStore<K, V> {
     logs_headers: bool,
     life: Retention,
     timestamped: bool,
-    special: Option<Special<K, V>>,
+    open: Open<K, V>,
+    /// Replaces the factory of a `TypedStore`.
+    special: Option<Arc<dyn StoreFactory>>,
     placement: Placement,
     computed: Option<ComputedValues>,
     definitions: Vec<(String, String)>,
 }
 
 impl<K: 'static, V: 'static> StateStore<K, V> {
-    fn new(name: &str, key: SharedSerde<K>, value: SharedSerde<V>, shape: Shape) -> Self {
+    fn new(name: &str, key: SharedSerde<K>, value: SharedSerde<V>, shape: impl StoreShape) -> Self {
         StateStore {
             name: name.to_owned(),
             key,
             value,
-            shape,
+            shape: shape.shape(),
+            open: Arc::new(move |factory, builder, forwarding| shape.open(factory, builder, forwarding)),
             store: StoreSettings {
                 in_memory: Some(false),
                 ..StoreSettings::with_caching(false)
@@ -192,7 +154,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
         name: &str,
         key: SharedSerde<K>,
         value: SharedSerde<V>,
-        shape: Shape,
+        shape: impl StoreShape,
         materialized: &Materialized<K, V>,
     ) -> Self {
         StateStore {
@@ -255,19 +217,12 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
         let options = StoreOptions {
             caching: self.store.caching,
             // A session has no timestamp other than its end, as in Java's session stores.
-            timestamped: self.timestamped && !matches!(self.shape, Shape::Session { .. }),
+            timestamped: self.timestamped && !matches!(self.shape, Shape::Session(_)),
         };
         let (key, value) = (self.key, self.value);
-        let timestamped = options.timestamped;
         let factory: Arc<dyn StoreFactory> = match (self.shape, self.life, self.special) {
-            (_, _, Some(make)) => Arc::new(SpecialFactory {
-                key,
-                value,
-                make,
-                timestamped,
-            }),
+            (_, _, Some(factory)) => factory,
             (Shape::KeyValue, Retention::Versions { .. }, None) => Arc::new(VersionedFactory { key, value }),
-            (Shape::KeyValue, Retention::Ttl { ttl_ms }, None) => Arc::new(TtlFactory { key, value, ttl_ms }),
             (shape, _, None) => Arc::new(TypedFactory {
                 key,
                 value,
@@ -276,6 +231,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 clock_key: (!self.of_operation && !matches!(shape, Shape::KeyValue))
                     .then(|| MetadataKey::Clock.with(&self.name).into()),
                 shape,
+                open: self.open,
                 computed: self.computed,
                 definitions: self.definitions,
             }),
@@ -297,12 +253,23 @@ store_settings!(
     "Enables or disables the record cache, which writes one update per key and commit. It is off by default."
 );
 
-struct TypedFactory<K, V> {
+/// Creates a store with the layout of its shape.
+type Open<K, V> = Arc<dyn Fn(&TypedFactory<K, V>, StoreBuilder, Forwarding) -> Rc<dyn ManagedStore> + Send + Sync>;
+
+/// When a store with a cache forwards its updates.
+#[derive(Clone, Copy)]
+pub(crate) enum Forwarding {
+    AtFlush,
+    Immediately,
+}
+
+pub(crate) struct TypedFactory<K, V> {
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     options: StoreOptions,
     logs_headers: bool,
     shape: Shape,
+    open: Open<K, V>,
     /// Set for a processor's window or session store, whose rows expire by the store's own clock.
     clock_key: Option<Arc<str>>,
     computed: Option<ComputedValues>,
@@ -310,28 +277,12 @@ struct TypedFactory<K, V> {
 }
 
 impl<K: 'static, V: 'static> TypedFactory<K, V> {
-    fn store(&self, builder: StoreBuilder, is_immediate: bool) -> Rc<dyn ManagedStore> {
-        let key = Arc::clone(&self.key);
-        match self.shape {
-            Shape::KeyValue => self.with_layout(builder, KeyValueLayout::new(key), None, is_immediate),
-            Shape::Window { ends, retention_ms, .. } => self.with_layout(
-                builder,
-                WindowLayout::with_ends(key, ends),
-                Some(retention_ms),
-                is_immediate,
-            ),
-            Shape::Session { retention_ms } => {
-                self.with_layout(builder, SessionLayout::new(key), Some(retention_ms), is_immediate)
-            }
-        }
-    }
-
     fn with_layout(
         &self,
         builder: StoreBuilder,
         layout: impl Layout,
         retention_ms: Option<i64>,
-        is_immediate: bool,
+        forwarding: Forwarding,
     ) -> Rc<dyn ManagedStore> {
         let store = TypedStore::new(builder, layout, Arc::clone(&self.value), self.options);
         let store = match (retention_ms, &self.clock_key) {
@@ -339,21 +290,20 @@ impl<K: 'static, V: 'static> TypedFactory<K, V> {
             (None, _) if self.logs_headers => store.logging_headers(),
             _ => store,
         };
-        Rc::new(if is_immediate {
-            store.forwarding_immediately()
-        } else {
-            store
+        Rc::new(match forwarding {
+            Forwarding::AtFlush => store,
+            Forwarding::Immediately => store.forwarding_immediately(),
         })
     }
 }
 
 impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
     fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
-        self.store(builder, false)
+        (self.open)(self, builder, Forwarding::AtFlush)
     }
 
     fn build_forwarding_immediately(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
-        self.store(builder, true)
+        (self.open)(self, builder, Forwarding::Immediately)
     }
 
     fn clock_key(&self) -> Option<&str> {
@@ -375,15 +325,15 @@ impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
     fn serdes(&self) -> Option<StoreSerdes> {
         let serdes = StoreSerdes::of(&self.key, &self.value);
         Some(match self.shape {
-            Shape::Window { ends, .. } => serdes.in_windows(ends),
-            Shape::KeyValue | Shape::Session { .. } => serdes,
+            Shape::Window(shape) => serdes.in_windows(shape.ends),
+            Shape::KeyValue | Shape::Session(_) => serdes,
         })
     }
 
     fn formats(&self) -> Option<StoreFormats> {
         let mut formats = StoreFormats::of(&*self.key, &*self.value);
-        if let Shape::Window { ends, .. } = self.shape {
-            match ends {
+        if let Shape::Window(shape) = self.shape {
+            match shape.ends {
                 WindowEnds::Size(size_ms) => formats.window_size_ms = Some(size_ms),
                 // Windows in another zone are different windows, even if their keys look the same.
                 WindowEnds::Rule(rule) => formats.key.format = format!("{} by {rule:?}", formats.key.format),

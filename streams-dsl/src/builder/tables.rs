@@ -10,7 +10,7 @@ use crate::config::{Consumed, Materialized};
 use crate::graph::{GlobalTable, Kind, TableSource};
 use crate::ktable::{GlobalKTable, KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::NameKind;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, StateStore};
 
 impl StreamsBuilder {
     /// Reads a topic as a table with explicit options. A named store is always created. As in Java, an update that is
@@ -88,7 +88,7 @@ impl StreamsBuilder {
                 &store_name,
                 Arc::clone(&key),
                 Arc::clone(&value),
-                Shape::KeyValue,
+                KeyValueShape,
                 &materialized,
             )
             .definition();
@@ -148,7 +148,7 @@ impl StreamsBuilder {
                 &store_name,
                 Arc::clone(&key),
                 Arc::clone(&value),
-                Shape::KeyValue,
+                KeyValueShape,
                 &materialized,
             )
             .definition();

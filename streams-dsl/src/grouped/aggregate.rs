@@ -18,6 +18,7 @@ use crate::config::Materialized;
 use crate::ktable::KTable;
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
+use crate::stores::KeyValueShape;
 
 pub(super) const AGGREGATE: Names = Names {
     step: NameKind::Aggregate,
@@ -82,7 +83,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     {
         let serde = materialized.value.resolve(None);
         let value = Arc::clone(&self.value);
-        let added = self.add(names, &materialized, Arc::clone(&serde), None, |seed| {
+        let added = self.add(names, &materialized, Arc::clone(&serde), KeyValueShape, None, |seed| {
             factory(seed, Arc::clone(&self.key), value, Arc::new(row))
         });
         self.table(added, &materialized, serde)

@@ -19,7 +19,7 @@ use crate::config::Materialized;
 use crate::graph::{CogroupInputs, Companion, Graph, Lookups, NodeId, Processor, Timing, WindowSizes};
 use crate::ktable::{KTable, TableFlags, View};
 use crate::names::NameKind;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, Shape, StateStore, StoreShape};
 use crate::windows::{CalendarWindows, SessionWindows, SlidingWindows, TimeWindows};
 
 /// Grouped streams that update one shared aggregate per key, each with its own adder.
@@ -123,7 +123,7 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
     ) -> KTable<K, A> {
         let materialized = materialized.into();
         let how = How::of(init, &materialized, Kind::Plain);
-        let (added, key) = self.add(&materialized, Shape::KeyValue, &how);
+        let (added, key) = self.add(&materialized, KeyValueShape, &how);
         let view = View::of_store(added.node, &added.store);
         self.table(added, key, how.nulls, view)
     }
@@ -153,7 +153,12 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
     }
 
     /// Adds the store, the repartitions, one node per input and the merge node, numbered in Java's order.
-    fn add(&self, materialized: &Materialized<K, A>, shape: Shape, how: &How<K, A>) -> (Added, SharedSerde<K>) {
+    fn add(
+        &self,
+        materialized: &Materialized<K, A>,
+        shape: impl StoreShape,
+        how: &How<K, A>,
+    ) -> (Added, SharedSerde<K>) {
         let key = match &materialized.key {
             Some(key) => Arc::clone(key),
             None => self.first.key(),
@@ -169,7 +174,7 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
             let store = graph.names.store(step.prefix(), materialized.name.as_deref());
             let definition =
                 StateStore::of(&store, Arc::clone(&key), Arc::clone(&how.nulls), shape, materialized).definition();
-            let mut definition = Some(definition);
+            let (mut definition, shape) = (Some(definition), shape.shape());
             let parents: Vec<(NodeId, Vec<NodeId>)> = inputs.iter().map(|input| input.parent(graph, &store)).collect();
             graph.cogroups.push(CogroupInputs {
                 store: store.clone(),
@@ -184,8 +189,8 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                 // Each input also reads the rows that the others write.
                 let timing = match shape {
                     Shape::KeyValue => Timing::immediate(Lookups::Tables),
-                    Shape::Window { .. } => Timing::clocked(clocks.keys(), Lookups::Windows),
-                    Shape::Session { .. } => Timing::clocked(clocks.keys(), Lookups::Tables),
+                    Shape::Window(_) => Timing::clocked(clocks.keys(), Lookups::Windows),
+                    Shape::Session(_) => Timing::clocked(clocks.keys(), Lookups::Tables),
                 };
                 let seed = Seed {
                     store: store.as_str().into(),
@@ -211,10 +216,10 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
             let node = graph.add(name, &nodes, Processor::stateless(how.merge()));
             if let Some(added) = graph.node_mut(node) {
                 if let Kind::Windows(windows, _) = how.kind
-                    && let Shape::Window { ends, .. } = shape
+                    && let Shape::Window(shape) = shape
                 {
-                    added.flags.windows = Some(windows.sizes(ends));
-                } else if matches!(shape, Shape::Session { .. }) {
+                    added.flags.windows = Some(windows.sizes(shape.ends));
+                } else if matches!(shape, Shape::Session(_)) {
                     added.flags.windows = Some(WindowSizes::SESSIONS);
                 }
                 added.own_suffix = "-cogroup-merge";
@@ -333,7 +338,7 @@ impl<K: Clone + 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
     ) -> KTable<Windowed<K>, A> {
         let materialized = materialized.into();
         let (shape, ends, closing, too_short) = sizes(self.windows, false, materialized.retention);
-        let how = How::of(init, &materialized, Kind::Windows(self.windows, shape.retention_ms()));
+        let how = How::of(init, &materialized, Kind::Windows(self.windows, shape.retention_ms));
         let (added, key) = self.cogrouped.add(&materialized, shape, &how);
         let view = typed_view::<WindowLayout<K>, A>(&added, Lookups::Windows);
         let key: SharedSerde<Windowed<K>> = Arc::new(streams_core::serde::TimeWindowed::with_ends(key, ends));
@@ -388,7 +393,7 @@ impl<K: Clone + 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
         materialized: &Materialized<K, A>,
     ) -> KTable<Windowed<K>, A> {
         let (shape, too_short) = super::session::shape(self.windows, materialized.retention);
-        let kind = Kind::Sessions(self.windows, shape.retention_ms(), merge);
+        let kind = Kind::Sessions(self.windows, shape.retention_ms, merge);
         let how = How::of(init, materialized, kind);
         let (added, key) = self.cogrouped.add(materialized, shape, &how);
         let view = session_view::<K, A>(&added);

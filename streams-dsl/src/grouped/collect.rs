@@ -24,6 +24,7 @@ use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::NameKind;
 use crate::serdes::Chosen;
+use crate::stores::KeyValueShape;
 
 /// The values of a closed window, ordered by event time and then by arrival. They are read from the store one by one.
 ///
@@ -186,7 +187,10 @@ impl<V: 'static> Collection<V> {
         let placement = pair.placement();
         let key: SharedSerde<RowKey<K>> = Arc::new(pair);
         let value = materialized.value.resolve(Some(&grouped.value));
-        let rows = materialized.companion(&name, key, Arc::clone(&value), arrangement.shape());
+        let rows = match arrangement.window_shape() {
+            Some(shape) => materialized.companion(&name, key, Arc::clone(&value), shape),
+            None => materialized.companion(&name, key, Arc::clone(&value), KeyValueShape),
+        };
         let collection = Collection {
             store: ValueStore {
                 name: name.into(),

@@ -17,6 +17,7 @@ use crate::config::Materialized;
 use crate::kstream::KStream;
 use crate::names::NameKind;
 use crate::serdes::Chosen;
+use crate::stores::KeyValueShape;
 
 const COUNT_WINDOW: Names = Names {
     step: NameKind::CountWindow,
@@ -142,7 +143,7 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
             }
             .factory(seed, self.grouped.store_key(&rows))
         };
-        let added = self.grouped.add(COUNT_WINDOW, &rows, row, None, made);
+        let added = self.grouped.add(COUNT_WINDOW, &rows, row, KeyValueShape, None, made);
         KStream {
             builder: self.grouped.stream.builder.clone(),
             node: added.node,

@@ -20,7 +20,7 @@ use crate::graph::{Kind, Lookups, Processor, Timing};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::NameKind;
-use crate::stores::Shape;
+use crate::stores::{KeyValueShape, StoreShape, WindowShape};
 
 impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// Counts exactly how many different items each key has had. `item` picks the item from a record; two items are equal
@@ -46,7 +46,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
         materialized: impl Into<Materialized<K, i64>>,
     ) -> KTable<K, i64> {
         let materialized = materialized.into();
-        let (items, definition) = Items::new(self, item, &materialized, Shape::KeyValue);
+        let (items, definition) = Items::new(self, item, &materialized, KeyValueShape);
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
         let store = Arc::clone(&items.store);
         let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
@@ -104,9 +104,9 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     ) -> KTable<Windowed<K>, i64> {
         let materialized = materialized.into();
         let (counts, ends, _) = self.sizes(materialized.retention);
-        let shape = Shape::Window {
+        let shape = WindowShape {
             ends: WindowEnds::Size(ends.longest_ms()),
-            retention_ms: counts.retention_ms(),
+            retention_ms: counts.retention_ms,
             bucket_ms: None,
         };
         let (items, definition) = Items::new(&self.grouped, item, &materialized, shape);
@@ -138,7 +138,7 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
         grouped: &KGroupedStream<K, V>,
         item: impl Fn(&K, &V) -> I + Send + Sync + 'static,
         counts: &Materialized<K, i64>,
-        shape: Shape,
+        shape: impl StoreShape,
     ) -> (Self, StoreDefinition) {
         counts.reject_versioned(&grouped.stream.builder, "count_distinct");
         let name = counts.name.as_ref().map(|name| format!("{name}-items"));

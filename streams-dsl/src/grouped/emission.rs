@@ -9,7 +9,6 @@ use streams_core::processor::{EventTimer, NodeBuilder, OperatorTime, Punctuation
 use streams_core::{Headers, ProcessResult};
 
 use crate::graph::{Delay, Graph, Lookups, Timing, WindowSizes};
-use crate::stores::Shape;
 use crate::windows::finals::{Finals, WindowClock};
 use crate::windows::{Closing, millis};
 
@@ -33,7 +32,6 @@ pub enum EmitStrategy {
 /// The windows of an aggregation, and when it emits them.
 #[derive(Clone, Copy)]
 pub(super) struct Windowing {
-    pub(super) shape: Shape,
     pub(super) sizes: WindowSizes,
     pub(super) closing: Closing,
     pub(super) emit: EmitStrategy,

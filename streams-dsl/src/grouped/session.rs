@@ -18,7 +18,7 @@ use super::windowed::WindowsOf;
 use crate::config::Materialized;
 use crate::graph::WindowSizes;
 use crate::ktable::KTable;
-use crate::stores::Shape;
+use crate::stores::SessionShape;
 use crate::windows::{SessionWindows, millis};
 
 /// A stream grouped by key and session window. Java counterpart: `SessionWindowedKStream`.
@@ -70,7 +70,7 @@ impl<K: 'static, V: 'static> SessionWindowedKStream<K, V> {
 
 /// Returns the store's shape, and an error message if `retention` is too short. By default, rows are retained for gap +
 /// grace after their session ends.
-pub(super) fn shape(windows: SessionWindows, retention: Option<Duration>) -> (Shape, Option<String>) {
+pub(super) fn shape(windows: SessionWindows, retention: Option<Duration>) -> (SessionShape, Option<String>) {
     let needed_ms = windows.gap_ms().saturating_add(windows.grace_ms());
     let retention_ms = retention.map_or(needed_ms, millis);
     let too_short = (retention_ms < needed_ms).then(|| {
@@ -80,7 +80,7 @@ pub(super) fn shape(windows: SessionWindows, retention: Option<Duration>) -> (Sh
             windows.gap_ms()
         )
     });
-    (Shape::Session { retention_ms }, too_short)
+    (SessionShape { retention_ms }, too_short)
 }
 
 impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
@@ -234,13 +234,12 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
         let parts = Parts {
             key: self.grouped.store_key(&materialized),
             value: Arc::clone(&self.grouped.value),
-            retention_ms: shape.retention_ms(),
+            retention_ms: shape.retention_ms,
             row: functions,
             wall: self.wall,
             items,
         };
         let windowing = Windowing {
-            shape,
             sizes: WindowSizes::SESSIONS,
             closing: self.windows.closing(),
             emit: self.emit,
@@ -249,7 +248,7 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
         let make = |seed: Seed| factory::<K, V, A, F, M>(self.windows, seed, parts);
         let added = self
             .grouped
-            .add(names, &materialized, Arc::clone(&serde), Some(windowing), make);
+            .add(names, &materialized, Arc::clone(&serde), shape, Some(windowing), make);
         self.grouped
             .session_table(added, &materialized, serde, self.windows.closing())
     }

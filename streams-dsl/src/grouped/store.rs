@@ -15,7 +15,7 @@ use crate::config::Materialized;
 use crate::graph::{Graph, Lookups, NodeId, Processor, Shared, Timing};
 use crate::ktable::{KTable, RequestOld, StoreView, TableFlags, TableView, View};
 use crate::names::NameKind;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{StateStore, StoreShape};
 use crate::windows::Closing;
 
 /// An aggregation's names and the name indexes that it allocates.
@@ -48,7 +48,7 @@ impl<K: 'static, A: 'static> Materialized<K, A> {
         name: &str,
         key: SharedSerde<K2>,
         value: SharedSerde<V2>,
-        shape: Shape,
+        shape: impl StoreShape,
     ) -> StateStore<K2, V2> {
         let mut rows = Materialized::none(Arc::clone(&key), Arc::clone(&value));
         rows.store = self.store.clone();
@@ -75,19 +75,19 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         names: Names,
         materialized: &Materialized<K, A>,
         value: SharedSerde<A>,
+        shape: impl StoreShape,
         windowing: Option<Windowing>,
         factory: impl FnOnce(Seed) -> Arc<dyn NodeFactory>,
     ) -> Added {
         let flags = Arc::new(TableFlags::default());
         let key = self.store_key(materialized);
-        let shape = windowing.map_or(Shape::KeyValue, |windowing| windowing.shape);
         let emits_on_close = windowing.is_some_and(|windowing| windowing.emit == EmitStrategy::OnWindowClose);
         self.stream.builder.with(|graph: &mut Graph| {
             if names.burns_if_unnamed && materialized.explicit && materialized.name.is_none() {
                 graph.names.burn();
             }
             let store = graph.names.store(names.step.prefix(), materialized.name.as_deref());
-            if materialized.history.is_some() && !matches!(shape, Shape::KeyValue) {
+            if materialized.history.is_some() && windowing.is_some() {
                 graph.found(format!(
                     "windowed stores cannot be versioned; remove `versioned` from the materialization of `{store}`"
                 ));

@@ -22,7 +22,7 @@ use crate::graph::{Companion, Graph, Kind, Lookups, NodeId, Processor, Repartiti
 use crate::ktable::{KTable, RequestOld, TableFlags, View};
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, StateStore};
 
 /// A table regrouped by a new key, returned by [`KTable::group_by`].
 ///
@@ -212,7 +212,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
                 &store_name,
                 Arc::clone(&key),
                 Arc::clone(&value),
-                Shape::KeyValue,
+                KeyValueShape,
                 &materialized,
             );
             let node = graph.add(

@@ -16,7 +16,7 @@ use crate::graph::Shared;
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::NameKind;
-use crate::stores::Shape;
+use crate::stores::KeyValueShape;
 
 /// The result of `top_n`: values by descending score. Its default serde is Java's list format.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -161,7 +161,7 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
         let ranked: SharedSerde<(i64, I)> = Arc::new(PairSerde(i64::shared(), I::shared()));
         let pair = || PairSerde(Arc::clone(&self.key), Arc::clone(&ranked));
         let copies: SharedSerde<Copies<V>> = Arc::new(PartOfValue(Arc::clone(&self.value)));
-        let ranks = materialized.companion(&store, Arc::new(pair()), copies, Shape::KeyValue);
+        let ranks = materialized.companion(&store, Arc::new(pair()), copies, KeyValueShape);
         let ranks = ranks.placed(pair().placement()).definition();
         self.builder.with(|graph| graph.stores.push(ranks));
         let changes: KStream<K, Change<V>> = KStream {

@@ -7,7 +7,7 @@ use streams_core::stores::WindowEnds;
 use super::KGroupedStream;
 use super::emission::{EmitStrategy, WallClock};
 use crate::graph::WindowSizes;
-use crate::stores::Shape;
+use crate::stores::WindowShape;
 use crate::windows::{
     CalendarWindows, Closing, Enumerable, SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, Zone, Zoned,
     ZonedWindows, millis,
@@ -225,7 +225,7 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     }
 
     /// Returns the store's shape and the windows' ends and closing rule.
-    pub(super) fn sizes(&self, retention: Option<Duration>) -> (Shape, WindowEnds, Closing) {
+    pub(super) fn sizes(&self, retention: Option<Duration>) -> (WindowShape, WindowEnds, Closing) {
         let on_close = self.emit == EmitStrategy::OnWindowClose;
         let builder = &self.grouped.stream.builder;
         builder.with(|graph| WallClock::check(self.wall, self.emit, graph));
@@ -243,7 +243,7 @@ pub(super) fn sizes<K>(
     windows: WindowKind<K>,
     on_close: bool,
     retention: Option<Duration>,
-) -> (Shape, WindowEnds, Closing, Option<String>) {
+) -> (WindowShape, WindowEnds, Closing, Option<String>) {
     let (ends, needed_ms, bucket_ms, closing) = match windows {
         WindowKind::Time(windows) => {
             let needed_ms = windows.size_ms().saturating_add(windows.closing().max_lag_ms());
@@ -288,7 +288,7 @@ pub(super) fn sizes<K>(
             ends.longest_ms()
         )
     });
-    let shape = Shape::Window {
+    let shape = WindowShape {
         ends,
         retention_ms,
         bucket_ms,

@@ -19,7 +19,6 @@ use crate::config::Materialized;
 use crate::graph::Role;
 use crate::ktable::KTable;
 use crate::node::ForwardChanges;
-use crate::stores::Shape;
 use crate::windows::{Enumerable, ZonedWindows};
 
 impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
@@ -73,13 +72,12 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
         let parts = Parts {
             key,
             value: Arc::clone(&self.grouped.value),
-            retention_ms: shape.retention_ms(),
+            retention_ms: shape.retention_ms,
             row,
             wall: self.wall,
             items,
         };
         let windowing = Windowing {
-            shape,
             sizes: self.windows.sizes(ends),
             closing,
             emit: self.emit,
@@ -88,7 +86,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
         let make = |seed: Seed| factory::<K, V, A, _>(self.windows, seed, parts);
         let added = self
             .grouped
-            .add(names, &materialized, Arc::clone(&serde), Some(windowing), make);
+            .add(names, &materialized, Arc::clone(&serde), shape, Some(windowing), make);
         self.grouped.windowed_table(added, &materialized, serde, ends, closing)
     }
 }
@@ -297,16 +295,6 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
                 rows.next_row(&node.store, cx)
             })
         })
-    }
-}
-
-impl Shape {
-    /// Returns how long rows are kept.
-    pub(super) fn retention_ms(self) -> i64 {
-        match self {
-            Shape::KeyValue => i64::MAX,
-            Shape::Window { retention_ms, .. } | Shape::Session { retention_ms } => retention_ms,
-        }
     }
 }
 

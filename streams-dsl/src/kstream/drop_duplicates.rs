@@ -20,7 +20,7 @@ use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::grouped::pair::PairSerde;
 use crate::names::NameKind;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{StateStore, WindowShape};
 use crate::windows::millis;
 
 /// The deduplication interval: records less than `within` apart in event time, in either direction, are duplicates. A
@@ -297,7 +297,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             within,
             id: Arc::new(id),
         };
-        let shape = Shape::Window {
+        let shape = WindowShape {
             ends: WindowEnds::Size(within.within_ms),
             retention_ms: within.retention_ms(),
             bucket_ms: None,

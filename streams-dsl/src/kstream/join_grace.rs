@@ -2,7 +2,8 @@
 //!
 //! Java counterpart: `KStreamKTableJoinProcessor`, `RocksDBTimeOrderedKeyValueBuffer`.
 
-use std::cell::Cell;
+mod buffer;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -12,15 +13,10 @@ use streams_core::processor::{
     AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext, catch_user,
 };
 use streams_core::serde::SharedSerde;
-use streams_core::stores::KeyValueStore;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
 use streams_core::{BoxError, ProcessResult, Record};
-use streams_state::Direction;
 
-use crate::stores::Stores;
-
-/// Buffered records, keyed by `00 ++ time8 ++ key ++ sequence number4`, in Java's changelog format.
-type Buffer = KeyValueStore<Vec<u8>, Vec<u8>>;
+use buffer::{Buffer, definition, record_key};
 
 /// The grace period and the serdes of the buffered records.
 pub(super) struct Grace<K, V> {
@@ -36,14 +32,7 @@ pub(super) fn buffer_name(node: &str) -> String {
 
 /// Returns the buffer store's definition. As in Java, its rows have no timestamps.
 pub(super) fn buffer<K: 'static>(name: &str, key: &SharedSerde<K>) -> StoreDefinition {
-    let store = Stores::key_value::<Vec<u8>, Vec<u8>>(name).without_times();
-    store
-        .placed(Placement::Key(Placement::key_part(key, record_key)))
-        .definition()
-}
-
-fn record_key(row: &[u8]) -> Option<&[u8]> {
-    row.get(9..row.len().checked_sub(4)?)
+    definition(name, Placement::Key(Placement::key_part(key, record_key)))
 }
 
 /// Returns the metadata key of the highest buffered event time. The `~` prefix separates it from Java's entries.
@@ -61,16 +50,13 @@ impl<K: 'static, V: 'static> Grace<K, V> {
     ) -> Result<AnyNode, TopologyError> {
         let name = builder.name();
         let time = builder.context().operator_time(&clock(buffer));
-        let buffer = builder.store::<Buffer>(buffer)?;
         let node = GraceJoin {
             name,
-            buffer,
+            buffer: Buffer::open(builder, buffer)?,
             time,
             grace_ms: self.grace_ms,
             key: Arc::clone(&self.key),
             value: Arc::clone(&self.value),
-            sequence: Cell::new(0),
-            due_ms: Cell::new(i64::MIN),
             join,
         };
         let node = Rc::new(node);
@@ -81,15 +67,12 @@ impl<K: 'static, V: 'static> Grace<K, V> {
 
 struct GraceJoin<K, V, J> {
     name: Arc<str>,
-    buffer: Rc<Buffer>,
+    buffer: Buffer,
     /// The highest event time that was buffered.
     time: OperatorTime,
     grace_ms: i64,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
-    sequence: Cell<u32>,
-    /// No buffered record is older than this.
-    due_ms: Cell<i64>,
     join: J,
 }
 
@@ -108,37 +91,26 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> Downstream<K, V> for GraceJoin
 
 impl<K: 'static, V: 'static, J: Downstream<K, V>> EventTimer for GraceJoin<K, V, J> {
     fn due_ms(&self, _: &mut TaskContext) -> ProcessResult<Option<i64>> {
-        Ok(Some(self.due_ms.get().max(0).saturating_add(self.grace_ms)))
+        Ok(Some(self.buffer.due_ms.get().max(0).saturating_add(self.grace_ms)))
     }
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
         self.let_go(cx, cx.observed(self.time).saturating_sub(self.grace_ms))?;
-        self.due_ms.set(self.first_held_ms(cx, 0)?.unwrap_or(i64::MAX));
+        self.buffer.due_ms.set(self.first_held_ms(cx, 0)?.unwrap_or(i64::MAX));
         Ok(())
     }
 
     fn first_held_ms(&self, cx: &mut TaskContext, bound_ms: i64) -> ProcessResult<Option<i64>> {
-        let mut lower = vec![0];
-        lower.extend_from_slice(&bound_ms.max(0).to_be_bytes());
-        let mut rows = self.buffer.range(cx, Some(&lower), None, Direction::Forward)?;
-        let first = rows.next().transpose()?;
-        let time = first.as_ref().and_then(|(key, _)| key.get(1..)?.first_chunk());
-        Ok(time.map(|time| i64::from_be_bytes(*time)))
+        self.buffer.first_ms(cx, bound_ms)
     }
 }
 
 impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
     fn keep(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let Some((mut key, row)) = self.encode(cx, record)? else {
-            return Ok(());
-        };
-        let sequence = self.next_sequence(cx, &key)?;
-        key.extend_from_slice(&sequence.to_be_bytes());
-        // Java sets no timestamp, so its producer uses the wall clock.
-        let now = Record::new(&(), &(), cx.now_ms());
-        self.buffer.put(cx, &key, Some(row), now)?;
-        self.due_ms.set(self.due_ms.get().min(record.timestamp_ms));
-        Ok(())
+        match self.encode(cx, record)? {
+            Some((key, row)) => self.buffer.push(cx, key, row, record.timestamp_ms),
+            None => Ok(()),
+        }
     }
 
     /// Returns the key without its sequence number, and the row, or `None` if the handler skipped a serialization
@@ -172,40 +144,16 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
         })
     }
 
-    /// Returns a sequence number above those of all buffered records with the same time and key. Java resets the
-    /// sequence on restart and overwrites records.
-    fn next_sequence(&self, cx: &mut TaskContext, key: &[u8]) -> ProcessResult<u32> {
-        let mut last = self.sequence.get();
-        for row in self.buffer.prefix_scan(cx, key)? {
-            let (found, _) = row?;
-            if let (Some((of, sequence)), true) = (found.split_last_chunk::<4>(), found.len() == key.len() + 4) {
-                last = last.max(if of == key { u32::from_be_bytes(*sequence) } else { 0 });
-            }
-        }
-        let next = last.wrapping_add(1) & 0x7fff_ffff;
-        self.sequence.set(next);
-        Ok(next)
-    }
-
     /// Joins the buffered records up to and including `until_ms`, ordered by time, key and arrival.
     fn let_go(&self, cx: &mut TaskContext, until_ms: i64) -> ProcessResult {
-        if until_ms < self.due_ms.get().max(0) {
-            return Ok(());
-        }
-        let mut upper = vec![0];
-        upper.extend_from_slice(&until_ms.saturating_add(1).to_be_bytes());
-        let rows = self.buffer.range(cx, None, Some(&upper), Direction::Forward)?;
-        for row in rows {
-            let (key, row) = row?;
-            match catch_user(|| self.decode(&key, &row.value)).flatten() {
-                Ok((typed, value, context)) => self.join_kept(cx, &typed, &value, context)?,
-                Err(error) => self.report_unreadable(cx, &key, &row.value, error)?,
-            }
-            let now = Record::new(&(), &(), cx.now_ms());
-            self.buffer.put(cx, &key, None, now)?;
-        }
-        self.due_ms.set(until_ms.saturating_add(1));
-        Ok(())
+        self.buffer.drain(
+            cx,
+            until_ms,
+            &|cx, key, row| match catch_user(|| self.decode(key, row)).flatten() {
+                Ok((typed, value, context)) => self.join_kept(cx, &typed, &value, context),
+                Err(error) => self.buffer.report_unreadable(cx, &self.name, key, row, error),
+            },
+        )
     }
 
     fn join_kept(&self, cx: &mut TaskContext, key: &K, value: &V, context: BufferedContext) -> ProcessResult {
@@ -225,29 +173,11 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
             headers: &headers,
         };
         let bytes = |_: &mut TaskContext| RowBytes::of(&self.name, &*self.key, key, &*self.value, Some(value));
-        let joined = forward_released(cx, self.buffer.name(), |cx| self.join.process(cx, record), bytes);
+        let joined = forward_released(cx, self.buffer.rows.name(), |cx| self.join.process(cx, record), bytes);
         if joined.is_ok() {
             cx.exchange_record_context(outer);
         }
         joined
-    }
-
-    /// Passes a buffered record to the handler, with its stored bytes.
-    #[cold]
-    fn report_unreadable(&self, cx: &mut TaskContext, key: &[u8], row: &[u8], error: BoxError) -> ProcessResult {
-        let bytes = |_: &mut TaskContext| {
-            Some(RowBytes {
-                key: Some(record_key(key)?.to_vec()),
-                value: BufferedValue::decode_grace(row).ok()?.new,
-                window: None,
-            })
-        };
-        forward_released(
-            cx,
-            self.buffer.name(),
-            |cx| cx.user_code_failed(&self.name, error),
-            bytes,
-        )
     }
 
     fn decode(&self, key: &[u8], row: &[u8]) -> Result<(K, V, BufferedContext), BoxError> {

@@ -9,7 +9,7 @@ use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::NameKind;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, StateStore};
 
 impl<K: 'static, N: 'static> KStream<K, N> {
     /// Converts the stream to a table: `Some` replaces the row for its key and `None` deletes it.
@@ -81,7 +81,7 @@ impl<K: 'static, V: Clone + 'static> UpdatesOf<K, V> for KStream<K, Option<V>> {
                 &store_name,
                 Arc::clone(&key),
                 Arc::clone(&value),
-                Shape::KeyValue,
+                KeyValueShape,
                 &materialized,
             )
             .definition();

@@ -19,7 +19,7 @@ use crate::config::Materialized;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, StateStore};
 
 /// The behaviour of a derived table, apart from its row function.
 #[derive(Clone, Copy)]
@@ -70,13 +70,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             let kind = match &stored {
                 None => Processor::stateless(factory),
                 Some(store) => {
-                    let store = StateStore::of(
-                        store,
-                        Arc::clone(&key),
-                        Arc::clone(&value),
-                        Shape::KeyValue,
-                        materialized,
-                    );
+                    let store =
+                        StateStore::of(store, Arc::clone(&key), Arc::clone(&value), KeyValueShape, materialized);
                     Processor::with_store(factory, store.definition(), Timing::immediate(Lookups::None))
                 }
             };

@@ -12,7 +12,7 @@ use super::{KTable, RequestOld, merge};
 use crate::config::Materialized;
 use crate::graph::{Companion, Lookups, Processor, Timing};
 use crate::names::NameKind;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, StateStore};
 use crate::windows::Closing;
 
 /// The sides that must exist for a result.
@@ -219,7 +219,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                         store,
                         Arc::clone(&key),
                         Arc::clone(&value),
-                        Shape::KeyValue,
+                        KeyValueShape,
                         &materialized,
                     );
                     Processor::with_store(merge, store.definition(), Timing::immediate(Lookups::None))

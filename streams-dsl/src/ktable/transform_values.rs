@@ -21,7 +21,7 @@ use crate::config::{Connect, Materialized};
 use crate::graph::{Lookups, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
-use crate::stores::{Shape, StateStore};
+use crate::stores::{KeyValueShape, StateStore};
 
 /// A transformer of table values. Each task has its own instance, which is recreated after an aborted transaction.
 ///
@@ -167,7 +167,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                         store,
                         Arc::clone(&key),
                         Arc::clone(&value),
-                        Shape::KeyValue,
+                        KeyValueShape,
                         &materialized,
                     );
                     Processor::with_store(factory, store.definition(), timing).using_too(uses.clone())

@@ -8,11 +8,10 @@ use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{LruStore, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TimerStore};
 use streams_core::topology::Placement;
 
-use super::{Shape, StateStore, Stores};
+use super::{KeyValueShape, StateStore, Stores};
 
 /// A constructor for an LRU or custom store.
-pub(super) type Special<K, V> =
-    Arc<dyn Fn(StoreBuilder, SharedSerde<K>, SharedSerde<V>) -> Rc<dyn ManagedStore> + Send + Sync>;
+type Special<K, V> = Arc<dyn Fn(StoreBuilder, SharedSerde<K>, SharedSerde<V>) -> Rc<dyn ManagedStore> + Send + Sync>;
 
 impl Stores {
     /// Defines a store that keeps the `max_rows` most recently used rows.
@@ -47,10 +46,7 @@ impl Stores {
         let make: Special<K, V> = Arc::new(move |builder, key, value| -> Rc<dyn ManagedStore> {
             Rc::new(LruStore::new(builder, key, value, max_rows))
         });
-        StateStore {
-            special: Some(make),
-            ..StateStore::new(name, K::shared(), V::shared(), Shape::KeyValue)
-        }
+        StateStore::new(name, K::shared(), V::shared(), KeyValueShape).made_by(make)
     }
 
     /// Defines a custom store. `make` receives a handle to the store's part of the task state and returns the object
@@ -104,11 +100,8 @@ impl Stores {
         make: impl Fn(StoreBuilder) -> Rc<dyn ManagedStore> + Send + Sync + 'static,
     ) -> StateStore<(), ()> {
         let make: Special<(), ()> = Arc::new(move |builder, _, _| make(builder));
-        let store = StateStore {
-            special: Some(make),
-            ..StateStore::new(name, <()>::shared(), <()>::shared(), Shape::KeyValue)
-        };
-        store.without_times()
+        let store = StateStore::new(name, <()>::shared(), <()>::shared(), KeyValueShape);
+        store.without_times().made_by(make)
     }
 
     /// Returns a store of durable timers by key, for one processor whose input keys are `K`. The processor finds it with
@@ -140,20 +133,31 @@ impl Stores {
     pub fn timers<K: DefaultSerde>(name: &str) -> StateStore<K, ()> {
         let make: Special<K, ()> = Arc::new(|builder, key, _| Rc::new(TimerStore::new(builder, key)));
         let store = StateStore {
-            special: Some(make),
             placement: Placement::Key(Placement::key_part(&K::shared(), TimerStore::<K>::record_key)),
-            ..StateStore::new(name, K::shared(), <()>::shared(), Shape::KeyValue)
+            ..StateStore::new(name, K::shared(), <()>::shared(), KeyValueShape)
         };
-        store.without_times()
+        store.without_times().made_by(make)
+    }
+}
+
+impl<K: 'static, V: 'static> StateStore<K, V> {
+    fn made_by(mut self, make: Special<K, V>) -> Self {
+        self.special = Some(Arc::new(SpecialFactory {
+            key: Arc::clone(&self.key),
+            value: Arc::clone(&self.value),
+            make,
+            timestamped: self.timestamped,
+        }));
+        self
     }
 }
 
 /// Creates special stores.
-pub(super) struct SpecialFactory<K, V> {
-    pub(super) key: SharedSerde<K>,
-    pub(super) value: SharedSerde<V>,
-    pub(super) make: Special<K, V>,
-    pub(super) timestamped: bool,
+struct SpecialFactory<K, V> {
+    key: SharedSerde<K>,
+    value: SharedSerde<V>,
+    make: Special<K, V>,
+    timestamped: bool,
 }
 
 impl<K: 'static, V: 'static> StoreFactory for SpecialFactory<K, V> {

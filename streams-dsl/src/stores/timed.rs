@@ -8,7 +8,7 @@ use streams_core::query::StoreSerdes;
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TtlStore, VersionedStore};
 
-use super::{Shape, StateStore, Stores};
+use super::{KeyValueShape, StateStore, Stores};
 use crate::windows::millis;
 
 /// The retention policy for a key's values.
@@ -33,7 +33,7 @@ impl Stores {
             life: Retention::Versions {
                 history_ms: millis(history),
             },
-            ..StateStore::new(name, K::shared(), V::shared(), Shape::KeyValue)
+            ..StateStore::new(name, K::shared(), V::shared(), KeyValueShape)
         }
     }
 
@@ -67,9 +67,11 @@ impl Stores {
     /// ```
     #[must_use]
     pub fn ttl<K: DefaultSerde, V: DefaultSerde>(name: &str, ttl: Duration) -> StateStore<K, V> {
+        let (key, value, ttl_ms) = (K::shared(), V::shared(), millis(ttl));
         StateStore {
-            life: Retention::Ttl { ttl_ms: millis(ttl) },
-            ..StateStore::new(name, K::shared(), V::shared(), Shape::KeyValue)
+            life: Retention::Ttl { ttl_ms },
+            special: Some(Arc::new(TtlFactory { key, value, ttl_ms })),
+            ..StateStore::new(name, K::shared(), V::shared(), KeyValueShape)
         }
     }
 }
@@ -98,10 +100,10 @@ impl<K: 'static, V: 'static> StoreFactory for VersionedFactory<K, V> {
     }
 }
 
-pub(super) struct TtlFactory<K, V> {
-    pub(super) key: SharedSerde<K>,
-    pub(super) value: SharedSerde<V>,
-    pub(super) ttl_ms: i64,
+struct TtlFactory<K, V> {
+    key: SharedSerde<K>,
+    value: SharedSerde<V>,
+    ttl_ms: i64,
 }
 
 impl<K: 'static, V: 'static> StoreFactory for TtlFactory<K, V> {

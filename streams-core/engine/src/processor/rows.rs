@@ -3,8 +3,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use super::source::{invalid, named, place_of, unreadable};
-use super::user::{ask_handler, guard_serde, panic_message};
+use super::source::{invalid, named, place_of, read_guarded, unreadable};
+use super::user::{ask_handler, panic_message};
 use super::{Decision, ErrorContext, ErrorHandlers, RecordTimes, Timestamps, TryExtractor};
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::fetch::FetchedRecord;
@@ -36,6 +36,9 @@ pub trait RowReader: Send + Sync {
     fn event_time(&self, row: &SourceRow<'_>, handlers: &ErrorHandlers) -> ProcessResult<Option<i64>>;
 }
 
+/// A row's event time if it is valid, or the unreadable part of the row and its error.
+type RowTime = Result<Option<i64>, (&'static str, SerdeError)>;
+
 /// The rows of a [`TypedSource`](super::TypedSource).
 pub(super) struct TypedRows<K, V> {
     pub(super) node: Arc<str>,
@@ -65,22 +68,16 @@ impl<K: 'static, V: 'static> RowReader for TypedRows<K, V> {
             | Timestamps::WallClock
             | Timestamps::Extracted(_) => record_ms,
         };
-        // Extractors are user code, and a restore thread must outlive their panics.
-        let read = catch_unwind(AssertUnwindSafe(|| self.read(row, time)));
-        match read {
-            Ok(Ok(time)) => Ok(time),
-            Ok(Err((what, error))) => self.unreadable(row, handlers, what, error),
-            Err(panic) => self.panicked(row, handlers, &panic_message(&*panic)),
-        }
+        row.read_by(&self.node, handlers, &|| self.read(row, time))
     }
 }
 
 impl<K: 'static, V: 'static> TypedRows<K, V> {
-    fn read(&self, row: &SourceRow<'_>, time_ms: i64) -> Result<Option<i64>, (&'static str, SerdeError)> {
+    fn read(&self, row: &SourceRow<'_>, time_ms: i64) -> RowTime {
         let topic = &*row.topic_partition.topic;
-        let key = guard_serde::<K, _>(|| self.key.deserialize(topic, row.record.key));
+        let key = read_guarded(&self.key, topic, row.record.key);
         let key = key.map_err(|error| ("key", error))?;
-        let value = guard_serde::<V, _>(|| self.value.deserialize(topic, row.record.value));
+        let value = read_guarded(&self.value, topic, row.record.value);
         let value = value.map_err(|error| ("value", error))?;
         let Timestamps::Extracted(extractor) = &self.timestamps else {
             return Ok(Some(time_ms));
@@ -96,66 +93,79 @@ impl<K: 'static, V: 'static> TypedRows<K, V> {
         };
         Ok(time_ms.filter(|time_ms| *time_ms >= 0))
     }
+}
+
+impl SourceRow<'_> {
+    /// Calls `read`, and passes its failure to the handler.
+    fn read_by(&self, node: &str, handlers: &ErrorHandlers, read: &dyn Fn() -> RowTime) -> ProcessResult<Option<i64>> {
+        // Extractors are user code, and a restore thread must outlive their panics.
+        let read = catch_unwind(AssertUnwindSafe(read));
+        match read {
+            Ok(Ok(time)) => Ok(time),
+            Ok(Err((what, error))) => self.unreadable(node, handlers, what, error),
+            Err(panic) => self.panicked(node, handlers, &panic_message(&*panic)),
+        }
+    }
 
     #[cold]
     fn unreadable(
         &self,
-        row: &SourceRow<'_>,
+        node: &str,
         handlers: &ErrorHandlers,
         what: &'static str,
         error: SerdeError,
     ) -> ProcessResult<Option<i64>> {
-        let place = place_of(row.topic_partition, row.record.offset);
-        if let Some(stop) = Error::if_unavailable(row.task, place, &error) {
+        let place = place_of(self.topic_partition, self.record.offset);
+        if let Some(stop) = Error::if_unavailable(self.task, place, &error) {
             return Err(stop);
         }
         let source = named(what, error);
         let ask = || {
             handlers
                 .deserialization
-                .handle(&self.context(row, handlers), what, &source)
+                .handle(&self.context(node, handlers), what, &source)
                 .decision
         };
         match ask_handler(ask, Decision::Fail) {
             Decision::Resume => Ok(None),
-            Decision::Fail => Err(unreadable(row.topic_partition, row.record.offset, what, source)),
+            Decision::Fail => Err(unreadable(self.topic_partition, self.record.offset, what, source)),
         }
     }
 
     #[cold]
-    fn panicked(&self, row: &SourceRow<'_>, handlers: &ErrorHandlers, message: &str) -> ProcessResult<Option<i64>> {
+    fn panicked(&self, node: &str, handlers: &ErrorHandlers, message: &str) -> ProcessResult<Option<i64>> {
         let error: crate::BoxError = message.into();
         let ask = || {
             handlers
                 .processing
-                .handle(&self.context(row, handlers), &*error)
+                .handle(&self.context(node, handlers), &*error)
                 .decision
         };
         match ask_handler(ask, Decision::Fail) {
             Decision::Resume => Ok(None),
             Decision::Fail => Err(Box::new(Error::Processing {
-                node: self.node.to_string(),
-                task: row.task,
+                node: node.to_owned(),
+                task: self.task,
                 place: FailurePlace::Record {
-                    topic_partition: row.topic_partition.clone(),
-                    offset: row.record.offset,
+                    topic_partition: self.topic_partition.clone(),
+                    offset: self.record.offset,
                 },
                 message: message.to_owned(),
             })),
         }
     }
 
-    fn context(&self, row: &SourceRow<'_>, handlers: &ErrorHandlers) -> ErrorContext {
+    fn context(&self, node: &str, handlers: &ErrorHandlers) -> ErrorContext {
         let mut context = ErrorContext {
-            topic: Arc::clone(&row.topic_partition.topic),
-            partition: row.topic_partition.partition,
-            offset: row.record.offset,
-            headers: row.record.headers.clone().collect(),
-            node: Some(self.node.to_string()),
-            task: row.task,
-            timestamp_ms: row.record.timestamp_ms,
-            source_key: row.record.key.map(<[u8]>::to_vec),
-            source_value: row.record.value.map(<[u8]>::to_vec),
+            topic: Arc::clone(&self.topic_partition.topic),
+            partition: self.topic_partition.partition,
+            offset: self.record.offset,
+            headers: self.record.headers.clone().collect(),
+            node: Some(node.to_owned()),
+            task: self.task,
+            timestamp_ms: self.record.timestamp_ms,
+            source_key: self.record.key.map(<[u8]>::to_vec),
+            source_value: self.record.value.map(<[u8]>::to_vec),
             event_id: None,
             business_key: None,
             may_log_content: false,

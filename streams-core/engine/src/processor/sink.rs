@@ -1,23 +1,20 @@
 //! The sink node: serializes keys and values, and chooses the topic and partition.
 
-use std::cell::RefCell;
+mod writer;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::dropped::loss::{Failure, Loss, lose};
 use super::dropped::released::RowBytes;
 use super::node::{AnyNode, Downstream, NodeBuilder, NodeFactory};
-use super::user::{ask_handler, guard_serde};
-use super::{Decision, DropReason, ErrorStage, OutputTopic, RecordContext, TaskContext};
+use super::user::{GuardedSerde, guard_serde};
+use super::{RecordContext, TaskContext};
 use crate::Record;
-use crate::codec::SOURCE_TIME_HEADER;
-use crate::error::{Error, ProcessResult};
-use crate::metrics::meters::{Direction, NodeMeter, TopicMeter, header_bytes};
-use crate::murmur2::partition_for_key;
-use crate::output::ANY_PARTITION;
+use crate::error::ProcessResult;
 use crate::serde::{Format, SerdeError, SharedSerde};
 use crate::stores::key_check::{KeyCheck, rewrite_with};
 use crate::topology::{SourceTopic, TopologyError};
+use writer::{Outgoing, Writer};
 
 /// Which partitions a record goes to. Java: the `Optional<Set<Integer>>` of `StreamPartitioner.partitions`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,284 +91,75 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     }
 
     fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
-        let name = builder.name();
-        let topics = Arc::clone(builder.context().topics());
-        let target = match &self.target {
-            SinkTarget::Chosen(chooser) => Target::Chosen(Arc::clone(chooser)),
-            SinkTarget::Fixed(topic) => {
-                let full: Arc<str> = if topic.internal {
-                    topics.internal(&topic.name).into()
-                } else {
-                    Arc::clone(&topic.name)
-                };
-                let partitions = topics.partitions(&full);
-                let output = builder.context().output_topic(&full);
-                Target::Fixed(full, output, partitions)
-            }
+        let (fixed, chooser) = match &self.target {
+            SinkTarget::Fixed(topic) => (Some(topic), None),
+            SinkTarget::Chosen(chooser) => (None, Some(Arc::clone(chooser))),
         };
-        let is_ordered = matches!(&target, Target::Fixed(topic, ..) if builder.context().is_ordered_topic(topic));
-        let timeline = builder.context().source.timeline_of(&name);
-        // The store would reject an unstable key too, but only after it was committed to the wrong partition.
-        let checks_keys = match &target {
-            Target::Fixed(topic, _, Some(2..)) if self.partitioner.is_none() => {
-                builder.context().stateful_topics.contains(topic)
-            }
-            _ => false,
-        };
-        let meters = &builder.context().meters;
-        let meter = meters.node(&name);
-        let written = match &target {
-            Target::Fixed(topic, ..) => Some(meters.topic(&name, topic, Direction::Produced)),
-            Target::Chosen(_) => None,
-        };
-        let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
-        let partitioner = self.partitioner.clone();
         Ok(AnyNode::new(Rc::new(Sink {
-            name,
-            is_internal: matches!(&self.target, SinkTarget::Fixed(topic) if topic.internal),
-            is_ordered,
-            timeline,
-            target,
-            key,
-            value,
-            partitioner,
-            keys: checks_keys.then(KeyCheck::of::<K>),
-            buffers: RefCell::default(),
-            meter,
-            written,
+            writer: Writer::new(builder, fixed, self.partitioner.is_some(), KeyCheck::of::<K>()),
+            chooser,
+            key: Arc::clone(&self.key),
+            value: Arc::clone(&self.value),
+            partitioner: self.partitioner.clone(),
         })))
     }
 }
 
-/// The approximate memory of a record in a reorder buffer beyond its key, value and headers, in bytes.
-const BUFFERED_OVERHEAD: u64 = 160;
-
-enum Target<K, V> {
-    /// The full name, its number in the outbox and, where it is known, the partition count.
-    Fixed(Arc<str>, OutputTopic, Option<i32>),
-    Chosen(Arc<TopicChooser<K, V>>),
-}
-
-#[derive(Default)]
-struct Buffers {
-    key: Vec<u8>,
-    value: Vec<u8>,
-}
-
 struct Sink<K, V> {
-    name: Arc<str>,
-    is_internal: bool,
-    /// Its records carry their source time.
-    is_ordered: bool,
-    timeline: crate::topology::Timeline,
-    target: Target<K, V>,
+    writer: Writer,
+    chooser: Option<Arc<TopicChooser<K, V>>>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     partitioner: Option<SinkPartitioner<K, V>>,
-    /// Set if the bytes of a key decide which stores receive its records.
-    keys: Option<KeyCheck>,
-    buffers: RefCell<Buffers>,
-    meter: Rc<NodeMeter>,
-    /// The meter of the fixed topic. The meter of a dynamically chosen topic is looked up.
-    written: Option<Rc<TopicMeter>>,
 }
 
 impl<K: 'static, V: 'static> Downstream<K, V> for Sink<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match &self.target {
-            Target::Fixed(topic, output, partitions) => self.write(cx, (topic, *output), *partitions, record),
-            Target::Chosen(chooser) => {
-                let mut context = cx.record_context().without_raw();
-                context.timestamp_ms = record.timestamp_ms;
-                context.headers = record.headers.clone();
-                let topic = cx.call_user(&self.name, || chooser(record.key, record.value, &context))?;
-                let Some(topic) = topic else { return Ok(()) };
-                let partitions = cx.partitions(&topic);
-                let output = cx.output_topic(&topic);
-                self.write(cx, (&topic, output), partitions, record)
-            }
-        }
+        let (key, value) = (record.key, record.value);
+        let typed = TypedRecord { sink: self, key, value };
+        self.writer
+            .process(cx, record.with_key(&()).with_value(&typed as &dyn Outgoing))
     }
 }
 
-impl<K: 'static, V: 'static> Sink<K, V> {
-    fn write(
-        &self,
-        cx: &mut TaskContext,
-        topic: (&str, OutputTopic),
-        count: Option<i32>,
-        record: Record<'_, K, V>,
-    ) -> ProcessResult {
-        let mut buffers = self.buffers.take();
-        let result = match cx.traces.tracing {
-            None => self.write_with(cx, topic, count, record, &mut buffers),
-            Some(_) => cx.send_traced(topic.0, record.headers, |cx, headers| {
-                self.write_with(cx, topic, count, record.with_headers(headers), &mut buffers)
-            }),
-        };
-        *self.buffers.borrow_mut() = buffers;
-        result
+struct TypedRecord<'a, K, V> {
+    sink: &'a Sink<K, V>,
+    key: &'a K,
+    value: &'a V,
+}
+
+impl<K: 'static, V: 'static> Outgoing for TypedRecord<'_, K, V> {
+    fn write_key(&self, topic: &str, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        self.sink.key.serialize_guarded(topic, self.key, out)
     }
 
-    fn write_with(
-        &self,
-        cx: &mut TaskContext,
-        (topic, output): (&str, OutputTopic),
-        count: Option<i32>,
-        record: Record<'_, K, V>,
-        buffers: &mut Buffers,
-    ) -> ProcessResult {
-        buffers.key.clear();
-        buffers.value.clear();
-        let mut serialize = || guard_serde::<K, _>(|| self.key.serialize(topic, record.key, &mut buffers.key));
-        let serialized = match &self.keys {
-            Some(keys) => keys.observe(serialize),
-            None => serialize(),
-        };
-        let key = match serialized {
-            Ok(present) => present.then_some(&*buffers.key),
-            Err(error) => return self.unwritable(cx, topic, "key", error),
-        };
-        if let (Some(keys), Some(key)) = (&self.keys, key) {
-            // The type is at fault, not the record, so no handler may skip it.
-            keys.verify(self.key.partition_bytes(key), || rewrite_with(&self.key, topic, key))
-                .map_err(|source| self.serialize_error(cx, topic, "key", source))?;
-        }
-        let value = match guard_serde::<V, _>(|| match self.is_internal {
-            true => self.value.serialize(topic, record.value, &mut buffers.value),
-            false => self.value.serialize_output(topic, record.value, &mut buffers.value),
-        }) {
-            Ok(present) => present.then_some(&*buffers.value),
-            Err(error) => return self.unwritable(cx, topic, "value", error),
-        };
-        let count = match count {
-            None => self.request_count(cx, topic, key)?,
-            known => known,
-        };
-        let by_key = match (key, count) {
-            (Some(key), Some(count)) => partition_for_key(self.key.partition_bytes(key), count),
-            _ => ANY_PARTITION,
-        };
-        let chosen = match (&self.partitioner, count) {
-            (Some(partitioner), Some(count)) => {
-                match cx.call_user(&self.name, || partitioner(topic, record.key, record.value, count))? {
-                    Some(chosen) => chosen,
-                    None => return Ok(()),
-                }
-            }
-            _ => Partitions::Default,
-        };
-        let source_time = self.is_ordered.then(|| cx.source_time_header(self.timeline));
-        let headers = || {
-            let own = record
-                .headers
-                .iter()
-                .map(|header| (&*header.key, header.value.as_deref()));
-            own.chain(
-                source_time
-                    .as_ref()
-                    .map(|value| (SOURCE_TIME_HEADER, Some(value.as_slice()))),
-            )
-        };
-        let payload = key.map_or(0, <[u8]>::len) + value.map_or(0, <[u8]>::len) + header_bytes(record.headers);
-        let copies = match &chosen {
-            Partitions::Default | Partitions::One(_) => 1,
-            Partitions::Each(partitions) => partitions.len() as u64,
-        };
-        self.count(cx, topic, copies, payload, record.timestamp_ms);
-        if self.is_ordered {
-            cx.source.written_bytes += copies * (payload as u64 + BUFFERED_OVERHEAD);
-        } else {
-            cx.source.has_results = true;
-        }
-        let timestamp_ms = match self.is_internal {
-            true => record.timestamp_ms,
-            false => cx.output_timestamp_ms(topic, record.timestamp_ms),
-        };
-        match chosen {
-            Partitions::Default => cx.emit_on(output, by_key, timestamp_ms, key, value, headers()),
-            Partitions::One(partition) => cx.emit_on(output, partition, timestamp_ms, key, value, headers()),
-            Partitions::Each(partitions) if partitions.is_empty() => {
-                let serialize = |_: &str| RowBytes::of(topic, &*self.key, record.key, &*self.value, Some(record.value));
-                lose(
-                    cx,
-                    Loss::new(&self.name, DropReason::NoPartition).or_serialized(&serialize),
-                )
-            }
-            Partitions::Each(partitions) => partitions
-                .into_iter()
-                .try_for_each(|partition| cx.emit_on(output, partition, timestamp_ms, key, value, headers())),
-        }
-    }
-
-    /// Requests the partition count if the sink needs it. The client knows every topic's count and partitions by the
-    /// entire key; any other partitioning needs the count here.
-    fn request_count(&self, cx: &TaskContext, topic: &str, key: Option<&[u8]>) -> ProcessResult<Option<i32>> {
-        let by_part = key.is_some_and(|key| self.key.partition_bytes(key).len() != key.len());
-        if self.partitioner.is_none() && !by_part {
-            return Ok(None);
-        }
-        match cx.topics().request_partitions(topic)? {
-            None if self.partitioner.is_some() => Err(Box::new(Error::Topics {
-                message: format!(
-                    "the partitioner of node {} in task {} needs the partition count of topic {topic}, which does not \
-                     exist: create it, or correct its name in the topology",
-                    self.name,
-                    cx.task()
-                ),
-            })),
-            count => Ok(count),
-        }
-    }
-
-    fn count(&self, cx: &TaskContext, topic: &str, copies: u64, payload: usize, timestamp_ms: i64) {
-        if copies == 0 {
-            return;
-        }
-        match &self.written {
-            Some(meter) => meter.count(copies, payload),
-            None => cx
-                .meters
-                .topic(&self.name, topic, Direction::Produced)
-                .count(copies, payload),
-        }
-        // A record with a future timestamp counts as zero latency.
-        self.meter
-            .e2e_ms
-            .note(u64::try_from(cx.now_ms - timestamp_ms).unwrap_or(0));
-    }
-
-    #[cold]
-    fn unwritable(&self, cx: &mut TaskContext, topic: &str, what: &'static str, source: SerdeError) -> ProcessResult {
-        if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &source) {
-            return Err(stop);
-        }
-        cx.note_failure(ErrorStage::Production, Some(&self.name), &source);
-        let handlers = Arc::clone(cx.handlers());
-        let context = cx.error_context(Some(&self.name));
-        let ask = || handlers.production.handle_serialization(&context, topic, &source);
-        let response = ask_handler(ask, Decision::Fail.into());
-        let failure = Failure {
-            node: Some(&self.name),
-            reason: DropReason::Unwritable,
-            class: "SerializationException",
-            message: &source.to_string(),
-        };
-        cx.follow_handler(failure, &response)?;
-        match response.decision {
-            Decision::Resume => Ok(()),
-            Decision::Fail => Err(self.serialize_error(cx, topic, what, source)),
-        }
-    }
-
-    fn serialize_error(&self, cx: &TaskContext, topic: &str, what: &'static str, source: SerdeError) -> Box<Error> {
-        Box::new(Error::Serialize {
-            what,
-            node: self.name.to_string(),
-            task: cx.task(),
-            topic: topic.to_owned(),
-            place: Some(cx.place()),
-            source,
+    fn write_value(&self, topic: &str, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        guard_serde::<V, _>(|| match self.sink.writer.is_internal {
+            true => self.sink.value.serialize(topic, self.value, out),
+            false => self.sink.value.serialize_output(topic, self.value, out),
         })
+    }
+
+    fn partition_bytes<'k>(&self, key: &'k [u8]) -> &'k [u8] {
+        self.sink.key.partition_bytes(key)
+    }
+
+    fn rewrite_key(&self, topic: &str, key: &[u8]) -> Option<Vec<u8>> {
+        rewrite_with(&self.sink.key, topic, key)
+    }
+
+    fn topic(&self, context: &RecordContext) -> Option<String> {
+        Some(self.sink.chooser.as_ref()?(self.key, self.value, context))
+    }
+
+    fn partitions(&self, topic: &str, count: i32) -> Partitions {
+        match &self.sink.partitioner {
+            Some(partitioner) => partitioner(topic, self.key, self.value, count),
+            None => Partitions::Default,
+        }
+    }
+
+    fn row_bytes(&self, topic: &str) -> Option<RowBytes> {
+        RowBytes::of(topic, &*self.sink.key, self.key, &*self.sink.value, Some(self.value))
     }
 }

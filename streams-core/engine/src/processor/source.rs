@@ -228,7 +228,9 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
                 let effective_ms = (self.is_effective && time > known_ms).then_some(time);
                 let (topic_partition, offset) = (raw.topic_partition.clone(), raw.record.offset);
                 let mut heads = self.heads.borrow_mut();
-                heads.retain(|entry| entry.topic_partition != topic_partition);
+                if let Some(at) = heads.iter().position(|entry| entry.topic_partition == topic_partition) {
+                    heads.swap_remove(at);
+                }
                 heads.push(DecodedHead {
                     topic_partition,
                     offset,
@@ -257,10 +259,10 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
             }
         };
         let value = LazyCell::new(|| {
-            let value = guard_serde::<V, _>(|| self.value.deserialize(topic, raw.record.value));
+            let value = read_guarded(&self.value, topic, raw.record.value);
             value.inspect_err(note).ok()
         });
-        if let Ok(key) = guard_serde::<K, _>(|| self.key.deserialize(topic, raw.record.key)).inspect_err(note)
+        if let Ok(key) = read_guarded(&self.key, topic, raw.record.key).inspect_err(note)
             && let Ok(time_ms @ 0..) = catch_user(|| self.time_ahead(raw, times, &key, || value.as_ref()))
         {
             self.children
@@ -328,59 +330,77 @@ impl<K: 'static, V: 'static> Source<K, V> {
         let topic = &*raw.topic_partition.topic;
         let (key, value) = (raw.record.key, raw.record.value);
         let (read_key, read_value) = match self.spare.take() {
-            Some((mut spare_key, mut spare_value)) => (
-                guard_serde::<K, _>(|| self.key.deserialize_into(topic, key, &mut spare_key)).map(|()| spare_key),
-                guard_serde::<V, _>(|| self.value.deserialize_into(topic, value, &mut spare_value))
-                    .map(|()| spare_value),
+            Some((spare_key, spare_value)) => (
+                read_into(&self.key, topic, key, spare_key),
+                read_into(&self.value, topic, value, spare_value),
             ),
             None => (
-                guard_serde::<K, _>(|| self.key.deserialize(topic, key)),
-                guard_serde::<V, _>(|| self.value.deserialize(topic, value)),
+                read_guarded(&self.key, topic, key),
+                read_guarded(&self.value, topic, value),
             ),
         };
         match (read_key, read_value) {
             (Ok(key), Ok(value)) => Ok(Some((key, value))),
-            (Err(error), _) => self.unreadable(cx, raw, "key", error).map(|()| None),
-            (Ok(_), Err(error)) => self.unreadable(cx, raw, "value", error).map(|()| None),
+            (Err(error), _) => handle_unreadable(cx, &self.name, raw, "key", error).map(|()| None),
+            (Ok(_), Err(error)) => handle_unreadable(cx, &self.name, raw, "value", error).map(|()| None),
         }
     }
+}
 
-    #[cold]
-    fn unreadable(
-        &self,
-        cx: &mut TaskContext,
-        raw: RawRecord<'_>,
-        what: &'static str,
-        error: SerdeError,
-    ) -> ProcessResult {
-        let place = place_of(raw.topic_partition, raw.record.offset);
-        if let Some(stop) = Error::if_unavailable(cx.task(), place, &error) {
-            return Err(stop);
-        }
-        let source = named(what, error);
-        let message = source.to_string();
-        let failure = Failure {
-            node: Some(&self.name),
-            reason: DropReason::Unreadable,
-            class: "DeserializationException",
-            message: &message,
-        };
-        if cx.report_bad_record(failure)? {
-            return Ok(());
-        }
-        cx.note_failure(ErrorStage::Deserialization, Some(&self.name), &source);
-        if cx.divert_bad_record(failure, Counter::Dropped)? {
-            return Ok(());
-        }
-        let handlers = Arc::clone(cx.handlers());
-        let context = cx.error_context(Some(&self.name));
-        let ask = || handlers.deserialization.handle(&context, what, &source);
-        let response = ask_handler(ask, Decision::Fail.into());
-        cx.follow_handler(failure, &response)?;
-        match response.decision {
-            Decision::Resume => Ok(()),
-            Decision::Fail => Err(unreadable(raw.topic_partition, raw.record.offset, what, source)),
-        }
+pub(super) fn read_guarded<T: 'static>(
+    serde: &SharedSerde<T>,
+    topic: &str,
+    bytes: Option<&[u8]>,
+) -> Result<T, SerdeError> {
+    guard_serde::<T, _>(|| serde.deserialize(topic, bytes))
+}
+
+/// Reuses the memory of `spare`.
+fn read_into<T: 'static>(
+    serde: &SharedSerde<T>,
+    topic: &str,
+    bytes: Option<&[u8]>,
+    mut spare: T,
+) -> Result<T, SerdeError> {
+    guard_serde::<T, _>(|| serde.deserialize_into(topic, bytes, &mut spare))?;
+    Ok(spare)
+}
+
+#[cold]
+fn handle_unreadable(
+    cx: &mut TaskContext,
+    node: &str,
+    raw: RawRecord<'_>,
+    what: &'static str,
+    error: SerdeError,
+) -> ProcessResult {
+    let place = place_of(raw.topic_partition, raw.record.offset);
+    if let Some(stop) = Error::if_unavailable(cx.task(), place, &error) {
+        return Err(stop);
+    }
+    let source = named(what, error);
+    let message = source.to_string();
+    let failure = Failure {
+        node: Some(node),
+        reason: DropReason::Unreadable,
+        class: "DeserializationException",
+        message: &message,
+    };
+    if cx.report_bad_record(failure)? {
+        return Ok(());
+    }
+    cx.note_failure(ErrorStage::Deserialization, Some(node), &source);
+    if cx.divert_bad_record(failure, Counter::Dropped)? {
+        return Ok(());
+    }
+    let handlers = Arc::clone(cx.handlers());
+    let context = cx.error_context(Some(node));
+    let ask = || handlers.deserialization.handle(&context, what, &source);
+    let response = ask_handler(ask, Decision::Fail.into());
+    cx.follow_handler(failure, &response)?;
+    match response.decision {
+        Decision::Resume => Ok(()),
+        Decision::Fail => Err(unreadable(raw.topic_partition, raw.record.offset, what, source)),
     }
 }
 

@@ -127,7 +127,7 @@ where
     fn offer_late(&self, graph: &mut Graph, (parent, result): (NodeId, NodeId), sources: &[NodeId], shape: Shape) {
         match shape {
             Shape::KeyValue => self.grouped.stream.offer_late(graph, (parent, result), sources),
-            Shape::Window { .. } | Shape::Session { .. } => graph.late_outlets.push(LateOutlet {
+            Shape::Window(_) | Shape::Session(_) => graph.late_outlets.push(LateOutlet {
                 result,
                 input: self.grouped.stream.node,
                 parent,

@@ -12,7 +12,7 @@ use streams_core::{ProcessResult, Record, Window, Windowed};
 use super::sessions::{ClosedSessions, SessionRows};
 use crate::grouped::window_node::{AddItem, KeepFrom, WindowItems};
 use crate::grouped::windowed::{WindowKind, sizes};
-use crate::stores::Shape;
+use crate::stores::WindowShape;
 use crate::windows::Enumerable;
 
 /// The record's key, its event time, and a number that rises among the key's records of that time.
@@ -59,7 +59,7 @@ impl Arrangement {
         let size_ms = ends.longest_ms().max(1);
         Arrangement::Panes(Panes {
             size_ms,
-            retention_ms: shape.retention_ms().saturating_add(size_ms),
+            retention_ms: shape.retention_ms.saturating_add(size_ms),
             overlap: match windows {
                 WindowKind::Time(windows) => Overlap::Advance(windows.advance_ms()),
                 WindowKind::Sliding(_) => Overlap::Sliding,
@@ -70,14 +70,15 @@ impl Arrangement {
         })
     }
 
-    pub(super) fn shape(self) -> Shape {
+    /// Returns the shape of the store, unless it is a key-value store.
+    pub(super) fn window_shape(self) -> Option<WindowShape> {
         match self {
-            Arrangement::Panes(panes) => Shape::Window {
+            Arrangement::Panes(panes) => Some(WindowShape {
                 ends: WindowEnds::Size(panes.size_ms),
                 retention_ms: panes.retention_ms,
                 bucket_ms: Some(panes.size_ms),
-            },
-            Arrangement::Sessions => Shape::KeyValue,
+            }),
+            Arrangement::Sessions => None,
         }
     }
 }

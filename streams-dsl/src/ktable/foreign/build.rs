@@ -16,7 +16,7 @@ use crate::config::{KeyPartitioner, Materialized, TableJoined};
 use crate::graph::{Graph, Kind, Lookups, NodeId, Processor, Repartition, Timing};
 use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::{ForeignNames, NameKind};
-use crate::stores::{Shape, StateStore, Stores};
+use crate::stores::{KeyValueShape, StateStore, Stores};
 
 impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     pub(super) fn add_foreign_join<KO: 'static, VO: Clone + 'static, V2: Clone + 'static>(
@@ -86,7 +86,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                 &store_name,
                 Arc::clone(&key),
                 Arc::clone(&value),
-                Shape::KeyValue,
+                KeyValueShape,
                 &materialized,
             );
             let result = source_factory::<K, V2>(store_name.as_str().into(), Arc::clone(&key), Arc::clone(&flags));

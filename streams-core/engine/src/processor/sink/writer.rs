@@ -1,0 +1,320 @@
+//! The part of a sink that does not depend on its types, so that applications do not compile it again.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::Partitions;
+use crate::Record;
+use crate::codec::SOURCE_TIME_HEADER;
+use crate::error::{Error, ProcessResult};
+use crate::metrics::meters::{Direction, NodeMeter, TopicMeter, header_bytes};
+use crate::murmur2::partition_for_key;
+use crate::output::ANY_PARTITION;
+use crate::processor::dropped::loss::{Failure, Loss, lose};
+use crate::processor::dropped::released::RowBytes;
+use crate::processor::user::ask_handler;
+use crate::processor::{Decision, DropReason, ErrorStage, NodeBuilder, OutputTopic, RecordContext, TaskContext};
+use crate::serde::SerdeError;
+use crate::stores::key_check::KeyCheck;
+use crate::topology::SourceTopic;
+
+/// A record's key and value, with the serdes and functions of its sink.
+pub(super) trait Outgoing {
+    /// Returns `false` for null.
+    fn write_key(&self, topic: &str, out: &mut Vec<u8>) -> Result<bool, SerdeError>;
+    /// Returns `false` for null.
+    fn write_value(&self, topic: &str, out: &mut Vec<u8>) -> Result<bool, SerdeError>;
+    fn partition_bytes<'k>(&self, key: &'k [u8]) -> &'k [u8];
+    fn rewrite_key(&self, topic: &str, key: &[u8]) -> Option<Vec<u8>>;
+    /// Calls the user's choice of a topic, if the sink has one.
+    fn topic(&self, context: &RecordContext) -> Option<String>;
+    /// Calls the user's partitioner.
+    fn partitions(&self, topic: &str, count: i32) -> Partitions;
+    fn row_bytes(&self, topic: &str) -> Option<RowBytes>;
+}
+
+type OutgoingRecord<'a> = Record<'a, (), dyn Outgoing + 'a>;
+
+/// The approximate memory of a record in a reorder buffer beyond its key, value and headers, in bytes.
+const BUFFERED_OVERHEAD: u64 = 160;
+
+enum Target {
+    /// The full name, its number in the outbox and, where it is known, the partition count.
+    Fixed(Arc<str>, OutputTopic, Option<i32>),
+    Chosen,
+}
+
+#[derive(Default)]
+struct Buffers {
+    key: Vec<u8>,
+    value: Vec<u8>,
+}
+
+pub(super) struct Writer {
+    name: Arc<str>,
+    pub(super) is_internal: bool,
+    /// Its records carry their source time.
+    is_ordered: bool,
+    timeline: crate::topology::Timeline,
+    target: Target,
+    has_partitioner: bool,
+    /// Set if the bytes of a key decide which stores receive its records.
+    keys: Option<KeyCheck>,
+    buffers: RefCell<Buffers>,
+    meter: Rc<NodeMeter>,
+    /// The meter of the fixed topic. The meter of a dynamically chosen topic is looked up.
+    written: Option<Rc<TopicMeter>>,
+}
+
+impl Writer {
+    /// Without a `fixed` topic, each record chooses one.
+    pub(super) fn new(
+        builder: &mut NodeBuilder<'_>,
+        fixed: Option<&SourceTopic>,
+        has_partitioner: bool,
+        keys: KeyCheck,
+    ) -> Self {
+        let name = builder.name();
+        let topics = Arc::clone(builder.context().topics());
+        let target = match fixed {
+            None => Target::Chosen,
+            Some(topic) => {
+                let full: Arc<str> = if topic.internal {
+                    topics.internal(&topic.name).into()
+                } else {
+                    Arc::clone(&topic.name)
+                };
+                let partitions = topics.partitions(&full);
+                let output = builder.context().output_topic(&full);
+                Target::Fixed(full, output, partitions)
+            }
+        };
+        let is_ordered = matches!(&target, Target::Fixed(topic, ..) if builder.context().is_ordered_topic(topic));
+        let timeline = builder.context().source.timeline_of(&name);
+        // The store would reject an unstable key too, but only after it was committed to the wrong partition.
+        let checks_keys = match &target {
+            Target::Fixed(topic, _, Some(2..)) if !has_partitioner => builder.context().stateful_topics.contains(topic),
+            _ => false,
+        };
+        let meters = &builder.context().meters;
+        let meter = meters.node(&name);
+        let written = match &target {
+            Target::Fixed(topic, ..) => Some(meters.topic(&name, topic, Direction::Produced)),
+            Target::Chosen => None,
+        };
+        Writer {
+            name,
+            is_internal: fixed.is_some_and(|topic| topic.internal),
+            is_ordered,
+            timeline,
+            target,
+            has_partitioner,
+            keys: checks_keys.then_some(keys),
+            buffers: RefCell::default(),
+            meter,
+            written,
+        }
+    }
+
+    pub(super) fn process(&self, cx: &mut TaskContext, record: OutgoingRecord<'_>) -> ProcessResult {
+        match &self.target {
+            Target::Fixed(topic, output, partitions) => self.write(cx, (topic, *output), *partitions, record),
+            Target::Chosen => {
+                let mut context = cx.record_context().without_raw();
+                context.timestamp_ms = record.timestamp_ms;
+                context.headers = record.headers.clone();
+                let topic = cx.call_user(&self.name, || record.value.topic(&context))?;
+                let Some(topic) = topic.flatten() else { return Ok(()) };
+                let partitions = cx.partitions(&topic);
+                let output = cx.output_topic(&topic);
+                self.write(cx, (&topic, output), partitions, record)
+            }
+        }
+    }
+
+    fn write(
+        &self,
+        cx: &mut TaskContext,
+        topic: (&str, OutputTopic),
+        count: Option<i32>,
+        record: OutgoingRecord<'_>,
+    ) -> ProcessResult {
+        let mut buffers = self.buffers.take();
+        let result = match cx.traces.tracing {
+            None => self.write_with(cx, topic, count, record, &mut buffers),
+            Some(_) => cx.send_traced(topic.0, record.headers, |cx, headers| {
+                self.write_with(cx, topic, count, record.with_headers(headers), &mut buffers)
+            }),
+        };
+        *self.buffers.borrow_mut() = buffers;
+        result
+    }
+
+    fn write_with(
+        &self,
+        cx: &mut TaskContext,
+        (topic, output): (&str, OutputTopic),
+        count: Option<i32>,
+        record: OutgoingRecord<'_>,
+        buffers: &mut Buffers,
+    ) -> ProcessResult {
+        buffers.key.clear();
+        buffers.value.clear();
+        let mut serialize = || record.value.write_key(topic, &mut buffers.key);
+        let serialized = match &self.keys {
+            Some(keys) => keys.observe(serialize),
+            None => serialize(),
+        };
+        let key = match serialized {
+            Ok(present) => present.then_some(&*buffers.key),
+            Err(error) => return self.unwritable(cx, topic, "key", error),
+        };
+        if let (Some(keys), Some(key)) = (&self.keys, key) {
+            // The type is at fault, not the record, so no handler may skip it.
+            keys.verify(record.value.partition_bytes(key), || {
+                record.value.rewrite_key(topic, key)
+            })
+            .map_err(|source| self.serialize_error(cx, topic, "key", source))?;
+        }
+        let value = match record.value.write_value(topic, &mut buffers.value) {
+            Ok(present) => present.then_some(&*buffers.value),
+            Err(error) => return self.unwritable(cx, topic, "value", error),
+        };
+        let count = match count {
+            None => self.request_count(cx, topic, key, record.value)?,
+            known => known,
+        };
+        let by_key = match (key, count) {
+            (Some(key), Some(count)) => partition_for_key(record.value.partition_bytes(key), count),
+            _ => ANY_PARTITION,
+        };
+        let chosen = match count {
+            Some(count) if self.has_partitioner => {
+                match cx.call_user(&self.name, || record.value.partitions(topic, count))? {
+                    Some(chosen) => chosen,
+                    None => return Ok(()),
+                }
+            }
+            _ => Partitions::Default,
+        };
+        let source_time = self.is_ordered.then(|| cx.source_time_header(self.timeline));
+        let headers = || {
+            let own = record
+                .headers
+                .iter()
+                .map(|header| (&*header.key, header.value.as_deref()));
+            own.chain(
+                source_time
+                    .as_ref()
+                    .map(|value| (SOURCE_TIME_HEADER, Some(value.as_slice()))),
+            )
+        };
+        let payload = key.map_or(0, <[u8]>::len) + value.map_or(0, <[u8]>::len) + header_bytes(record.headers);
+        let copies = match &chosen {
+            Partitions::Default | Partitions::One(_) => 1,
+            Partitions::Each(partitions) => partitions.len() as u64,
+        };
+        self.count(cx, topic, copies, payload, record.timestamp_ms);
+        if self.is_ordered {
+            cx.source.written_bytes += copies * (payload as u64 + BUFFERED_OVERHEAD);
+        } else {
+            cx.source.has_results = true;
+        }
+        let timestamp_ms = match self.is_internal {
+            true => record.timestamp_ms,
+            false => cx.output_timestamp_ms(topic, record.timestamp_ms),
+        };
+        match chosen {
+            Partitions::Default => cx.emit_on(output, by_key, timestamp_ms, key, value, headers()),
+            Partitions::One(partition) => cx.emit_on(output, partition, timestamp_ms, key, value, headers()),
+            Partitions::Each(partitions) if partitions.is_empty() => {
+                let serialize = |_: &str| record.value.row_bytes(topic);
+                lose(
+                    cx,
+                    Loss::new(&self.name, DropReason::NoPartition).or_serialized(&serialize),
+                )
+            }
+            Partitions::Each(partitions) => partitions
+                .into_iter()
+                .try_for_each(|partition| cx.emit_on(output, partition, timestamp_ms, key, value, headers())),
+        }
+    }
+
+    /// Requests the partition count if the sink needs it. The client knows every topic's count and partitions by the
+    /// entire key; any other partitioning needs the count here.
+    fn request_count(
+        &self,
+        cx: &TaskContext,
+        topic: &str,
+        key: Option<&[u8]>,
+        record: &dyn Outgoing,
+    ) -> ProcessResult<Option<i32>> {
+        let by_part = key.is_some_and(|key| record.partition_bytes(key).len() != key.len());
+        if !self.has_partitioner && !by_part {
+            return Ok(None);
+        }
+        match cx.topics().request_partitions(topic)? {
+            None if self.has_partitioner => Err(Box::new(Error::Topics {
+                message: format!(
+                    "the partitioner of node {} in task {} needs the partition count of topic {topic}, which does not \
+                     exist: create it, or correct its name in the topology",
+                    self.name,
+                    cx.task()
+                ),
+            })),
+            count => Ok(count),
+        }
+    }
+
+    fn count(&self, cx: &TaskContext, topic: &str, copies: u64, payload: usize, timestamp_ms: i64) {
+        if copies == 0 {
+            return;
+        }
+        match &self.written {
+            Some(meter) => meter.count(copies, payload),
+            None => cx
+                .meters
+                .topic(&self.name, topic, Direction::Produced)
+                .count(copies, payload),
+        }
+        // A record with a future timestamp counts as zero latency.
+        self.meter
+            .e2e_ms
+            .note(u64::try_from(cx.now_ms - timestamp_ms).unwrap_or(0));
+    }
+
+    #[cold]
+    fn unwritable(&self, cx: &mut TaskContext, topic: &str, what: &'static str, source: SerdeError) -> ProcessResult {
+        if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &source) {
+            return Err(stop);
+        }
+        cx.note_failure(ErrorStage::Production, Some(&self.name), &source);
+        let handlers = Arc::clone(cx.handlers());
+        let context = cx.error_context(Some(&self.name));
+        let ask = || handlers.production.handle_serialization(&context, topic, &source);
+        let response = ask_handler(ask, Decision::Fail.into());
+        let failure = Failure {
+            node: Some(&self.name),
+            reason: DropReason::Unwritable,
+            class: "SerializationException",
+            message: &source.to_string(),
+        };
+        cx.follow_handler(failure, &response)?;
+        match response.decision {
+            Decision::Resume => Ok(()),
+            Decision::Fail => Err(self.serialize_error(cx, topic, what, source)),
+        }
+    }
+
+    fn serialize_error(&self, cx: &TaskContext, topic: &str, what: &'static str, source: SerdeError) -> Box<Error> {
+        Box::new(Error::Serialize {
+            what,
+            node: self.name.to_string(),
+            task: cx.task(),
+            topic: topic.to_owned(),
+            place: Some(cx.place()),
+            source,
+        })
+    }
+}
