@@ -121,12 +121,12 @@ pub(super) trait EmitsClosed {
 }
 
 /// Emits the windows of `node` when the watermark closes them.
-pub(super) struct CloseTimer<N> {
-    pub(super) node: Rc<N>,
-    pub(super) clocks: Rc<OpenClocks>,
+struct CloseTimer {
+    node: Rc<dyn EmitsClosed>,
+    clocks: Rc<OpenClocks>,
 }
 
-impl<N: EmitsClosed> EventTimer for CloseTimer<N> {
+impl EventTimer for CloseTimer {
     fn due_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>> {
         let (end_ms, clocks) = (self.node.first_end_ms(cx)?, &self.clocks);
         let end_ms = clocks.finals.first_end_ms(end_ms);
@@ -135,6 +135,37 @@ impl<N: EmitsClosed> EventTimer for CloseTimer<N> {
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
         self.clocks.emit_closed(cx, &*self.node, Headers::empty())
+    }
+}
+
+/// Schedules the closing of a node's windows by the watermark, and by the wall clock if there is one.
+pub(super) fn schedule_closing(
+    builder: &mut NodeBuilder<'_>,
+    node: Rc<dyn EmitsClosed>,
+    clocks: Rc<OpenClocks>,
+    wall: Option<WallClock>,
+) {
+    let timer = clocks.emits_on_close().then(|| {
+        let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
+        Rc::new(CloseTimer { node, clocks }) as Rc<dyn EventTimer>
+    });
+    if let Some(timer) = &timer {
+        clocks.finals.timer.get_or_init(|| Rc::downgrade(timer));
+        let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
+        // Until the windows are loaded, any of them can be overdue.
+        clocks.finals.set_overdue(Some(0));
+        builder.on_init(move |cx| {
+            let closed_ms = clocks.closing.last_closed_end_ms(cx.observed(clocks.observed));
+            clocks
+                .finals
+                .set_overdue(node.first_end_ms(cx)?.filter(|end_ms| *end_ms <= closed_ms));
+            Ok(())
+        });
+    }
+    let name = builder.name();
+    builder.context().follow_watermark(&name, clocks.observed, timer);
+    if let Some(wall) = wall {
+        wall.watch(builder, node, clocks);
     }
 }
 
@@ -166,7 +197,7 @@ impl OpenClocks {
     pub(super) fn emit_closed(
         &self,
         cx: &mut TaskContext,
-        node: &impl EmitsClosed,
+        node: &(impl EmitsClosed + ?Sized),
         headers: &Headers,
     ) -> ProcessResult {
         let Some(emitted) = self.emitted else {
@@ -226,12 +257,7 @@ impl WallClock {
     }
 
     /// Schedules the punctuation that closes the windows of `node`.
-    pub(super) fn watch<N: EmitsClosed + 'static>(
-        self,
-        builder: &mut NodeBuilder<'_>,
-        node: Rc<N>,
-        clocks: Rc<OpenClocks>,
-    ) {
+    fn watch(self, builder: &mut NodeBuilder<'_>, node: Rc<dyn EmitsClosed>, clocks: Rc<OpenClocks>) {
         let upstream = Upstream::watch(builder, &builder.name());
         builder.on_init(move |cx| {
             // The arrival time of the last record does not survive a restart, so the idle period starts again.
@@ -250,7 +276,7 @@ impl WallClock {
     fn close(
         self,
         cx: &mut TaskContext,
-        node: &impl EmitsClosed,
+        node: &dyn EmitsClosed,
         clocks: &OpenClocks,
         upstream: &Upstream,
     ) -> ProcessResult {

@@ -8,8 +8,7 @@ use streams_core::__private::{
 };
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming,
-    catch_user,
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming, catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -20,7 +19,7 @@ use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
 use super::adder::{Adder, TryAdd};
 use super::aggregate::before_and_time;
-use super::emission::{CloseTimer, EmitsClosed, OpenClocks, WallClock};
+use super::emission::{EmitsClosed, OpenClocks, WallClock, schedule_closing};
 use super::store::Seed;
 use super::suppress_link;
 use crate::graph::{Kind, Processor, Timing};
@@ -157,28 +156,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
     {
         let (wall, clocks) = (self.parts.wall, Rc::clone(&self.clocks));
         let node = Rc::new(wrap(self));
-        let timer = clocks.emits_on_close().then(|| {
-            let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
-            Rc::new(CloseTimer { node, clocks }) as Rc<dyn EventTimer>
-        });
-        if let Some(timer) = &timer {
-            clocks.finals.timer.get_or_init(|| Rc::downgrade(timer));
-            let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
-            // Until the windows are loaded, any of them can be overdue.
-            clocks.finals.set_overdue(Some(0));
-            builder.on_init(move |cx| {
-                let closed_ms = clocks.closing.last_closed_end_ms(cx.observed(clocks.observed));
-                clocks
-                    .finals
-                    .set_overdue(node.first_end_ms(cx)?.filter(|end_ms| *end_ms <= closed_ms));
-                Ok(())
-            });
-        }
-        let name = builder.name();
-        builder.context().follow_watermark(&name, clocks.observed, timer);
-        if let Some(wall) = wall {
-            wall.watch(builder, Rc::clone(&node), clocks);
-        }
+        schedule_closing(builder, node.clone(), clocks, wall);
         node::without_overflow(builder, latest_ms, node)
     }
 

@@ -19,7 +19,7 @@ use crate::config::Materialized;
 use crate::graph::Role;
 use crate::ktable::KTable;
 use crate::node::ForwardChanges;
-use crate::windows::{Enumerable, ZonedWindows};
+use crate::windows::{Enumerable, FixedWindows, ZonedWindows};
 
 impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Keeps an aggregate for each key and window, as `KGroupedStream::aggregate` does for each key.
@@ -101,16 +101,16 @@ where
     F: Adder<K, V, A>,
 {
     match windows {
-        WindowKind::Time(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
-        WindowKind::Calendar(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
-        WindowKind::Unlimited(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
+        WindowKind::Time(windows) => time_factory::<K, V, A, F>(FixedWindows::Time(windows), seed, parts),
+        WindowKind::Calendar(windows) => time_factory::<K, V, A, F>(FixedWindows::Calendar(windows), seed, parts),
+        WindowKind::Unlimited(windows) => time_factory::<K, V, A, F>(FixedWindows::Unlimited(windows), seed, parts),
         WindowKind::Zoned(windows, zone_of) => zoned_aggregate::factory::<K, V, A, F>(windows, zone_of, seed, parts),
         WindowKind::Sliding(windows) => sliding_aggregate::factory::<K, V, A, F>(windows, seed, parts),
     }
 }
 
-fn time_factory<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable>(
-    windows: W,
+fn time_factory<K: Clone + 'static, V: 'static, A: 'static, F>(
+    windows: FixedWindows,
     seed: Seed,
     parts: Parts<K, V, F>,
 ) -> Arc<dyn NodeFactory>
@@ -135,15 +135,13 @@ where
         let earlier_ms = windows.closing().due_ms(node.clocks.open_from_ms - 1);
         let cutoff = move |time_ms: i64| last_closed_end_ms(windows, time_ms.max(earlier_ms));
         builder.context().add_late_cutoff(node.clocks.observed, cutoff);
-        Ok(node.finish(
-            builder,
-            windows.latest_ms(),
-            |node| WindowedAggregate::<K, V, A, F, W> {
+        Ok(
+            node.finish(builder, windows.latest_ms(), |node| WindowedAggregate::<K, V, A, F> {
                 node,
                 windows,
                 first_end_ms: Cell::new(None),
-            },
-        ))
+            }),
+        )
     })
 }
 
@@ -162,14 +160,14 @@ fn last_closed_end_ms(windows: impl Enumerable, stream_time_ms: i64) -> i64 {
     }
 }
 
-struct WindowedAggregate<K: 'static, V, A, F, W> {
+struct WindowedAggregate<K: 'static, V, A, F> {
     node: WindowNode<K, V, A, F, WindowLayout<K>>,
-    windows: W,
+    windows: FixedWindows,
     /// The earliest end of an open window, or `i64::MAX` if there is none. `None` until the store has been read.
     first_end_ms: Cell<Option<i64>>,
 }
 
-impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> Downstream<K, V> for WindowedAggregate<K, V, A, F, W>
+impl<K: Clone + 'static, V: 'static, A: 'static, F> Downstream<K, V> for WindowedAggregate<K, V, A, F>
 where
     F: Adder<K, V, A>,
 {
@@ -208,7 +206,7 @@ where
     }
 }
 
-impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerable> WindowedAggregate<K, V, A, F, W> {
+impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowedAggregate<K, V, A, F> {
     fn note_open(&self, window: Window) {
         if self.first_end_ms.get() > Some(window.end_ms) {
             self.first_end_ms.set(Some(window.end_ms));
@@ -258,7 +256,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>, W: Enumerabl
     }
 }
 
-impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed for WindowedAggregate<K, V, A, F, W> {
+impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for WindowedAggregate<K, V, A, F> {
     fn first_end_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>> {
         let open_ms = self.node.clocks.first_open_end_ms(cx);
         if let Some(end_ms) = self.first_end_ms.get().filter(|end_ms| *end_ms >= open_ms) {

@@ -4,6 +4,7 @@
 mod calendar;
 mod calendar_windows;
 pub(crate) mod finals;
+mod fixed;
 mod join;
 pub(crate) mod readers;
 mod session;
@@ -20,6 +21,7 @@ use streams_core::Window;
 
 pub use calendar::Calendar;
 pub use calendar_windows::CalendarWindows;
+pub(crate) use fixed::FixedWindows;
 pub use join::JoinWindows;
 pub use session::SessionWindows;
 pub use sliding::SlidingWindows;

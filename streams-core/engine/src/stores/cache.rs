@@ -2,12 +2,12 @@
 //!
 //! As in Java, a row is identified by its serialized key, never by the typed key's `Eq`.
 
-use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
+use super::changelog::Tombstones;
 use super::recent_rows::RecentRows;
 use crate::processor::RecordContext;
 use crate::{Headers, Window};
@@ -91,12 +91,6 @@ impl<V> Slot<V> {
     }
 }
 
-/// A deletion that has not been logged.
-pub(super) struct Tombstone {
-    pub(super) timestamp_ms: i64,
-    pub(super) headers: Headers,
-}
-
 pub(crate) struct Cache<V> {
     index: HashTable<u32>,
     slots: Vec<Slot<V>>,
@@ -113,9 +107,7 @@ pub(crate) struct Cache<V> {
     pub(super) lookups: usize,
     /// Empty except in session stores.
     pub(super) sessions: RecentRows<Window>,
-    /// Deleted sessions by changelog key. Under at-least-once, they are logged after the sessions that replace them. A crash in
-    /// between would otherwise lose their committed records.
-    pub(super) tombstones: BTreeMap<Vec<u8>, Tombstone>,
+    pub(super) tombstones: Tombstones,
     /// Set if the next update cannot fail; see [`without_backup`](super::undo::without_backup).
     pub(super) skips_backup: bool,
 }
@@ -132,7 +124,7 @@ impl<V> Default for Cache<V> {
             flushing: Vec::new(),
             to_serialize: Vec::new(),
             sessions: RecentRows::default(),
-            tombstones: BTreeMap::new(),
+            tombstones: Tombstones::default(),
             skips_backup: false,
             lookups: 0,
             charged: 0,

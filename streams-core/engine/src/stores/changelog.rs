@@ -1,9 +1,11 @@
 //! Writes a store's rows to its changelog.
 
+use super::StoreBuilder;
 use super::postponed::PostponedRow;
 use crate::Headers;
 use crate::error::ProcessResult;
 use crate::processor::{OutputTopic, TaskContext};
+use std::collections::BTreeMap;
 
 /// The changelog to which a store writes.
 #[derive(Clone, Debug)]
@@ -69,5 +71,37 @@ impl Changelog {
         let headers = headers.iter().map(|header| (&*header.key, header.value.as_deref()));
         let to = (self.topic, self.partition, self.slot);
         cx.log_row(to, timestamp_ms, key, value, headers)
+    }
+}
+
+/// Deleted sessions by changelog key. Under at-least-once, they are logged after the sessions that replace them. A crash in
+/// between would otherwise lose their committed records.
+#[derive(Default)]
+pub(super) struct Tombstones(BTreeMap<Vec<u8>, Tombstone>);
+
+struct Tombstone {
+    timestamp_ms: i64,
+    headers: Headers,
+}
+
+impl Tombstones {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(super) fn insert(&mut self, key: &[u8], timestamp_ms: i64, headers: &Headers) {
+        let headers = headers.clone();
+        self.0.insert(key.to_vec(), Tombstone { timestamp_ms, headers });
+    }
+
+    pub(super) fn remove(&mut self, key: &[u8]) {
+        self.0.remove(key);
+    }
+
+    pub(super) fn log(self, cx: &mut TaskContext, store: &StoreBuilder) -> ProcessResult {
+        for (key, Tombstone { timestamp_ms, headers }) in self.0 {
+            store.log(cx, &key, None, timestamp_ms, &headers)?;
+        }
+        Ok(())
     }
 }

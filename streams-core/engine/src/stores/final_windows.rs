@@ -26,6 +26,24 @@ pub(super) struct FinalWindows {
     slots: BTreeMap<i64, Vec<u32>>,
 }
 
+impl FinalWindows {
+    fn add_slot(&mut self, start_ms: i64, at: u32) {
+        self.slots.entry(start_ms).or_default().push(at);
+    }
+
+    /// Removes the windows that start up to `to_ms`, and returns the slots of each one from `from_ms` on.
+    fn close(&mut self, from_ms: i64, to_ms: i64) -> Vec<Vec<u32>> {
+        let open = self.slots.split_off(&to_ms.saturating_add(1));
+        let mut closed = std::mem::replace(&mut self.slots, open);
+        closed.split_off(&from_ms).into_values().collect()
+    }
+}
+
+/// Not generic, so that applications do not compile the sort again.
+fn in_key_order<'k>(slots: &[u32], key_of: &dyn Fn(u32) -> &'k [u8]) -> Vec<u32> {
+    sorted_by_key(slots.iter().copied(), key_of)
+}
+
 /// Turns the shortcuts on. Call it before the store is used. Unless a `suppress` reads the store, emit with [`ClosedWindows`].
 pub fn expect_final_results<K: 'static, V: 'static>(store: &TypedStore<WindowLayout<K>, V>) {
     store.final_windows.replace(store.is_cached().then(|| FinalWindows {
@@ -40,7 +58,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if let Some(windows) = &mut *self.final_windows.borrow_mut()
             && self.deferral.get().is_none()
         {
-            windows.slots.entry(start_ms).or_default().push(at);
+            windows.add_slot(start_ms, at);
         }
     }
 
@@ -130,10 +148,11 @@ impl ClosedWindows {
         from_ms: i64,
         to_ms: i64,
     ) -> ProcessResult<Self> {
-        let closed = store.final_windows.borrow_mut().as_mut().map(|windows| {
-            let open = windows.slots.split_off(&to_ms.saturating_add(1));
-            std::mem::replace(&mut windows.slots, open)
-        });
+        let closed = store
+            .final_windows
+            .borrow_mut()
+            .as_mut()
+            .map(|windows| windows.close(from_ms, to_ms));
         let Some(closed) = closed.filter(|_| store.has_cached_all_from(cx, from_ms.max(0))) else {
             return Ok(Self::of(
                 Vec::new(),
@@ -145,8 +164,8 @@ impl ClosedWindows {
         let cache = store.cache.borrow();
         let key_of = |at| cache.slot(at).map_or(&[][..], |slot| &slot.key);
         let (mut bytes, mut rows, mut value) = (Vec::new(), Vec::new(), Vec::new());
-        for (_, slots) in closed.range(from_ms..) {
-            for at in sorted_by_key(slots.iter().copied(), key_of) {
+        for slots in &closed {
+            for at in in_key_order(slots, &key_of) {
                 let Some(slot) = cache.slot(at).filter(|slot| !matches!(slot.held, Held::Out)) else {
                     return Err(store.base.row_not_returned(cx));
                 };

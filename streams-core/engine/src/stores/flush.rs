@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use super::cache::{Cache, Held, Tombstone};
+use super::cache::{Cache, Held};
 use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
@@ -272,9 +272,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 self.log_tombstones(cx)?;
             }
         } else {
-            let headers = headers.clone();
-            let tombstone = Tombstone { timestamp_ms, headers };
-            self.cache.borrow_mut().tombstones.insert(key.to_vec(), tombstone);
+            self.cache.borrow_mut().tombstones.insert(key, timestamp_ms, headers);
         }
         *self.value_buffer.borrow_mut() = buffer;
         Ok(len)
@@ -282,10 +280,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 
     fn log_tombstones(&self, cx: &mut TaskContext) -> ProcessResult {
         let tombstones = std::mem::take(&mut self.cache.borrow_mut().tombstones);
-        for (key, Tombstone { timestamp_ms, headers }) in tombstones {
-            self.base.log(cx, &key, None, timestamp_ms, &headers)?;
-        }
-        Ok(())
+        tombstones.log(cx, &self.base)
     }
 
     /// Evicts the entries that `next` returns until the thread's caches fit their budget.

@@ -94,8 +94,29 @@ impl<K: 'static> InWindows<K> for SessionLayout<K> {
 /// from the store when the task starts and takes about 80 bytes per window.
 pub struct PendingWindows<L: Layout, V> {
     store: Rc<TypedStore<L, V>>,
-    windows: RefCell<BTreeSet<(i64, i64, Box<[u8]>)>>,
+    windows: RefCell<Index>,
     lookahead: RefCell<Lookahead>,
+}
+
+/// The end, start and key of each window.
+#[derive(Default)]
+struct Index(BTreeSet<(i64, i64, Box<[u8]>)>);
+
+impl Index {
+    fn insert(&mut self, key: &[u8], window: Window) {
+        self.0.insert((window.end_ms, window.start_ms, key.into()));
+    }
+
+    fn remove(&mut self, key: &[u8], window: Window) {
+        self.0.remove(&(window.end_ms, window.start_ms, key.into()));
+    }
+
+    fn take_first(&mut self, last_end_ms: i64) -> Option<(i64, i64, Box<[u8]>)> {
+        if self.0.first()?.0 > last_end_ms {
+            return None;
+        }
+        self.0.pop_first()
+    }
 }
 
 impl<K: 'static, L: InWindows<K>, V: 'static> PendingWindows<L, V>
@@ -119,9 +140,7 @@ where
     /// Fails if the store cannot be read.
     pub fn load(&self, cx: &mut TaskContext, first_end_ms: i64) -> ProcessResult {
         let (task, mut windows) = (cx.task(), self.windows.borrow_mut());
-        let mut add = |key: &[u8], window: Window| {
-            windows.insert((window.end_ms, window.start_ms, key.into()));
-        };
+        let mut add = |key: &[u8], window: Window| windows.insert(key, window);
         self.store
             .layout
             .visit(cx, self.store.base.id, first_end_ms, &mut add)
@@ -137,12 +156,10 @@ where
             return Ok(());
         };
         let (bytes, window) = self.store.layout.parts(&identity);
-        let entry = (window.end_ms, window.start_ms, bytes.into());
-        let mut windows = self.windows.borrow_mut();
         match exists {
-            true => windows.insert(entry),
-            false => windows.remove(&entry),
-        };
+            true => self.windows.borrow_mut().insert(bytes, window),
+            false => self.windows.borrow_mut().remove(bytes, window),
+        }
         *self.store.key_buffer.borrow_mut() = identity;
         Ok(())
     }
@@ -180,7 +197,7 @@ where
     /// Returns the end of the first pending window.
     #[must_use]
     pub fn first_end_ms(&self) -> Option<i64> {
-        self.windows.borrow().first().map(|(end_ms, ..)| *end_ms)
+        self.windows.borrow().0.first().map(|(end_ms, ..)| *end_ms)
     }
 
     /// Reads the rows of the next windows that end at or before `last_end_ms`.
@@ -188,7 +205,7 @@ where
         let (windows, mut lookahead) = (self.windows.borrow(), self.lookahead.borrow_mut());
         let Some(next) = lookahead.next_scan(cx) else { return };
         let mut found = 0;
-        for (end_ms, start_ms, key) in windows.iter().take(next.end).skip(next.start) {
+        for (end_ms, start_ms, key) in windows.0.iter().take(next.end).skip(next.start) {
             if *end_ms > last_end_ms {
                 break;
             }
@@ -200,10 +217,6 @@ where
     }
 
     fn take_entry(&self, last_end_ms: i64) -> Option<(i64, i64, Box<[u8]>)> {
-        let mut windows = self.windows.borrow_mut();
-        if windows.first()?.0 > last_end_ms {
-            return None;
-        }
-        windows.pop_first()
+        self.windows.borrow_mut().take_first(last_end_ms)
     }
 }

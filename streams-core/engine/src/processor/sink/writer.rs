@@ -125,7 +125,9 @@ impl Writer {
                 context.timestamp_ms = record.timestamp_ms;
                 context.headers = record.headers.clone();
                 let topic = cx.call_user(&self.name, || record.value.topic(&context))?;
-                let Some(topic) = topic.flatten() else { return Ok(()) };
+                let Some(topic) = topic else { return Ok(()) };
+                let topic =
+                    topic.ok_or_else(|| Error::bug("a sink has neither a topic nor a function that chooses one"))?;
                 let partitions = cx.partitions(&topic);
                 let output = cx.output_topic(&topic);
                 self.write(cx, (&topic, output), partitions, record)
