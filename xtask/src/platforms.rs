@@ -1,5 +1,6 @@
 //! `cargo xtask nightly platforms`: type-checks the workspace for other platforms, without their C compilers.
 
+use std::env::consts::ARCH;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -67,7 +68,10 @@ fn without_compilers(mut call: Invocation, target: &str, directory: &Path) -> Re
     Ok(call
         .args(["--config", &format!("target.{target}.rdkafka.rustc-link-lib=[]")])
         .env("ROCKSDB_LIB_DIR", &empty)
-        .env("BINDGEN_EXTRA_CLANG_ARGS", "-ffreestanding -nostdlibinc")
+        .env(
+            "BINDGEN_EXTRA_CLANG_ARGS",
+            &format!("--target={ARCH}-unknown-linux-gnu"),
+        )
         .env("OPENSSL_LIB_DIR", &empty)
         .env("OPENSSL_INCLUDE_DIR", "/usr/include"))
 }

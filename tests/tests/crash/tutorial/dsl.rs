@@ -87,7 +87,9 @@ fn slow_the_project_builds_and_passes_its_test_without_cpp() {
 fn slow_the_totals_survive_a_kill_and_a_lost_disk() {
     let kafka = Kafka::start(KafkaOptions::own_broker()).unwrap();
     let directory = tempfile::tempdir().unwrap();
-    let program = format!("{PROGRAM} --bootstrap {}", kafka.bootstrap());
+    // `xtask/aarch64.sh` passes a build for another processor, behind its emulator.
+    let program = std::env::var("TUTORIAL_PROGRAM").unwrap_or(PROGRAM.to_owned());
+    let program = format!("{program} --bootstrap {}", kafka.bootstrap());
     let local = |text: String| text.replace("target/debug/invoices", &program);
     let shell = |line: &str| run(Command::new("sh").args(["-ec", line]).current_dir(&directory));
     let send = |lines: &str, invoices: usize| {
