@@ -192,7 +192,7 @@ fn measure_row(bench: &Bench, row: &Row, memory_bytes: u64, volume: &Volume) -> 
     }
     for (index, loaded) in applications.into_iter().enumerate() {
         let entry = loaded.run.entry.name;
-        if let Some(closing_us) = loaded.finish().context(entry)? {
+        if let Some(closing_us) = loaded.finish(volume).context(entry)? {
             println!("{}, {entry}: closing takes {closing_us:.1} CPU µs per result", row.name);
             let own = cached.iter_mut().filter_map(|(_, all)| all.get_mut(index));
             for round in own.flat_map(|series| &mut series.rounds) {

@@ -59,7 +59,10 @@ impl Process {
     pub(crate) fn wait_for_line(&mut self, limit: Duration, wanted: impl Fn(&str) -> bool) -> Result<String> {
         let started = Instant::now();
         loop {
-            if let Some(line) = fs::read_to_string(&self.log)?.lines().find(|line| wanted(line)) {
+            let log = fs::read_to_string(&self.log)?;
+            // The last line may be incomplete.
+            let (complete, _) = log.rsplit_once('\n').unwrap_or_default();
+            if let Some(line) = complete.lines().find(|line| wanted(line)) {
                 return Ok(line.to_owned());
             }
             self.check_alive()?;

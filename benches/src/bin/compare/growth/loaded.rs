@@ -140,7 +140,7 @@ impl<'a> Loaded<'a> {
     }
 
     /// Completes and checks the output. Returns the CPU µs per result of closing a window, if the workload has any.
-    pub(super) fn finish(mut self) -> Result<Option<f64>> {
+    pub(super) fn finish(mut self, volume: &Volume) -> Result<Option<f64>> {
         self.run.progress("completing the output");
         let before_s = self.cpu_s()?;
         // Java's totals are complete already, and the next day would only make it scan its ids.
@@ -148,7 +148,14 @@ impl<'a> Loaded<'a> {
             self.traffic.write_last(&mut self.run)?;
         }
         self.run.wait_until_drained(FIRST_EVENTS)?;
-        self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
+        // A program that waits for a slow disk uses little CPU time.
+        loop {
+            let reads = volume.reads()?;
+            self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
+            if volume.reads()? == reads {
+                break;
+            }
+        }
         let closing_us = (self.cpu_s()? - before_s) * 1e6 / self.records as f64;
         let peak_mib = self.run.process()?.peak_mib()?;
         let results = self.traffic.check(&self.run)?;
