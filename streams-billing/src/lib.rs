@@ -74,6 +74,22 @@ use streams_app::{App, AppError, Exit, Extension};
 use streams_metering::inspect::Pipeline;
 
 /// The flags and commands of a billing service. Pass it to [`App::extend`].
+///
+/// # The customer page
+///
+/// Each line of a statement shows the steps to its amount. A pooled charge has one calculation, followed by
+/// the share of each line:
+///
+/// | Step | Amount |
+/// |---|--:|
+/// | 606,772 × 0.0001 | 60.68 |
+/// | Discount of 20 % | −12.14 |
+/// | Shared by quantity, as 24.58 and 23.96 | 48.54 |
+///
+/// A replaced plan is kept only until its last period expires. After that, its discounts, caps and minimums appear as one step,
+/// "Adjustments of earlier plans". That step also shows a refund that is limited to what an earlier plan has charged.
+///
+/// Quantities are rounded for display, so 4.773091523297 seats appear as 4.773. Point at one to see the exact number.
 #[derive(Clone, Default, clap::Args)]
 #[command(about = None, long_about = None)]
 pub struct Billing {

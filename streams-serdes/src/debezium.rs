@@ -13,6 +13,40 @@
 //! assert_eq!(change.row(), Some(Some(&Customer { name: "Ann".into() })));
 //! # Ok::<(), streams_dsl::SerdeError>(())
 //! ```
+//!
+//! # Mirroring a table
+//!
+//! ```
+//! use serde::{Deserialize, Serialize};
+//! use streams_dsl::prelude::*;
+//! use streams_dsl::serdes::OptionSerde;
+//! use streams_serdes::debezium::{ConnectJsonWithSchema, Envelope};
+//!
+//! #[derive(Clone, Serialize, Deserialize)]
+//! struct Customer { name: String }
+//! impl DefaultSerde for Customer { type Serde = Json<Self>; }
+//!
+//! let builder = StreamsBuilder::new();
+//! let changes = Consumed::with(String::shared(), OptionSerde(ConnectJsonWithSchema));
+//! let customers: KTable<String, Customer> = builder
+//!     .stream_with::<String, Option<Envelope<Customer>>>("shop.public.customers", changes)
+//!     .flat_map_values(|_key, change| match change {
+//!         Some(change) => change.row().map(|row| row.cloned()),
+//!         None => Some(None), // the tombstone that follows a delete event
+//!     })
+//!     .to_table("customers");
+//! # builder.build()?;
+//! # Ok::<(), BoxError>(())
+//! ```
+//!
+//! Here the key is the connector's JSON as a string; `ConnectJson` can deserialize it. A truncate event has no key and
+//! deletes no rows.
+//!
+//! # Large columns
+//!
+//! If an update leaves a large PostgreSQL value unchanged (from about 2 KB), Debezium sends `__debezium_unavailable_value`
+//! instead. Reading that into a field is a deserialization error that identifies the column. Omit the field, give the table
+//! `REPLICA IDENTITY FULL`, or declare the field as a [`Column`]. Its documentation shows how to keep the previous value.
 
 mod column;
 mod decimals;

@@ -163,7 +163,9 @@ fn guide_commands_work_on_running_stopped_and_restarted_applications() {
     }
     drop(open);
 
-    let changes = [blocks("upgrades.md"), blocks("changes.md")].concat();
+    let changes = ["upgrades.md", "changes.md", "../../recovery-tools.md"]
+        .map(blocks)
+        .concat();
     let section = |name: &str| {
         let found: Vec<&Block> = changes.iter().filter(|block| block.section == name).collect();
         assert!(!found.is_empty(), "the guide has no commands for {name}");
@@ -173,7 +175,7 @@ fn guide_commands_work_on_running_stopped_and_restarted_applications() {
         .into_iter()
         .for_each(|block| shell.run(block));
     assert!(process.terminate(LIMIT).unwrap().is_success());
-    section("Upgrading the topology")
+    section("Topology upgrades")
         .into_iter()
         .for_each(|block| shell.run(block));
     // It resumes from the restored offsets.

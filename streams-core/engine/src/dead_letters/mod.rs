@@ -47,6 +47,24 @@ pub const ORIGINAL_TIMESTAMP_HEADER: &str = "__streams.errors.timestamp";
 /// assert_eq!(failed.headers.len(), 1);
 /// # Ok::<(), &str>(())
 /// ```
+///
+/// # What a record contains
+///
+/// A failed or dropped record has its key and value as they were last serialized. Only the first kind can be redriven:
+///
+/// | The record comes from | Its key and value |
+/// |---|---|
+/// | an input or a repartition topic | Those in that topic. |
+/// | a closed window, `suppress`, a cache or a join's buffer | The row that was released. |
+/// | `collect` | Each collected value, in a record of its own. |
+/// | a join of final results | Each of the joined rows, in a record of its own. |
+/// | a processor's timer, punctuation or store | There are none, so under the edition a failure stops the application. |
+///
+/// A processor with a store can forward what it has kept there, such as the sum of ten earlier records. So only the value
+/// that it was passed, with its timestamp, counts as its input. If the processor never holds a record back, declare
+/// `Connect::with_max_delay(Duration::ZERO)`. Everything that it forwards for an input then has that input's bytes.
+///
+/// [`details`](Self::details) reads further headers, with the operator, the reason and the window.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FailedRecord {
     /// The partition in which the record failed. If all [retries](crate::processor::DUE_HEADER) failed, this is in the

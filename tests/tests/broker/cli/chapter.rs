@@ -1,4 +1,4 @@
-//! Checks the command output in the guide's chapter "The command line".
+//! Checks the command output in the guide's chapter "The command line", and on its page of examples.
 
 use std::sync::LazyLock;
 use std::time::UNIX_EPOCH;
@@ -10,7 +10,7 @@ use streams_testkit::{Kafka, KafkaOptions, NewRecord, Transaction, wait_until};
 use streams_tests::local::{LIMIT, stop, wait_running};
 use streams_tests::project_file;
 
-const CHAPTER: &str = "docs/guide/src/commands.md";
+const PAGES: [&str; 2] = ["docs/guide/src/commands.md", "docs/command-examples.md"];
 
 #[derive(Clone, Serialize, Deserialize)]
 struct Usage {
@@ -143,27 +143,28 @@ fn the_chapter_shows_what_the_commands_print() {
     })
     .unwrap();
 
-    let path = project_file(CHAPTER);
-    let chapter = std::fs::read_to_string(&path).unwrap();
-    let mut stopped = false;
-    let (mut written, mut rest, mut compared) = (String::new(), &*chapter, 0);
-    while let Some((before, behind)) = rest.split_once("```text\n") {
-        let (shown, behind) = behind.split_once("```").unwrap();
-        let command = before.rsplit("```sh\n").next().unwrap().lines().next().unwrap();
-        if command.starts_with("streams reset") && !stopped {
-            stop(&streams);
-            stopped = true;
+    let (mut stopped, mut compared) = (false, 0);
+    for path in PAGES.map(project_file) {
+        let chapter = std::fs::read_to_string(&path).unwrap();
+        let (mut written, mut rest) = (String::new(), &*chapter);
+        while let Some((before, behind)) = rest.split_once("```text\n") {
+            let (shown, behind) = behind.split_once("```").unwrap();
+            let command = before.rsplit("```sh\n").next().unwrap().lines().next().unwrap();
+            if command.starts_with("streams reset") && !stopped {
+                stop(&streams);
+                stopped = true;
+            }
+            let answer = printed(command, &config, folder.path());
+            let same = without_numbers(shown) == without_numbers(&answer);
+            let answer = if same { shown } else { &answer };
+            compared += 1;
+            written.push_str(&format!("{before}```text\n{answer}```"));
+            rest = behind;
         }
-        let answer = printed(command, &config, folder.path());
-        let same = without_numbers(shown) == without_numbers(&answer);
-        let answer = if same { shown } else { &answer };
-        compared += 1;
-        written.push_str(&format!("{before}```text\n{answer}```"));
-        rest = behind;
+        written.push_str(rest);
+        expect_test::expect_file![path].assert_eq(&written);
     }
-    written.push_str(rest);
     assert!(compared >= 12, "{compared}");
-    expect_test::expect_file![path].assert_eq(&written);
     drop(meter);
     assert!(stopped, "the last example is the reset");
 }
