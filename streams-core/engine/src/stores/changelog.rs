@@ -1,11 +1,12 @@
 //! Writes a store's rows to its changelog.
 
+use std::collections::BTreeMap;
+
 use super::StoreBuilder;
 use super::postponed::PostponedRow;
 use crate::Headers;
 use crate::error::ProcessResult;
 use crate::processor::{OutputTopic, TaskContext};
-use std::collections::BTreeMap;
 
 /// The changelog to which a store writes.
 #[derive(Clone, Debug)]
