@@ -280,10 +280,18 @@ fn check_included_usage(seed: u64) {
             plan.push(if is_exempt { Value::Null } else { own[version].clone() });
         }
     }
-    for line in april.bill(&charges, 30) {
+    let lines = april.bill(&charges, 30);
+    for line in &lines {
+        // The lines of a pool share its amount and its bound.
+        let index = METERS.iter().position(|it| *it == line.meter).unwrap();
+        let (mut amount, mut bound) = (line.amount.clone(), line.bound.clone());
+        if charges[line.plan_version as usize][index]["pooled"] == true {
+            let is_in_pool = |other: &&Line| (&other.meter, other.plan_version) == (&line.meter, line.plan_version);
+            amount = lines.iter().filter(is_in_pool).map(|other| &other.amount).sum();
+            bound = lines.iter().filter(is_in_pool).find_map(|other| other.bound.clone());
+        }
         // Usage that exceeds the included units of every plan in the whole month does not become free by a change.
-        let is_owed =
-            || line.bound.as_ref() == Some(&line.amount) && line.amount <= april.cheapest_alone(&charges, &line.meter);
+        let is_owed = || bound.as_ref() == Some(&amount) && amount <= april.cheapest_alone(&charges, &line.meter);
         assert!(
             line.amount.is_zero() || is_owed(),
             "seed {seed}: {line:?}\n{}",
@@ -339,6 +347,13 @@ pub(crate) fn check_seeds(property: fn(u64)) {
 #[test]
 fn included_usage_is_free() {
     check_seeds(check_included_usage);
+}
+
+#[test]
+fn a_pool_shares_what_its_bound_adds() {
+    for seed in [4029, 4530, 4775] {
+        check_included_usage(seed);
+    }
 }
 
 #[test]
