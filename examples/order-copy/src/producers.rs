@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use rdkafka::client::OAuthToken;
 use rdkafka::consumer::{BaseConsumer, Consumer as _, ConsumerContext};
-use rdkafka::error::KafkaError;
+use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::producer::{BaseProducer, BaseRecord, DeliveryResult, Producer as _, ProducerContext};
 use rdkafka::{ClientConfig, ClientContext, Offset, TopicPartitionList};
 use streams_core::config::OAuthBearerTokenCallback;
@@ -19,6 +19,8 @@ use crate::connection::{self, Connection};
 
 /// How long one call may wait for the brokers.
 const CALL_LIMIT: Duration = Duration::from_secs(60);
+const COORDINATOR_RETRIES: u32 = 120;
+const COORDINATOR_BACKOFF: Duration = Duration::from_millis(500);
 const TOKEN_POLL: Duration = Duration::from_millis(100);
 
 /// Settings of a producer that numbers its records, so that a broker recognizes a retry.
@@ -144,9 +146,7 @@ impl Import {
         // This comes first: it ends the previous producer's transaction, so the position cannot change after it is read.
         let initialized = sender.0.init_transactions(CALL_LIMIT);
         initialized.context("cannot start the import; check the brokers and the security settings")?;
-        let mut asked = TopicPartitionList::new();
-        asked.add_partition(topic, 0);
-        let answer = group.committed_offsets(asked, CALL_LIMIT)?;
+        let answer = committed_offsets(&group, topic)?;
         let found = answer
             .find_partition(topic, 0)
             .context("the broker's response lacks the committed position")?;
@@ -187,6 +187,23 @@ impl Import {
             .send_offsets_to_transaction(&position, &group, CALL_LIMIT)?;
         Ok(Staged(self))
     }
+}
+
+/// Reads a group's offset of partition 0. It retries while the group's coordinator starts or moves, as on a new cluster.
+#[allow(clippy::disallowed_methods, reason = "nothing signals that the coordinator is ready")]
+fn committed_offsets(group: &BaseConsumer<Callbacks>, topic: &str) -> Result<TopicPartitionList> {
+    use RDKafkaErrorCode::{CoordinatorLoadInProgress, CoordinatorNotAvailable, NotCoordinator};
+    let mut asked = TopicPartitionList::new();
+    asked.add_partition(topic, 0);
+    for _ in 0..COORDINATOR_RETRIES {
+        match group.committed_offsets(asked.clone(), CALL_LIMIT) {
+            Err(KafkaError::MetadataFetch(NotCoordinator | CoordinatorNotAvailable | CoordinatorLoadInProgress)) => {
+                std::thread::sleep(COORDINATOR_BACKOFF);
+            }
+            answer => return Ok(answer?),
+        }
+    }
+    Ok(group.committed_offsets(asked, CALL_LIMIT)?)
 }
 
 impl Staged {
