@@ -14,7 +14,7 @@ use crate::error::ProcessResult;
 use crate::serde::{Format, SerdeError, SharedSerde};
 use crate::stores::key_check::{KeyCheck, rewrite_with};
 use crate::topology::{SourceTopic, TopologyError};
-use writer::{Outgoing, Writer};
+use writer::{Destination, Outgoing, Writer};
 
 /// Which partitions a record goes to. Java: the `Optional<Set<Integer>>` of `StreamPartitioner.partitions`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,13 +91,14 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     }
 
     fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
-        let (fixed, chooser) = match &self.target {
-            SinkTarget::Fixed(topic) => (Some(topic), None),
-            SinkTarget::Chosen(chooser) => (None, Some(Arc::clone(chooser))),
+        let mut writer = Writer::new(builder, self.partitioner.is_some());
+        let target = match &self.target {
+            SinkTarget::Fixed(topic) => Target::Fixed(writer.bind(builder.context(), topic, KeyCheck::of::<K>())),
+            SinkTarget::Chosen(chooser) => Target::Chosen(Arc::clone(chooser)),
         };
         Ok(AnyNode::new(Rc::new(Sink {
-            writer: Writer::new(builder, fixed, self.partitioner.is_some(), KeyCheck::of::<K>()),
-            chooser,
+            writer,
+            target,
             key: Arc::clone(&self.key),
             value: Arc::clone(&self.value),
             partitioner: self.partitioner.clone(),
@@ -105,9 +106,14 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     }
 }
 
+enum Target<K, V> {
+    Fixed(Destination),
+    Chosen(Arc<TopicChooser<K, V>>),
+}
+
 struct Sink<K, V> {
     writer: Writer,
-    chooser: Option<Arc<TopicChooser<K, V>>>,
+    target: Target<K, V>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     partitioner: Option<SinkPartitioner<K, V>>,
@@ -117,8 +123,13 @@ impl<K: 'static, V: 'static> Downstream<K, V> for Sink<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let (key, value) = (record.key, record.value);
         let typed = TypedRecord { sink: self, key, value };
-        self.writer
-            .process(cx, record.with_key(&()).with_value(&typed as &dyn Outgoing))
+        let record = record.with_key(&()).with_value(&typed as &dyn Outgoing);
+        match &self.target {
+            Target::Fixed(to) => self.writer.write(cx, to, record),
+            Target::Chosen(chooser) => self
+                .writer
+                .write_to_chosen(cx, &|context| chooser(key, value, context), record),
+        }
     }
 }
 
@@ -146,10 +157,6 @@ impl<K: 'static, V: 'static> Outgoing for TypedRecord<'_, K, V> {
 
     fn rewrite_key(&self, topic: &str, key: &[u8]) -> Option<Vec<u8>> {
         rewrite_with(&self.sink.key, topic, key)
-    }
-
-    fn topic(&self, context: &RecordContext) -> Option<String> {
-        Some(self.sink.chooser.as_ref()?(self.key, self.value, context))
     }
 
     fn partitions(&self, topic: &str, count: i32) -> Partitions {

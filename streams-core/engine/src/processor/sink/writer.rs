@@ -27,8 +27,6 @@ pub(super) trait Outgoing {
     fn write_value(&self, topic: &str, out: &mut Vec<u8>) -> Result<bool, SerdeError>;
     fn partition_bytes<'k>(&self, key: &'k [u8]) -> &'k [u8];
     fn rewrite_key(&self, topic: &str, key: &[u8]) -> Option<Vec<u8>>;
-    /// Calls the user's choice of a topic, if the sink has one.
-    fn topic(&self, context: &RecordContext) -> Option<String>;
     /// Calls the user's partitioner.
     fn partitions(&self, topic: &str, count: i32) -> Partitions;
     fn row_bytes(&self, topic: &str) -> Option<RowBytes>;
@@ -39,10 +37,15 @@ type OutgoingRecord<'a> = Record<'a, (), dyn Outgoing + 'a>;
 /// The approximate memory of a record in a reorder buffer beyond its key, value and headers, in bytes.
 const BUFFERED_OVERHEAD: u64 = 160;
 
-enum Target {
-    /// The full name, its number in the outbox and, where it is known, the partition count.
-    Fixed(Arc<str>, OutputTopic, Option<i32>),
-    Chosen,
+/// The topic that a record goes to.
+pub(super) struct Destination {
+    /// The full name.
+    topic: Arc<str>,
+    output: OutputTopic,
+    /// The partition count, where it is known.
+    partitions: Option<i32>,
+    /// The meter of a fixed topic. That of a chosen topic is looked up.
+    meter: Option<Rc<TopicMeter>>,
 }
 
 #[derive(Default)]
@@ -57,96 +60,80 @@ pub(super) struct Writer {
     /// Its records carry their source time.
     is_ordered: bool,
     timeline: crate::topology::Timeline,
-    target: Target,
     has_partitioner: bool,
     /// Set if the bytes of a key decide which stores receive its records.
     keys: Option<KeyCheck>,
     buffers: RefCell<Buffers>,
     meter: Rc<NodeMeter>,
-    /// The meter of the fixed topic. The meter of a dynamically chosen topic is looked up.
-    written: Option<Rc<TopicMeter>>,
 }
 
 impl Writer {
-    /// Without a `fixed` topic, each record chooses one.
-    pub(super) fn new(
-        builder: &mut NodeBuilder<'_>,
-        fixed: Option<&SourceTopic>,
-        has_partitioner: bool,
-        keys: KeyCheck,
-    ) -> Self {
+    /// Creates the writer of a sink whose records choose their topic.
+    pub(super) fn new(builder: &mut NodeBuilder<'_>, has_partitioner: bool) -> Self {
         let name = builder.name();
-        let topics = Arc::clone(builder.context().topics());
-        let target = match fixed {
-            None => Target::Chosen,
-            Some(topic) => {
-                let full: Arc<str> = if topic.internal {
-                    topics.internal(&topic.name).into()
-                } else {
-                    Arc::clone(&topic.name)
-                };
-                let partitions = topics.partitions(&full);
-                let output = builder.context().output_topic(&full);
-                Target::Fixed(full, output, partitions)
-            }
-        };
-        let is_ordered = matches!(&target, Target::Fixed(topic, ..) if builder.context().is_ordered_topic(topic));
-        let timeline = builder.context().source.timeline_of(&name);
-        // The store would reject an unstable key too, but only after it was committed to the wrong partition.
-        let checks_keys = match &target {
-            Target::Fixed(topic, _, Some(2..)) if !has_partitioner => builder.context().stateful_topics.contains(topic),
-            _ => false,
-        };
-        let meters = &builder.context().meters;
-        let meter = meters.node(&name);
-        let written = match &target {
-            Target::Fixed(topic, ..) => Some(meters.topic(&name, topic, Direction::Produced)),
-            Target::Chosen => None,
-        };
+        let cx = builder.context();
         Writer {
-            name,
-            is_internal: fixed.is_some_and(|topic| topic.internal),
-            is_ordered,
-            timeline,
-            target,
+            is_internal: false,
+            is_ordered: false,
+            timeline: cx.source.timeline_of(&name),
             has_partitioner,
-            keys: checks_keys.then_some(keys),
+            keys: None,
             buffers: RefCell::default(),
-            meter,
-            written,
+            meter: cx.meters.node(&name),
+            name,
         }
     }
 
-    pub(super) fn process(&self, cx: &mut TaskContext, record: OutgoingRecord<'_>) -> ProcessResult {
-        match &self.target {
-            Target::Fixed(topic, output, partitions) => self.write(cx, (topic, *output), *partitions, record),
-            Target::Chosen => {
-                let mut context = cx.record_context().without_raw();
-                context.timestamp_ms = record.timestamp_ms;
-                context.headers = record.headers.clone();
-                let topic = cx.call_user(&self.name, || record.value.topic(&context))?;
-                let Some(topic) = topic else { return Ok(()) };
-                let topic =
-                    topic.ok_or_else(|| Error::bug("a sink has neither a topic nor a function that chooses one"))?;
-                let partitions = cx.partitions(&topic);
-                let output = cx.output_topic(&topic);
-                self.write(cx, (&topic, output), partitions, record)
-            }
+    /// Prepares for a sink that always writes to `fixed`.
+    pub(super) fn bind(&mut self, cx: &mut TaskContext, fixed: &SourceTopic, keys: KeyCheck) -> Destination {
+        let topic: Arc<str> = if fixed.internal {
+            cx.topics().internal(&fixed.name).into()
+        } else {
+            Arc::clone(&fixed.name)
+        };
+        let partitions = cx.topics().partitions(&topic);
+        self.is_internal = fixed.internal;
+        self.is_ordered = cx.is_ordered_topic(&topic);
+        // The store would reject an unstable key too, but only after it was committed to the wrong partition.
+        if matches!(partitions, Some(2..)) && !self.has_partitioner && cx.stateful_topics.contains(&topic) {
+            self.keys = Some(keys);
+        }
+        Destination {
+            output: cx.output_topic(&topic),
+            partitions,
+            meter: Some(cx.meters.topic(&self.name, &topic, Direction::Produced)),
+            topic,
         }
     }
 
-    fn write(
+    /// Writes the record to the topic that the user's function chooses.
+    pub(super) fn write_to_chosen(
         &self,
         cx: &mut TaskContext,
-        topic: (&str, OutputTopic),
-        count: Option<i32>,
+        choose: &dyn Fn(&RecordContext) -> String,
         record: OutgoingRecord<'_>,
     ) -> ProcessResult {
+        let mut context = cx.record_context().without_raw();
+        context.timestamp_ms = record.timestamp_ms;
+        context.headers = record.headers.clone();
+        let Some(topic) = cx.call_user(&self.name, || choose(&context))? else {
+            return Ok(());
+        };
+        let to = Destination {
+            partitions: cx.partitions(&topic),
+            output: cx.output_topic(&topic),
+            meter: None,
+            topic: topic.into(),
+        };
+        self.write(cx, &to, record)
+    }
+
+    pub(super) fn write(&self, cx: &mut TaskContext, to: &Destination, record: OutgoingRecord<'_>) -> ProcessResult {
         let mut buffers = self.buffers.take();
         let result = match cx.traces.tracing {
-            None => self.write_with(cx, topic, count, record, &mut buffers),
-            Some(_) => cx.send_traced(topic.0, record.headers, |cx, headers| {
-                self.write_with(cx, topic, count, record.with_headers(headers), &mut buffers)
+            None => self.write_with(cx, to, record, &mut buffers),
+            Some(_) => cx.send_traced(&to.topic, record.headers, |cx, headers| {
+                self.write_with(cx, to, record.with_headers(headers), &mut buffers)
             }),
         };
         *self.buffers.borrow_mut() = buffers;
@@ -156,11 +143,11 @@ impl Writer {
     fn write_with(
         &self,
         cx: &mut TaskContext,
-        (topic, output): (&str, OutputTopic),
-        count: Option<i32>,
+        to: &Destination,
         record: OutgoingRecord<'_>,
         buffers: &mut Buffers,
     ) -> ProcessResult {
+        let (topic, output) = (&*to.topic, to.output);
         buffers.key.clear();
         buffers.value.clear();
         let mut serialize = || record.value.write_key(topic, &mut buffers.key);
@@ -183,7 +170,7 @@ impl Writer {
             Ok(present) => present.then_some(&*buffers.value),
             Err(error) => return self.unwritable(cx, topic, "value", error),
         };
-        let count = match count {
+        let count = match to.partitions {
             None => self.request_count(cx, topic, key, record.value)?,
             known => known,
         };
@@ -217,7 +204,7 @@ impl Writer {
             Partitions::Default | Partitions::One(_) => 1,
             Partitions::Each(partitions) => partitions.len() as u64,
         };
-        self.count(cx, topic, copies, payload, record.timestamp_ms);
+        self.count(cx, to, copies, payload, record.timestamp_ms);
         if self.is_ordered {
             cx.source.written_bytes += copies * (payload as u64 + BUFFERED_OVERHEAD);
         } else {
@@ -269,15 +256,15 @@ impl Writer {
         }
     }
 
-    fn count(&self, cx: &TaskContext, topic: &str, copies: u64, payload: usize, timestamp_ms: i64) {
+    fn count(&self, cx: &TaskContext, to: &Destination, copies: u64, payload: usize, timestamp_ms: i64) {
         if copies == 0 {
             return;
         }
-        match &self.written {
+        match &to.meter {
             Some(meter) => meter.count(copies, payload),
             None => cx
                 .meters
-                .topic(&self.name, topic, Direction::Produced)
+                .topic(&self.name, &to.topic, Direction::Produced)
                 .count(copies, payload),
         }
         // A record with a future timestamp counts as zero latency.
