@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::dropped::loss::{Counter, Failure};
 use super::dropped::released::{RowBytes, forward_released};
-use super::{Children, DeadLetter, RecordContext, TaskContext};
+use super::{Children, DeadLetter, ErrorStage, RecordContext, TaskContext};
 use crate::Record;
 use crate::error::ProcessResult;
 
@@ -50,10 +50,19 @@ impl TaskContext {
         self.bad_records.are_reported = true;
     }
 
-    /// Passes the current record to the streams of bad records without counting it, if the topology reports them itself. Returns
-    /// whether it did.
-    pub(crate) fn report_bad_record(&mut self, failure: Failure<'_>) -> ProcessResult<bool> {
-        Ok(self.bad_records.are_reported && self.divert_bad_record(failure, Counter::None)?)
+    /// Passes the current record to the streams of bad records, and returns whether there are any. The failure is counted,
+    /// unless the topology reports its bad records itself.
+    pub(crate) fn route_failure(
+        &mut self,
+        failure: Failure<'_>,
+        stage: ErrorStage,
+        node: Option<&str>,
+    ) -> ProcessResult<bool> {
+        if self.bad_records.are_reported && self.divert_bad_record(failure, Counter::None)? {
+            return Ok(true);
+        }
+        self.note_failure(stage, node, &failure.message);
+        self.divert_bad_record(failure, Counter::Dropped)
     }
 
     /// Returns whether a failure can be skipped, by a handler or as a bad record.

@@ -6,7 +6,7 @@ use std::ops::ControlFlow;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::dropped::loss::{Counter, Failure, Loss, lose};
+use super::dropped::loss::{Failure, Loss, lose};
 use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
@@ -386,11 +386,7 @@ fn handle_unreadable(
         class: "DeserializationException",
         message: &message,
     };
-    if cx.report_bad_record(failure)? {
-        return Ok(());
-    }
-    cx.note_failure(ErrorStage::Deserialization, Some(node), &source);
-    if cx.divert_bad_record(failure, Counter::Dropped)? {
+    if cx.route_failure(failure, ErrorStage::Deserialization, Some(node))? {
         return Ok(());
     }
     let handlers = Arc::clone(cx.handlers());

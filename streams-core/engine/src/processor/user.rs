@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::dropped::loss::{Counter, Failure};
+use super::dropped::loss::Failure;
 use super::{Decision, DropReason, ErrorStage, TaskContext};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
 use crate::serde::{Serde, SerdeError};
@@ -67,11 +67,7 @@ impl TaskContext {
             class: "ProcessingException",
             message: &message,
         };
-        if self.report_bad_record(failure)? {
-            return Ok(());
-        }
-        self.note_failure(ErrorStage::Processing, Some(node), &error);
-        if self.divert_bad_record(failure, Counter::Dropped)? {
+        if self.route_failure(failure, ErrorStage::Processing, Some(node))? {
             return Ok(());
         }
         let handlers = std::sync::Arc::clone(self.handlers());

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::error::ProcessResult;
 use crate::fetch::PartitionBatch;
-use crate::processor::dropped::loss::{Counter, Failure};
+use crate::processor::dropped::loss::Failure;
 use crate::processor::user::ask_handler;
 use crate::processor::{Decision, DropReason, HandlerResponse, TaskContext};
 use crate::serde::SerdeError;
@@ -62,11 +62,7 @@ impl TaskContext {
             class: "InvalidTimestampException",
             message: &message,
         };
-        if self.report_bad_record(failure)? {
-            return Ok(());
-        }
-        self.note_failure(crate::processor::ErrorStage::Deserialization, None, &message);
-        if self.divert_bad_record(failure, Counter::Dropped)? {
+        if self.route_failure(failure, crate::processor::ErrorStage::Deserialization, None)? {
             return Ok(());
         }
         if rows != FutureRows::Unusable {
