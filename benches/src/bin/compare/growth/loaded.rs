@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
+use std::time::Instant;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 
 use super::disk::Volume;
 use super::state::{State, Workload};
@@ -128,7 +129,7 @@ impl<'a> Loaded<'a> {
             let records_per_s = self.run.measure_backlog(records)?.rate()?;
             let reads = volume.reads()? - reads_before;
             if records > FIRST_DISK_RECORDS && records as f64 / records_per_s >= DISK_ROUND_S / 2.0 {
-                self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
+                self.wait_until_disk_is_idle(volume)?;
                 return Ok(DiskRound {
                     records_per_s,
                     reads_per_record: reads as f64 / records as f64,
@@ -136,6 +137,19 @@ impl<'a> Loaded<'a> {
                 });
             }
             records = ((records_per_s * DISK_ROUND_S) as u64).max(FIRST_DISK_RECORDS + 1);
+        }
+    }
+
+    /// A program that waits for a slow disk uses little CPU time, so its reads must end too.
+    fn wait_until_disk_is_idle(&mut self, volume: &Volume) -> Result<()> {
+        let started = Instant::now();
+        loop {
+            let reads = volume.reads()?;
+            self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
+            if volume.reads()? == reads {
+                return Ok(());
+            }
+            ensure!(started.elapsed() < RESTORE_LIMIT, "the program keeps reading its disk");
         }
     }
 
@@ -148,14 +162,7 @@ impl<'a> Loaded<'a> {
             self.traffic.write_last(&mut self.run)?;
         }
         self.run.wait_until_drained(FIRST_EVENTS)?;
-        // A program that waits for a slow disk uses little CPU time.
-        loop {
-            let reads = volume.reads()?;
-            self.run.process()?.wait_until_idle(RESTORE_LIMIT)?;
-            if volume.reads()? == reads {
-                break;
-            }
-        }
+        self.wait_until_disk_is_idle(volume)?;
         let closing_us = (self.cpu_s()? - before_s) * 1e6 / self.records as f64;
         let peak_mib = self.run.process()?.peak_mib()?;
         let results = self.traffic.check(&self.run)?;
