@@ -15,6 +15,60 @@
 //! pair, a `Vec`, a [`window`], a [`session`] or another type that implements [`Sample`]. For headers, stores and
 //! settings, use [`TopologyTestDriver`].
 //!
+//! # Error handlers
+//!
+//! This test skips an unreadable record, and finds it in the dead-letter topic:
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use streams_dsl::prelude::*;
+//! use streams_dsl::{ErrorHandlers, LogAndContinue};
+//!
+//! let builder = StreamsBuilder::new();
+//! builder.stream::<String, i64>("in").to("out");
+//!
+//! let mut handlers = ErrorHandlers::default();
+//! handlers.deserialization = Arc::new(LogAndContinue);
+//! handlers.dead_letter_topic = Some("dead-letters".into());
+//! let options = DriverOptions {
+//!     handlers: Arc::new(handlers),
+//!     partitions: [("dead-letters".to_owned(), 1)].into(),
+//!     ..DriverOptions::default()
+//! };
+//! let mut driver = TopologyTestDriver::new(&builder.build()?, options)?;
+//!
+//! // Three bytes are not a valid i64.
+//! driver.pipe("in", Some(b"a"), Some(b"???"), 0, Headers::empty())?;
+//! driver.pipe("in", Some(b"a"), Some(&7_i64.to_be_bytes()), 1, Headers::empty())?;
+//! assert_eq!(TestOutput::<String, i64>::of("out").read_value(&mut driver)?, Some(7));
+//! let dead = driver.read_record("dead-letters").ok_or("nothing")?;
+//! assert_eq!(dead.value.as_deref(), Some(&b"???"[..]));
+//! # Ok::<(), BoxError>(())
+//! ```
+//!
+//! # Backlogs
+//!
+//! `App::test_driver` uses the service's settings. This test passes them without `App`:
+//!
+//! ```
+//! use streams_dsl::prelude::*;
+//! let builder = StreamsBuilder::new();
+//! builder.stream::<String, i64>("usage").select_key(|_, _| "all".to_owned()).repartition().to("sorted");
+//! let config = StreamsConfig::new("billing", "localhost:9092").processing_order(ProcessingOrder::EventTime);
+//! let options = DriverOptions { partitions: [("usage".to_owned(), 4)].into(), ..DriverOptions::of(&config) };
+//! let mut driver = TopologyTestDriver::new(&builder.build()?.with_time_settings(&config), options)?;
+//!
+//! let usage = TestInput::<String, i64>::of("usage");
+//! driver.with_backlog(|driver| {
+//!     usage.pipe(driver, "a", 2, 2_000)?;
+//!     usage.pipe(driver, "c", 1, 1_000)
+//! })?;
+//! assert_eq!(TestOutput::<String, i64>::of("sorted").read_values_to_list(&mut driver)?, [1, 2]);
+//! # Ok::<(), BoxError>(())
+//! ```
+//!
+//!
 //! # Panics
 //!
 //! The helpers panic if the topology is invalid, processing fails or an assertion does not hold.

@@ -33,6 +33,13 @@ impl StreamsBuilder {
     /// `to_stream`, `repartition` and joins of tables, see it immediately. The changelog is never compacted, because
     /// that would remove a current row in favor of a future one.
     ///
+    /// An ordinary versioned table accepts a row from the future too, with two exceptions:
+    ///
+    /// - The table also feeds a topic or another store, as in a table-table join, which would apply the row today. The row
+    ///   then counts as unreadable, which by default stops the application.
+    /// - The topic also feeds another store, such as a window. The record is then dropped like any other event from the
+    ///   future.
+    ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {

@@ -29,6 +29,47 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// # Ok::<(), streams_dsl::TopologyError>(())
     /// ```
     ///
+    /// A processor with a punctuation:
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// /// Counts records and emits the count every ten seconds of stream time. The field resets to 0 after an abort,
+    /// /// a crash or a task migration, so keep a count that matters in a store.
+    /// #[derive(Default)]
+    /// struct Count(i64);
+    ///
+    /// impl Processor<String, i64, String, i64> for Count {
+    ///     fn init(&mut self, cx: &mut ProcessorContext<'_, String, i64>) -> Result<(), BoxError> {
+    ///         cx.schedule_every(10 * SECOND, PunctuationType::StreamTime);
+    ///         Ok(())
+    ///     }
+    ///
+    ///     fn process(
+    ///         &mut self,
+    ///         _cx: &mut ProcessorContext<'_, String, i64>,
+    ///         _record: Record<'_, String, i64>,
+    ///     ) -> Result<(), BoxError> {
+    ///         self.0 += 1;
+    ///         Ok(())
+    ///     }
+    ///
+    ///     fn punctuate(
+    ///         &mut self,
+    ///         cx: &mut ProcessorContext<'_, String, i64>,
+    ///         _id: PunctuatorId,
+    ///         timestamp_ms: i64,
+    ///     ) -> Result<(), BoxError> {
+    ///         let (key, count) = ("records".to_owned(), self.0);
+    ///         Ok(cx.forward(Record::new(&key, &count, timestamp_ms))?)
+    ///     }
+    /// }
+    ///
+    /// run(|b| b.stream::<String, i64>("in").process(Count::default).to("out"))
+    ///     .pipe("in", [("a", 1, at(1_000)), ("a", 1, at(2_000)), ("a", 1, at(12_000))])
+    ///     .gives("out", [("records", 1, at(1_000)), ("records", 3, at(12_000))]);
+    /// ```
+    ///
+    ///
     /// Java counterpart: `KStream.process`.
     pub fn process<P, K2: 'static, V2: 'static>(&self, supplier: impl ProcessorSupplier<P>) -> KStream<K2, V2>
     where

@@ -57,7 +57,7 @@ pub trait Provider: Send + Sync {
     /// Returns whether repeating a key is harmless. Defaults to `true`.
     ///
     /// If `false`, a call is repeated only after [`look_up`](Self::look_up) returns `None`. That does not protect
-    /// against a first call that is still in flight.
+    /// against a first call that is still in flight. While the provider is unreachable, the outcome stays unknown.
     fn knows_keys(&self) -> bool {
         true
     }
