@@ -95,8 +95,9 @@ enum Column {
 }
 
 impl Column {
-    /// Takes a name of [`Serde::format`](streams_dsl::Serde::format).
+    /// Takes a name of [`Serde::format`](streams_dsl::Serde::format). A lockfile adds the rule of calendar windows to it.
     fn named(format: &str) -> Self {
+        let (format, _rule) = format.split_once(" by ").unwrap_or((format, ""));
         match format {
             "string" => Column::Plain(Format::String),
             "json" => Column::Plain(Format::Json),
@@ -194,5 +195,17 @@ impl Reading {
                 "value": self.value.json(value),
             }),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_of_calendar_windows_keep_their_format() {
+        let key = Column::named("long by Months of UTC");
+        assert_eq!(key.json(Some(&7_i64.to_be_bytes())), json!(7));
+        assert!(matches!(key, Column::Plain(Format::I64)), "{key:?}");
     }
 }

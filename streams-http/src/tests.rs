@@ -154,6 +154,27 @@ fn key_query_returns_json_rows_or_none_if_absent() {
 }
 
 #[test]
+fn calendar_windows_are_found_by_key() {
+    let builder = StreamsBuilder::new();
+    let days = CalendarWindows::of(Calendar::days("UTC"));
+    let grouped = builder.stream::<String, i64>("in").group_by_key();
+    grouped.windowed_by(days).count("days");
+    let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
+    let input = TestInput::<String, i64>::of("in");
+    input.pipe(&mut driver, "acme", 5, 7_000).unwrap();
+    let server = serve(driver.queries(), &Security::default());
+
+    let row = json!({"key": "acme", "value": 1, "timestamp_ms": 7_000, "start_ms": 0, "end_ms": 86_400_000});
+    for path in ["/stores/days?key=acme", "/stores/days"] {
+        let (_, answer) = get(&server, path);
+        assert_eq!(answer["rows"], json!([row]), "{answer}");
+    }
+    let client = StoresClient::new([host(&server)], &Security::default()).unwrap();
+    let found = block_on(client.store::<String, i64>("days").fetch(&"acme".to_owned(), 0));
+    assert_eq!(found.unwrap().result.unwrap().value, 1);
+}
+
+#[test]
 fn unresponsive_owner_leaves_time_to_query_the_standby() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let owner = HostInfo::new("127.0.0.1", silent.local_addr().unwrap().port());

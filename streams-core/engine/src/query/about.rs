@@ -62,6 +62,11 @@ impl LocalStores {
         if let Some((formats, computed)) = formats.as_mut().zip(definition.factory.computed_values()) {
             formats.value = computed.format.clone();
         }
+        // The factory's key format also names the rule of calendar windows, which is not part of a key.
+        if let Some((formats, serdes)) = formats.as_mut().zip(definition.factory.serdes()) {
+            let [key, _] = serdes.formats();
+            formats.key = key;
+        }
         StoreInfo {
             name: definition.spec.name.clone(),
             kind: kind_name(definition.spec.kind),
