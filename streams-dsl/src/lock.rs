@@ -40,7 +40,7 @@ pub use streams_core::topology::{LockError, LockFinding, LockReport, LockVerdict
 pub const UPDATE: &str = "UPDATE_TOPOLOGY_LOCK";
 
 /// The reason why a lockfile check failed.
-#[derive(Debug, thiserror::Error)]
+#[derive(thiserror::Error)]
 #[non_exhaustive]
 pub enum CheckError {
     /// The lockfile does not exist.
@@ -78,6 +78,13 @@ pub enum CheckError {
     /// The topology is invalid.
     #[error(transparent)]
     Topology(#[from] TopologyError),
+}
+
+/// Shows the message, because a test that returns an error prints it in this form.
+impl std::fmt::Debug for CheckError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        std::fmt::Display::fmt(self, f)
+    }
 }
 
 fn next_steps(verdict: LockVerdict) -> String {
