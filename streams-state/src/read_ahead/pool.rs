@@ -12,9 +12,14 @@ const READERS_PER_CPU: usize = 32;
 const MIN_READERS: usize = 4;
 #[cfg(feature = "rocksdb")]
 const MAX_READERS: usize = 128;
-/// An allocator can keep 2 to 4 MiB for each thread, so a process gets one reader for this much of its memory limit.
+/// An allocator can keep 5 MiB for each thread, so a process gets one reader for this much of its memory limit.
 #[cfg(feature = "rocksdb")]
-const MEMORY_PER_READER: u64 = 12 << 20;
+const MEMORY_PER_READER: u64 = 32 << 20;
+/// The first readers gain the most, so a process gets each of these for less memory.
+#[cfg(feature = "rocksdb")]
+const FIRST_READERS: u64 = 21;
+#[cfg(feature = "rocksdb")]
+const MEMORY_PER_FIRST_READER: u64 = 12 << 20;
 /// The most reads of a job on a slow disk. A record waits for its whole job.
 const SLOW_JOB_READS: usize = 8;
 /// RocksDB divides a larger lookup into batches of this size.
@@ -79,9 +84,8 @@ impl ReaderPool {
     #[cfg(feature = "rocksdb")]
     pub(crate) fn new(budget: &crate::MemoryBudget) -> Self {
         let cpus = std::thread::available_parallelism().map_or(1, usize::from);
-        let affordable = usize::try_from(budget.total() / MEMORY_PER_READER).unwrap_or(usize::MAX);
         ReaderPool {
-            threads: affordable.min(READERS_PER_CPU * cpus).clamp(MIN_READERS, MAX_READERS),
+            threads: reader_count(budget.total(), cpus),
             ..Self::with(budget.read_ahead(), Readers::Threads(OnceLock::new()))
         }
     }
@@ -185,6 +189,13 @@ impl ReaderPool {
     }
 }
 
+#[cfg(feature = "rocksdb")]
+fn reader_count(memory_bytes: u64, cpus: usize) -> usize {
+    let first = FIRST_READERS.min(memory_bytes / MEMORY_PER_FIRST_READER);
+    let affordable = usize::try_from(first.max(memory_bytes / MEMORY_PER_READER)).unwrap_or(usize::MAX);
+    affordable.min(READERS_PER_CPU * cpus).clamp(MIN_READERS, MAX_READERS)
+}
+
 fn start_readers(threads: usize) -> Sender<Weak<Job>> {
     let (sender, receiver) = channel();
     let receiver = Arc::new(Mutex::new(receiver));
@@ -205,5 +216,16 @@ fn run_jobs(jobs: &Mutex<Receiver<Weak<Job>>>) {
         if let Some(job) = job.upgrade() {
             job.run();
         }
+    }
+}
+
+#[cfg(all(test, feature = "rocksdb"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn readers_are_limited_by_memory_and_cpus() {
+        let counts = [16, 128, 256, 512, 1_024, 16_384].map(|mib: u64| reader_count(mib << 20, 2));
+        assert_eq!(counts, [4, 10, 21, 21, 32, 64]);
     }
 }
