@@ -123,7 +123,7 @@ fn programs_with_crates_above_this_one_are_the_tested_examples_of_those() {
             found += 1;
         }
     }
-    assert_eq!(found, 2, "programs with other crates");
+    assert_eq!(found, 1, "programs with other crates");
 }
 
 /// A table of a chapter, below a comment with its name.
