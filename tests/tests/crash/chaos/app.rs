@@ -7,6 +7,7 @@ use std::time::Duration;
 use clap::Parser as _;
 use streams_app::prelude::*;
 use streams_app::{AppArgs, AppError, IntoTopology};
+use tokio::signal::unix::{SignalKind, signal};
 
 use super::instances::STOP_LIMIT;
 use super::{ORDERED, RELATIONAL, metering};
@@ -34,6 +35,12 @@ pub(crate) fn run() -> ! {
     }
     drop(sender);
     let mut results = vec![ended.recv().unwrap()];
+    // Without a handler of its own, the process would die of a signal that follows the last application's end.
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()
+        .unwrap();
+    let _handler = runtime.block_on(async { signal(SignalKind::terminate()).unwrap() });
     while results.len() < applications.len() {
         // Repeated, because an application may not have been listening yet.
         let stop = format!("kill -TERM {}", std::process::id());
