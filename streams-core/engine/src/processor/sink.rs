@@ -91,9 +91,11 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     }
 
     fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
-        let mut writer = Writer::new(builder, self.partitioner.is_some());
+        let writer = Writer::new(builder, self.partitioner.is_some());
         let target = match &self.target {
-            SinkTarget::Fixed(topic) => Target::Fixed(writer.bind(builder.context(), topic, KeyCheck::of::<K>())),
+            SinkTarget::Fixed(topic) => {
+                Target::Fixed(writer.destination(builder.context(), topic, KeyCheck::of::<K>()))
+            }
             SinkTarget::Chosen(chooser) => Target::Chosen(Arc::clone(chooser)),
         };
         Ok(AnyNode::new(Rc::new(Sink {
@@ -145,9 +147,9 @@ impl<K: 'static, V: 'static> Outgoing for TypedRecord<'_, K, V> {
     }
 
     fn write_value(&self, topic: &str, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        guard_serde::<V, _>(|| match self.sink.writer.is_internal {
-            true => self.sink.value.serialize(topic, self.value, out),
-            false => self.sink.value.serialize_output(topic, self.value, out),
+        guard_serde::<V, _>(|| match &self.sink.target {
+            Target::Fixed(to) if to.is_internal => self.sink.value.serialize(topic, self.value, out),
+            _ => self.sink.value.serialize_output(topic, self.value, out),
         })
     }
 

@@ -40,10 +40,15 @@ const BUFFERED_OVERHEAD: u64 = 160;
 /// The topic that a record goes to.
 pub(super) struct Destination {
     /// The full name.
-    topic: Arc<str>,
+    topic: String,
     output: OutputTopic,
     /// The partition count, where it is known.
     partitions: Option<i32>,
+    pub(super) is_internal: bool,
+    /// Its records carry their source time.
+    is_ordered: bool,
+    /// Set if the bytes of a key decide which stores receive its records.
+    keys: Option<KeyCheck>,
     /// The meter of a fixed topic. That of a chosen topic is looked up.
     meter: Option<Rc<TopicMeter>>,
 }
@@ -56,53 +61,44 @@ struct Buffers {
 
 pub(super) struct Writer {
     name: Arc<str>,
-    pub(super) is_internal: bool,
-    /// Its records carry their source time.
-    is_ordered: bool,
     timeline: crate::topology::Timeline,
     has_partitioner: bool,
-    /// Set if the bytes of a key decide which stores receive its records.
-    keys: Option<KeyCheck>,
     buffers: RefCell<Buffers>,
     meter: Rc<NodeMeter>,
 }
 
 impl Writer {
-    /// Creates the writer of a sink whose records choose their topic.
     pub(super) fn new(builder: &mut NodeBuilder<'_>, has_partitioner: bool) -> Self {
         let name = builder.name();
         let cx = builder.context();
         Writer {
-            is_internal: false,
-            is_ordered: false,
             timeline: cx.source.timeline_of(&name),
             has_partitioner,
-            keys: None,
             buffers: RefCell::default(),
             meter: cx.meters.node(&name),
             name,
         }
     }
 
-    /// Prepares for a sink that always writes to `fixed`.
-    pub(super) fn bind(&mut self, cx: &mut TaskContext, fixed: &SourceTopic, keys: KeyCheck) -> Destination {
+    /// Returns the destination of a sink that always writes to `fixed`.
+    pub(super) fn destination(&self, cx: &mut TaskContext, fixed: &SourceTopic, keys: KeyCheck) -> Destination {
         let topic: Arc<str> = if fixed.internal {
             cx.topics().internal(&fixed.name).into()
         } else {
             Arc::clone(&fixed.name)
         };
         let partitions = cx.topics().partitions(&topic);
-        self.is_internal = fixed.internal;
-        self.is_ordered = cx.is_ordered_topic(&topic);
         // The store would reject an unstable key too, but only after it was committed to the wrong partition.
-        if matches!(partitions, Some(2..)) && !self.has_partitioner && cx.stateful_topics.contains(&topic) {
-            self.keys = Some(keys);
-        }
+        let checks_keys =
+            matches!(partitions, Some(2..)) && !self.has_partitioner && cx.stateful_topics.contains(&topic);
         Destination {
             output: cx.output_topic(&topic),
             partitions,
+            is_internal: fixed.internal,
+            is_ordered: cx.is_ordered_topic(&topic),
+            keys: checks_keys.then_some(keys),
             meter: Some(cx.meters.topic(&self.name, &topic, Direction::Produced)),
-            topic,
+            topic: topic.to_string(),
         }
     }
 
@@ -122,8 +118,11 @@ impl Writer {
         let to = Destination {
             partitions: cx.partitions(&topic),
             output: cx.output_topic(&topic),
+            is_internal: false,
+            is_ordered: false,
+            keys: None,
             meter: None,
-            topic: topic.into(),
+            topic,
         };
         self.write(cx, &to, record)
     }
@@ -151,7 +150,7 @@ impl Writer {
         buffers.key.clear();
         buffers.value.clear();
         let mut serialize = || record.value.write_key(topic, &mut buffers.key);
-        let serialized = match &self.keys {
+        let serialized = match &to.keys {
             Some(keys) => keys.observe(serialize),
             None => serialize(),
         };
@@ -159,7 +158,7 @@ impl Writer {
             Ok(present) => present.then_some(&*buffers.key),
             Err(error) => return self.unwritable(cx, topic, "key", error),
         };
-        if let (Some(keys), Some(key)) = (&self.keys, key) {
+        if let (Some(keys), Some(key)) = (&to.keys, key) {
             // The type is at fault, not the record, so no handler may skip it.
             keys.verify(record.value.partition_bytes(key), || {
                 record.value.rewrite_key(topic, key)
@@ -187,7 +186,7 @@ impl Writer {
             }
             _ => Partitions::Default,
         };
-        let source_time = self.is_ordered.then(|| cx.source_time_header(self.timeline));
+        let source_time = to.is_ordered.then(|| cx.source_time_header(self.timeline));
         let headers = || {
             let own = record
                 .headers
@@ -205,12 +204,12 @@ impl Writer {
             Partitions::Each(partitions) => partitions.len() as u64,
         };
         self.count(cx, to, copies, payload, record.timestamp_ms);
-        if self.is_ordered {
+        if to.is_ordered {
             cx.source.written_bytes += copies * (payload as u64 + BUFFERED_OVERHEAD);
         } else {
             cx.source.has_results = true;
         }
-        let timestamp_ms = match self.is_internal {
+        let timestamp_ms = match to.is_internal {
             true => record.timestamp_ms,
             false => cx.output_timestamp_ms(topic, record.timestamp_ms),
         };
