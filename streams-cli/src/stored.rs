@@ -78,7 +78,7 @@ impl Rows {
             given.map_or_else(|| Column::named(known.as_ref().map_or("", form)), Column::Plain)
         };
         Ok(Reading {
-            key: of(self.key_format, |store| &store.key),
+            key: of(self.key_format, LockedStore::key_format),
             value: of(self.value_format, |store| &store.value),
             has_time: !self.plain && known.as_ref().is_none_or(|store| store.has_time),
             store: known,
@@ -95,9 +95,8 @@ enum Column {
 }
 
 impl Column {
-    /// Takes a name of [`Serde::format`](streams_dsl::Serde::format). A lockfile adds the rule of calendar windows to it.
+    /// Takes a name of [`Serde::format`](streams_dsl::Serde::format).
     fn named(format: &str) -> Self {
-        let (format, _rule) = format.split_once(" by ").unwrap_or((format, ""));
         match format {
             "string" => Column::Plain(Format::String),
             "json" => Column::Plain(Format::Json),
@@ -195,17 +194,5 @@ impl Reading {
                 "value": self.value.json(value),
             }),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn keys_of_calendar_windows_keep_their_format() {
-        let key = Column::named("long by Months of UTC");
-        assert_eq!(key.json(Some(&7_i64.to_be_bytes())), json!(7));
-        assert!(matches!(key, Column::Plain(Format::I64)), "{key:?}");
     }
 }

@@ -227,6 +227,9 @@ fn lockfile_requires_a_reset_after_a_time_zone_change() {
         streams_dsl::lock::TopologyLock::of(&builder.build().unwrap()).unwrap()
     };
     let (berlin, new_york) = (lock("Europe/Berlin"), lock("America/New_York"));
+    let store = &berlin.stores_of("app")[0];
+    assert_eq!(store.key, "string by Days of Europe/Berlin");
+    assert_eq!(store.key_format(), "string");
     assert_eq!(lock("Europe/Berlin").compare(&berlin).verdict(), None);
     let report = new_york.compare(&berlin);
     assert_eq!(

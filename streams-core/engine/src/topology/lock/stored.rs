@@ -11,7 +11,7 @@ pub struct LockedStore {
     pub name: String,
     /// `key-value`, `window`, `join-window`, `session`, `versioned`, `expiring` or `other`.
     pub kind: String,
-    /// The key format, from [`Serde::format`](crate::Serde::format); empty if unknown.
+    /// The key format, from [`Serde::format`](crate::Serde::format); empty if unknown. Calendar windows add their rule.
     pub key: String,
     /// The value format.
     pub value: String,
@@ -21,6 +21,17 @@ pub struct LockedStore {
     pub changelog: Option<String>,
     /// The external topics that feed the store.
     pub from: Vec<String>,
+}
+
+impl LockedStore {
+    /// Returns the key format without the rule of calendar windows.
+    #[must_use]
+    pub fn key_format(&self) -> &str {
+        match self.key.split_once(" by ") {
+            Some((format, _rule)) if self.kind == "window" => format,
+            _ => &self.key,
+        }
+    }
 }
 
 impl TopologyLock {
