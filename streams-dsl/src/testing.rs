@@ -68,7 +68,6 @@
 //! # Ok::<(), BoxError>(())
 //! ```
 //!
-//!
 //! # Panics
 //!
 //! The helpers panic if the topology is invalid, processing fails or an assertion does not hold.

@@ -69,7 +69,6 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///     .gives("out", [("records", 1, at(1_000)), ("records", 3, at(12_000))]);
     /// ```
     ///
-    ///
     /// Java counterpart: `KStream.process`.
     pub fn process<P, K2: 'static, V2: 'static>(&self, supplier: impl ProcessorSupplier<P>) -> KStream<K2, V2>
     where

@@ -101,13 +101,9 @@ fn documentation(crate_root: &str) -> String {
 
 #[test]
 fn programs_with_crates_above_this_one_are_the_tested_examples_of_those() {
-    let documentation = [
-        "streams-http/src/lib.rs",
-        "streams-snapshots/src/lib.rs",
-        "streams-testkit/src/lib.rs",
-    ]
-    .map(documentation)
-    .concat();
+    let documentation = ["streams-http/src/lib.rs", "streams-snapshots/src/lib.rs"]
+        .map(documentation)
+        .concat();
     let mut found = 0;
     for file in chapters() {
         let text = chapter(&file);

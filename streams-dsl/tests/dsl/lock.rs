@@ -510,12 +510,14 @@ fn lockfile_is_reported_missing_then_written_and_compared() {
     std::fs::write(&path, with_byte_order_mark).unwrap();
     lock::compare(&built(hourly), &path).unwrap();
     let longer = built(|b| windowed(b, TimeWindows::of(2 * HOUR).grace(MINUTE), "bills".into()));
-    // A test that returns the error prints it in this form.
-    let error = format!("{:?}", lock::compare(&longer, &path).unwrap_err());
-    assert!(
-        error.contains("needs reset") && error.contains("UPDATE_TOPOLOGY_LOCK=reset"),
-        "{error}"
-    );
+    let error = lock::compare(&longer, &path).unwrap_err();
+    // A test that returns the error prints it with `Debug`.
+    for text in [error.to_string(), format!("{error:?}")] {
+        assert!(
+            text.contains("needs reset") && text.contains("UPDATE_TOPOLOGY_LOCK=reset"),
+            "{text}"
+        );
+    }
     std::fs::remove_file(path).unwrap();
 }
 

@@ -12,7 +12,7 @@ const READERS_PER_CPU: usize = 32;
 const MIN_READERS: usize = 4;
 #[cfg(feature = "rocksdb")]
 const MAX_READERS: usize = 128;
-/// An allocator can keep 5 MiB for each thread, so a process gets one reader for this much of its memory limit.
+/// An allocator keeps about 4 MiB for each thread, so a process gets one reader for this much of its memory limit.
 #[cfg(feature = "rocksdb")]
 const MEMORY_PER_READER: u64 = 32 << 20;
 /// The first readers gain the most, so a process gets each of these for less memory.
