@@ -90,14 +90,17 @@ fn unsorted_history_fails_verify() {
     let service = Service::new();
     let (months, plan) = (months(&service), sample::pay_as_you_go());
     service.send("accounts", CUSTOMERS.map(|name| subscription(name, months[0], &plan)));
-    let records = usage(&months)
-        .into_iter()
+    // Each task that remembers ids has its own horizon. With 32 ids, all of them see the last month before the old event.
+    let recent = (0..32).map(|id| event("acme", &id.to_string(), months[5].0 + DAY_MS, 1_000_000));
+    let old = event("globex", "old", months[0].0 + DAY_MS, 1_000_000);
+    let records = recent
+        .chain([old])
         .map(|value| NewRecord::new("one partition", value.to_string()));
     broker().produce(&service.topic("usage"), records).unwrap();
     let _running = service.start("a", |app| app.arg(format!("--set=log.time.cutover={}", now_ms() + 1)));
     service.statement(&format!("globex/{}/final", service.last_month));
     let (exit, report) = service.command(&["verify"]);
-    let names_cause = report.contains("NOT BILLED: ") && report.contains("because the history is not sorted");
+    let names_cause = report.contains("NOT BILLED: 1 ") && report.contains("because the history is not sorted");
     assert!(exit == Exit::Code(1) && names_cause, "{report}");
 }
 
