@@ -31,6 +31,9 @@ use crate::savepoint::{OnProgress, Result, SavepointError};
 /// Following ends after a round that takes less than this many milliseconds, or after the last round.
 const SHORT_ROUND_MS: i64 = 10_000;
 const ROUNDS: usize = 4;
+/// How long an unknown outcome may take to become known, in milliseconds. An idle task commits its checks every 30 s.
+const CHECKS_MS: i64 = 40_000;
+const PAUSE_MS: u32 = 500;
 
 pub(super) fn of_running(
     cluster: &mut dyn SaveCluster,
@@ -192,8 +195,21 @@ pub(super) fn check_links(
     Ok(())
 }
 
-/// Fails unless every commit below the cut is known to be whole, or was repaired below the base.
+/// Fails unless every commit below the cut is known to be whole, or was repaired below the base. If a commit's records
+/// are deleted already, only its task's own check can show that.
 pub(super) fn check_outcomes(cluster: &mut dyn SaveCluster, recent: Range<i64>) -> Result<()> {
+    let deadline_ms = cluster.now_ms() + CHECKS_MS;
+    while let Some(unknown) = unknown_outcome(cluster, &recent)? {
+        if cluster.now_ms() >= deadline_ms {
+            return Err(SavepointError::NoCut(format!("the outcome of {unknown} is unknown")));
+        }
+        cluster.pause(PAUSE_MS);
+    }
+    Ok(())
+}
+
+/// Describes a commit whose outcome is unknown, if there is one. Fails for the defects that waiting does not resolve.
+fn unknown_outcome(cluster: &mut dyn SaveCluster, recent: &Range<i64>) -> Result<Option<String>> {
     let survey = health::settled_survey(cluster, recent.end)?.unwrap_or_default();
     if let Some(defect) = health::repair_needed(&survey, recent.end) {
         return Err(SavepointError::Refused(defect));
@@ -206,10 +222,7 @@ pub(super) fn check_outcomes(cluster: &mut dyn SaveCluster, recent: Range<i64>) 
     if survey.last_repair() >= Some(recent.start) {
         return Err(SavepointError::NoCut("a commit was repaired".to_owned()));
     }
-    match survey.unknown().pop() {
-        Some(unknown) => Err(SavepointError::NoCut(format!("the outcome of {unknown} is unknown"))),
-        None => Ok(()),
-    }
+    Ok(survey.unknown().pop())
 }
 
 /// The offsets at the cut lie between the group's offsets before and after it, unless the copy is outdated.

@@ -21,6 +21,13 @@ use crate::savepoint::storage::MemoryStorage;
 struct Cluster {
     broker: MemoryBroker,
     now_ms: i64,
+    /// What happens at a later time.
+    scheduled: Option<Event>,
+}
+
+struct Event {
+    time_ms: i64,
+    change: Box<dyn FnOnce(&mut MemoryBroker)>,
 }
 
 fn copy() -> LogCopy {
@@ -88,6 +95,9 @@ impl SaveCluster for Cluster {
 
     fn pause(&mut self, ms: u32) {
         self.now_ms += i64::from(ms);
+        if let Some(event) = self.scheduled.take_if(|event| event.time_ms <= self.now_ms) {
+            (event.change)(&mut self.broker);
+        }
     }
 }
 
@@ -115,6 +125,41 @@ fn an_unknown_outcome_is_no_cut() {
     cluster.broker.send_offsets(&session, offsets, 0).unwrap();
     cluster.assert_no_cut(2..2, "the outcome of the pending offset");
     cluster.broker.end_transaction(&session, false).unwrap();
+    cut::check_outcomes(&mut cluster, 2..2).unwrap();
+}
+
+#[test]
+fn saving_waits_for_an_idle_task_to_commit_its_check() {
+    let (mut cluster, input) = (Cluster::default(), TopicPartition::new("in", 0));
+    let manifest = Manifest {
+        transactional_id: "thread".to_owned(),
+        position: 1,
+        inputs: vec![InputRange {
+            at: input.clone(),
+            from: 1,
+            to: 2,
+            // Compaction has removed this one.
+            previous: Some(0),
+        }],
+        ..Manifest::default()
+    };
+    let (key, value) = manifest.encode();
+    cluster.append(&copy().at, "other", None);
+    cluster.append(&copy().at, &key, Some(value));
+    let checked_to = move |checked| {
+        let mut metadata = CommitMetadata::default();
+        metadata.mark_copied(copy().id);
+        let commit = Some(1);
+        CommitMarks { commit, checked }.add_to(&mut metadata);
+        vec![(input.clone(), 2, metadata.encode().unwrap())]
+    };
+    cluster.broker.commit_offsets(checked_to(0));
+    cluster.assert_no_cut(2..2, "the outcome of transaction 0");
+
+    cluster.scheduled = Some(Event {
+        time_ms: cluster.now_ms + 31_000,
+        change: Box::new(move |broker| broker.commit_offsets(checked_to(2))),
+    });
     cut::check_outcomes(&mut cluster, 2..2).unwrap();
 }
 
