@@ -138,9 +138,13 @@ impl RocksFamily {
             reads: keys.len() as u64,
             ..MeasuredRead::start()
         };
-        let values = database
-            .db()
-            .batched_multi_get_cf_opt(&family, keys, true, &database.read_options);
+        let (db, options) = (database.db(), &database.read_options);
+        // MultiGet saves CPU time, which matters little on a slow disk. Its buffers would cost memory in every reader thread.
+        let values = if database.lease.directory().readers().is_slow() {
+            Vec::from_iter(keys.iter().map(|key| db.get_pinned_cf_opt(&family, key, options)))
+        } else {
+            db.batched_multi_get_cf_opt(&family, keys, true, options)
+        };
         measured.finish(database, self.number, Reader::Other);
         for value in values {
             match value {
