@@ -160,9 +160,10 @@ pub use streams_core::kafka::savepoint;
 pub use streams_core::kafka::upgrade;
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::{
-    Applications, AsyncMapper, ControlHandle, KafkaStreams, LagInfo, LogLevelSetter, Reprocess, ReprocessPreview,
-    ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener,
-    StorePosition, StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler,
+    Applications, AsyncMapper, ControlHandle, KafkaStreams, LagInfo, LogLevelSetter, MemoryPressure, Reprocess,
+    ReprocessPreview, ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State, StateListener,
+    StateRestoreListener, StorePosition, StreamThreadExceptionResponse, SuspendReason, ThreadMetadata,
+    UncaughtExceptionHandler, on_memory_pressure,
 };
 /// Inspects and controls a running application.
 #[doc(hidden)]

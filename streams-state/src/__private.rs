@@ -4,6 +4,7 @@ pub use crate::directory::files::DEPLOYED_TOPOLOGY;
 pub use crate::directory::restored::LastRestore;
 pub use crate::memory_disk::PendingRead;
 pub use crate::read_ahead::BatchId;
+pub use crate::read_ahead::pool::reader_jobs;
 #[cfg(feature = "rocksdb")]
 pub use crate::rocks::positions::stored_positions;
 pub use crate::sort::sorted_by_key;

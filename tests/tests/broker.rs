@@ -54,6 +54,8 @@ mod log_time;
 mod markers;
 #[path = "broker/membership.rs"]
 mod membership;
+#[path = "broker/memory_pressure.rs"]
+mod memory_pressure;
 #[path = "broker/moving.rs"]
 mod moving;
 #[path = "broker/operations.rs"]

@@ -60,6 +60,15 @@ mod tests {
                 .map(str::to_owned)
         };
         assert!(allocator(&ours).is_some() && allocator(&ours) == allocator(&template));
+        let handler = |text: &str| {
+            Some(
+                text.split_once("fn release_memory_under_pressure")?
+                    .1
+                    .replace([' ', '\n'], ""),
+            )
+        };
+        let ours = handler(&read("benches/src/allocator.rs")?);
+        assert!(ours.is_some() && ours == handler(&read("streams-cli/templates/main.rs.in")?));
         Ok(())
     }
 }

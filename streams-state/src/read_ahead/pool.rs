@@ -35,6 +35,13 @@ const TOP_SCORE: usize = 32;
 #[cfg(feature = "rocksdb")]
 const VERY_SLOW_SCORE: usize = 4;
 
+static READER_JOBS: AtomicUsize = AtomicUsize::new(0);
+
+/// Returns how many jobs the reader threads of this process have taken. It grows only while a disk is slow.
+pub fn reader_jobs() -> usize {
+    READER_JOBS.load(Ordering::Relaxed)
+}
+
 #[derive(Debug)]
 pub(crate) struct ReaderPool {
     max_bytes: usize,
@@ -213,6 +220,7 @@ fn run_jobs(jobs: &Mutex<Receiver<Weak<Job>>>) {
     loop {
         let next = jobs.lock().unwrap_or_else(PoisonError::into_inner).recv();
         let Ok(job) = next else { return };
+        READER_JOBS.fetch_add(1, Ordering::Relaxed);
         if let Some(job) = job.upgrade() {
             job.run();
         }

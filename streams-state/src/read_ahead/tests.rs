@@ -215,6 +215,7 @@ mod on_rocksdb {
             requests.submit();
             state.close().unwrap();
         }
+        assert!(crate::__private::reader_jobs() > 0);
     }
 
     #[test]
@@ -253,6 +254,24 @@ mod on_rocksdb {
         assert_eq!(state.get_vec(ID, b"b").unwrap(), None);
         assert_eq!(state.session_find_ending(visits, b"a", 3..=20, 30).unwrap().count(), 1);
         assert_eq!([ID, visits].map(|id| read_counts(&state, id).unwrap().reads), [2, 1]);
+    }
+
+    #[test]
+    fn a_fast_disk_is_read_in_one_batch() {
+        let root = tempfile::tempdir().unwrap();
+        let directory = StateDirectory::open(StateDirectoryConfig::new(root.path(), "app")).unwrap();
+        let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::key_value("sums")]).unwrap();
+        commit(&mut state, b"a", b"1");
+        commit(&mut state, b"c", b"3");
+        let mut requests = ReadRequests(&mut state);
+        for key in [b"c", b"b", b"a"] {
+            requests.row(ID, key);
+        }
+        requests.submit();
+        for (key, value) in [(b"c", Some(b"3".to_vec())), (b"b", None), (b"a", Some(b"1".to_vec()))] {
+            assert_eq!(state.get_vec(ID, key).unwrap(), value);
+            assert_eq!(read_counts(&state, ID).unwrap().reads, 3);
+        }
     }
 
     #[test]

@@ -1,15 +1,15 @@
 //! Nexmark queries on the DSL: `nexmark run QUERY APP IN OUT THREADS`. `tests/peers/flink` has the same queries.
 
+#[path = "../../allocator.rs"]
+mod allocator;
 mod queries;
 mod types;
 
 use anyhow::{Result, bail};
 use streams_dsl::StreamsBuilder;
 
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 fn main() -> Result<()> {
+    allocator::release_memory_under_pressure();
     benches::log_to_stderr("warn");
     let args: Vec<String> = std::env::args().skip(2).collect();
     let [query, app, input, output, threads, ..] = &args[..] else {

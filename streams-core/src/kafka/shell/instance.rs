@@ -32,6 +32,7 @@ use super::cluster::admin;
 use super::cluster::dropped_records::DroppedRecordsTopic;
 use super::cluster::internal_topics::InternalTopics;
 use super::cluster::{Cluster, topics_of};
+use super::memory_pressure::InstanceLimit;
 use super::restore::global::{self};
 use super::restore::snapshots::{Opener, Snapshots};
 use super::state::State;
@@ -89,6 +90,7 @@ impl Inner {
 
     pub(super) fn start(self: &Arc<Self>) -> ProcessResult {
         let directory = self.open_directory()?;
+        let limit = InstanceLimit::add(directory.memory().total());
         let ids = ClientIds::new(&self.config, &directory.identity().process_id);
         let mut cluster = self.cluster(&ids)?;
         // An OAuth token is shared only while a client exists, so the check must follow the admin client.
@@ -153,7 +155,10 @@ impl Inner {
             launcher.start_all(None)?;
         }
         let warm_up = warms_up.then_some(cluster);
-        let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(warm_up, &reports));
+        let supervisor = supervisor.spawn(move || {
+            Supervisor::new(launcher, metrics).run(warm_up, &reports);
+            drop(limit);
+        });
         let supervisor =
             supervisor.map_err(|error| Error::bug(format!("failed to start the supervisor thread: {error}")))?;
         lock(&self.running).supervisor = Some(supervisor);
