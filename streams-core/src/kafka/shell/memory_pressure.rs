@@ -47,8 +47,11 @@ pub enum MemoryPressure {
 /// });
 /// ```
 pub fn on_memory_pressure(handler: impl FnMut(MemoryPressure) + Send + 'static) {
+    if !cfg!(target_os = "linux") {
+        return;
+    }
     let thread = std::thread::Builder::new().name("memory-pressure".to_owned());
-    if let Err(error) = thread.spawn(move || watch(std::iter::from_fn(next_sample), handler)) {
+    if let Err(error) = thread.spawn(move || watch(std::iter::repeat_with(next_sample), handler)) {
         tracing::warn!(%error, "cannot start the thread that watches memory; raise the process's limit on threads");
     }
 }
@@ -79,6 +82,7 @@ struct Sample {
     reader_jobs: usize,
 }
 
+/// `None` if the resident memory cannot be read now, as when the process has no file descriptor left.
 #[allow(
     clippy::disallowed_methods,
     reason = "the OS does not signal a change of resident memory"
@@ -92,11 +96,11 @@ fn next_sample() -> Option<Sample> {
     })
 }
 
-fn watch(samples: impl Iterator<Item = Sample>, mut handler: impl FnMut(MemoryPressure)) {
+fn watch(samples: impl Iterator<Item = Option<Sample>>, mut handler: impl FnMut(MemoryPressure)) {
     let mut pressure = MemoryPressure::Normal;
     let mut reader_jobs = 0;
     let mut slow_samples_left: u32 = 0;
-    for sample in samples {
+    for sample in samples.flatten() {
         if sample.reader_jobs == reader_jobs {
             slow_samples_left = slow_samples_left.saturating_sub(1);
         } else {
@@ -130,8 +134,21 @@ mod tests {
             reader_jobs,
         });
         let mut changes = Vec::new();
-        watch(samples, |pressure| changes.push(pressure));
+        watch(samples.map(Some), |pressure| changes.push(pressure));
         changes
+    }
+
+    #[test]
+    fn a_failed_sample_does_not_end_the_watch() {
+        let sample = |resident_kib| Sample {
+            resident_kib,
+            limit_kib: 1_000,
+            reader_jobs: 0,
+        };
+        let samples = [None, Some(sample(950)), None, Some(sample(100))];
+        let mut changes = Vec::new();
+        watch(samples.into_iter(), |pressure| changes.push(pressure));
+        assert_eq!(changes, [High, Normal]);
     }
 
     #[test]
