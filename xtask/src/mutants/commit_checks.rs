@@ -11,7 +11,7 @@ const OPEN: &str = "streams-core/engine/src/runtime/commit_check/open_records.rs
 const PROBE: &str = "streams-core/engine/src/runtime/commit_check/probe.rs";
 const UNCHECKED: &str = "streams-core/engine/src/runtime/commit_check/unchecked.rs";
 
-pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
+pub(super) const COMMIT_CHECKS: [Mutant; 27] = [
     Mutant {
         name: "idle-thread-keeps-refusals",
         rule: "2.12",
@@ -100,6 +100,15 @@ pub(super) const COMMIT_CHECKS: [Mutant; 26] = [
         file: LOST,
         old: "|| self.doubtful.iter().any(is_hit)",
         new: "|| (!BROKEN && self.doubtful.iter().any(is_hit))",
+        tests: &[Tests::Engine("commit_check::")],
+    },
+    Mutant {
+        name: "join-lost-offsets",
+        rule: "2.12",
+        what: "another task's transaction decides offsets that have lost their marker",
+        file: LOST,
+        old: "self.doubts_offsets = true",
+        new: "self.doubts_offsets = !BROKEN",
         tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {

@@ -10,6 +10,7 @@
 //! 4. An offset's `checked` mark passes a commit when no outcome is left to wait for. It does not prove an outcome.
 //! 5. A task starts only after the commits from its `checked` mark on were probed.
 //! 6. After an abort or a restart, a producer writes to a partition only when none of its transactions is open there.
+//!    That includes the group's offsets, except for an input's first offset, which the group does not list as pending.
 
 mod background;
 mod commit;
@@ -231,8 +232,31 @@ impl CommitChecks {
     /// Fails if a marker is lost and its outcome is unknown.
     pub fn before_begin(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult<Result<(), CallFailure>> {
         self.settle_if_due(io, now_ms)?;
+        let logs = io.logs();
+        let (deadline_ms, mut pause_ms) = (logs.now_ms() + SEND_WAIT_MS, 20);
+        while let Err(Blocked::Waiting(cause)) = self.close_offsets(logs) {
+            if logs.now_ms() >= deadline_ms {
+                return Ok(Err(failure(FailureClass::Retriable, cause)));
+            }
+            logs.pause(pause_ms);
+            pause_ms = (pause_ms * 2).min(500);
+        }
+        // This also fails if a marker for the offsets was interrupted.
         let begun = self.lost.begin();
         Ok(begun.map_err(|blocked| failure(FailureClass::Fatal, blocked.to_string())))
+    }
+
+    fn close_offsets(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
+        if !self.lost.doubts_offsets() {
+            return Ok(());
+        }
+        if self.unchecked.copy().is_none() {
+            // Without a copy there are no manifests, so only a missing response matters.
+            if let Err(Missing::Unavailable(cause)) = self.find_copy(logs) {
+                return Err(Blocked::Waiting(cause));
+            }
+        }
+        self.lost.close_offsets(&self.unchecked, logs)
     }
 
     /// Waits until the core's records would join no earlier transaction.
@@ -299,7 +323,8 @@ impl CommitChecks {
 
     fn settle_if_due(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
         if self.lost.is_due(&self.unchecked, now_ms) {
-            match self.settle(io.logs(), now_ms) {
+            let settled = self.settle(io.logs(), now_ms);
+            match settled.and_then(|()| self.close_offsets(io.logs())) {
                 Err(Blocked::Unproven(message)) => return Err(Box::new(Error::Topics { message })),
                 Err(blocked) => tracing::debug!(%blocked, "an earlier transaction may still be open"),
                 Ok(()) => {}

@@ -131,6 +131,11 @@ fn the_runbook_recovers_a_commit_that_lost_all_markers() {
     let unmarked = start_until_error(&service);
     unmarked.abort(cluster.bootstrap());
     unmarked.delete_tasks(&service.state_dir());
+    // The thread must end its offsets without waiting for them, because it may get other tasks.
+    let mut running = service.start("");
+    let ending = running.wait_for_line(LIMIT, |line| line.contains("offsets are still pending"));
+    assert!(ending.unwrap().contains("Abort"));
+    service.stop_after(2, &mut running);
     assert_third_batch_is_exact(&service);
 }
 

@@ -2,6 +2,7 @@
 //!
 //! After an abort or a restart, a partition is written to only when it has no open transaction of this producer. One that the
 //! coordinator has finished is ended by a transaction without records, with the outcome that [`open_records`] has proven.
+//! Every transaction writes to the group's offsets, so none begins until the same is known about those.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -66,6 +67,8 @@ pub(super) struct LostMarkers {
     /// The topics that it writes, each with whether its partitions were listed since the last abort or restart.
     topics: BTreeMap<Arc<str>, bool>,
     doubtful: BTreeSet<TopicPartition>,
+    /// Whether an earlier transaction may have left its offsets pending.
+    doubts_offsets: bool,
     turn: Turn,
     /// Whether all partitions become doubtful after the current transaction.
     doubts_again: bool,
@@ -103,6 +106,7 @@ impl LostMarkers {
 
     fn doubt_all(&mut self) {
         self.doubts_again = false;
+        self.doubts_offsets = true;
         for is_listed in self.topics.values_mut() {
             *is_listed = false;
         }
@@ -126,7 +130,7 @@ impl LostMarkers {
     pub(super) fn is_due(&self, own: &Unchecked, now_ms: i64) -> bool {
         self.turn == Turn::Free
             && now_ms >= self.next_ms
-            && (self.has_doubts() || self.doubts_again || own.overdue().next().is_some())
+            && (self.has_doubts() || self.doubts_offsets || self.doubts_again || own.overdue().next().is_some())
     }
 
     fn has_doubts(&self) -> bool {
@@ -179,6 +183,49 @@ impl LostMarkers {
         self.write_markers(&lost.producer, &partitions, decision, logs)?;
         self.next_ms = now_ms + RETRY_MS / 20;
         Err(Blocked::Waiting(format!("the markers in {names} are not written yet")))
+    }
+
+    /// Returns whether [`close_offsets`](Self::close_offsets) must succeed before the next transaction.
+    pub(super) fn doubts_offsets(&self) -> bool {
+        self.doubts_offsets && self.turn == Turn::Free
+    }
+
+    /// Ends the offsets that the last transaction has left pending. Their task may have moved, so this thread may never wait for
+    /// them, and its next marker would decide them.
+    pub(super) fn close_offsets(&mut self, own: &Unchecked, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
+        let id = own.transactional_id();
+        let producer = match logs.describe(id) {
+            Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
+            described => described.ok(),
+        };
+        if let (Some(producer), Some(copy)) = (producer, own.copy())
+            && let Some(mut last) = Survey::last_pending(id, copy, logs)?
+        {
+            if !is_finished(&producer) || logs.describe(id)? != producer {
+                return Err(Blocked::Waiting("the last transaction has not ended yet".to_owned()));
+            }
+            own.add_reports(std::slice::from_mut(&mut last));
+            match last.outcome() {
+                Ok(decision) => {
+                    tracing::warn!(
+                        ?decision,
+                        "an earlier transaction's offsets are still pending; ending them"
+                    );
+                    self.write_markers(&producer, &[], decision, logs)?;
+                }
+                // Its partitions get their markers first, or stop the thread.
+                Err(_) if last.partitions(End::Open).any(|at| self.doubts(at)) => {
+                    return Err(Blocked::Waiting(last.to_string()));
+                }
+                Err(_) => {}
+            }
+        }
+        self.doubts_offsets = false;
+        Ok(())
+    }
+
+    fn doubts(&self, at: &TopicPartition) -> bool {
+        self.topics.get(&at.topic) == Some(&false) || self.doubtful.contains(at)
     }
 
     /// Ends the producer's own pending offsets, if it has any and their outcome is proven.

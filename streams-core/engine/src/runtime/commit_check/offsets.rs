@@ -92,6 +92,10 @@ impl Offsets {
         self.known.insert(at, found);
     }
 
+    pub(super) fn is_wanted(&self, at: &TopicPartition) -> bool {
+        self.only.as_ref().is_none_or(|only| only.contains(at))
+    }
+
     pub(super) fn marks(&self, at: &TopicPartition) -> Option<CommitMarks> {
         self.known.get(at)?.marks
     }

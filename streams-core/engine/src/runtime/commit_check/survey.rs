@@ -99,8 +99,7 @@ impl Manifests {
                 positions.insert(manifest.position);
             }
             for input in &manifest.inputs {
-                let is_wanted = offsets.only.as_ref().is_none_or(|only| only.contains(&input.at));
-                if is_wanted && offsets.marks(&input.at).is_none() {
+                if offsets.is_wanted(&input.at) && offsets.marks(&input.at).is_none() {
                     last.insert(&input.at, manifest.position);
                 }
             }
@@ -179,8 +178,29 @@ impl Survey {
                 back = EMPTY_OFFSETS;
             }
         }
-        let marks = offsets.known.values().filter_map(|found| found.marks);
+        let wanted = offsets.known.iter().filter(|(at, _)| offsets.is_wanted(at));
+        let marks = wanted.filter_map(|(_, found)| found.marks);
         marks.map(|marks| marks.checked).fold(end - back, i64::min)
+    }
+
+    /// Probes a producer's last transaction, if its offsets are among the pending ones.
+    pub(super) fn last_pending(
+        transactional_id: &str,
+        copy: &LogCopy,
+        logs: &mut dyn TransactionLogs,
+    ) -> Result<Option<Commit>, Missing> {
+        let mut offsets = Offsets::of_group(copy, logs)?;
+        if offsets.pending.is_empty() {
+            return Ok(None);
+        }
+        offsets.only = Some(offsets.pending.clone());
+        let mut commits = Survey::read(copy, offsets, logs)?.commits.into_iter();
+        let last = commits.rfind(|commit| commit.manifest.transactional_id == transactional_id);
+        let mut pending = Vec::from_iter(last.filter(|commit| commit.offsets() == End::Open));
+        if !pending.is_empty() {
+            probe(&mut pending, &copy.at, &mut Refusals::default(), logs)?;
+        }
+        Ok(pending.pop())
     }
 
     /// Probes the transactions of a whole group, which may be running.

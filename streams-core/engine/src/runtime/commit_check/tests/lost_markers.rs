@@ -273,3 +273,78 @@ fn half_a_truncated_transaction_gets_no_marker() {
     writer.log(&writer.out.clone()).truncate_and_reopen(1);
     writer.assert_restart_stops("truncated");
 }
+
+/// Blocking requests, and no background checks.
+struct Foreground<'b>(MemoryTransactions<'b>);
+
+impl CheckIo for Foreground<'_> {
+    fn logs(&mut self) -> &mut dyn TransactionLogs {
+        &mut self.0
+    }
+
+    fn submit(&mut self, _: Check) -> ProcessResult {
+        Ok(())
+    }
+
+    fn finished(&mut self) -> Option<Check> {
+        None
+    }
+}
+
+impl Writer {
+    fn begin(&mut self) -> Result<(), CallFailure> {
+        let io = &mut Foreground(MemoryTransactions(&mut self.broker));
+        self.checks.before_begin(io, self.now_ms).unwrap()
+    }
+
+    /// Ends a transaction of another task, and returns the offset of the usual input.
+    fn run_other_task(&mut self, decision: Decision) -> i64 {
+        self.begin().unwrap();
+        let offsets = vec![(TopicPartition::new("in", 1), 1, String::new())];
+        self.broker.send_offsets(&self.session, offsets, 0).unwrap();
+        self.end(decision, Written);
+        assert!(self.broker.is_stable(&input()));
+        self.broker.committed(&input()).unwrap().0
+    }
+
+    fn after_losing_the_marker_of_offsets(decision: Decision) -> Self {
+        let mut writer = Writer::new();
+        writer.faulty = vec![None];
+        writer.run(Commits, Written);
+        writer.run(decision, Lost);
+        writer
+    }
+}
+
+#[test]
+fn another_tasks_transaction_does_not_decide_lost_offsets() {
+    let mut running = Writer::after_losing_the_marker_of_offsets(Abort);
+    assert_eq!(running.run_other_task(Commits), 1);
+    for (first, second, offset) in [(Abort, Commits, 1), (Commits, Abort, 2)] {
+        let mut writer = Writer::after_losing_the_marker_of_offsets(first);
+        writer.restart().unwrap();
+        assert_eq!(writer.run_other_task(second), offset);
+        assert_eq!(writer.torn(), [""; 0]);
+    }
+}
+
+#[test]
+fn no_transaction_begins_before_lost_offsets_are_ended() {
+    let mut writer = Writer::after_losing_the_marker_of_offsets(Abort);
+    writer.logs().set_down(true);
+    assert_eq!(writer.begin().unwrap_err().class, FailureClass::Retriable);
+    writer.logs().set_down(false);
+    assert_eq!(writer.run_other_task(Commits), 1);
+}
+
+#[test]
+fn a_thread_without_tasks_ends_its_lost_offsets() {
+    let mut writer = Writer::after_losing_the_marker_of_offsets(Abort);
+    writer.session = writer.broker.init_producer(ID);
+    writer.checks = CommitChecks::new("app", ID, &["out"]);
+    writer.checks.on_producer(ProducerEvent::Initialized, 0);
+    let io = &mut Foreground(MemoryTransactions(&mut writer.broker));
+    writer.checks.settle_if_due(io, 0).unwrap();
+    assert!(writer.broker.is_stable(&input()));
+    assert_eq!(writer.broker.committed(&input()).unwrap().0, 1);
+}
