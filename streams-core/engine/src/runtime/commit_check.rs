@@ -250,13 +250,15 @@ impl CommitChecks {
         if !self.lost.doubts_offsets() {
             return Ok(());
         }
-        if self.unchecked.copy().is_none() {
-            // Without a copy there are no manifests, so only a missing response matters.
-            if let Err(Missing::Unavailable(cause)) = self.find_copy(logs) {
-                return Err(Blocked::Waiting(cause));
-            }
-        }
-        self.lost.close_offsets(&self.unchecked, logs)
+        // A thread without tasks does not keep the copy, which would start its periodic checks.
+        let copy = match self.unchecked.copy() {
+            Some(copy) => Some(copy.clone()),
+            None => match logs.topic_ids(&[&self.copy_topic]) {
+                Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
+                ids => LogCopy::among(&self.copy_topic, &ids.unwrap_or_default()),
+            },
+        };
+        self.lost.close_offsets(&self.unchecked, copy.as_ref(), logs)
     }
 
     /// Waits until the core's records would join no earlier transaction.

@@ -13,7 +13,7 @@ pub(super) const REFRESH_MS: i64 = 30_000;
 /// A check that can run on another thread.
 #[derive(Debug)]
 pub struct Check {
-    /// `None` while the thread has found no copy. It then only repeats refused requests.
+    /// `None` on a thread that has never had a task. Such a thread only repeats refused requests.
     copy: Option<LogCopy>,
     commits: Vec<Commit>,
     refusals: Refusals,

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::ProducerEvent;
 use super::commit::{End, Unknown};
-use super::logs::{Decision, Missing, TransactionLogs};
+use super::logs::{Decision, LogCopy, Missing, TransactionLogs};
 use super::open_records::{self, OpenRecords};
 use super::refusals::{Refusals, Request};
 use super::survey::Survey;
@@ -192,13 +192,18 @@ impl LostMarkers {
 
     /// Ends the offsets that the last transaction has left pending. Their task may have moved, so this thread may never wait for
     /// them, and its next marker would decide them.
-    pub(super) fn close_offsets(&mut self, own: &Unchecked, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
+    pub(super) fn close_offsets(
+        &mut self,
+        own: &Unchecked,
+        copy: Option<&LogCopy>,
+        logs: &mut dyn TransactionLogs,
+    ) -> Result<(), Blocked> {
         let id = own.transactional_id();
         let producer = match logs.describe(id) {
             Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
             described => described.ok(),
         };
-        if let (Some(producer), Some(copy)) = (producer, own.copy())
+        if let (Some(producer), Some(copy)) = (producer, copy)
             && let Some(mut last) = Survey::last_pending(id, copy, logs)?
         {
             if !is_finished(&producer) || logs.describe(id)? != producer {
