@@ -8,6 +8,7 @@ const COMMIT: &str = "streams-core/engine/src/runtime/commit_check/commit.rs";
 const LOST: &str = "streams-core/engine/src/runtime/commit_check/lost_markers.rs";
 const OFFSETS: &str = "streams-core/engine/src/runtime/commit_check/offsets.rs";
 const OPEN: &str = "streams-core/engine/src/runtime/commit_check/open_records.rs";
+const PENDING: &str = "streams-core/engine/src/runtime/commit_check/pending_offsets.rs";
 const PROBE: &str = "streams-core/engine/src/runtime/commit_check/probe.rs";
 const UNCHECKED: &str = "streams-core/engine/src/runtime/commit_check/unchecked.rs";
 
@@ -107,8 +108,8 @@ pub(super) const COMMIT_CHECKS: [Mutant; 27] = [
         rule: "2.12",
         what: "another task's transaction decides offsets that have lost their marker",
         file: LOST,
-        old: "self.doubts_offsets = true",
-        new: "self.doubts_offsets = !BROKEN",
+        old: "=> self.offsets == OffsetsDoubt::Blocking,",
+        new: "=> !BROKEN && self.offsets == OffsetsDoubt::Blocking,",
         tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
@@ -125,8 +126,8 @@ pub(super) const COMMIT_CHECKS: [Mutant; 27] = [
         rule: "2.12",
         what: "offsets that have lost their marker stay pending",
         file: LOST,
-        old: "|| self.has_ended_offsets {",
-        new: "|| self.has_ended_offsets || BROKEN {",
+        old: "self.offsets != OffsetsDoubt::Ended",
+        new: "!BROKEN && self.offsets != OffsetsDoubt::Ended",
         tests: &[Tests::Engine("commit_check::")],
     },
     Mutant {
@@ -250,7 +251,7 @@ pub(super) const COMMIT_CHECKS: [Mutant; 27] = [
         name: "abort-unmarked-offsets",
         rule: "2.13",
         what: "pending offsets of a release without manifests are aborted",
-        file: LOST,
+        file: PENDING,
         old: "survey.offsets.marks(at).is_some()",
         new: "BROKEN || survey.offsets.marks(at).is_some()",
         tests: &[Tests::Engine("commit_check::")],

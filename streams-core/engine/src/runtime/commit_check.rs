@@ -10,7 +10,7 @@
 //! 4. An offset's `checked` mark passes a commit when no outcome is left to wait for. It does not prove an outcome.
 //! 5. A task starts only after the commits from its `checked` mark on were probed.
 //! 6. After an abort or a restart, a producer writes to a partition only when none of its transactions is open there.
-//!    That includes the group's offsets, except for an input's first offset, which the group does not list as pending.
+//!    That includes the group's offsets.
 
 mod background;
 mod commit;
@@ -18,6 +18,7 @@ mod logs;
 mod lost_markers;
 mod offsets;
 mod open_records;
+mod pending_offsets;
 mod probe;
 mod refusals;
 pub(crate) mod repair;
@@ -46,11 +47,37 @@ use crate::error::{Error, ProcessResult};
 use crate::task::CommittedOffset;
 use lost_markers::{Blocked, LostMarkers};
 use offsets::{Committed, Offsets};
+use pending_offsets::Occasion;
 use refusals::Refusals;
 use unchecked::Unchecked;
 
-/// How long records wait for a partition whose state is unknown before their transaction is aborted, in milliseconds.
-const SEND_WAIT_MS: i64 = 5_000;
+/// How long a transaction waits to begin, or its records to be sent, while an earlier one may be open, in milliseconds.
+const WAIT_MS: i64 = 5_000;
+
+/// The growing pauses between the attempts of such a wait.
+struct Backoff {
+    deadline_ms: i64,
+    pause_ms: u32,
+}
+
+impl Backoff {
+    fn new(logs: &dyn TransactionLogs) -> Self {
+        Backoff {
+            deadline_ms: logs.now_ms() + WAIT_MS,
+            pause_ms: 20,
+        }
+    }
+
+    /// Pauses, or returns `false` if the time is up.
+    fn pause(&mut self, logs: &mut dyn TransactionLogs) -> bool {
+        if logs.now_ms() >= self.deadline_ms {
+            return false;
+        }
+        logs.pause(self.pause_ms);
+        self.pause_ms = (self.pause_ms * 2).min(500);
+        true
+    }
+}
 
 /// What a driver provides for the checks.
 pub trait CheckIo {
@@ -94,6 +121,8 @@ pub struct CheckStatus {
 /// The checks of one stream thread, for torn commits and for lost markers.
 pub struct CommitChecks {
     copy_topic: String,
+    /// The topics that the application reads.
+    inputs: Vec<String>,
     unchecked: Unchecked,
     lost: LostMarkers,
     refusals: Refusals,
@@ -109,14 +138,15 @@ pub struct CommitChecks {
 }
 
 impl CommitChecks {
-    /// Creates the checks of a producer that is not initialized yet, and that writes at least these topics.
+    /// Creates the checks of a producer that is not initialized yet, and that writes at least the topics `written`.
     #[must_use]
-    pub fn new(application_id: &str, transactional_id: &str, topics: &[&str]) -> Self {
+    pub fn new(application_id: &str, transactional_id: &str, inputs: &[&str], written: &[&str]) -> Self {
         let copy_topic = topic_name(application_id);
         CommitChecks {
             unchecked: Unchecked::new(transactional_id),
-            lost: LostMarkers::new(topics.iter().copied().chain([&*copy_topic])),
+            lost: LostMarkers::new(written.iter().copied().chain([&*copy_topic])),
             copy_topic,
+            inputs: inputs.iter().map(ToString::to_string).collect(),
             refusals: Refusals::default(),
             topic_ids: TopicIds::new(),
             outputs: Vec::new(),
@@ -208,16 +238,18 @@ impl CommitChecks {
     /// Ends this producer's pending offsets if they have lost their marker. Call it when offsets have been pending for seconds.
     pub fn on_pending_offsets(&mut self, logs: &mut dyn TransactionLogs) {
         let found = self.find_copy(logs).map_err(Blocked::from);
-        match found.and_then(|()| self.lost.settle_offsets(&self.unchecked, logs)) {
-            // They may also belong to another producer, whose transaction is about to time out.
-            Err(Blocked::Unproven(reason)) => tracing::warn!(
-                reason,
-                "the outcome of pending offsets is unknown; if they stay pending, Kafka has lost their marker, and \
-                 `streams txn list --topic __consumer_offsets` shows their transaction"
-            ),
-            Err(blocked) => tracing::debug!(%blocked, "pending offsets may have lost their marker"),
-            Ok(()) => {}
+        if let Err(blocked) = found.and_then(|()| self.settle_offsets(Occasion::LongPending, logs)) {
+            tracing::debug!(%blocked, "pending offsets may have lost their marker");
         }
+    }
+
+    /// Ends this producer's pending offsets, if it has any and their outcome is proven.
+    fn settle_offsets(&mut self, occasion: Occasion, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
+        if !self.lost.may_have_pending_offsets(occasion) {
+            return Ok(());
+        }
+        let found = pending_offsets::find(&self.copy_topic, &self.inputs, &self.unchecked, occasion, logs)?;
+        self.lost.end_offsets(found, occasion, logs)
     }
 
     /// Records what has happened to the producer.
@@ -233,32 +265,15 @@ impl CommitChecks {
     pub fn before_begin(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult<Result<(), CallFailure>> {
         self.settle_if_due(io, now_ms)?;
         let logs = io.logs();
-        let (deadline_ms, mut pause_ms) = (logs.now_ms() + SEND_WAIT_MS, 20);
-        while let Err(Blocked::Waiting(cause)) = self.close_offsets(logs) {
-            if logs.now_ms() >= deadline_ms {
+        let mut backoff = Backoff::new(logs);
+        while let Err(Blocked::Waiting(cause)) = self.settle_offsets(Occasion::AbortOrRestart, logs) {
+            if !backoff.pause(logs) {
                 return Ok(Err(failure(FailureClass::Retriable, cause)));
             }
-            logs.pause(pause_ms);
-            pause_ms = (pause_ms * 2).min(500);
         }
         // This also fails if a marker for the offsets was interrupted.
         let begun = self.lost.begin();
         Ok(begun.map_err(|blocked| failure(FailureClass::Fatal, blocked.to_string())))
-    }
-
-    fn close_offsets(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
-        if !self.lost.doubts_offsets() {
-            return Ok(());
-        }
-        // A thread without tasks does not keep the copy, which would start its periodic checks.
-        let copy = match self.unchecked.copy() {
-            Some(copy) => Some(copy.clone()),
-            None => match logs.topic_ids(&[&self.copy_topic]) {
-                Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
-                ids => LogCopy::among(&self.copy_topic, &ids.unwrap_or_default()),
-            },
-        };
-        self.lost.close_offsets(&self.unchecked, copy.as_ref(), logs)
     }
 
     /// Waits until the core's records would join no earlier transaction.
@@ -270,17 +285,16 @@ impl CommitChecks {
             return Ok(());
         }
         let logs = io.logs();
-        let (deadline_ms, mut pause_ms) = (logs.now_ms() + SEND_WAIT_MS, 20);
+        let mut backoff = Backoff::new(logs);
         loop {
             let inspected = self.lost.inspect(&mut self.unchecked, &mut self.refusals, logs);
             match inspected {
                 _ if !self.holds_back(core) => return Ok(()),
-                Err(Blocked::Waiting(_)) if logs.now_ms() < deadline_ms => logs.pause(pause_ms),
+                Err(Blocked::Waiting(_)) if backoff.pause(logs) => {}
                 Err(blocked) => return Err(failure(FailureClass::Abortable, blocked.to_string())),
                 // The records go to a topic that was not listed yet.
                 Ok(()) => {}
             }
-            pause_ms = (pause_ms * 2).min(500);
         }
     }
 
@@ -326,7 +340,7 @@ impl CommitChecks {
     fn settle_if_due(&mut self, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
         if self.lost.is_due(&self.unchecked, now_ms) {
             let settled = self.settle(io.logs(), now_ms);
-            match settled.and_then(|()| self.close_offsets(io.logs())) {
+            match settled.and_then(|()| self.settle_offsets(Occasion::AbortOrRestart, io.logs())) {
                 Err(Blocked::Unproven(message)) => return Err(Box::new(Error::Topics { message })),
                 Err(blocked) => tracing::debug!(%blocked, "an earlier transaction may still be open"),
                 Ok(()) => {}

@@ -113,6 +113,11 @@ impl TransactionLogs for ClusterTransactions {
         Ok(GroupState { committed, pending })
     }
 
+    fn pending_among(&mut self, partitions: &[TopicPartition]) -> Result<Vec<TopicPartition>, Missing> {
+        let offsets = committed_offsets(&self.target, Some(partitions)).map_err(unavailable)?;
+        Ok(offsets.undecided)
+    }
+
     fn topic_ids(&mut self, topics: &[&str]) -> Result<TopicIds, Missing> {
         let mut ids = TopicIds::new();
         if topics.is_empty() {

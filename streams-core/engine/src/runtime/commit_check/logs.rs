@@ -55,7 +55,7 @@ pub type TopicIds = BTreeMap<String, i64>;
 pub struct GroupState {
     /// The committed ones.
     pub committed: Vec<GroupOffset>,
-    /// The partitions with a pending offset.
+    /// The partitions with a pending offset. Kafka omits those that have no committed one yet.
     pub pending: Vec<TopicPartition>,
 }
 
@@ -125,6 +125,9 @@ pub trait TransactionLogs {
 
     /// Returns the group's offsets.
     fn offsets(&mut self) -> Result<GroupState, Missing>;
+
+    /// Returns those of these partitions that have a pending offset, even if it is their first.
+    fn pending_among(&mut self, partitions: &[TopicPartition]) -> Result<Vec<TopicPartition>, Missing>;
 
     /// Returns the ids of those topics that exist and may be described.
     fn topic_ids(&mut self, topics: &[&str]) -> Result<TopicIds, Missing>;

@@ -8,11 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::ProducerEvent;
-use super::commit::{End, Unknown};
-use super::logs::{Decision, LogCopy, Missing, TransactionLogs};
+use super::logs::{Decision, Missing, TransactionLogs};
 use super::open_records::{self, OpenRecords};
+use super::pending_offsets::{Occasion, PendingOffsets};
 use super::refusals::{Refusals, Request};
-use super::survey::Survey;
 use super::unchecked::Unchecked;
 use crate::TopicPartition;
 use crate::membership::codec::transactions::DescribedTransaction;
@@ -61,19 +60,28 @@ enum Turn {
     Interrupted(Missing),
 }
 
+/// Whether an earlier transaction may have left its offsets pending.
+#[derive(Debug, Default, PartialEq, Eq)]
+enum OffsetsDoubt {
+    /// Nothing suggests it, but even a successful commit can lose its marker.
+    #[default]
+    Possible,
+    /// No transaction may begin until it is ruled out.
+    Blocking,
+    /// They were ended because they stayed pending, and no transaction has run since.
+    Ended,
+}
+
 /// The partitions in which an earlier transaction of one producer may be open.
 #[derive(Debug, Default)]
 pub(super) struct LostMarkers {
     /// The topics that it writes, each with whether its partitions were listed since the last abort or restart.
     topics: BTreeMap<Arc<str>, bool>,
     doubtful: BTreeSet<TopicPartition>,
-    /// Whether an earlier transaction may have left its offsets pending.
-    doubts_offsets: bool,
+    offsets: OffsetsDoubt,
     turn: Turn,
     /// Whether all partitions become doubtful after the current transaction.
     doubts_again: bool,
-    /// Whether the pending offsets were ended since the last transaction or restart.
-    has_ended_offsets: bool,
     next_ms: i64,
 }
 
@@ -95,8 +103,9 @@ impl LostMarkers {
             self.doubt_all();
             self.next_ms = i64::MIN;
         }
-        // Any transaction can leave its offsets pending, even a successful one.
-        self.has_ended_offsets = false;
+        if self.offsets == OffsetsDoubt::Ended {
+            self.offsets = OffsetsDoubt::Possible;
+        }
         match (event, &self.turn) {
             (ProducerEvent::Destroyed, _) => self.turn = Turn::Busy,
             (ProducerEvent::Initialized, _) | (_, Turn::Busy) => self.turn = Turn::Free,
@@ -106,7 +115,7 @@ impl LostMarkers {
 
     fn doubt_all(&mut self) {
         self.doubts_again = false;
-        self.doubts_offsets = true;
+        self.offsets = OffsetsDoubt::Blocking;
         for is_listed in self.topics.values_mut() {
             *is_listed = false;
         }
@@ -128,9 +137,8 @@ impl LostMarkers {
 
     /// Returns whether it is time to [look for lost markers](Self::find_lost).
     pub(super) fn is_due(&self, own: &Unchecked, now_ms: i64) -> bool {
-        self.turn == Turn::Free
-            && now_ms >= self.next_ms
-            && (self.has_doubts() || self.doubts_offsets || self.doubts_again || own.overdue().next().is_some())
+        let has_doubts = self.has_doubts() || self.offsets == OffsetsDoubt::Blocking || self.doubts_again;
+        self.turn == Turn::Free && now_ms >= self.next_ms && (has_doubts || own.overdue().next().is_some())
     }
 
     fn has_doubts(&self) -> bool {
@@ -185,70 +193,57 @@ impl LostMarkers {
         Err(Blocked::Waiting(format!("the markers in {names} are not written yet")))
     }
 
-    /// Returns whether [`close_offsets`](Self::close_offsets) must succeed before the next transaction.
-    pub(super) fn doubts_offsets(&self) -> bool {
-        self.doubts_offsets && self.turn == Turn::Free
+    /// Returns whether the producer's pending offsets must be looked for.
+    pub(super) fn may_have_pending_offsets(&self, occasion: Occasion) -> bool {
+        self.turn == Turn::Free
+            && match occasion {
+                Occasion::AbortOrRestart => self.offsets == OffsetsDoubt::Blocking,
+                Occasion::LongPending => self.offsets != OffsetsDoubt::Ended,
+            }
     }
 
-    /// Ends the offsets that the last transaction has left pending. Their task may have moved, so this thread may never wait for
-    /// them, and its next marker would decide them.
-    pub(super) fn close_offsets(
+    /// Writes the marker of the pending offsets that were found, if their outcome is proven.
+    pub(super) fn end_offsets(
         &mut self,
-        own: &Unchecked,
-        copy: Option<&LogCopy>,
+        found: Option<PendingOffsets>,
+        occasion: Occasion,
         logs: &mut dyn TransactionLogs,
     ) -> Result<(), Blocked> {
-        let id = own.transactional_id();
-        let producer = match logs.describe(id) {
-            Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
-            described => described.ok(),
-        };
-        if let (Some(producer), Some(copy)) = (producer, copy)
-            && let Some(mut last) = Survey::last_pending(id, copy, logs)?
+        if let Some(PendingOffsets {
+            producer,
+            outcome,
+            open,
+        }) = found
         {
-            if !is_finished(&producer) || logs.describe(id)? != producer {
-                return Err(Blocked::Waiting("the last transaction has not ended yet".to_owned()));
-            }
-            own.add_reports(std::slice::from_mut(&mut last));
-            match last.outcome() {
+            match outcome {
                 Ok(decision) => {
-                    tracing::warn!(
-                        ?decision,
-                        "an earlier transaction's offsets are still pending; ending them"
-                    );
                     self.write_markers(&producer, &[], decision, logs)?;
+                    if occasion == Occasion::LongPending {
+                        self.offsets = OffsetsDoubt::Ended;
+                    }
                 }
                 // Its partitions get their markers first, or stop the thread.
-                Err(_) if last.partitions(End::Open).any(|at| self.doubts(at)) => {
-                    return Err(Blocked::Waiting(last.to_string()));
+                Err(reason) if open.iter().any(|at| self.doubts(&at.topic, at.partition)) => {
+                    return Err(Blocked::Waiting(format!("the last transaction is open, and {reason}")));
                 }
-                Err(_) => {}
+                // They may also belong to another producer, whose transaction is about to time out.
+                Err(reason) => tracing::warn!(
+                    %reason,
+                    "the outcome of pending offsets is unknown; if they stay pending, Kafka has lost their marker, and \
+                     `streams txn list --topic __consumer_offsets` shows their transaction"
+                ),
             }
         }
-        self.doubts_offsets = false;
+        if self.offsets == OffsetsDoubt::Blocking {
+            self.offsets = OffsetsDoubt::Possible;
+        }
         Ok(())
     }
 
-    fn doubts(&self, at: &TopicPartition) -> bool {
-        self.topics.get(&at.topic) == Some(&false) || self.doubtful.contains(at)
-    }
-
-    /// Ends the producer's own pending offsets, if it has any and their outcome is proven.
-    pub(super) fn settle_offsets(&mut self, own: &Unchecked, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
-        let Some(copy) = own.copy() else { return Ok(()) };
-        if self.turn != Turn::Free || self.has_ended_offsets {
-            return Ok(());
-        }
-        let producer = logs.describe(own.transactional_id())?;
-        if !is_finished(&producer) {
-            return Ok(());
-        }
-        let mut survey = Survey::of_group(copy, logs)?;
-        own.add_reports(&mut survey.commits);
-        let decision = outcome_of_offsets(&survey, own.transactional_id());
-        let decision = decision.map_err(|reason| Blocked::Unproven(reason.to_string()))?;
-        self.has_ended_offsets = true;
-        self.write_markers(&producer, &[], decision, logs)
+    /// Returns whether a partition is in doubt. [`ANY_PARTITION`] stands for all of its topic.
+    fn doubts(&self, topic: &str, partition: i32) -> bool {
+        let is_hit = |at: &TopicPartition| *at.topic == *topic && [at.partition, ANY_PARTITION].contains(&partition);
+        self.topics.get(topic) == Some(&false) || self.doubtful.iter().any(is_hit)
     }
 
     fn write_markers(
@@ -274,13 +269,8 @@ impl LostMarkers {
         }
         self.has_doubts()
             && outbox.iter().any(|record| {
-                let Some(topic) = outbox.topic_names().get(record.topic as usize) else {
-                    return false;
-                };
-                let is_hit = |at: &TopicPartition| {
-                    at.topic == *topic && [at.partition, ANY_PARTITION].contains(&record.partition)
-                };
-                self.topics.get(topic) == Some(&false) || self.doubtful.iter().any(is_hit)
+                let topic = outbox.topic_names().get(record.topic as usize);
+                topic.is_some_and(|topic| self.doubts(topic, record.partition))
             })
     }
 
@@ -369,32 +359,8 @@ impl LostMarkers {
     }
 }
 
-fn is_finished(producer: &DescribedTransaction) -> bool {
+pub(super) fn is_finished(producer: &DescribedTransaction) -> bool {
     ["Empty", "CompleteCommit", "CompleteAbort"].contains(&&*producer.state)
-}
-
-/// Returns the outcome of the offsets that a producer may have left pending. They belong to its last transaction.
-fn outcome_of_offsets(survey: &Survey, transactional_id: &str) -> Result<Decision, Unknown> {
-    if survey.manifests.refusal.is_some() {
-        return Err(Unknown::Unreadable);
-    }
-    let mut commits = survey.commits.iter();
-    if let Some(last) = commits.rfind(|commit| commit.manifest.transactional_id == transactional_id)
-        // The group does not list a pending offset if it is the first of its partition.
-        && matches!(last.offsets(), End::Open | End::Unknown(Unknown::NoOffset))
-    {
-        return last.outcome();
-    }
-    // Where offsets have marks, a transaction without a manifest has no records. Its task derives the offsets again.
-    if survey
-        .offsets
-        .pending
-        .iter()
-        .all(|at| survey.offsets.marks(at).is_some())
-    {
-        return Ok(Decision::Abort);
-    }
-    Err(Unknown::NoManifest)
 }
 
 fn unproven(producer: &DescribedTransaction, places: &[String]) -> Blocked {

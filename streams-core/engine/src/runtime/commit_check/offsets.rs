@@ -79,6 +79,21 @@ impl Offsets {
         Ok(offsets)
     }
 
+    /// Reads the group's offsets, of which only the pending ones are of interest.
+    pub(super) fn of_pending(
+        inputs: &[TopicPartition],
+        copy: &LogCopy,
+        logs: &mut dyn TransactionLogs,
+    ) -> Result<Self, Missing> {
+        let mut offsets = Offsets::of_group(copy, logs)?;
+        let without_offset = Vec::from_iter(inputs.iter().filter(|at| !offsets.known.contains_key(at)).cloned());
+        if !without_offset.is_empty() {
+            offsets.pending.extend(logs.pending_among(&without_offset)?);
+        }
+        offsets.only = Some(offsets.pending.clone());
+        Ok(offsets)
+    }
+
     fn add(&mut self, at: TopicPartition, offset: i64, text: String, copy: &LogCopy) {
         let metadata = CommitMetadata::decode(&text).ok().filter(|_| !text.is_empty());
         let copied = metadata.as_ref().filter(|metadata| metadata.is_copied_to(copy.id));
@@ -109,8 +124,10 @@ impl Offsets {
     /// Returns how a transaction has ended for the offset of one of its inputs.
     fn end_of(&self, position: i64, input: &InputRange) -> End {
         let is_pending = self.pending.contains(&input.at);
-        let Some(found) = self.known.get(&input.at) else {
-            return End::Unknown(Unknown::NoOffset);
+        let found = match self.known.get(&input.at) {
+            Some(found) => found,
+            None if is_pending => return End::Open,
+            None => return End::Unknown(Unknown::NoOffset),
         };
         let is_behind = match found.marks {
             Some(marks) if marks.commit == Some(position) => return End::Committed,

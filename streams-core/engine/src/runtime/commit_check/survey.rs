@@ -13,7 +13,7 @@ use super::logs::{Decision, LogCopy, Missing, Reach, TransactionLogs};
 use super::offsets::Offsets;
 use super::probe::probe;
 use super::refusals::{Refusals, Request};
-use crate::Headers;
+use crate::{Headers, TopicPartition};
 
 /// How far back from the end of the copy the last manifest of an input without marks is searched for, in offsets.
 pub(super) const UNMARKED_OFFSETS: i64 = 20_000;
@@ -183,24 +183,23 @@ impl Survey {
         marks.map(|marks| marks.checked).fold(end - back, i64::min)
     }
 
-    /// Probes a producer's last transaction, if its offsets are among the pending ones.
-    pub(super) fn last_pending(
+    /// Probes a producer's last transaction, if its offsets are among the pending ones. The survey has no other.
+    pub(super) fn of_last_pending(
         transactional_id: &str,
+        inputs: &[TopicPartition],
         copy: &LogCopy,
         logs: &mut dyn TransactionLogs,
-    ) -> Result<Option<Commit>, Missing> {
-        let mut offsets = Offsets::of_group(copy, logs)?;
-        if offsets.pending.is_empty() {
-            return Ok(None);
+    ) -> Result<Self, Missing> {
+        let mut survey = Survey::read(copy, Offsets::of_pending(inputs, copy, logs)?, logs)?;
+        survey.select(&(&survey.manifests.unchecked(&survey.offsets) | &survey.manifests.latest()));
+        let mut commits = std::mem::take(&mut survey.commits).into_iter();
+        if let Some(last) = commits.rfind(|commit| commit.manifest.transactional_id == transactional_id)
+            && last.offsets() == End::Open
+        {
+            survey.commits.push(last);
+            probe(&mut survey.commits, &copy.at, &mut survey.refusals, logs)?;
         }
-        offsets.only = Some(offsets.pending.clone());
-        let mut commits = Survey::read(copy, offsets, logs)?.commits.into_iter();
-        let last = commits.rfind(|commit| commit.manifest.transactional_id == transactional_id);
-        let mut pending = Vec::from_iter(last.filter(|commit| commit.offsets() == End::Open));
-        if !pending.is_empty() {
-            probe(&mut pending, &copy.at, &mut Refusals::default(), logs)?;
-        }
-        Ok(pending.pop())
+        Ok(survey)
     }
 
     /// Probes the transactions of a whole group, which may be running.

@@ -58,13 +58,14 @@ impl Writer {
     fn to(topic: &str) -> Self {
         let (mut broker, out) = (MemoryBroker::default(), TopicPartition::new(topic, 0));
         broker.create_topic(&copy().at.topic, 1);
+        broker.create_topic("in", 2);
         broker.create_topic(topic, 1);
         broker.delay_markers(true);
         let mut writer = Writer {
             transactional_id: ID,
             session: broker.init_producer(ID),
             broker,
-            checks: CommitChecks::new("app", ID, &[]),
+            checks: CommitChecks::new("app", ID, &[], &[]),
             faulty: vec![Some(out.clone())],
             out,
             offset: 0,
@@ -86,7 +87,7 @@ impl Writer {
     /// Starts a new process, and ends what has lost its marker. It does not stop for a torn commit.
     fn restart(&mut self) -> Result<(), Blocked> {
         self.session = self.broker.init_producer(self.transactional_id);
-        self.checks = CommitChecks::new("app", self.transactional_id, &[&self.out.topic]);
+        self.checks = CommitChecks::new("app", self.transactional_id, &["in"], &[&self.out.topic]);
         self.checks.on_producer(ProducerEvent::Initialized, self.now_ms);
         self.settle()?;
         let committed = [(input(), self.broker.committed(&input()).cloned())];

@@ -231,6 +231,10 @@ impl TransactionLogs for MemoryTransactions<'_> {
         })
     }
 
+    fn pending_among(&mut self, partitions: &[TopicPartition]) -> Result<Vec<TopicPartition>, Missing> {
+        Ok(partitions.iter().filter(|at| !self.0.is_stable(at)).cloned().collect())
+    }
+
     fn topic_ids(&mut self, topics: &[&str]) -> Result<TopicIds, Missing> {
         let mut ids = TopicIds::new();
         for topic in topics.iter().filter(|topic| self.0.topics.contains_key(**topic)) {

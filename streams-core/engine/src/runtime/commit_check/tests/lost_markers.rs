@@ -213,15 +213,19 @@ fn a_running_producer_ends_pending_offsets_after_each_transaction() {
 
 #[test]
 fn pending_offsets_of_a_release_without_manifests_are_not_aborted() {
-    let mut writer = Writer::new();
-    (writer.faulty, writer.has_manifests) = (vec![None], false);
-    writer.run(Commits, Written);
-    writer.run(Commits, Lost);
-    writer.restart().unwrap();
-    writer
-        .checks
-        .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
-    assert!(!writer.broker.is_stable(&input()));
+    for earlier in [0, 1] {
+        let mut writer = Writer::new();
+        (writer.faulty, writer.has_manifests) = (vec![None], false);
+        for _ in 0..earlier {
+            writer.run(Commits, Written);
+        }
+        writer.run(Commits, Lost);
+        writer.restart().unwrap();
+        writer
+            .checks
+            .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
+        assert!(!writer.broker.is_stable(&input()));
+    }
 }
 
 #[test]
@@ -257,7 +261,7 @@ fn the_next_owners_commit_proves_the_outcome_without_markers() {
 fn a_thread_without_tasks_notices_a_granted_permission() {
     let mut writer = Writer::new();
     writer.logs().deny_read(["out"]);
-    writer.checks = CommitChecks::new("app", ID, &["out"]);
+    writer.checks = CommitChecks::new("app", ID, &["in"], &["out"]);
     writer.checks.on_producer(ProducerEvent::Initialized, 0);
     writer.settle().unwrap();
     assert!(writer.checks.status(0).skipped.contains_key("out"));
@@ -297,14 +301,14 @@ impl Writer {
         self.checks.before_begin(io, self.now_ms).unwrap()
     }
 
-    /// Ends a transaction of another task, and returns the offset of the usual input.
+    /// Ends a transaction of another task, and returns the offset of the usual input, or 0.
     fn run_other_task(&mut self, decision: Decision) -> i64 {
         self.begin().unwrap();
         let offsets = vec![(TopicPartition::new("in", 1), 1, String::new())];
         self.broker.send_offsets(&self.session, offsets, 0).unwrap();
         self.end(decision, Written);
         assert!(self.broker.is_stable(&input()));
-        self.broker.committed(&input()).unwrap().0
+        self.broker.committed(&input()).map_or(0, |(offset, _)| *offset)
     }
 
     fn after_losing_the_marker_of_offsets(decision: Decision) -> Self {
@@ -329,6 +333,18 @@ fn another_tasks_transaction_does_not_decide_lost_offsets() {
 }
 
 #[test]
+fn another_tasks_transaction_does_not_decide_a_first_offset() {
+    for (first, second, offset) in [(Abort, Commits, 0), (Commits, Abort, 1)] {
+        let mut writer = Writer::new();
+        writer.faulty = vec![None];
+        writer.run(first, Lost);
+        writer.restart().unwrap();
+        assert_eq!(writer.run_other_task(second), offset);
+        assert_eq!(writer.torn(), [""; 0]);
+    }
+}
+
+#[test]
 fn no_transaction_begins_before_lost_offsets_are_ended() {
     let mut writer = Writer::after_losing_the_marker_of_offsets(Abort);
     writer.logs().set_down(true);
@@ -341,7 +357,7 @@ fn no_transaction_begins_before_lost_offsets_are_ended() {
 fn a_thread_without_tasks_ends_its_lost_offsets() {
     let mut writer = Writer::after_losing_the_marker_of_offsets(Abort);
     writer.session = writer.broker.init_producer(ID);
-    writer.checks = CommitChecks::new("app", ID, &["out"]);
+    writer.checks = CommitChecks::new("app", ID, &["in"], &["out"]);
     writer.checks.on_producer(ProducerEvent::Initialized, 0);
     let io = &mut Foreground(MemoryTransactions(&mut writer.broker));
     writer.checks.settle_if_due(io, 0).unwrap();
