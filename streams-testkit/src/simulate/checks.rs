@@ -77,14 +77,9 @@ impl CheckIo for Io<'_> {
 }
 
 impl Checks {
-    pub(super) fn new(transactional_id: &str, inputs: &[&str], broker: &MemoryBroker) -> Self {
+    pub(super) fn new(transactional_id: &str, broker: &MemoryBroker) -> Self {
         Checks {
-            commits: CommitChecks::new(
-                APPLICATION_ID,
-                transactional_id,
-                inputs,
-                &Vec::from_iter(broker.topic_names()),
-            ),
+            commits: CommitChecks::new(APPLICATION_ID, transactional_id, &Vec::from_iter(broker.topic_names())),
             background: None,
         }
     }

@@ -191,9 +191,7 @@ impl World<'_> {
             };
             warm_ups.enable(member);
         }
-        let parts = self.parts(machine);
-        let plan = Arc::clone(&parts.plan);
-        let mut core = StreamThreadCore::new(parts, clock_ms);
+        let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
         core.set_offset_copy(Some(MemoryTransactions::TOPIC_ID), &Default::default());
         core.set_end_time(self.log_time.end_ms);
         // The third instance has yet to get the setting.
@@ -210,8 +208,7 @@ impl World<'_> {
             },
             core,
             consumer: MemoryConsumer::default(),
-            checks: (self.scenario.is_transactional())
-                .then(|| Checks::new(&transactional_id, &plan.task_inputs(), &self.broker)),
+            checks: (self.scenario.is_transactional()).then(|| Checks::new(&transactional_id, &self.broker)),
             producer: Producer::new(transactional_id),
             member,
             beating: false,

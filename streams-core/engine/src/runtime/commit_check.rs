@@ -10,7 +10,7 @@
 //! 4. An offset's `checked` mark passes a commit when no outcome is left to wait for. It does not prove an outcome.
 //! 5. A task starts only after the commits from its `checked` mark on were probed.
 //! 6. After an abort or a restart, a producer writes to a partition only when none of its transactions is open there.
-//!    That includes the group's offsets.
+//!    That includes the group's offsets, unless their outcome is unknown.
 
 mod background;
 mod commit;
@@ -27,7 +27,8 @@ mod survey;
 mod tests;
 mod unchecked;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Weak};
 
 use streams_core_record::__private::LogRecord;
 
@@ -45,6 +46,7 @@ use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::topic_name;
 use crate::error::{Error, ProcessResult};
 use crate::task::CommittedOffset;
+use crate::topology::TopologyPlan;
 use lost_markers::{Blocked, LostMarkers};
 use offsets::{Committed, Offsets};
 use pending_offsets::Occasion;
@@ -121,8 +123,10 @@ pub struct CheckStatus {
 /// The checks of one stream thread, for torn commits and for lost markers.
 pub struct CommitChecks {
     copy_topic: String,
-    /// The topics that the application reads.
-    inputs: Vec<String>,
+    /// The last plan whose topics were added to `inputs`.
+    plan: Weak<TopologyPlan>,
+    /// The topics that the thread reads, or has read.
+    inputs: BTreeSet<Arc<str>>,
     unchecked: Unchecked,
     lost: LostMarkers,
     refusals: Refusals,
@@ -138,15 +142,16 @@ pub struct CommitChecks {
 }
 
 impl CommitChecks {
-    /// Creates the checks of a producer that is not initialized yet, and that writes at least the topics `written`.
+    /// Creates the checks of a producer that is not initialized yet, and that writes at least these topics.
     #[must_use]
-    pub fn new(application_id: &str, transactional_id: &str, inputs: &[&str], written: &[&str]) -> Self {
+    pub fn new(application_id: &str, transactional_id: &str, topics: &[&str]) -> Self {
         let copy_topic = topic_name(application_id);
         CommitChecks {
             unchecked: Unchecked::new(transactional_id),
-            lost: LostMarkers::new(written.iter().copied().chain([&*copy_topic])),
+            lost: LostMarkers::new(topics.iter().copied().chain([&*copy_topic])),
             copy_topic,
-            inputs: inputs.iter().map(ToString::to_string).collect(),
+            plan: Weak::new(),
+            inputs: BTreeSet::new(),
             refusals: Refusals::default(),
             topic_ids: TopicIds::new(),
             outputs: Vec::new(),
@@ -160,6 +165,16 @@ impl CommitChecks {
     /// Sets the topic that receives the manifests, after it was created. Without one, nothing is checked.
     pub fn set_copy(&mut self, copy: LogCopy) {
         self.unchecked.set_copy(Some(copy));
+    }
+
+    /// Adds the inputs of a plan, which changes with the topics that match a pattern.
+    fn add_inputs(&mut self, plan: &Arc<TopologyPlan>) {
+        if self.plan.as_ptr() != Arc::as_ptr(plan) {
+            self.plan = Arc::downgrade(plan);
+            for sub in &plan.subtopologies {
+                self.inputs.extend(sub.source_topics.keys().cloned());
+            }
+        }
     }
 
     fn find_copy(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Missing> {
@@ -185,6 +200,7 @@ impl CommitChecks {
         logs: &mut dyn TransactionLogs,
         now_ms: i64,
     ) -> ProcessResult<Result<(), CallFailure>> {
+        self.add_inputs(&core.plan);
         let retry = |cause: String| Ok(Err(failure(FailureClass::Retriable, cause)));
         let (survey, unanswered) = match self.survey_start(committed, logs) {
             Ok(found) => found,
@@ -319,6 +335,7 @@ impl CommitChecks {
     /// # Errors
     /// Fails if a commit is torn, or if a marker is lost and its outcome is unknown.
     pub fn poll(&mut self, core: &mut StreamThreadCore, io: &mut dyn CheckIo, now_ms: i64) -> ProcessResult {
+        self.add_inputs(&core.plan);
         if let Some(check) = self.next_check(now_ms) {
             io.submit(check)?;
         }

@@ -104,14 +104,6 @@ impl TopologyPlan {
         self.subtopologies.iter().find(|subtopology| subtopology.id == id)
     }
 
-    /// Returns the topics that the tasks read, including repartition topics.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn task_inputs(&self) -> Vec<&str> {
-        let topics = self.subtopologies.iter().flat_map(|sub| sub.source_topics.keys());
-        topics.map(|topic| &**topic).collect()
-    }
-
     /// Returns `true` if `topic` is a repartition topic that some sub-topology reads.
     #[must_use]
     pub fn reads_repartition(&self, topic: &str) -> bool {

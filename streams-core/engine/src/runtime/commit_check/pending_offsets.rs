@@ -1,5 +1,8 @@
 //! Finds the offsets that a producer's last transaction has left pending, and the outcome that they must get.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use super::commit::{End, Unknown};
 use super::logs::{Decision, LogCopy, Missing, TransactionLogs};
 use super::lost_markers::{Blocked, is_finished};
@@ -29,7 +32,7 @@ pub(super) struct PendingOffsets {
 /// Returns the pending offsets that may be this producer's.
 pub(super) fn find(
     copy_topic: &str,
-    inputs: &[String],
+    inputs: &BTreeSet<Arc<str>>,
     own: &Unchecked,
     occasion: Occasion,
     logs: &mut dyn TransactionLogs,
@@ -38,7 +41,7 @@ pub(super) fn find(
     let Some(copy) = find_copy(copy_topic, own, logs)? else {
         return Ok(None);
     };
-    let inputs = available(logs.partitions(&Vec::from_iter(inputs.iter().map(String::as_str))))?.unwrap_or_default();
+    let inputs = available(logs.partitions(&Vec::from_iter(inputs.iter().map(|topic| &**topic))))?.unwrap_or_default();
     if Offsets::of_pending(&inputs, &copy, logs)?.pending.is_empty() {
         return Ok(None);
     }

@@ -131,15 +131,15 @@ fn end_open(
     let mut topics = BTreeMap::<&str, BTreeSet<&str>>::new();
     let mut inputs = BTreeSet::new();
     for manifest in survey.open().map(|commit| &commit.manifest) {
-        inputs.extend(manifest.inputs.iter().map(|input| &*input.at.topic));
+        inputs.extend(manifest.inputs.iter().map(|input| input.at.topic.clone()));
         let written = manifest.outputs.iter().map(|output| &*output.at.topic);
         topics.entry(&manifest.transactional_id).or_default().extend(written);
     }
-    let inputs = Vec::from_iter(inputs);
     let mut producers = Vec::new();
     for (id, topics) in topics {
         client.init(id).map_err(RepairError::Write)?;
-        let mut checks = CommitChecks::new(application_id, id, &inputs, &Vec::from_iter(topics));
+        let mut checks = CommitChecks::new(application_id, id, &Vec::from_iter(topics));
+        checks.inputs.clone_from(&inputs);
         checks.on_producer(ProducerEvent::Initialized, 0);
         producers.push(checks);
     }

@@ -11,6 +11,8 @@ use crate::Headers;
 use crate::codec::offset_copy::{CopyWriter, SavedOffset};
 use crate::test_driver::broker::markers::{MarkerFate, MemoryTransactions};
 use crate::test_driver::{Log, MemoryBroker, ProducerSession};
+use crate::topology::InternalTopicDefaults;
+use crate::topology::test_support::topology;
 use Decision::{Abort, Commit as Commits};
 use MarkerFate::{Lost, Reversed, Written};
 
@@ -40,6 +42,11 @@ fn input() -> TopicPartition {
     TopicPartition::new("in", 0)
 }
 
+fn plan_of(input: &str) -> Arc<TopologyPlan> {
+    let topology = topology(&[&format!("source named: {input}")]);
+    Arc::new(topology.plan("app", &InternalTopicDefaults::default()).unwrap())
+}
+
 fn record(key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) -> LogRecord {
     LogRecord {
         offset: 0,
@@ -65,7 +72,7 @@ impl Writer {
             transactional_id: ID,
             session: broker.init_producer(ID),
             broker,
-            checks: CommitChecks::new("app", ID, &[], &[]),
+            checks: CommitChecks::new("app", ID, &[]),
             faulty: vec![Some(out.clone())],
             out,
             offset: 0,
@@ -87,7 +94,8 @@ impl Writer {
     /// Starts a new process, and ends what has lost its marker. It does not stop for a torn commit.
     fn restart(&mut self) -> Result<(), Blocked> {
         self.session = self.broker.init_producer(self.transactional_id);
-        self.checks = CommitChecks::new("app", self.transactional_id, &["in"], &[&self.out.topic]);
+        self.checks = CommitChecks::new("app", self.transactional_id, &[&self.out.topic]);
+        self.checks.add_inputs(&plan_of("in"));
         self.checks.on_producer(ProducerEvent::Initialized, self.now_ms);
         self.settle()?;
         let committed = [(input(), self.broker.committed(&input()).cloned())];

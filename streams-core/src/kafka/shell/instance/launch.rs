@@ -235,7 +235,7 @@ impl Launcher {
         let sizes = Sizes::new(&inner.plan, dead_letters.as_deref(), &properties);
         let cluster = inner.cluster(ids)?;
         let checks = (producer_config.get("transactional.id")).map(|id| {
-            let commits = CommitChecks::new(&config.application_id, id, &inner.plan.task_inputs(), &sizes.written());
+            let commits = CommitChecks::new(&config.application_id, id, &sizes.written());
             let new_client = || ClusterTransactions::new(config, committed.target(), cluster.admin());
             Checks::start(
                 ids.stream_thread(number),

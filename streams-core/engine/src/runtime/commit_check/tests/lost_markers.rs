@@ -261,7 +261,7 @@ fn the_next_owners_commit_proves_the_outcome_without_markers() {
 fn a_thread_without_tasks_notices_a_granted_permission() {
     let mut writer = Writer::new();
     writer.logs().deny_read(["out"]);
-    writer.checks = CommitChecks::new("app", ID, &["in"], &["out"]);
+    writer.checks = CommitChecks::new("app", ID, &["out"]);
     writer.checks.on_producer(ProducerEvent::Initialized, 0);
     writer.settle().unwrap();
     assert!(writer.checks.status(0).skipped.contains_key("out"));
@@ -345,6 +345,22 @@ fn another_tasks_transaction_does_not_decide_a_first_offset() {
 }
 
 #[test]
+fn the_first_offset_of_a_new_input_gets_its_marker() {
+    let mut writer = Writer::new();
+    writer.faulty = vec![None];
+    writer.checks.inputs.clear();
+    let plans = [plan_of("other"), plan_of("in")];
+    for plan in &plans {
+        writer.checks.add_inputs(plan);
+    }
+    writer.run(Commits, Lost);
+    writer
+        .checks
+        .on_pending_offsets(&mut MemoryTransactions(&mut writer.broker));
+    assert_eq!(writer.broker.committed(&input()).unwrap().0, 1);
+}
+
+#[test]
 fn no_transaction_begins_before_lost_offsets_are_ended() {
     let mut writer = Writer::after_losing_the_marker_of_offsets(Abort);
     writer.logs().set_down(true);
@@ -357,7 +373,7 @@ fn no_transaction_begins_before_lost_offsets_are_ended() {
 fn a_thread_without_tasks_ends_its_lost_offsets() {
     let mut writer = Writer::after_losing_the_marker_of_offsets(Abort);
     writer.session = writer.broker.init_producer(ID);
-    writer.checks = CommitChecks::new("app", ID, &["in"], &["out"]);
+    writer.checks = CommitChecks::new("app", ID, &["out"]);
     writer.checks.on_producer(ProducerEvent::Initialized, 0);
     let io = &mut Foreground(MemoryTransactions(&mut writer.broker));
     writer.checks.settle_if_due(io, 0).unwrap();
