@@ -58,7 +58,6 @@ cargo xtask COMMAND
   mutants [--list] [--seeds N] [--tests] [NAME...]
                                  injects one bug at a time, and reports the simulator seed or the test that detects it
   nightly [--list|NAME...]       runs the long checks
-  release-api COMMIT             builds a released commit and rewrites the code that pins its API
   release-fixtures COMMIT        builds a released commit and rewrites its compatibility fixtures
 
 Compiled files go to CARGO_TARGET_DIR. xtask keeps its tools and a prebuilt RocksDB in
@@ -99,7 +98,6 @@ fn run(args: &[String]) -> anyhow::Result<ExitCode> {
         "chaos" => chaos::command(rest),
         "mutants" => mutants::command(rest),
         "nightly" => nightly::command(rest),
-        "release-api" => release::write_api(rest),
         "release-fixtures" => release::write_fixtures(rest),
         "help" | "--help" | "-h" => {
             println!("{HELP}");

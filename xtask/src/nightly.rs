@@ -47,10 +47,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let mut stages = vec![Stage::cargo("properties", many_cases)];
     let each_alone = [false, true].map(|with_cpp| crate::features::checks(metadata, with_cpp));
     let without_cpp = Invocation::new(["clippy", "-p", "usage-billing", "--no-default-features"]);
-    let bare_api = release::api_check().args(["--no-default-features"]);
     let others = vec![
-        release::api_check(),
-        bare_api,
         // The standalone command enables fewer features of the other crates than an application does.
         Invocation::new(["clippy", "-p", "streams-cli", "--", "-D", "warnings"]),
         without_cpp.args(["--", "-D", "warnings"]),

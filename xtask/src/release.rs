@@ -1,4 +1,4 @@
-//! Builds the released commits, to pin their API, write their fixtures and upgrade from them (docs/compatibility.md).
+//! Builds the released commits, to write their fixtures and upgrade from them (docs/compatibility.md).
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -60,32 +60,11 @@ const RELEASES: [Release; 5] = [
     },
 ];
 
-/// The package that uses every released item.
-pub(crate) const API_PACKAGE: &str = "released-api";
-
-/// Lints the released API, and the libraries below it, with the default features.
-pub(crate) fn api_check() -> Invocation {
-    Invocation::new(["clippy", "-p", API_PACKAGE])
-}
-
 /// Returns the release that the only argument names.
 fn named(args: &[String]) -> Result<Release> {
     let commits = RELEASES.map(|release| release.commit).join(", ");
     let release = RELEASES.into_iter().find(|release| args == [release.commit]);
     release.with_context(|| format!("name one released commit: {commits}"))
-}
-
-/// `cargo xtask release-api COMMIT`: pins a release's API in place of the last pin, and keeps the checks that only
-/// earlier releases have.
-pub(crate) fn write_api(args: &[String]) -> Result<ExitCode> {
-    let release = named(args)?;
-    setup::ensure(setup::Needs::Cpp)?;
-    build(&release)?;
-    // The generator calls cargo, which would compile RocksDB with another environment.
-    let mut generator =
-        Invocation::new(["-B", "tests/compatibility/api/generate"]).appended_to(Command::new("python3"));
-    run(generator.arg(Metadata::read()?.target_dir()).arg(release.commit))?;
-    Ok(ExitCode::SUCCESS)
 }
 
 /// `cargo xtask release-fixtures COMMIT`: rewrites a release's fixtures with its code.

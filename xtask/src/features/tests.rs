@@ -7,7 +7,7 @@ use anyhow::{Context, Result};
 
 use super::*;
 use crate::cargo::{CPP_PACKAGES, output};
-use crate::{bench, broker, cases, demo, differential, lint, nightly, release, test};
+use crate::{bench, broker, cases, demo, differential, lint, nightly, test};
 
 /// Every call of cargo that some command makes, and those that the README tells users to type.
 fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
@@ -100,11 +100,7 @@ fn calls_without_cpp_reach_no_cpp_package_and_no_async_runtime() -> Result<()> {
     assert!(plain.len() >= 5, "found only {} calls without C++", plain.len());
     for call in plain {
         let tree = tree(call)?;
-        // The released API includes the HTTP and PostgreSQL crates, which always need tokio and OpenSSL.
-        let is_api = call.packages() == [release::API_PACKAGE];
-        let others: &[&str] = if is_api {
-            &[]
-        } else if call.shown().contains("--features blocking-runtime ") {
+        let others: &[&str] = if call.shown().contains("--features blocking-runtime ") {
             &["cc"]
         } else {
             &["cc", "tokio"]

@@ -2,7 +2,6 @@
 
 mod dependencies;
 pub(crate) mod files;
-mod hidden;
 mod links;
 mod rule_table;
 mod rules;
@@ -44,7 +43,6 @@ pub(crate) fn check() -> Result<()> {
     let texts = files::read(cargo::root())?;
     let mut findings: Vec<_> = texts.iter().flat_map(rules::check).collect();
     findings.extend(rule_table::check(&texts, &rule_table::cases(cargo::root())));
-    findings.extend(hidden::check(&texts));
     findings.extend(links::check(cargo::root(), &texts));
     findings.extend(dependencies::check(&Metadata::read()?, &texts));
     for warning in texts.iter().filter_map(rules::length_warning) {

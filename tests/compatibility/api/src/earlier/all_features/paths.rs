@@ -1,1 +1,0 @@
-// @generated from the checks of earlier releases that `latest` lacks (docs/compatibility.md). Do not edit.
