@@ -20,7 +20,7 @@ struct Release {
     writers: &'static [(&'static str, &'static str)],
 }
 
-const RELEASES: [Release; 5] = [
+const RELEASES: [Release; 6] = [
     Release {
         commit: "3f79804",
         patch: 999,
@@ -58,6 +58,15 @@ const RELEASES: [Release; 5] = [
             ("release-billing", "write-recovery"),
         ],
     },
+    Release {
+        commit: "4ab159bd",
+        patch: 994,
+        examples: &["release", "release-billing", "release-drops", "release-operators"],
+        writers: &[
+            ("release-drops", "write-fixtures"),
+            ("release-billing", "write-edition"),
+        ],
+    },
 ];
 
 /// Returns the release that the only argument names.
@@ -78,19 +87,17 @@ pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     };
     let directory = fixtures.join(release.commit);
-    let earlier = RELEASES.iter().take_while(|other| other.commit != release.commit);
-    // The first release's fixtures are at the top level.
-    let earlier = earlier.skip(1).map(|other| fixtures.join(other.commit));
-    run(Command::new(program("release"))
-        .arg("write-interface")
-        .args([&directory, &service, &fixtures])
-        .args(earlier))?;
     for (example, command) in release.writers {
         run(Command::new(program(example)).arg(command).arg(&directory))?;
     }
-    let openapi = source(&release)?.join("streams-billing/src/api/openapi.json");
-    if openapi.exists() {
-        fs::copy(openapi, directory.join("openapi.json"))?;
+    // Only the latest release's interface is promised.
+    if RELEASES.last().is_some_and(|latest| latest.commit == release.commit) {
+        let interface = fixtures.join("interface");
+        run(Command::new(program("release"))
+            .arg("write-interface")
+            .args([&interface, &service]))?;
+        let openapi = source(&release)?.join("streams-billing/src/api/openapi.json");
+        fs::copy(openapi, interface.join("openapi.json"))?;
     }
     Ok(ExitCode::SUCCESS)
 }

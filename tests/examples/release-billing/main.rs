@@ -5,6 +5,7 @@
 //! - `release-billing write-import DIRECTORY` writes the fixture of an import.
 //! - `release-billing write-recovery DIRECTORY` writes the first fixture with compact rows and a savepoint, and then the
 //!   fixture of a reconciled restore.
+//! - `release-billing write-edition DIRECTORY` writes the first fixture with and without the edition of 0.1.5.
 //! - With any other arguments, it runs as an `App`.
 //!
 //! It must use only the API of c7a3ad34.
@@ -28,12 +29,23 @@ fn main() -> ExitCode {
     match &args[..] {
         [command, directory] if command == "write-fixtures" => fixture().write(Path::new(directory)),
         [command, directory] if command == "write-recovery" => recovery::write(fixture(), Path::new(directory)),
+        [command, directory] if command == "write-edition" => write_with_and_without_edition(Path::new(directory)),
         [command, directory] if command == "write-import" => {
             imported::write(ChildApp::new(std::env::current_exe().unwrap()), Path::new(directory));
         }
         _ => return log_time::app().run(),
     }
     ExitCode::SUCCESS
+}
+
+fn write_with_and_without_edition(directory: &Path) {
+    for (name, edition) in [("billing", "2027"), ("plain-billing", "")] {
+        let mut fixture = fixture();
+        fixture.name = name;
+        fixture.program = fixture.program.env("STREAMS_EDITION", edition);
+        fixture.is_ready = log_time::has_waiting_correction;
+        fixture.write(directory);
+    }
 }
 
 fn fixture() -> fixtures::Fixture {

@@ -45,6 +45,8 @@ fn write_fixtures(directory: &Path) {
     let mut kafka = Kafka::start(broker_options().data_dir(work.path().join("broker"))).unwrap();
     let program = ChildApp::new(std::env::current_exe().unwrap());
     let program = program.env("SAVEPOINT_LOCATION", work.path().join("savepoints"));
+    let program = program.env("STREAMS_WINDOWS_FOLLOW_OWN_INPUTS", "true");
+    let program = program.env("STREAMS_STATE_COMPACT_ROWS", "true");
     let run = |service: &Service<'_>| {
         let mut app = service.start(program.clone(), &state_dir);
         program::wait_for_input(service, &mut app);

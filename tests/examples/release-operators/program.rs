@@ -75,11 +75,7 @@ pub(crate) fn app() -> App {
     });
     write("checked", &checked.filter(|_, value| value % 50 == 8));
 
-    let app = App::new(ID, builder.build()).dead_letters("operators-dead-letters");
-    app.defaults(|config| {
-        let settings = ["windows.follow.own.inputs", "state.compact.rows"].into_iter();
-        settings.fold(config, |config, name| config.property(name, "true").unwrap())
-    })
+    App::new(ID, builder.build()).dead_letters("operators-dead-letters")
 }
 
 #[allow(clippy::ptr_arg, reason = "the signature of an aggregator")]

@@ -20,24 +20,15 @@ use crate::interface;
 
 pub(crate) fn write(directory: &Path) {
     fs::create_dir_all(directory).unwrap();
-    for (file, lines) in interface_lists() {
-        write_lines(&directory.join(file), lines);
-    }
     write_database(directory);
     write_application(directory);
 }
 
-/// Writes the lines that the lists of the `earlier` releases lack. They include the flags of the `App` at the path `app`.
-pub(crate) fn write_additions(directory: &Path, app: &Path, earlier: &[&str]) {
+/// Writes the lists of commands, settings and metrics. They include the flags of the `App` at the path `app`.
+pub(crate) fn write_interface(directory: &Path, app: &Path) {
     fs::create_dir_all(directory).unwrap();
     let app_flags = ("app-flags.txt", interface::app_flags(app));
-    for (file, mut lines) in interface_lists().into_iter().chain([app_flags]) {
-        // The first release has no `App`.
-        let lists = earlier
-            .iter()
-            .flat_map(|other| fs::read_to_string(Path::new(other).join(file)));
-        let known: String = lists.collect();
-        lines.retain(|line| !known.lines().any(|known| known == line));
+    for (file, lines) in interface_lists().into_iter().chain([app_flags]) {
         write_lines(&directory.join(file), lines);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! - `release run ID BOOTSTRAP STATE_DIR GROUP_PROTOCOL [PROCESSING_ORDER]` runs the application until it is killed.
 //! - `release write-fixtures DIRECTORY` writes the fixtures of the first release.
-//! - `release write-interface DIRECTORY APP EARLIER...` writes what a release adds to the lists in the directories `EARLIER`.
+//! - `release write-interface DIRECTORY APP` lists the commands, settings and metrics of a release.
 //!
 //! It must use only the API of the first release.
 #![allow(clippy::unwrap_used, clippy::panic)]
@@ -28,9 +28,7 @@ fn main() {
             panic!("the application stopped: {:?}", streams.error());
         }
         ["write-fixtures", directory] => fixtures::write(Path::new(directory)),
-        ["write-interface", directory, app, ref earlier @ ..] => {
-            fixtures::write_additions(Path::new(directory), Path::new(app), earlier);
-        }
+        ["write-interface", directory, app] => fixtures::write_interface(Path::new(directory), Path::new(app)),
         _ => panic!("unknown arguments; see the top of tests/examples/release/main.rs"),
     }
 }
