@@ -65,8 +65,13 @@ fn write_fixtures(directory: &Path) {
 
         // A late record for a window that has closed, and a duplicate.
         send(&service, "usage", [(6, -11), (205, 190)]);
-        send(&service, "usage", (210..=400).step_by(10).map(|minute| (minute, minute)));
-        send(&service, "usage", [(1_001, 1_001)]);
+        send(
+            &service,
+            "usage",
+            (210..=400).step_by(10).map(|minute| (minute, minute)),
+        );
+        // In arrival order, only a record that reaches the stream join closes its windows.
+        send(&service, "usage", [(1_020, 1_020)]);
     }
 
     let file = directory.join("drops.tar.gz");
