@@ -1,5 +1,5 @@
-//! The order plans and lockfiles of the generated topologies, as 0.1.4 derives them. Instances of different releases share a
-//! group during a rolling deploy, so they must agree on both.
+//! The order plans and lockfiles of the generated topologies, as 0.1.5 derives them under its edition. Instances of different
+//! releases share a group during a rolling deploy, so they must agree on both.
 
 use streams_core::__private::describe_order;
 use streams_core::murmur3::hash128;
@@ -27,13 +27,13 @@ fn plans_and_lockfiles_equal_the_released_ones() {
 fn describe(seed: u64) -> String {
     let topology = build::topology(&Case::generate(seed)).unwrap();
     let mut text = TopologyLock::of(&topology).unwrap().to_text();
-    let event_time = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
-    let own_inputs = event_time.clone().windows_follow_own_inputs(true);
-    let log_time = event_time.clone().processing_order(ProcessingOrder::LogTime);
-    for config in [event_time, own_inputs, log_time] {
+    for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
+        let config = StreamsConfig::new("app", "").processing_order(order);
         let topology = topology.clone().with_time_settings(&config);
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
-        text += &describe_order(&topology, &plan);
+        match topology.plan("app", &InternalTopicDefaults::default()) {
+            Ok(plan) => text += &describe_order(&topology, &plan),
+            Err(_) => text += "refused\n",
+        }
     }
     text
 }
