@@ -4,9 +4,7 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::CommandFactory as _;
-use streams_dsl::{
-    BoxError, DriverOptions, Edition, OnError, ProcessingOrder, Properties, StreamsConfig, Topology, TopologyTestDriver,
-};
+use streams_dsl::{BoxError, DriverOptions, OnError, Properties, StreamsConfig, Topology, TopologyTestDriver};
 
 use crate::args::{self, AppArgs, Command};
 use crate::closures::ThreadBound;
@@ -20,7 +18,7 @@ use crate::topology::{IntoTopology, Program};
 ///
 /// | Part | Default | Change it with |
 /// |---|---|---|
-/// | settings | exactly-once, `event_time` order, state in `NAME-state` | [`edition`](Self::edition), [`defaults`](Self::defaults) |
+/// | settings | exactly-once, `event_time` order, state in `NAME-state` | [`defaults`](Self::defaults) |
 /// | flags | [`AppArgs`] | [`args`](Self::args) |
 /// | logging | text or JSON on standard error | your own `tracing` subscriber, installed first |
 /// | bad records | stop the application | [`dead_letters`](Self::dead_letters), `before_start` |
@@ -80,25 +78,13 @@ impl App {
             version: None,
             program: topology.into_program(),
             defaults: StreamsConfig::new(name, bootstrap.as_deref().unwrap_or("localhost:9092"))
-                .state_dir(format!("{name}-state"))
-                .processing_order(ProcessingOrder::EventTime),
+                .state_dir(format!("{name}-state")),
             args: None,
             extensions: Vec::new(),
             closures: ThreadBound::default(),
             #[cfg(feature = "kafka")]
             service: crate::service::Options::default(),
         }
-    }
-
-    /// Selects an edition: the defaults and rules with which no record disappears. Every new application should call it.
-    ///
-    /// ```
-    /// # use streams_app::prelude::*;
-    /// # let topology = StreamsBuilder::new().build();
-    /// let app = App::new("billing", topology).edition(Edition::V2027);
-    /// ```
-    pub fn edition(self, edition: Edition) -> Self {
-        self.defaults(|config| config.edition(edition))
     }
 
     /// Adds `--version`. Pass `env!("CARGO_PKG_VERSION")`.
@@ -248,7 +234,7 @@ impl App {
         let needs_memory = args.crash || !args.topic.is_empty();
         let shows_sample = closures.memory.has_sample() && (needs_memory || !(has_brokers || args.selects_input()));
         if shows_sample || !args.events.is_empty() {
-            logging::install(args.log.clone(), InMemory::log_filter(&config, args), args.log_format)?;
+            logging::install(args.log.clone(), InMemory::log_filter(args), args.log_format)?;
             closures.memory.run(program.topology(), &config, args)?;
             return Ok(ExitCode::SUCCESS);
         }
@@ -298,7 +284,7 @@ fn command(_: &[OsString], _: &StreamsConfig, _: &Topology) -> Result<ExitCode, 
 #[cfg(test)]
 mod tests {
     use clap::Parser as _;
-    use streams_dsl::{Headers, StreamsBuilder, TestOutput};
+    use streams_dsl::{Headers, ProcessingOrder, StreamsBuilder, TestOutput};
 
     use super::*;
 

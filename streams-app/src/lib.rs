@@ -10,7 +10,7 @@
 //! }
 //!
 //! fn main() -> ExitCode {
-//!     App::new("clicks", topology()).edition(Edition::V2027).run()
+//!     App::new("clicks", topology()).run()
 //! }
 //! ```
 //!

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use streams_dsl::{
-    BoxError, DriverOptions, FailedRecord, Headers, OnError, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
+    BoxError, DriverOptions, FailedRecord, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
     TopologyTestDriver,
 };
 
@@ -162,17 +162,12 @@ impl InMemory {
     }
 
     /// Returns the default log filter. It hides the failures that the run reports itself, with their file and line.
-    pub(crate) fn log_filter(config: &StreamsConfig, args: &AppArgs) -> &'static str {
-        let handlers = [
-            config.deserialization_exception_handler,
-            config.processing_exception_handler,
-            config.production_exception_handler,
-        ];
-        match handlers.contains(&OnError::Continue) && config.effective_dead_letter_topic().is_none() {
+    pub(crate) fn log_filter(args: &AppArgs) -> &'static str {
+        if args.events.is_empty() {
             // A sample may contain bad records on purpose.
-            _ if args.events.is_empty() => "error",
-            true => "warn",
-            false => "warn,streams_core_engine::processor::failure_log=off",
+            "error"
+        } else {
+            "warn,streams_core_engine::processor::failure_log=off"
         }
     }
 
@@ -211,23 +206,20 @@ impl InMemory {
             output::topics(topology, &args.topic),
             config.effective_dead_letter_topic(),
         );
-        let is_only_printed =
-            |topic: &&str| formats::of_input(topology, topic).is_none() && dead_letters.as_deref() != Some(topic);
+        let is_only_printed = |topic: &&str| formats::of_input(topology, topic).is_none() && dead_letters != *topic;
         let printed = outputs.keys().copied().filter(is_only_printed).map(str::to_owned);
         let printed = self.report.is_none().then(|| printed.collect());
         let is_unused =
             |topic: &String| formats::of_input(topology, topic).is_none() && !outputs.contains_key(&**topic);
-        let drained = config.selected_edition().and(dead_letters.clone()).filter(is_unused);
+        let drained = Some(dead_letters.clone()).filter(is_unused);
         let mut letters = DeadLetters::new(drained);
         let mut run = EventsRun::process((topology, &config, args), input, printed, &mut letters)?;
         for hook in self.after {
             hook(&mut run).map_err(AppError::failed)?;
         }
         let (dropped, retrying) = (run.driver.dropped_records(), waiting_retry_topic(&run.driver));
-        if let Some(topic) = &dead_letters {
-            for record in run.driver.read_all(topic) {
-                letters.add(FailedRecord::of(None, None, record.timestamp_ms, &record.headers));
-            }
+        for record in run.driver.read_all(&dead_letters) {
+            letters.add(FailedRecord::of(None, None, record.timestamp_ms, &record.headers));
         }
         letters.print(&run);
         let dropped = dropped.max(letters.records);
@@ -280,9 +272,8 @@ pub(crate) fn driver(
     config: &StreamsConfig,
     options: DriverOptions,
 ) -> Result<TopologyTestDriver, AppError> {
-    let topology = topology.clone().with_time_settings(config);
     topology.check_config(config).map_err(AppError::invalid)?;
-    TopologyTestDriver::new(&topology, options).map_err(AppError::invalid)
+    TopologyTestDriver::new(topology, options).map_err(AppError::invalid)
 }
 
 fn note(text: &str) {

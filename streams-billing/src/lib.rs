@@ -13,7 +13,7 @@
 //! }
 //!
 //! fn main() -> ExitCode {
-//!     App::new("billing", topology()).edition(Edition::V2027).extend::<Billing>().run()
+//!     App::new("billing", topology()).extend::<Billing>().run()
 //! }
 //! ```
 //!

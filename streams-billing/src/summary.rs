@@ -30,14 +30,11 @@ struct Rejects {
 #[derive(Default)]
 struct Unpriced {
     first: BTreeMap<String, (TopicPartition, i64)>,
-    /// Whether a plan prices other groups of such a meter.
-    has_unmatched: bool,
 }
 
 fn collect_unpriced(pipeline: &Pipeline, unpriced: Arc<Mutex<Unpriced>>) {
     let observer = move |reading: UnpricedReading<'_>| {
         let mut unpriced = unpriced.lock().unwrap_or_else(PoisonError::into_inner);
-        unpriced.has_unmatched |= reading.is_unmatched;
         if unpriced.first.len() < MAX_NAMED {
             let group = String::from_iter(reading.group.iter().map(|(name, value)| format!(" {name}={value:?}")));
             let message = format!(
@@ -61,10 +58,9 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
     let is_dump = Rc::clone(&is_log_time);
     let warnings = Rc::new(Cell::new(Warnings::default()));
     let found = Rc::clone(&warnings);
-    let (unpriced_lines, has_edition) = (Arc::new(Mutex::new(Unpriced::default())), Rc::new(Cell::new(false)));
-    let (collected, selected) = (Arc::clone(&unpriced_lines), Rc::clone(&has_edition));
+    let unpriced_lines = Arc::new(Mutex::new(Unpriced::default()));
+    let collected = Arc::clone(&unpriced_lines);
     let app = arrange_events(app, move |files, config| {
-        selected.set(config.selected_edition().is_some());
         collect_unpriced(&observer, collected);
         is_dump.set(files.is_log_time);
         read_files(&observer);
@@ -129,8 +125,6 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
         if unpriced > 0 {
             run.note(format!("unpriced: {unpriced} billed event(s) have a reading that no charge prices"));
         }
-        // A program without the edition may leave some usage unpriced on purpose.
-        let is_mistake = has_edition.get() || (lines.has_unmatched && unpriced >= counts.billed);
         let warnings = warnings.take();
         note_first(run, "withdrawn", &warnings.withdrawn);
         note_first(run, "ambiguous", &warnings.ambiguous);
@@ -152,7 +146,7 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             run.fail(format!("{unbilled} record(s) were rejected or are pending"));
         } else if withdrawn > 0 && is_strict {
             run.fail(format!("{withdrawn} subscription(s) were withdrawn implicitly"));
-        } else if unpriced > 0 && is_mistake && is_strict {
+        } else if unpriced > 0 && is_strict {
             run.fail(format!("{unpriced} event(s) are unpriced"));
         }
         Ok(())

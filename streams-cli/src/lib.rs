@@ -13,7 +13,7 @@
 //! }
 //!
 //! fn main() -> ExitCode {
-//!     let config = StreamsConfig::new("clicks", "localhost:9092").edition(Edition::V2027);
+//!     let config = StreamsConfig::new("clicks", "localhost:9092");
 //!     let topology = topology().expect("it is built by a test");
 //!     // `clicks streams lag`
 //!     if let Some(exit) = streams_cli::commands(&config, &topology) {

@@ -266,13 +266,6 @@ impl StreamsBuilder {
         self
     }
 
-    /// See [`Topology::pack_by_default`].
-    #[doc(hidden)]
-    pub fn pack_by_default(&self, topic: &str) -> &Self {
-        self.shared.with(|graph| graph.packed_topics.push(topic.to_owned()));
-        self
-    }
-
     /// Builds the topology without optimizations. It can be called again, and then includes any steps added since.
     ///
     /// Use [`build_with`](Self::build_with) to apply settings that affect the build, such as `topology.optimization`.

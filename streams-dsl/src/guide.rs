@@ -9,7 +9,6 @@ macro_rules! chapters {
 
 chapters! {
     Introduction: "introduction.md";
-    Editions: "editions.md";
     Stateless: "stateless.md";
     Aggregations: "aggregations.md";
     Windows: "windows.md";

@@ -30,10 +30,10 @@
 //!     .to("invoices");
 //! let topology = builder.build()?;
 //!
-//! let config = StreamsConfig::new("billing", "localhost:9092").edition(Edition::V2027);
+//! let config = StreamsConfig::new("billing", "localhost:9092");
 //!
 //! // Without a broker. Times are event time, milliseconds since the Unix epoch.
-//! let mut driver = TopologyTestDriver::new(&topology.with_time_settings(&config), DriverOptions::of(&config))?;
+//! let mut driver = TopologyTestDriver::new(&topology, DriverOptions::of(&config))?;
 //! let usage = TestInput::<String, Usage>::of("usage");
 //! usage.pipe(&mut driver, "tenant-1", Usage { project: "web".into(), bytes: 7 }, 1_000)?;
 //! usage.pipe(&mut driver, "tenant-1", Usage { project: "web".into(), bytes: 5 }, 2_000)?;
@@ -42,8 +42,7 @@
 //! # Ok::<(), BoxError>(())
 //! ```
 //!
-//! To run it on a broker, replace the test driver with `KafkaStreams::new(topology, config)?.start()?`. Keep the
-//! [`Edition`]: without it, a backlog can make records late, and dropped records are only counted.
+//! To run it on a broker, replace the test driver with `KafkaStreams::new(topology, config)?.start()?`.
 //!
 //! # Where to look
 //!
@@ -124,10 +123,10 @@ pub use windows::{
 
 pub use streams_core::TopicPartition;
 pub use streams_core::calls::{AsyncCalls, Attempt, CallTimedOut, Lookups, PauseInput};
-pub use streams_core::config::{Edition, ProcessingOrder, Properties};
 pub use streams_core::config::{
     GroupProtocol, OAuthBearerToken, OffsetReset, OnError, ProcessingGuarantee, StreamsConfig, env_properties,
 };
+pub use streams_core::config::{ProcessingOrder, Properties};
 pub use streams_core::dead_letters::DropDetails;
 #[cfg(feature = "kafka")]
 #[doc(hidden)]

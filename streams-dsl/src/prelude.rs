@@ -36,9 +36,7 @@ pub use crate::queries::{
     QueryDecision, QueryError, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore,
 };
 pub use crate::{AsOf, Attempt, Calendar, CalendarWindows, DuplicatesWithin, EventId, FailedRecord, Retries};
-pub use crate::{
-    AsyncCalls, Edition, Lookups, PauseInput, ProcessingOrder, SideOutput, Timer, Zone, Zoned, ZonedWindows,
-};
+pub use crate::{AsyncCalls, Lookups, PauseInput, ProcessingOrder, SideOutput, Timer, Zone, Zoned, ZonedWindows};
 #[cfg(feature = "kafka")]
 pub use crate::{AsyncMapper, KafkaStreams, State};
 pub use crate::{DriverOptions, TestInput, TestOutput, TestRecord, TopologyTestDriver};

@@ -57,7 +57,7 @@
 //! builder.stream::<String, i64>("usage").select_key(|_, _| "all".to_owned()).repartition().to("sorted");
 //! let config = StreamsConfig::new("billing", "localhost:9092").processing_order(ProcessingOrder::EventTime);
 //! let options = DriverOptions { partitions: [("usage".to_owned(), 4)].into(), ..DriverOptions::of(&config) };
-//! let mut driver = TopologyTestDriver::new(&builder.build()?.with_time_settings(&config), options)?;
+//! let mut driver = TopologyTestDriver::new(&builder.build()?, options)?;
 //!
 //! let usage = TestInput::<String, i64>::of("usage");
 //! driver.with_backlog(|driver| {

@@ -7,7 +7,7 @@
 //! use streams_http::{Security, StateServer};
 //!
 //! # fn run(topology: fn() -> Result<Topology, TopologyError>) -> Result<(), BoxError> {
-//! let config = StreamsConfig::new("visits", "localhost:9092").edition(Edition::V2027).application_server("node-1:8080");
+//! let config = StreamsConfig::new("visits", "localhost:9092").application_server("node-1:8080");
 //! let streams = KafkaStreams::new(topology()?, config)?;
 //! streams.start()?;
 //! let security = Security::default().bearer_token("secret").tls("server.pem", "server.key");

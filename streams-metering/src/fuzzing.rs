@@ -7,7 +7,7 @@ use streams_dsl::{DefaultSerde, Headers, Serde};
 use crate::event::Decoded;
 use crate::import::ImportMarker;
 use crate::issued::{Approval, figures};
-use crate::ledger::page::{Encoding, PageWriter, expand};
+use crate::ledger::page::{PageWriter, expand};
 use crate::ledger::{AccountRow, AccountRowSerde, outcomes};
 use crate::meter::Reading;
 use crate::pipeline::wire::{Entry, Received, append, encode, transcode};
@@ -209,7 +209,7 @@ fn page(bytes: &[u8]) -> Result<(), String> {
 fn repeats_facts(mut writer: PageWriter, mut plain: &[u8]) -> postcard::Result<bool> {
     let mut expected = plain.to_vec();
     while let Ok(((statements, fact), rest)) = postcard::take_from_bytes::<(u32, Fact<Reading<&str, &str>>)>(plain) {
-        writer.push(statements, &encode(&fact)?, Encoding::Compact)?;
+        writer.push(statements, &encode(&fact)?)?;
         append(&(statements, fact), &mut expected)?;
         plain = rest;
     }
@@ -219,13 +219,20 @@ fn repeats_facts(mut writer: PageWriter, mut plain: &[u8]) -> postcard::Result<b
 }
 
 fn page_seed() -> Option<Vec<u8>> {
-    let mut writer = PageWriter::default();
-    for encoding in [Encoding::Plain, Encoding::Compact, Encoding::Compact] {
-        for json in EVENTS {
-            if let Received::Measured(usage) = received(decode(json.as_bytes(), Headers::empty())?) {
-                writer.push(1, &usage.fact.bytes, encoding).ok()?;
-            }
+    let mut facts = Vec::new();
+    for json in EVENTS {
+        if let Received::Measured(usage) = received(decode(json.as_bytes(), Headers::empty())?) {
+            facts.push(usage.fact.bytes);
         }
+    }
+    let mut plain = Vec::new();
+    for fact in &facts {
+        append(&1_u32, &mut plain).ok()?;
+        plain.extend_from_slice(fact);
+    }
+    let mut writer = PageWriter::resume(plain).ok()?;
+    for fact in facts.iter().chain(&facts) {
+        writer.push(1, fact).ok()?;
     }
     Some(writer.finish())
 }

@@ -37,14 +37,6 @@ pub fn read_counts(state: &crate::TaskState, id: crate::StoreId) -> Option<ReadC
     state.read_counts(id)
 }
 
-/// Makes a task's expiring stores write compact rows while the state is open. Releases up to 0.1.3 then no longer open its directory.
-///
-/// # Errors
-/// Fails if the storage cannot be written.
-pub fn use_compact_rows(state: &mut crate::TaskState) -> Result<(), crate::StateError> {
-    state.use_compact_rows()
-}
-
 /// A changelog record of a versioned store. Times are event time, in milliseconds since the Unix epoch.
 pub struct RestoredVersion<'r> {
     /// The key.

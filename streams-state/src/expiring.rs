@@ -47,7 +47,7 @@ impl<S: KeyValueStore> Expiring<S> {
         Self {
             rows,
             is_compacted: false,
-            format: RowFormat::Plain,
+            format: RowFormat::Compact,
         }
     }
 
@@ -352,6 +352,7 @@ mod tests {
     fn a_pack_takes_only_its_unchanged_rows_with_it() {
         let (mut store, pack) = (Expiring::new(MemoryStore::new()), 20_i64.to_be_bytes());
         let keys: [&[u8]; 4] = [b"a", b"b", b"c", b"d"];
+        store.format = RowFormat::Plain;
         keys.iter().for_each(|key| store.insert_packed(key, b"1", 20).unwrap());
         store.format = RowFormat::Compact;
         store.insert_packed(b"d", &5_i64.to_be_bytes(), 20).unwrap();

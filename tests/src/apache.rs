@@ -35,6 +35,8 @@ impl Client {
             ("application.id", id),
             ("bootstrap.servers", env("KAFKA_BOOTSTRAP", "127.0.0.1:9092")),
             ("processing.guarantee", env("GUARANTEE", "exactly_once_v2")),
+            // Kafka's system tests expect the order of Java.
+            ("processing.order", "arrival".to_owned()),
             ("group.protocol", env("PROTO", "streams")),
             ("client.id", env("CLIENT_ID", "client")),
             ("state.dir", env("STATE_DIR", &format!("/tmp/{}-client-state", self.id))),

@@ -35,10 +35,10 @@ mod classic;
 mod compatibility;
 #[path = "crash/connections.rs"]
 mod connections;
+#[path = "crash/dropped_records.rs"]
+mod dropped_records;
 #[path = "crash/dsl_examples.rs"]
 mod dsl_examples;
-#[path = "crash/edition.rs"]
-mod edition;
 #[path = "crash/embedding.rs"]
 mod embedding;
 #[path = "crash/eos.rs"]

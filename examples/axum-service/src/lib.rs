@@ -38,7 +38,6 @@ pub async fn serve() -> Result<(), BoxError> {
     let address = listener.local_addr()?;
 
     let config = StreamsConfig::new("totals", "localhost:9092")
-        .edition(Edition::V2027)
         .state_dir("totals-state")
         .application_server(address.to_string())
         .with(&Properties::new().env(std::env::vars_os())?)?;

@@ -7,11 +7,7 @@ use streams_app::prelude::*;
 const NAME: &str = "clickstream";
 
 fn main() -> ExitCode {
-    App::new(NAME, topology(NAME))
-        .edition(Edition::V2027)
-        .sample(events)
-        .report(report)
-        .run()
+    App::new(NAME, topology(NAME)).sample(events).report(report).run()
 }
 
 fn events() -> Result<Vec<Event>, BoxError> {

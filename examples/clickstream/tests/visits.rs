@@ -7,10 +7,7 @@ use serde_json::json;
 use streams_app::prelude::*;
 
 fn visits(sent: &[Sent]) -> Vec<(String, Visit)> {
-    let mut driver = App::new("t", topology("t"))
-        .edition(Edition::V2027)
-        .test_driver()
-        .unwrap();
+    let mut driver = App::new("t", topology("t")).test_driver().unwrap();
     let clicks = TestInput::<String, String>::of("t.clicks");
     for (_, user, click) in sent {
         clicks.pipe(&mut driver, user, click.to_string(), 0).unwrap();

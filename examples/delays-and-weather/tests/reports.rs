@@ -10,7 +10,7 @@ use serde_json::json;
 use streams_app::prelude::*;
 
 fn reports(sent: &[Sent]) -> BTreeMap<String, Report> {
-    let app = App::new("t", topology("t")).edition(Edition::V2027);
+    let app = App::new("t", topology("t"));
     let mut driver = app.test_driver().unwrap();
     for (topic, key, value) in sent {
         let input = TestInput::<String, String>::of(&format!("t.{topic}"));

@@ -7,10 +7,7 @@ use serde_json::json;
 use streams_app::prelude::*;
 
 fn decisions(sent: &[Sent]) -> Vec<Decision> {
-    let mut driver = App::new("t", topology("t"))
-        .edition(Edition::V2027)
-        .test_driver()
-        .unwrap();
+    let mut driver = App::new("t", topology("t")).test_driver().unwrap();
     for (topic, key, value) in sent {
         let input = TestInput::<String, String>::of(&format!("t.{topic}"));
         input.pipe(&mut driver, key, value.to_string(), 0).unwrap();

@@ -34,7 +34,6 @@ pub fn config(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path)
         ("application.id", names.prefix().to_owned()),
         ("bootstrap.servers", bootstrap.to_owned()),
         ("processing.guarantee", guarantee.to_owned()),
-        ("edition", "2027".to_owned()),
         // At-most-once supports no other order.
         ("processing.order", "arrival".to_owned()),
         ("state.dir", state_dir.display().to_string()),

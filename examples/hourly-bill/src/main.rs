@@ -33,5 +33,5 @@ fn topology() -> Result<Topology, TopologyError> {
 }
 
 fn main() -> ExitCode {
-    App::new("billing", topology()).edition(Edition::V2027).run()
+    App::new("billing", topology()).run()
 }

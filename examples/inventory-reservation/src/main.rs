@@ -5,7 +5,6 @@ use streams_app::prelude::*;
 fn main() -> ExitCode {
     let topology = inventory_reservation::topology("stock.commands", "stock.events");
     App::new("inventory-reservation", topology)
-        .edition(Edition::V2027)
         .version(env!("CARGO_PKG_VERSION"))
         .run()
 }

@@ -8,9 +8,7 @@ use streams_app::prelude::*;
 #[test]
 fn each_id_counts_once_and_stock_is_never_negative() -> Result<(), BoxError> {
     let topology = inventory_reservation::topology("commands", "events")?;
-    let mut driver = App::new("inventory-reservation", topology)
-        .edition(Edition::V2027)
-        .test_driver()?;
+    let mut driver = App::new("inventory-reservation", topology).test_driver()?;
     let steps = [
         (0, "d-1", Restock(5), Some(Restocked(5)), true, 5),
         (0, "d-1", Restock(5), Some(Restocked(5)), false, 5),

@@ -58,5 +58,5 @@ pub fn app() -> App {
         Materialized::named("prices").versioned(365 * DAY),
     );
     bill(&calls, &prices);
-    App::new("invoices", builder.build()).edition(Edition::V2027)
+    App::new("invoices", builder.build())
 }

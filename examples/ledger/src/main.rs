@@ -20,7 +20,6 @@ struct Args {
 fn main() -> ExitCode {
     let Args { database, app } = streams_app::parse();
     App::new("ledger", bookings(&database))
-        .edition(Edition::V2027)
         .args(app)
         .companion(move |streams| Publisher::start(&database, streams.config()))
         .run()

@@ -22,7 +22,7 @@ fn postings_balance_and_lock_accounts_in_one_order() {
 fn a_bad_transfer_is_rejected_but_an_outage_rejects_nothing() -> Result<(), BoxError> {
     let absent = Database::new("host=/no-such-folder user=ledger")?;
     let bookings = ledger::bookings(absent, "transfers", "entries", "rejected")?;
-    let mut driver = App::new("ledger", bookings).edition(Edition::V2027).test_driver()?;
+    let mut driver = App::new("ledger", bookings).test_driver()?;
     let transfers = TestInput::<String, Transfer>::of("transfers");
     transfers.pipe(&mut driver, "t-1", transfer("ann", "bob", 0), 0)?;
     transfers.pipe(&mut driver, "t-2", transfer("ann", "ann", 5), 0)?;

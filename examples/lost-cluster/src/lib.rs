@@ -19,9 +19,7 @@ fn topology() -> Result<Topology, TopologyError> {
 }
 
 fn config(kafka: &Kafka, disk: &Path) -> StreamsConfig {
-    StreamsConfig::new("shop", kafka.bootstrap())
-        .edition(Edition::V2027)
-        .state_dir(disk)
+    StreamsConfig::new("shop", kafka.bootstrap()).state_dir(disk)
 }
 
 /// Runs the example, and returns the count on the new cluster.

@@ -33,7 +33,6 @@ fn topology(name: &str) -> Result<Topology, TopologyError> {
 /// A machine: `disk` is all that it has, `snapshots` is where every machine reaches.
 fn start(kafka: &Kafka, name: &str, disk: &Path, snapshots: Option<&Path>) -> Result<KafkaStreams> {
     let config = StreamsConfig::new(name, kafka.bootstrap())
-        .edition(Edition::V2027)
         .state_dir(disk)
         .snapshot_interval_ms(500);
     let streams = KafkaStreams::new(topology(name)?, config)?;

@@ -20,7 +20,7 @@ struct Args {
 fn main() -> ExitCode {
     let args: Args = streams_app::parse();
     let copy = order_copy::copy("orders", "orders.copy", "orders.rejected");
-    let app = App::new("order-copy", copy).edition(Edition::V2027).args(args.app);
+    let app = App::new("order-copy", copy).args(args.app);
     match args.import {
         Some(name) => streams_app::exit_code(import(&app, &name)),
         None => app.run(),

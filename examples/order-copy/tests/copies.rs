@@ -9,7 +9,7 @@ use streams_app::prelude::*;
 #[test]
 fn an_order_is_either_copied_with_its_place_or_rejected() -> Result<(), BoxError> {
     let copy = order_copy::copy("orders", "copies", "rejected")?;
-    let mut driver = App::new("order-copy", copy).edition(Edition::V2027).test_driver()?;
+    let mut driver = App::new("order-copy", copy).test_driver()?;
     let order = |cents| Order {
         customer: "ann".to_owned(),
         cents,

@@ -5,7 +5,6 @@ use streams_app::prelude::*;
 fn main() -> ExitCode {
     let topology = order_enrichment::topology(|customer, priced| println!("{customer}: {} cents", priced.total_cents));
     App::new("order-enrichment", topology)
-        .edition(Edition::V2027)
         .version(env!("CARGO_PKG_VERSION"))
         .run()
 }

@@ -20,10 +20,7 @@ fn cancelled_orders_are_left_out_and_the_others_are_priced() {
     let told = Arc::clone(&seen);
     let topology =
         topology(move |customer, priced| told.lock().unwrap().push((customer.to_owned(), priced.total_cents))).unwrap();
-    let mut driver = App::new("order-enrichment", topology)
-        .edition(Edition::V2027)
-        .test_driver()
-        .unwrap();
+    let mut driver = App::new("order-enrichment", topology).test_driver().unwrap();
     let orders = TestInput::<String, Order>::of(ORDERS);
     for (customer, order) in [
         ("ann", order("tea", 3, 450)),

@@ -17,10 +17,7 @@ struct Args {
 
 fn main() -> ExitCode {
     let Args { database, app } = streams_app::parse();
-    App::new("payment-capture", topology(&database))
-        .edition(Edition::V2027)
-        .args(app)
-        .run()
+    App::new("payment-capture", topology(&database)).args(app).run()
 }
 
 fn topology(database: &str) -> Result<Topology, BoxError> {

@@ -18,9 +18,7 @@ fn a_timeout_is_tried_again_under_its_key_while_others_go_on() -> Result<(), Box
         "reused" => Err(CallError::KeyReused(id.to_owned())),
         _ => Ok(format!("charge of {id}")),
     })?;
-    let mut driver = App::new("payment-capture", topology)
-        .edition(Edition::V2027)
-        .test_driver()?;
+    let mut driver = App::new("payment-capture", topology).test_driver()?;
     for id in ["slow", "poor", "reused"] {
         TestInput::<String, Capture>::of("captures").pipe(&mut driver, id, Capture { cents: 5 }, 0)?;
     }

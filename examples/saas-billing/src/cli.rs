@@ -45,7 +45,7 @@ pub fn main() -> ExitCode {
         let story = now().and_then(crate::story::describe);
         return streams_app::exit_code(story.and_then(|story| Ok(write!(std::io::stdout(), "{story}")?)));
     }
-    let app = App::new("saas-billing", crate::topology(&args.prefix)).edition(Edition::V2027);
+    let app = App::new("saas-billing", crate::topology(&args.prefix));
     let app = app.defaults(|config| config.processing_order(ProcessingOrder::LogTime));
     #[cfg(feature = "kafka")]
     let app = app.listen(([127, 0, 0, 1], 8080));

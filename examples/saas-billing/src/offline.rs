@@ -27,9 +27,7 @@ pub struct Report {
 /// # Errors
 /// Fails if a setting is invalid.
 pub fn config() -> Result<StreamsConfig> {
-    let config = StreamsConfig::new("saas-billing", "unused:9092")
-        .edition(Edition::V2027)
-        .processing_order(ProcessingOrder::LogTime);
+    let config = StreamsConfig::new("saas-billing", "unused:9092").processing_order(ProcessingOrder::LogTime);
     Ok(config.property("log.time.cutover", "9999-01-01T00:00:00Z")?)
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use anyhow::Result;
 use clap::Parser as _;
 use streams_app::{App, AppArgs, Event};
-use streams_dsl::{DriverOptions, Edition, ErrorHandlers, LogAndContinue, StreamsConfig, TopologyTestDriver};
+use streams_dsl::{DriverOptions, ErrorHandlers, LogAndContinue, StreamsConfig, TopologyTestDriver};
 
 use crate::data::DataDir;
 use crate::feed::{Feed, FeedRecord};
@@ -19,7 +19,7 @@ use crate::topology::{self, OnDeparture};
 /// # Errors
 /// Fails if the topology fails.
 pub fn run(feed: &Feed, names: &Names, on_departure: OnDeparture) -> Result<Results> {
-    let config = StreamsConfig::new("", "").edition(Edition::V2027);
+    let config = StreamsConfig::new("", "");
     let topology = topology::build(names, on_departure)?.with_time_settings(&config);
     let handlers = ErrorHandlers {
         deserialization: Arc::new(LogAndContinue),
@@ -75,7 +75,7 @@ pub fn bill(data: &DataDir, crash: bool) -> Result<()> {
         "usage-billing",
         topology::build(&names, topology::counting(Arc::default())),
     );
-    let app = app.edition(Edition::V2027);
+    let app = app;
     let app = app.dead_letters(&names.dead_letters()).sample(|| Ok(events));
     let app = app.report(move |driver| {
         let results = results(driver, &names)?;

@@ -86,7 +86,6 @@ pub fn config(options: &RunOptions) -> Result<StreamsConfig> {
         ("state.dir", options.state_dir.display().to_string()),
         ("num.stream.threads", options.threads.to_string()),
         ("processing.guarantee", "exactly_once_v2".to_owned()),
-        ("edition", "2027".to_owned()),
         ("auto.offset.reset", "earliest".to_owned()),
         (
             "deserialization.exception.handler",

@@ -47,9 +47,7 @@ impl Counter {
     /// Fails if the topology cannot be run.
     pub fn new() -> Result<Self, AppError> {
         Ok(Counter {
-            driver: App::new("word-count", topology())
-                .edition(Edition::V2027)
-                .test_driver()?,
+            driver: App::new("word-count", topology()).test_driver()?,
             lines: TestInput::of(LINES),
             counts: TestOutput::of(COUNTS),
             piped: 0,

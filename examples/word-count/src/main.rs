@@ -13,10 +13,7 @@ struct Args {
 fn main() -> ExitCode {
     let Args { app } = streams_app::parse();
     match app.selects_input() {
-        true => App::new("word-count", word_count::topology())
-            .edition(Edition::V2027)
-            .args(app)
-            .run(),
+        true => App::new("word-count", word_count::topology()).args(app).run(),
         false => streams_app::exit_code(count_typed_lines()),
     }
 }

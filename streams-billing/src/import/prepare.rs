@@ -94,7 +94,7 @@ fn sort_usage(
     pipeline: &Pipeline,
     latest: Time,
     coverage: &Coverage,
-    expired_until: Option<Time>,
+    expired_until: Time,
     invalid: &InvalidLines,
 ) -> Result<Option<Time>, BoxError> {
     let [topic, _] = pipeline.topics();
@@ -136,7 +136,7 @@ fn name_unsubscribed(
     topic: &str,
     mut order: UsageOrder<'_>,
     coverage: &Coverage,
-    expired_until: Option<Time>,
+    expired_until: Time,
     invalid: &InvalidLines,
 ) -> Result<(), BoxError> {
     files.visit(topic, |_, event| {
@@ -145,8 +145,7 @@ fn name_unsubscribed(
             && !order.is_corrected(record(&event))
         {
             let cause = format!("no subscription of {customer:?} covers {time}");
-            let has_no_effect =
-                Some(*time) <= expired_until && !place.is_correction && !order.changes_level(record(&event));
+            let has_no_effect = *time <= expired_until && !place.is_correction && !order.changes_level(record(&event));
             if has_no_effect && !invalid.are_skipped {
                 invalid.add(
                     origin(&event),
@@ -196,10 +195,7 @@ pub(super) fn sort<'p>(
     }
     let warnings = sort_commands(files, pipeline, &mut coverage, invalid)?;
     let latest = Time(files.now_ms.saturating_add(config.effective_max_time_ahead_ms()));
-    // Released programs have imported usage that can never be billed, so only the edition refuses it.
-    let expired_until = config
-        .selected_edition()
-        .map(|_| Time(files.now_ms - horizon_ms(pipeline)));
+    let expired_until = Time(files.now_ms - horizon_ms(pipeline));
     let first_time = sort_usage(files, pipeline, latest, &coverage, expired_until, invalid)?;
     let mut topics = Vec::new();
     for (name, first_time) in [(accounts, None), (usage, first_time)] {

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use streams_core::__private::existing_dropped_records_topic;
 use streams_dsl::FailedRecord;
 use streams_dsl::dead_letters::{LetterFate, LetterFilter};
 use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
@@ -100,9 +99,6 @@ impl Letters {
         let mut config = target.config(application)?;
         if let Some(topic) = &self.dlq {
             config = config.errors_dead_letter_queue_topic_name(topic);
-        } else if application.is_none() && config.effective_dead_letter_topic().is_none() {
-            config.errors_dead_letter_queue_topic_name =
-                existing_dropped_records_topic(&config).map_err(Failure::of)?;
         }
         let redrive = Redrive::new(config).only(self.filter());
         Ok(match application {

@@ -70,7 +70,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let (mut redriven, mut drops) = (None, None);
     if !args.to_latest {
         redriven = redriven_after_reset(&config, &plan);
-        drops = repeated_drops_note(&config);
+        drops = Some(repeated_drops_note(&config));
     }
     Ok(Report {
         text: text(&plan, redriven.as_deref(), drops.as_deref(), args.apply),

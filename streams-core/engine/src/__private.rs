@@ -5,9 +5,8 @@ pub use crate::dead_letters::generation::{GENERATION_HEADER, RESTORE_HEADER, pla
 pub use crate::dead_letters::redriven::RedrivenRuns;
 pub use crate::operations::hand_over::hand_over_of;
 pub use crate::processor::context::clocks::{expiry_time_ms, keep_closed};
-pub use crate::processor::context::compact_rows;
 pub use crate::processor::context::progress::clock_lead_ms;
-pub use crate::processor::dropped::loss::{Counter, Loss, has_edition, lose};
+pub use crate::processor::dropped::loss::{Counter, Loss, lose};
 pub use crate::processor::dropped::released::{RowBytes, forward_released, repeat_user_code};
 pub use crate::processor::record_context::stored_topic;
 pub use crate::publish::commit_checks::CheckMetrics;
@@ -44,13 +43,14 @@ pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransact
 pub use crate::test_driver::broker::repair::MemoryRepair;
 pub use crate::test_driver::restart::{compact_changelogs, restart_on_slow_disk};
 pub use crate::topics::versions::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
-pub use crate::topology::collisions::{ReservedKey, key_collisions};
-pub use crate::topology::edition::{EditionRules, awaited_clocks, edition_rules, edition_warning};
+pub use crate::topology::collisions::ReservedKey;
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,
 };
 pub use crate::topology::old_records::{cumulative_input, cumulative_inputs, inputs_of_state};
 pub use crate::topology::order::describe_order;
 pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};
+pub use crate::topology::start_checks::Refusal;
 pub use crate::topology::timing::delays::Upstream;
 pub use crate::topology::timing::{Buffer, ClosingRule, Delay, Lookups, Timing, add_operator};
+pub use crate::topology::timing::{Results, Versions, awaited_clocks, declare_unskippable};

@@ -53,9 +53,9 @@ impl Connect {
     /// A processor that adds up records and forwards the sum under a later timestamp must declare more than zero, such as a
     /// millisecond. Otherwise the dead letter of that sum would have only the last record.
     ///
-    /// Under an [`Edition`](crate::Edition), a processor before a window, a stream join or a deduplication must declare its delay. Only
+    /// A processor before a window, a stream join or a deduplication must declare its delay. Only
     /// `process_values` without stores need not. `Duration::MAX` means that the delay has no bound: those windows then close
-    /// only when a record passes them, as they do without an edition if no delay is declared. The final results of a
+    /// only when a record passes them. The final results of a
     /// join or cogroup need a bound.
     #[must_use]
     pub fn with_max_delay(mut self, delay: Duration) -> Self {

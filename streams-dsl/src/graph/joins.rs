@@ -88,9 +88,6 @@ impl Graph {
         for node in self.key_changes.iter().filter_map(|id| self.node(*id)) {
             streams_core::__private::declare_key_change(topology, &node.name);
         }
-        for topic in &self.packed_topics {
-            topology.pack_by_default(topic);
-        }
         for value in &self.attachments {
             topology.attach(value.clone());
         }

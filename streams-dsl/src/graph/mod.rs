@@ -1,8 +1,8 @@
 //! The graph that a builder records: its steps in call order, before they become a topology.
 
 mod cogroups;
-mod edition;
 mod explicit_names;
+mod finals;
 mod joins;
 mod node;
 mod optimize;
@@ -59,7 +59,6 @@ pub(crate) struct Graph {
     pub(crate) required_history: Vec<String>,
     /// The input topics whose records before the cut-over are processed first.
     pub(crate) history_first: Vec<String>,
-    pub(crate) packed_topics: Vec<String>,
     pub(crate) attachments: Vec<streams_core::topology::Attachment>,
     pub(crate) partial_results: Vec<String>,
     /// The nodes of `select_key`, `map` and `flat_map`.
@@ -85,7 +84,6 @@ impl Graph {
             companions: Vec::new(),
             own_suffix: "",
             one_store_join: None,
-            edition_timing: None,
         });
         id
     }

@@ -26,8 +26,6 @@ pub(crate) struct GraphNode {
     pub(crate) own_suffix: &'static str,
     /// How this merge of a stream–stream join is rewritten to use one store, if both sides are the same stream.
     pub(crate) one_store_join: Option<Arc<OneStoreJoin>>,
-    /// Its timing under an edition, if that differs.
-    pub(crate) edition_timing: Option<Timing>,
 }
 
 /// Where the late records of one input of a step can be read. It adds nothing to the topology until `late` is called.
@@ -89,7 +87,7 @@ pub(crate) struct NodeFlags {
     pub(crate) is_suppress: bool,
     /// It is the repartition of a grouped table, whose records subtract old values.
     pub(crate) regroups_table: bool,
-    /// What the program must choose for this step under an edition. The text follows the node's name.
+    /// What the program must choose for this step before it can start. The text follows the node's name.
     pub(crate) open_choice: Option<&'static str>,
     /// It is a table's `filter` or `map_values`.
     pub(crate) is_row_function: bool,
@@ -125,10 +123,6 @@ impl GraphNode {
             Kind::Processor(processor) => Some(processor),
             _ => None,
         }
-    }
-
-    pub(crate) fn edition_delay(&self) -> Delay {
-        self.edition_timing.as_ref().map_or(self.delay(), |timing| timing.delay)
     }
 
     pub(crate) fn delay(&self) -> Delay {

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::{add_operator, edition_rules};
+use streams_core::__private::{Refusal, Versions, add_operator};
+use streams_core::topology::StoreDefinition;
 use streams_core::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError};
+use streams_state::StoreKind;
 
 use super::optimize::Optimizer;
 use super::{Graph, GraphNode, Kind, Lookups, NodeId, Repartition, Suppression, TableSource, Timing};
@@ -29,6 +31,8 @@ impl Graph {
         graph.assign_roles();
         let mut topology = Topology::new();
         topology.built_with(config);
+        graph.declare_final_results(&mut topology);
+        graph.protect_grouped_tables(&mut topology);
         for store in std::mem::take(&mut graph.stores) {
             topology.add_store(store.by(&config));
         }
@@ -39,7 +43,7 @@ impl Graph {
             topology.copartition(graph.topics_of(group, &merged));
         }
         graph.write_joins(&mut topology, &merged);
-        *edition_rules(&mut topology) = graph.edition_rules();
+        graph.refuse_open_choices(&mut topology);
         let mut findings = std::mem::take(&mut graph.findings);
         if config.explicit_names {
             findings.extend(super::explicit_names::unnamed(&topology));
@@ -53,6 +57,17 @@ impl Graph {
             0 => Ok(topology),
             1 => Err(findings.remove(0)),
             _ => Err(TopologyError::Several(findings)),
+        }
+    }
+
+    fn refuse_open_choices(&self, topology: &mut Topology) {
+        for node in &self.nodes {
+            if let Some(choice) = node.flags.open_choice {
+                topology.attach(Arc::new(Refusal {
+                    message: format!("{} {choice}", node.name),
+                    only_in: None,
+                }));
+            }
         }
     }
 
@@ -92,8 +107,13 @@ impl Graph {
             },
             Kind::Processor(processor) => {
                 let factory = Arc::clone(&processor.factory);
-                add_operator(topology, name, &parents, factory, processor.timing.clone());
-                if let (Some(store), true) = (&processor.store, processor.materialized) {
+                let own_store = processor.store.as_ref().filter(|_| processor.materialized);
+                let timing = Timing {
+                    versions: own_store.and_then(versions_of),
+                    ..processor.timing.clone()
+                };
+                add_operator(topology, name, &parents, factory, timing);
+                if let Some(store) = own_store {
                     topology.add_store(store.clone().by(&config));
                     topology.connect_store(name, &store.spec.name);
                 }
@@ -218,11 +238,32 @@ impl Graph {
     }
 }
 
+fn versions_of(table: &StoreDefinition) -> Option<Versions> {
+    match table.spec.kind {
+        StoreKind::Versioned {
+            history_retention_ms, ..
+        } => Some(Versions {
+            store: table.spec.name.as_str().into(),
+            history_ms: history_retention_ms,
+        }),
+        _ => None,
+    }
+}
+
 fn write_table(topology: &mut Topology, name: &str, table: &TableSource, config: TopologyConfig) {
     let topics = vec![SourceTopic::external(&table.topic)];
     topology.add_source(&table.source_name, topics, table.reset, Arc::clone(&table.source));
-    let (factory, timing) = (Arc::clone(&table.factory), Timing::immediate(Lookups::None));
-    add_operator(topology, name, &[&table.source_name], factory, timing);
+    let mut timing = Timing::immediate(Lookups::None);
+    if table.materialized {
+        timing.versions = versions_of(&table.store);
+    }
+    add_operator(
+        topology,
+        name,
+        &[&table.source_name],
+        Arc::clone(&table.factory),
+        timing,
+    );
     if !table.materialized {
         return;
     }

@@ -7,7 +7,7 @@ mod sessions;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{RowBytes, forward_released, has_edition};
+use streams_core::__private::{RowBytes, forward_released};
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
@@ -286,10 +286,6 @@ where
     F: Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
-        // Without an edition, a failed window has one dead letter, with its count.
-        if !has_edition(cx) {
-            return self.finish(cx, record);
-        }
         let values = |cx: &mut TaskContext| self.serialize_values(cx, record.key).unwrap_or_default();
         forward_released(cx, &self.store, |cx| self.finish(cx, record), values)
     }

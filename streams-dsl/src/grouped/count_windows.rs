@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, RowBytes, forward_released, has_edition};
+use streams_core::__private::{Loss, RowBytes, forward_released};
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
 };
@@ -251,10 +251,6 @@ where
 
 impl<K: 'static, V, A: 'static, F> CountWindow<K, V, A, F> {
     fn emit(&self, cx: &mut TaskContext, result: Record<'_, K, A>) -> ProcessResult {
-        // Without an edition, a dead letter has the window's last input record.
-        if !has_edition(cx) {
-            return self.children.forward(cx, result);
-        }
         let bytes =
             |_: &mut TaskContext| RowBytes::of(&self.name, &*self.key, result.key, &*self.nulls, Some(result.value));
         forward_released(cx, self.store.name(), |cx| self.children.forward(cx, result), bytes)

@@ -88,11 +88,9 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
 impl<K: 'static, V: 'static> KGroupedTable<K, V> {
     /// Aggregates like [`aggregate`](Self::aggregate), with closures that can fail as in [`KGroupedStream::try_aggregate`].
     ///
-    /// If either fails, the group keeps its aggregate. The table's row has changed nonetheless, so its next update subtracts a
-    /// value that was never added. Filter out invalid rows before `group_by`, or let the error stop the application.
-    ///
-    /// Under an edition, the application stops even if the handler skips the error. So it does after a failure in
-    /// `group_by`, or in a step before it that has no store.
+    /// If either fails, the application stops even if the handler skips errors, because the row's next update would subtract a
+    /// value that was never added. So it does after a failure in `group_by`, or in a step before it that has no store. Filter out
+    /// invalid rows before `group_by`.
     pub fn try_aggregate<A: 'static>(
         &self,
         init: impl Fn() -> A + Send + Sync + 'static,

@@ -3,9 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{
-    Loss, cache_values, forward_released, has_edition, row_bytes, window_end_ms, without_backup,
-};
+use streams_core::__private::{Loss, cache_values, forward_released, row_bytes, window_end_ms, without_backup};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming, catch_user,
@@ -107,8 +105,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             {
                 from_ms = from_ms.min(end_ms.saturating_sub(span_ms));
             }
-            // An input of a cogroup that has had no record still accepts every window.
-            (time_ms >= 0 || has_edition(cx)).then_some(from_ms)
+            // An input of a cogroup that has had no record still accepts every window, so it too sets a limit.
+            Some(from_ms)
         };
         store.keep_from(keep_from.clone());
         serve_joins(builder, &store, observed, span_ms);

@@ -28,7 +28,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// These records bypass the deserialization and processing handlers. The failing step drops them, they count in
     /// `dropped-records-total`, and they are emitted here after the current record, in the same transaction. Effects
     /// from before the failure remain. A record is emitted once per failing step. A failure during a cache flush has
-    /// the row's key and value under an edition, and otherwise neither. Failures in a punctuation, downstream of the
+    /// the row's key and value. Failures in a punctuation, downstream of the
     /// returned stream or while producing still go to the handlers.
     ///
     /// ```

@@ -82,7 +82,7 @@ impl DuplicatesWithin {
         self
     }
 
-    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare ids within a partition, as it does without an edition.
+    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare ids within a partition.
     /// Use it if equal ids always have equal keys, or to keep an existing store. Otherwise, results depend on the partition count.
     #[must_use]
     pub fn per_partition(mut self) -> Self {
@@ -163,9 +163,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Deduplicates like [`drop_duplicates`](Self::drop_duplicates), by the id that `id` returns.
     ///
     /// Choose among which records ids are compared: [`per_key`](DuplicatesWithin::per_key),
-    /// [`across_keys`](DuplicatesWithin::across_keys) or [`per_partition`](DuplicatesWithin::per_partition). An
-    /// [`Edition`](crate::Edition) requires the choice. Without one, the default is `per_partition`. Records with a null id are
-    /// dropped and counted.
+    /// [`across_keys`](DuplicatesWithin::across_keys) or [`per_partition`](DuplicatesWithin::per_partition).
+    /// Without a choice, the application does not start. Records with a null id are dropped.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -12,7 +12,7 @@ use super::join_node::{Combine, CombineBytes, JoinType, Side, Storing, Waiting};
 use super::self_join::SelfJoin;
 use super::{KStream, Keys};
 use crate::config::StreamJoined;
-use crate::graph::{Delay, Graph, GraphNode, Lookups, NodeId, OneStoreJoin, Processor, Timing};
+use crate::graph::{Graph, Lookups, NodeId, OneStoreJoin, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 use crate::stores::{join_window_store, unmatched_store};
@@ -284,10 +284,10 @@ impl JoinNames {
 }
 
 /// Returns whether a node or its ancestors buffer records, and all of them for a known time.
-fn has_bounded_delay(graph: &Graph, id: NodeId, delay_of: fn(&GraphNode) -> Delay) -> bool {
+fn has_bounded_delay(graph: &Graph, id: NodeId) -> bool {
     let (mut seen, mut pending, mut longest_ms) = (BTreeSet::new(), vec![id], 0);
     while let Some(node) = pending.pop().and_then(|id| graph.node(id)) {
-        longest_ms = delay_of(node).max_ms().max(longest_ms);
+        longest_ms = node.delay().max_ms().max(longest_ms);
         pending.extend(node.parents.iter().filter(|parent| seen.insert(**parent)));
     }
     (1..i64::MAX).contains(&longest_ms)
@@ -346,7 +346,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
                 emit: self.emitter(&shared),
             }
         });
-        let timing_of = |input: NodeId, searched_clock: &Arc<str>, delay_of| {
+        let timing_of = |input: NodeId, searched_clock: &Arc<str>| {
             let mut timing = match &waiting {
                 Some(waiting) => {
                     let due_ms = |side| self.windows.due_ms(side, 0);
@@ -357,19 +357,12 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             };
             // A clock stays behind the delays upstream of each node that declares it. So a store keeps its rows for the
             // results that are still buffered on the other side.
-            if has_bounded_delay(graph, input, delay_of) {
+            if has_bounded_delay(graph, input) {
                 timing.clocks.push(Arc::clone(searched_clock));
             }
             timing
         };
-        let timings_by = |delay_of| {
-            [
-                timing_of(left, &other_clock, delay_of),
-                timing_of(right, &this_clock, delay_of),
-            ]
-        };
-        let [left_timing, right_timing] = timings_by(GraphNode::delay);
-        let edition_timings = timings_by(GraphNode::edition_delay);
+        let (left_timing, right_timing) = (timing_of(left, &other_clock), timing_of(right, &this_clock));
         let this_side = Side {
             side: JoinSide::Left,
             windows: self.windows,
@@ -405,9 +398,6 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             &[other_windowed],
             Processor::using(other_side.factory(), uses.1, right_timing),
         );
-        for (node, timing) in [this, other].into_iter().zip(edition_timings) {
-            graph.set_edition_timing(node, timing);
-        }
         let merge = factory::<K, V2, K, V2, _>(PassThrough);
         let merge = graph.add(names.merge, &[this, other], Processor::stateless(merge));
         let one_store = self.on_one_store(&this_store, &this_clock).map(|factory| OneStoreJoin {

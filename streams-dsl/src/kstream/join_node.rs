@@ -6,9 +6,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{
-    Counter, Loss, RowBytes, first_unmatched_ms, forward_released, has_edition, keep_closed,
-};
+use streams_core::__private::{Counter, Loss, RowBytes, first_unmatched_ms, forward_released, keep_closed};
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, ReadAhead,
@@ -356,10 +354,10 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         Ok(Some(matched))
     }
 
-    /// Returns whether, under an edition, a partner of this time can already be in a result as unmatched.
+    /// Returns whether a partner of this time can already be in a result as unmatched.
     #[inline]
     fn has_closed(&self, cx: &TaskContext, partner_ms: i64) -> bool {
-        let Some(waiting) = self.waiting.as_ref().filter(|_| self.other_keeps && has_edition(cx)) else {
+        let Some(waiting) = self.waiting.as_ref().filter(|_| self.other_keeps) else {
             return false;
         };
         self.windows.is_closed(

@@ -62,12 +62,13 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let name = graph
                 .names
                 .node_unless_given(NameKind::ProcessValues, connect.name.as_deref());
-            let timing = graph::Timing::of_processor(connect.delay());
-            let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
+            let mut delay = connect.delay();
             if connect.stores.is_empty() && connect.max_delay.is_none() {
                 // It has nowhere to keep a record.
-                graph.set_edition_timing(node, graph::Timing::of_processor(graph::Delay::UpTo(0)));
+                delay = graph::Delay::UpTo(0);
             }
+            let timing = graph::Timing::of_processor(delay);
+            let node = graph.add(name, &[self.node], graph::Processor::using(factory, stores, timing));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.is_processor = true;
                 // This node creates new values, so a downstream repartition must not move above it (KAFKA-19668).

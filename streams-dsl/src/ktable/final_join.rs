@@ -1,4 +1,4 @@
-//! Under an edition, a join of two tables of final results emits each window once, when both tables have emitted it.
+//! A join of two tables of final results emits each window once, when both tables have emitted it.
 //!
 //! It stores nothing: the rows stay in the stores of the aggregations, and the keys are found there after a restart.
 
@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-use streams_core::__private::{RowBytes, forward_released, has_edition, repeat_user_code};
+use streams_core::__private::{RowBytes, forward_released, repeat_user_code};
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::topology::TopologyError;
@@ -70,15 +70,14 @@ impl<K, V, VO, V2> Default for Joining<K, V, VO, V2> {
 }
 
 impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, VO, V2> {
-    /// Returns the factories of the two sides. If both tables have final results, they replace `sides` under an edition.
-    pub(super) fn replace(
+    /// Returns the factories of the two sides, or `None` unless both tables have final results.
+    pub(super) fn sides(
         left: &KTable<K, V>,
         right: &KTable<K, VO>,
         combine: &Arc<Combine<K, V, VO, V2>>,
-        sides: [Arc<dyn NodeFactory>; 2],
-    ) -> [Arc<dyn NodeFactory>; 2] {
+    ) -> Option<[Arc<dyn NodeFactory>; 2]> {
         if !left.builder.same_as(&right.builder) {
-            return sides;
+            return None;
         }
         let join = left.builder.with(|graph| {
             Some(FinalJoin {
@@ -95,22 +94,12 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
                 name: graph.nodes.len().to_string(),
             })
         });
-        let Some(join) = join.map(Arc::new) else { return sides };
-        let ([left_side, right_side], other) = (sides, Arc::clone(&join));
-        [
-            Arc::new(
-                move |builder: &mut NodeBuilder<'_>| match has_edition(builder.context()) {
-                    true => join.left_side(builder),
-                    false => left_side.build(builder),
-                },
-            ),
-            Arc::new(
-                move |builder: &mut NodeBuilder<'_>| match has_edition(builder.context()) {
-                    true => other.right_side(builder),
-                    false => right_side.build(builder),
-                },
-            ),
-        ]
+        let join = Arc::new(join?);
+        let other = Arc::clone(&join);
+        Some([
+            Arc::new(move |builder: &mut NodeBuilder<'_>| join.left_side(builder)),
+            Arc::new(move |builder: &mut NodeBuilder<'_>| other.right_side(builder)),
+        ])
     }
 
     /// Builds the left side, which is connected to the right table's stores and forwards all results.
@@ -160,22 +149,17 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
 }
 
 impl<K: 'static, V: 'static> KTable<K, V> {
-    /// Returns the view that a join with `other` reads. If only this table has final results, an edition hides its open windows:
+    /// Returns the view that a join with `other` reads. If only this table has final results, it hides the open windows:
     /// their rows change without an update, so the join could never retract them.
     pub(super) fn view_for_join<VO>(&self, other: &KTable<K, VO>) -> View<K, V> {
         let other_clocks = other.builder.with(|graph| graph.final_clocks(other.node));
         let (Some(clocks), None) = (self.builder.with(|graph| graph.final_clocks(self.node)), other_clocks) else {
             return self.view.clone();
         };
-        self.view
-            .clone()
-            .wrapped(move |builder, rows| match has_edition(builder.context()) {
-                true => Rc::new(FinalRows {
-                    rows,
-                    inputs: clocks.iter().map(|clock| builder.shared(clock)).collect(),
-                }),
-                false => rows,
-            })
+        self.view.clone().wrapped(move |builder, rows| {
+            let inputs = clocks.iter().map(|clock| builder.shared(clock)).collect();
+            Rc::new(FinalRows { rows, inputs })
+        })
     }
 }
 

@@ -176,7 +176,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             Arc::clone(&flags),
         );
         let other_side = side(&other.key, &this_view, needs.left, turned, Arc::clone(&flags));
-        let [this_side, other_side] = FinalJoin::replace(self, other, &join, [this_side, other_side]);
+        let [this_side, other_side] = FinalJoin::sides(self, other, &join).unwrap_or([this_side, other_side]);
         // Java stores a join's result whenever a `Materialized` is given, under a generated name if it has none.
         let stored = materialized.name.clone().or_else(|| {
             let explicit = materialized.explicit;

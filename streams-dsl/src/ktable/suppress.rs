@@ -29,9 +29,9 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     /// only a key's latest update.
     ///
     /// A key's latest update replaces the buffered one, keeps its position, and is emitted with its own event time and
-    /// headers. In the default arrival order, updates are released only while another update of the table is processed.
+    /// headers. In arrival order, updates are released only while another update of the table is processed.
     /// Stream time here is the highest event time of the table's updates and survives restarts. A downstream lookup,
-    /// such as a join, sees the last emitted row. Under an [`Edition`](crate::Edition), a window of a join or cogroup is
+    /// such as a join, sees the last emitted row. A window of a join or cogroup is
     /// emitted once all inputs have closed it.
     ///
     /// ```
@@ -392,7 +392,7 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
         }
         if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
             let mut open_from_ms = cx.observed(emitted);
-            // The entry is missing before the first commit under an edition.
+            // The entry is missing before the first commit, and in the state of earlier releases.
             if open_from_ms < 0 {
                 let closed_ms = closing.last_closed_end_ms(cx.observed(self.clock));
                 open_from_ms = closed_ms

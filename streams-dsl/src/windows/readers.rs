@@ -4,7 +4,6 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::has_edition;
 use streams_core::processor::{NodeBuilder, TaskContext};
 
 use super::finals::Finals;
@@ -42,16 +41,10 @@ impl Readers {
             0 => i64::MAX,
             delay_ms => time_ms.saturating_sub(delay_ms),
         };
-        // Without an edition, a silent input must not make the store grow.
-        let lowest_ms = if has_edition(cx) {
-            -1
-        } else {
-            time_ms.saturating_sub(self.delay_ms.get())
-        };
         for finals in self.finals.borrow().iter() {
             let Some(clock) = finals.clock.get() else { continue };
             // The windows that close at exactly this time may not have been emitted yet.
-            let before_ms = cx.observed(clock.time).max(lowest_ms).saturating_sub(1);
+            let before_ms = cx.observed(clock.time).max(-1).saturating_sub(1);
             end_ms = end_ms.min(clock.closing.last_closed_end_ms(before_ms));
             end_ms = end_ms.min(finals.first_waiting_end_ms().unwrap_or(i64::MAX));
         }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Upstream, has_edition};
+use streams_core::__private::Upstream;
 use streams_core::ProcessResult;
 use streams_core::config::ProcessingOrder;
 use streams_core::processor::{NodeBuilder, PunctuationType, TaskContext};
@@ -17,7 +17,7 @@ const CHECK_INTERVAL_MS: i64 = 10_000;
 
 /// Returns whether a final result waits for the clock of each input. In the other orders, the watermark advances them all.
 pub(crate) fn awaits_inputs(cx: &TaskContext) -> bool {
-    has_edition(cx) && cx.processing_order() == ProcessingOrder::Arrival
+    cx.processing_order() == ProcessingOrder::Arrival
 }
 
 /// A windowed aggregation whose rows are part of the results.

@@ -9,7 +9,6 @@
 
 mod beyond;
 mod common;
-mod edition;
 mod event_time;
 mod glob_imports;
 mod golden_topologies;
@@ -32,6 +31,7 @@ mod tables;
 mod test_driver;
 mod topology_builder;
 mod topology_config;
+mod totals;
 mod ttl;
 mod versioned;
 mod windows;

@@ -1,7 +1,6 @@
 //! Rows with a time to live, on the test driver.
 
 use streams_core::TopicPartition;
-use streams_core::config::{ProcessingOrder, StreamsConfig};
 use streams_core::fetch::{PartitionBatch, PartitionId};
 use streams_core::restore::replay_all;
 use streams_core::runtime::ChangelogRestore;
@@ -116,27 +115,19 @@ impl Processor<String, i64, String, i64> for RowSize {
 }
 
 #[test]
-fn compact_rows_change_only_the_local_state() {
-    let [plain, compact] = [(false, 24), (true, 20)].map(|(is_compact, bytes)| {
-        let builder = StreamsBuilder::new();
-        builder.add_state_store(Stores::ttl::<String, i64>("rows", 10 * SECOND));
-        let stream = builder.stream::<String, i64>("in");
-        let kept = stream.process_with(|| Keep, Connect::stores(["rows"]));
-        kept.process_with(|| RowSize, Connect::stores(["rows"])).to("out");
-        let config = StreamsConfig::new("app", "")
-            .processing_order(ProcessingOrder::EventTime)
-            .compact_rows(is_compact);
-        let topology = builder.build().unwrap().with_time_settings(&config);
-        let mut driver = TopologyTestDriver::new(&topology, DriverOptions::default()).unwrap();
-        assert_eq!(pipe(&mut driver, "a", 1, 1), bytes);
-        driver.restart().unwrap();
-        assert_eq!(pipe(&mut driver, "b", 1, 2), bytes, "restored");
-        pipe(&mut driver, "b", 1, 30);
-        pipe(&mut driver, "b", 1, 31);
-        assert_eq!(pipe(&mut driver, "b", 1, 32), 0, "expired");
-        log(&driver)
-    });
-    assert_eq!(plain, compact);
+fn a_row_is_compact_also_after_a_restore() {
+    let builder = StreamsBuilder::new();
+    builder.add_state_store(Stores::ttl::<String, i64>("rows", 10 * SECOND));
+    let stream = builder.stream::<String, i64>("in");
+    let kept = stream.process_with(|| Keep, Connect::stores(["rows"]));
+    kept.process_with(|| RowSize, Connect::stores(["rows"])).to("out");
+    let mut driver = crate::common::start(&builder);
+    assert_eq!(pipe(&mut driver, "a", 1, 1), 20);
+    driver.restart().unwrap();
+    assert_eq!(pipe(&mut driver, "b", 1, 2), 20, "restored");
+    pipe(&mut driver, "b", 1, 30);
+    pipe(&mut driver, "b", 1, 31);
+    assert_eq!(pipe(&mut driver, "b", 1, 32), 0, "expired");
 }
 
 #[test]

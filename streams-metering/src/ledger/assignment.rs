@@ -40,8 +40,6 @@ pub struct UnpricedReading<'a> {
     pub meter: &'a str,
     /// Its group.
     pub group: Group,
-    /// Whether the plan prices other groups of the meter.
-    pub is_unmatched: bool,
 }
 
 /// Gets the unpriced readings. After an abort, it gets them again.
@@ -121,27 +119,14 @@ impl Book<'_> {
                 .filter(|it| !charges.price(it.meter.borrow(), &it.group))
             {
                 is_unpriced = true;
-                self.observe_unpriced(
-                    charges,
-                    reading.meter.borrow(),
-                    &reading.group,
-                    fact.partition,
-                    fact.offset,
-                );
+                self.observe_unpriced(reading.meter.borrow(), &reading.group, fact.partition, fact.offset);
             }
             self.output.extend(is_unpriced.then_some(Output::Unpriced(1)));
         }
         Ok(())
     }
 
-    fn observe_unpriced<T: Borrow<str>>(
-        &self,
-        charges: &Selectors,
-        meter: &str,
-        group: &BTreeMap<T, T>,
-        partition: i32,
-        offset: i64,
-    ) {
+    fn observe_unpriced<T: Borrow<str>>(&self, meter: &str, group: &BTreeMap<T, T>, partition: i32, offset: i64) {
         let Some(observe) = self.settings.readers.unpriced.get() else {
             return;
         };
@@ -155,7 +140,6 @@ impl Book<'_> {
             },
             meter,
             group: group.iter().map(|(name, value)| (text(name), text(value))).collect(),
-            is_unmatched: charges.0.iter().any(|(own, _)| own == meter),
         });
     }
 
@@ -166,7 +150,7 @@ impl Book<'_> {
         for (line, tally) in self.slices().tallies(slice, contract)? {
             if !charges.price(&line.meter, &line.group) {
                 if let Some(first) = tally.offsets.first().filter(|_| tally.events() > 0) {
-                    self.observe_unpriced(&charges, &line.meter, &line.group, first.partition, first.first);
+                    self.observe_unpriced(&line.meter, &line.group, first.partition, first.first);
                 }
                 *events.entry(line.meter).or_default() += tally.events();
             }

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Timer;
 
 use super::head::Head;
-use super::page::Encoding;
 use super::rows::{Rows, Table, Tables};
 use super::slices::{Memo, Slices};
 use super::{Fallible, Output, contract};
@@ -67,7 +66,6 @@ pub(super) struct Book<'a> {
     pub(super) has_old_headroom: bool,
     /// The generation of the current command's offset.
     pub(super) generation: i64,
-    pub(super) encoding: Encoding,
     pub(super) memo: Option<&'a mut Memo>,
     // Most events need neither of these.
     progress: Option<Loaded<Progress>>,
@@ -101,7 +99,6 @@ impl<'a> Book<'a> {
             has_timer_fired: false,
             has_old_headroom: false,
             generation: 0,
-            encoding: Encoding::Plain,
             memo: None,
             progress: None,
             contract: None,
@@ -114,7 +111,7 @@ impl<'a> Book<'a> {
 
     pub(super) fn slices(&mut self) -> Slices<'_, 'a> {
         let Head { slices, statements, .. } = self.head;
-        Slices::new(&mut self.tables, slices, self.settings, *statements, self.encoding)
+        Slices::new(&mut self.tables, slices, self.settings, *statements)
     }
 
     pub(super) fn progress(&mut self) -> Fallible<&mut Progress> {

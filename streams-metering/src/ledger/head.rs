@@ -33,18 +33,15 @@ pub(crate) enum AccountRow {
 
 pub(crate) struct AccountRowSerde;
 
+/// The format in the lockfile. Rows of this version have the same fields as the newer ones.
 const HEAD_VERSION: u8 = 2;
-/// The same row, of an account with compact facts. Releases that cannot read those stop at this version, and no error handler can
-/// skip that. The lockfile does not have it, so that `state.compact.rows` changes in an ordinary rolling restart.
+/// The version that is written. Releases that cannot read compact facts stop at it, and no error handler can skip that.
 const COMPACT_VERSION: u8 = 3;
 
 impl Serde<AccountRow> for AccountRowSerde {
     fn serialize(&self, topic: &str, row: &AccountRow, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         match row {
-            AccountRow::Head(head) if head.slices.has_compact_facts => {
-                return Binary::<_, COMPACT_VERSION>::default().serialize(topic, head, out);
-            }
-            AccountRow::Head(head) => return Binary::<_, HEAD_VERSION>::default().serialize(topic, head, out),
+            AccountRow::Head(head) => return Binary::<_, COMPACT_VERSION>::default().serialize(topic, head, out),
             AccountRow::Json(json) => out.extend_from_slice(json),
         }
         Ok(true)
@@ -54,8 +51,7 @@ impl Serde<AccountRow> for AccountRowSerde {
         if let Some(json @ [b'{', ..]) = bytes {
             return Ok(AccountRow::Json(json.to_vec()));
         }
-        let mut head: Box<Head> = Binary::<Box<Head>, COMPACT_VERSION>::default().deserialize(topic, bytes)?;
-        head.slices.has_compact_facts = matches!(bytes, Some([COMPACT_VERSION, ..]));
+        let head: Box<Head> = Binary::<Box<Head>, COMPACT_VERSION>::default().deserialize(topic, bytes)?;
         Ok(AccountRow::Head(head))
     }
 

@@ -1,10 +1,8 @@
 //! Changes one account in its task's stores, and emits the result.
 
-use streams_core::__private::compact_rows;
 use streams_dsl::prelude::*;
 
 use super::book::Book;
-use super::page::Encoding;
 use super::rows::StoreRows;
 use super::{ALERTS, AccountRow, CORRECTION_DELAY_MS, Context, Fallible, Ledger, Output, REJECTS, TIMERS_STORE, USAGE};
 use crate::{Reject, RejectReason, Time, problems};
@@ -60,11 +58,6 @@ impl Ledger {
     ) -> Fallible {
         let (stores, mut result) = (self.stores()?, Ok(Vec::new()));
         let (record, can_wait) = (Record::new(customer, &(), now.0), cx.log_time_ms().is_some());
-        let encoding = if compact_rows(cx) {
-            Encoding::Compact
-        } else {
-            Encoding::Plain
-        };
         stores.accounts.update(cx, customer, record, |cx, row| {
             let (mut head, json) = match row.map(|row| row.value) {
                 Some(AccountRow::Head(head)) => (head, None),
@@ -79,7 +72,6 @@ impl Ledger {
             let mut rows = StoreRows { cx, store, now };
             let mut book = Book::open(&mut rows, &self.settings, customer, &mut head);
             book.can_wait = can_wait;
-            book.encoding = encoding;
             let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
             let json = json.filter(|_| migrated.is_err());
             result = migrated

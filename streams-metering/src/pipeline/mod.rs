@@ -204,9 +204,7 @@ impl Metering {
         builder.add_state_store(ids.partitioned_by(dedupe::event_key));
         builder
             .require_history(accounts_topic)
-            .load_history_first(accounts_topic)
-            .pack_by_default("metering-by-id-repartition")
-            .pack_by_default("metering-by-customer-repartition");
+            .load_history_first(accounts_topic);
         usage_topic.clone_into(&mut self.usage_topic);
         accounts_topic.clone_into(&mut self.accounts_topic);
         // Levels and credits depend on all usage.

@@ -159,7 +159,6 @@ impl Service {
             ..DriverOptions::of(config)
         };
         tune(&mut options);
-        let topology = topology.with_time_settings(config);
         let driver = TopologyTestDriver::new(&topology, options).unwrap();
         Service {
             driver,

@@ -287,8 +287,8 @@ fn a_window_named_like_a_metering_entry_is_reported() {
             .for_each(|_, _| {});
         let config = StreamsConfig::new("app", "").processing_order(order);
         let topology = builder.build().unwrap().with_time_settings(&config);
-        let plan = topology.plan("app", &Default::default()).unwrap();
-        streams_core::__private::key_collisions(&topology, &plan).len()
+        let refusal = topology.plan("app", &Default::default()).err();
+        refusal.map_or(0, |error| error.to_string().matches("would share the entry").count())
     };
     assert_eq!(collisions("usage", ProcessingOrder::Arrival), 1);
     assert_eq!(collisions("usage", ProcessingOrder::LogTime), 0);

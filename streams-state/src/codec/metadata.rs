@@ -60,7 +60,7 @@ impl StoredLayout {
             StoreKind::Versioned {
                 segment_interval_ms, ..
             } => Self::Versioned { segment_interval_ms },
-            StoreKind::Expiring { .. } => Self::Expiring,
+            StoreKind::Expiring { .. } => Self::CompactExpiring,
         }
     }
 

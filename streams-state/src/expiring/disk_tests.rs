@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use super::RowFormat::{self, Compact, Plain};
+use crate::codec::metadata::{MetadataRow, StoredLayout};
 use crate::{
     EpochMetadata, ExpiringChange, PageOf, StateDirectory, StateDirectoryConfig, StoreId, StoreMetadata, StoreQuery,
     StoreSpec, StoredTask, TaskState,
@@ -45,9 +46,7 @@ fn random_id(rng: &mut fastrand::Rng, horizon_ms: i64) -> Row {
 fn open(root: &Path, format: RowFormat) -> TaskState {
     let directory = StateDirectory::open(StateDirectoryConfig::new(root, "app")).unwrap();
     let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::expiring("ids", HORIZON_MS)]).unwrap();
-    if format == Compact {
-        state.use_compact_rows().unwrap();
-    }
+    state.row_format = format;
     state
 }
 
@@ -115,21 +114,28 @@ fn formats_and_horizons_mix_across_restarts() {
 
 /// Releases up to 0.1.3 open the kinds 1 to 5, and stop at any other.
 #[test]
-fn compact_rows_change_the_stored_kind_permanently() {
+fn opening_a_store_of_plain_rows_changes_its_stored_kind() {
     let root = tempfile::tempdir().unwrap();
-    let mut kinds: Vec<u8> = Vec::new();
-    for format in [Plain, Plain, Compact, Plain] {
-        let state = open(root.path(), format);
+    let stored_kind = |state: &TaskState| {
+        let mut kind = None;
         let visited = state.database().unwrap().metadata_rows(&mut |key, value| {
             if key.starts_with(b"l") {
-                kinds.extend(value.first());
+                kind = value.first().copied();
             }
             Ok(())
         });
         visited.unwrap();
-        state.close().unwrap();
-    }
-    assert_eq!(kinds, [5, 5, 6, 6]);
+        kind
+    };
+    let state = open(root.path(), Plain);
+    assert_eq!(stored_kind(&state), Some(6));
+    let database = state.database().unwrap();
+    let mut batch = database.batch();
+    database.add_row(&mut batch, &MetadataRow::Layout("ids", StoredLayout::Expiring));
+    database.write(batch).unwrap();
+    assert_eq!(stored_kind(&state), Some(5));
+    state.close().unwrap();
+    assert_eq!(stored_kind(&open(root.path(), Compact)), Some(6));
 }
 
 #[test]

@@ -25,6 +25,8 @@ const TIMESTAMP_BYTES: usize = 6;
 /// The format in which rows are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RowFormat {
+    /// What releases before 0.2.0 could write. Tests write it to check that it is still read.
+    #[cfg(test)]
     Plain,
     /// A row whose times do not fit, such as one that never expires, is still plain.
     Compact,

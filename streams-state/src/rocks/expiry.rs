@@ -88,8 +88,8 @@ mod tests {
         for (is_full_restore, is_compact) in [(false, false), (false, true), (true, false), (true, true)] {
             let (root, specs) = (tempfile::tempdir().unwrap(), vec![StoreSpec::expiring("ids", 10)]);
             let mut state = TaskState::open(&directory(root.path()), "0_0", specs).unwrap();
-            if is_compact {
-                state.use_compact_rows().unwrap();
+            if !is_compact {
+                state.row_format = crate::expiring::RowFormat::Plain;
             }
             let id = state.store_id("ids").unwrap();
             let metadata = StoreMetadata {

@@ -7,11 +7,8 @@ use std::ops::Bound;
 
 use super::key_layout::Layout;
 use super::{RestoredRow, StoreView, TaskState};
-use crate::codec::metadata::{MetadataRow, StoredLayout};
 use crate::error::StateError;
-use crate::expiring::{
-    Expiring, NEVER_MS, PACK, PACKED, ROW, RowFormat, index_key, pack_key, pack_time_ms, stored_time,
-};
+use crate::expiring::{Expiring, NEVER_MS, PACK, PACKED, ROW, index_key, pack_key, pack_time_ms, stored_time};
 use crate::metadata::StoreMetadata;
 use crate::overlay::Change;
 use crate::range::Direction;
@@ -54,28 +51,6 @@ impl TaskState {
         rows.is_compacted = is_compacted;
         rows.format = format;
         Ok(rows)
-    }
-
-    /// Makes the expiring stores write compact rows. It first changes their stored kind, so that earlier releases stop instead
-    /// of misreading them.
-    pub(crate) fn use_compact_rows(&mut self) -> Result<(), StateError> {
-        let mut kinds = Vec::new();
-        for (id, spec) in self.specs() {
-            if self.is_persistent(id) && matches!(spec.kind, StoreKind::Expiring { .. }) {
-                kinds.push(MetadataRow::Layout(&spec.name, StoredLayout::CompactExpiring));
-            }
-        }
-        if let Some(database) = &self.database
-            && !kinds.is_empty()
-        {
-            let mut batch = database.batch();
-            for kind in &kinds {
-                database.add_row(&mut batch, kind);
-            }
-            database.write(batch)?;
-        }
-        self.row_format = RowFormat::Compact;
-        Ok(())
     }
 
     /// Returns an expiring store's default time to live, or `None` for other kinds. Its changelog records have expiry

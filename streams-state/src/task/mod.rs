@@ -60,7 +60,8 @@ pub struct TaskState {
     /// The latest time from which the histories of versioned stores count.
     history_from_ms: i64,
     /// The format of new rows in expiring stores.
-    row_format: RowFormat,
+    /// Only tests change it, to write the rows of earlier releases.
+    pub(crate) row_format: RowFormat,
     set_aside: Option<PathBuf>,
     /// Whether the files were imported and have not been validated against the changelogs yet.
     brought: bool,
@@ -141,7 +142,7 @@ impl TaskState {
             metadata,
             frozen: false,
             history_from_ms: i64::MAX,
-            row_format: RowFormat::Plain,
+            row_format: RowFormat::Compact,
             set_aside: None,
             brought: false,
             sst_writers: Arc::default(),

@@ -168,6 +168,13 @@ impl Known {
             let Place::Durable(family) = *place else { continue };
             let begins_empty = matches!(self.from_zero.get(&spec.name), Some(None));
             match self.layouts.get(&spec.name) {
+                // The store is about to get compact rows, so a release that would misread them must not open it again.
+                Some(StoredLayout::Expiring) if matches!(spec.kind, StoreKind::Expiring { .. }) => {
+                    database.add_row(
+                        &mut batch,
+                        &MetadataRow::Layout(&spec.name, StoredLayout::CompactExpiring),
+                    );
+                }
                 Some(stored) if !begins_empty => adopt_layout(task, spec, *stored)?,
                 _ => database.add_row(
                     &mut batch,

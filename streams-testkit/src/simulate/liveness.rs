@@ -55,7 +55,7 @@ impl World<'_> {
     /// Describes the earliest record or timer that the inputs allow and that is not committed as processed.
     pub(super) fn allowed_work(&self) -> Option<String> {
         let (mut work, mut allowed_ms, mut highest_ms) = (Vec::new(), i64::MAX, -1);
-        // With `windows.follow.own.inputs`, the partitions that feed the windows commit a progress of their own.
+        // The partitions that feed the windows commit a progress of their own.
         let (mut own_inputs, mut own_highest_ms) = (Vec::new(), -1);
         for at in self.source_partitions() {
             let (offset, text) = self.broker.committed(&at).cloned().unwrap_or_default();

@@ -11,7 +11,7 @@ use streams_core::processor::DropReason;
 use streams_core::test_driver::{LogRecord, batch_of};
 use streams_state::{Cleanup, StoreKind, StoreSpec};
 
-use super::scenario::{Compare, InputRecord, Scenario};
+use super::scenario::{APPLICATION_ID, Compare, InputRecord, Scenario};
 use super::world::World;
 
 mod difference;
@@ -187,8 +187,20 @@ fn changelogs(scenario: &Scenario) -> impl Iterator<Item = (u32, String, String)
     each.map(|changelog| (changelog.subtopology, changelog.store.clone(), changelog.topic.clone()))
 }
 
+/// Reduces a dropped record to its content and reason. The time of the drop, and the offsets that aborted transactions have
+/// shifted, differ between runs.
+fn without_circumstances(record: &mut LogRecord) {
+    let mut headers = streams_core::Headers::default();
+    if let Some(reason) = record.headers.last("__streams.errors.reason") {
+        headers.add("__streams.errors.reason", reason.value.as_deref());
+    }
+    record.headers = headers;
+    record.timestamp_ms = 0;
+}
+
 /// Returns all committed records of a topic, including those that retention deleted.
 pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
+    let dropped_records = streams_core::__private::dropped_records_topic(APPLICATION_ID);
     let partitions = 0..world.broker.partitions(topic).unwrap_or(0);
     let each = partitions.filter_map(|partition| {
         let at = TopicPartition::new(topic, partition);
@@ -198,6 +210,9 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
             world.repairs.restore_order(&at, &mut records);
             for record in &mut records {
                 record.headers.remove(streams_core::__private::RESTORE_HEADER);
+                if topic == dropped_records {
+                    without_circumstances(record);
+                }
             }
         }
         if world

@@ -1,5 +1,6 @@
 //! Executes the fault-free run and the run of each seed, and compares them.
 
+use streams_core::__private::dropped_records_topic;
 use streams_core::Error;
 use streams_core::config::ProcessingGuarantee;
 
@@ -10,7 +11,7 @@ use super::fault_profile::{FaultCounts, FaultProfile};
 use super::fault_sequences::FaultSequence;
 use super::laws::Logs;
 use super::oracle::{self, Written};
-use super::scenario::{Compare, Phases, Scenario};
+use super::scenario::{APPLICATION_ID, Compare, Phases, Scenario};
 use super::world::{START_MS, World};
 use crate::Seeded;
 
@@ -36,7 +37,13 @@ impl Simulation {
     }
 
     pub(super) fn comparison(&self, topic: &str) -> Compare {
-        self.compare_of.get(topic).copied().unwrap_or(self.compare)
+        if let Some(compare) = self.compare_of.get(topic) {
+            *compare
+        } else if topic == dropped_records_topic(APPLICATION_ID) && self.compare != Compare::ByLaw {
+            Compare::AnyOrder
+        } else {
+            self.compare
+        }
     }
 
     /// Returns whether runs may use a cache. A cache skips intermediate results, so only final ones can be compared.

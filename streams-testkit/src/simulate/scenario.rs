@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use streams_core::__private::dropped_records_topic;
 use streams_core::config::{ProcessingGuarantee, ProcessingOrder};
 use streams_core::membership::classic::TaskLayout;
 use streams_core::processor::ErrorHandlers;
@@ -128,7 +129,7 @@ impl Scenario {
         topology: &Topology,
         partitions: &BTreeMap<String, i32>,
         settle_ms: i64,
-        handlers: ErrorHandlers,
+        mut handlers: ErrorHandlers,
         guarantee: ProcessingGuarantee,
     ) -> Result<Self, Box<Error>> {
         let plan = topology
@@ -146,7 +147,13 @@ impl Scenario {
         for (topic, count) in resolved.internal() {
             topics.set_partitions(topic, count);
         }
-        let chosen = add_chosen(&mut topics, partitions);
+        let mut chosen = add_chosen(&mut topics, partitions);
+        let own_topic = || dropped_records_topic(APPLICATION_ID).into();
+        let dropped_records = Arc::clone(handlers.dead_letter_topic.get_or_insert_with(own_topic));
+        if topics.partitions(&dropped_records).is_none() {
+            topics.set_partitions(&dropped_records, 1);
+            chosen.push(dropped_records);
+        }
         let sources: BTreeSet<Arc<str>> = plan
             .subtopologies
             .iter()

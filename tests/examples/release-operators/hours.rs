@@ -1,4 +1,4 @@
-//! The application that adopts the edition in the crash tests. It must use only the API of commit bd0ac24a.
+//! The application with dropped records in the crash tests. It must use only the API of commit bd0ac24a.
 
 use clap::Parser as _;
 use streams_app::{App, AppArgs};

@@ -1,7 +1,7 @@
 //! The application with the DSL's formats of 0.1.4, which `cargo xtask` builds against commit bd0ac24a (docs/compatibility.md).
 //!
 //! - `release-operators write-fixtures DIRECTORY` writes the files that the compatibility tests read.
-//! - `release-operators hours` runs the application that then adopts the edition.
+//! - `release-operators hours` runs the application that the crash tests upgrade.
 //! - With any other arguments, it runs as an `App`.
 //!
 //! It must use only the API of that commit.

@@ -21,7 +21,6 @@ fn topology() -> Result<Topology, BoxError> {
 
 fn main() -> ExitCode {
     App::new("billing", topology())
-        .edition(Edition::V2027)
         .defaults(|config| config.processing_order(ProcessingOrder::LogTime))
         .extend::<Billing>()
         .run()

@@ -41,7 +41,8 @@ const UNKNOWN: &str = "unknown setting";
 
 /// Returns the case's settings as an application would receive them. Unknown settings are ignored, as in Java.
 fn configuration(case: &Value) -> Step<(TopologyConfig, DriverOptions)> {
-    let mut config = StreamsConfig::new("app", "none:1");
+    // The cases describe Java.
+    let mut config = StreamsConfig::new("app", "none:1").processing_order(streams_dsl::ProcessingOrder::Arrival);
     for (key, value) in case.get("config").and_then(Value::as_object).into_iter().flatten() {
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         match config.clone().property(key, &text) {

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use streams_dsl::dead_letters::LetterFilter;
-use streams_dsl::redrive::{Redrive, RedriveError};
+use streams_dsl::redrive::Redrive;
 use streams_dsl::{ErrorHandlers, KafkaStreams, LogAndContinue, Retries, StreamsConfig};
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, stop, wait_running};
@@ -137,10 +137,8 @@ fn redriven_record_returns_to_its_last_tier_and_succeeds_once() {
 #[test]
 fn missing_dead_letter_topic_is_reported() {
     let config = StreamsConfig::new("nobody", streams_tests::broker().bootstrap());
-    assert!(matches!(
-        Redrive::new(config.clone()).preview(),
-        Err(RedriveError::NoTopic)
-    ));
+    let error = Redrive::new(config.clone()).preview().unwrap_err().to_string();
+    assert!(error.contains("nobody-dropped-records"), "{error}");
     let redrive = Redrive::new(config.errors_dead_letter_queue_topic_name("no-such-dlq"));
     let error = redrive.preview().unwrap_err().to_string();
     assert!(error.contains("no-such-dlq"), "{error}");

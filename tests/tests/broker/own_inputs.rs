@@ -1,4 +1,4 @@
-//! `windows.follow.own.inputs` on a real broker, where inputs become quiet by the wall clock.
+//! Only its own inputs close a window on a real broker too, where inputs become quiet by the wall clock.
 
 use streams_dsl::prelude::*;
 use streams_testkit::wait_until;
@@ -27,7 +27,6 @@ fn invoices() -> Local {
     });
     app.with("processing.order", "event_time")
         .with("group.protocol", "classic")
-        .with("windows.follow.own.inputs", "true")
 }
 
 #[test]

@@ -6,6 +6,10 @@ pub(crate) mod application;
 mod billing;
 #[path = "compatibility/database.rs"]
 mod database;
+#[path = "compatibility/drops.rs"]
+mod drops;
+#[path = "../../examples/release-drops/program.rs"]
+mod drops_program;
 #[path = "compatibility/files.rs"]
 mod files;
 #[path = "compatibility/import.rs"]

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use streams_core::config::Edition;
 use streams_dsl::{Error, OnError, ProcessingGuarantee, State, TransactionalLoop};
 use streams_testkit::{Record, Transaction, wait_until};
 use streams_tests::broker;
@@ -68,14 +67,14 @@ fn the_fifth_failure_of_a_record_stops_the_loop_with_nothing_committed() {
 }
 
 #[test]
-fn a_loop_runs_under_the_edition_and_keeps_the_record_that_it_cannot_read() {
-    let service = Service::new("edition", &["in", "out"], 1);
+fn a_loop_keeps_the_record_that_it_cannot_read() {
+    let service = Service::new("keeping", &["in", "out"], 1);
     broker()
         .produce(&service.topic("in"), [input("unreadable", &[0xff])])
         .unwrap();
     produce(&service, "first");
     let config = service.config().deserialization_exception_handler(OnError::Continue);
-    let streams = copy(&service).0.start(config.edition(Edition::V2027)).unwrap();
+    let streams = copy(&service).0.start(config).unwrap();
     assert_eq!(service.committed("out", 1)[0].key_text(), "first");
     assert!(streams.close(LIMIT));
     let kept = broker().collect(&format!("{}-dropped-records", service.id)).unwrap();

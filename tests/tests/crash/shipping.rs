@@ -168,7 +168,6 @@ fn a_generated_service_is_compact_and_switches_at_half() {
     let config = StreamsConfig::new("app", "localhost:9092").with(&properties).unwrap();
     let config = config.state_dir("/state");
     assert_eq!(config.validate().unwrap(), []);
-    assert!(config.compact_rows);
     assert_eq!(properties.get("producer.compression.type"), Some("zstd"));
     // The switch at half needs all three.
     assert!(config.deploy_switch_at_half);

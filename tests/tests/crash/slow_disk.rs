@@ -33,7 +33,7 @@ fn app() {
         .emit_strategy(EmitStrategy::OnWindowClose);
     let counts = hours.count("hours").values().select_key(|hour, _| hour.key.clone());
     counts.map_values(|_, count| count.to_string()).to(&output);
-    let app = App::new(&format!("app-{input}"), builder.build()).edition(Edition::V2027);
+    let app = App::new(&format!("app-{input}"), builder.build());
     let app = app.defaults(|config| {
         // The window closes only when the test sends a later record.
         let config = config.property("max.input.delay.ms", &i64::MAX.to_string()).unwrap();

@@ -13,17 +13,24 @@ use streams_dsl::{KafkaStreams, ProcessingGuarantee, ProcessingOrder, StreamsBui
 use streams_http::{PrometheusRecorder, StateServer};
 use streams_tests::project_file;
 
-/// The directories of the releases after the first.
-const RELEASES: [&str; 4] = ["cc7ad39a", "c7a3ad34", "92ef3085", "bd0ac24a"];
+/// The settings that the changelog says to delete, and those whose new default it explains.
+const CHANGED_SETTINGS: [&str; 7] = [
+    "edition",
+    "state.compact.rows",
+    "windows.follow.own.inputs",
+    "max.time.ahead.ms",
+    "processing.order",
+    "repartition.packing",
+    "stop.on.expired.output",
+];
 
+/// Returns one of the latest release's lists.
 fn fixture(file: &str) -> String {
-    std::fs::read_to_string(project_file(&format!("tests/compatibility/fixtures/{file}"))).unwrap()
+    std::fs::read_to_string(project_file(&format!("tests/compatibility/fixtures/interface/{file}"))).unwrap()
 }
 
-/// Asserts that `exists` holds for every line of the first release's list and of the later ones' additions.
 fn assert_kept(file: &str, exists: impl Fn(&str) -> bool) {
-    let additions = RELEASES.map(|release| fixture(&format!("{release}/{file}")));
-    assert_all_exist(&(fixture(file) + &additions.concat()), exists);
+    assert_all_exist(&fixture(file), exists);
 }
 
 fn assert_all_exist(released: &str, exists: impl Fn(&str) -> bool) {
@@ -46,8 +53,7 @@ fn released_commands_and_flags_exist() {
 #[test]
 fn released_flags_and_defaults_of_app_and_billing_exist() {
     let current = interface::app_flags(Path::new(env!("CARGO_BIN_EXE_tutorial")));
-    let released = RELEASES.map(|release| fixture(&format!("{release}/app-flags.txt")));
-    assert_all_exist(&released.concat(), |line| current.contains(line));
+    assert_kept("app-flags.txt", |line| current.contains(line));
 
     let app = streams_app::App::new("billing", StreamsBuilder::new().build());
     let config = app.args(streams_app::AppArgs::default()).config().unwrap();
@@ -80,7 +86,8 @@ fn commands_exit_with_0_on_success_and_2_on_failure() {
 #[test]
 fn released_settings_keep_their_types_and_defaults() {
     let current = interface::settings();
-    assert_kept("settings.txt", |line| current.contains(line));
+    let has_changed = |line: &str| CHANGED_SETTINGS.contains(&line.split(' ').next().unwrap());
+    assert_kept("settings.txt", |line| current.contains(line) || has_changed(line));
     assert_kept("client-settings.txt", interface::accepts_client_setting);
     assert!(!interface::accepts_client_setting("no.such.setting"));
 }
@@ -178,11 +185,8 @@ fn released_http_routes_exist() {
 fn released_billing_routes_keep_their_parameters_and_fields() {
     let current = std::fs::read_to_string(project_file("streams-billing/src/api/openapi.json")).unwrap();
     let current = openapi_facts(&current.parse().unwrap());
-    // 0.1.1 has no billing service.
-    for release in &RELEASES[1..] {
-        let released = openapi_facts(&fixture(&format!("{release}/openapi.json")).parse().unwrap());
-        assert_all_exist(&released.join("\n"), |fact| current.iter().any(|it| it == fact));
-    }
+    let released = openapi_facts(&fixture("openapi.json").parse().unwrap());
+    assert_all_exist(&released.join("\n"), |fact| current.iter().any(|it| it == fact));
 }
 
 /// Returns the path to each value, without the texts. Elements of a list are identified by their name, if they have one.

@@ -34,10 +34,8 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
         adaptive.named("adaptive"),
         copy.on("java", Program::Java(&[])),
         copy.variable("PIPELINED", false).named("interval"),
-        repartition.clone().named("arrival"),
-        repartition
-            .setting("processing.order", "event_time")
-            .named("event-time"),
+        repartition.clone().in_arrival_order().named("arrival"),
+        repartition.named("event-time"),
     ];
     for _ in 0..options.rounds {
         for entry in entries.iter().filter(|entry| options.includes(entry.name)) {

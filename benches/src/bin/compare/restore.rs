@@ -58,7 +58,7 @@ pub(crate) fn restore(run: &mut Run<'_>) -> Result<()> {
 
 /// Restores metering's deduplication store within 512 MiB, waits for its compactions, and bills 400,000 events.
 pub(crate) fn ids(bench: &Bench) -> Result<()> {
-    let entry = rust(bench, "metering", METERING).in_event_time();
+    let entry = rust(bench, "metering", METERING);
     let entry = entry.setting("memory.max.bytes", 512 << 20);
     let events = bench.options.scaled(400_000);
     for ids in [5_000_000, 50_000_000].map(|ids| bench.options.scaled(ids)) {

@@ -11,8 +11,6 @@ pub(crate) const USAGE: Shape = shape(Source::Usage, 10_000);
 pub(crate) const METERING: Shape = shape(Source::Metering, 1_000);
 /// A horizon within which one id expires for each new one.
 const SHORT_HORIZON_S: u32 = 3_700;
-/// Generated billing services have this setting. A baseline does not get it, because older builds lack it.
-const COMPACT_ROWS: &str = "state.compact.rows=true";
 
 pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
     Shape {
@@ -59,10 +57,8 @@ impl Entry {
         self
     }
 
-    /// Uses event-time order. No partition becomes idle, because the input is old and pauses between rounds.
-    pub(crate) fn in_event_time(self) -> Self {
-        self.setting("processing.order", "event_time")
-            .setting("max.input.delay.ms", i64::MAX)
+    pub(crate) fn in_arrival_order(self) -> Self {
+        self.setting("processing.order", "arrival")
     }
 
     /// Uses log-time order. Polls advance the watermarks as usual, but stay 20 years behind, and so before the input.
@@ -71,14 +67,17 @@ impl Entry {
             .setting("max.input.delay.ms", 20 * 365 * 86_400_000_i64)
     }
 
-    /// Uses `App`'s order and commits, and the packing of a generated service.
+    /// Commits as soon as the input is drained, as a service does by default.
     pub(crate) fn like_a_service(self) -> Self {
-        let ordered = self.in_event_time().setting("repartition.packing", true);
-        ordered.variable("ADAPTIVE", true)
+        self.variable("ADAPTIVE", true)
     }
 
     pub(crate) fn is_ordered(&self) -> bool {
-        self.settings.iter().any(|it| it.starts_with("processing.order="))
+        let mut orders = self
+            .settings
+            .iter()
+            .filter_map(|it| it.strip_prefix("processing.order="));
+        orders.next_back().is_some_and(|order| order != "arrival")
     }
 
     /// Returns the same workload for another program, with its default settings.
@@ -92,19 +91,24 @@ impl Entry {
     }
 }
 
+/// Returns our program in its default order. The settings name it, because a baseline may have another default.
 pub(crate) fn rust(bench: &Bench, mode: &'static str, shape: Shape) -> Entry {
-    Entry {
+    let entry = Entry {
         name: "Rust",
         program: Program::Rust(bench.program("peer")),
         mode,
         shape,
         threads: 1,
         copies_offsets: true,
-        settings: match mode {
-            "metering" | "billing" => vec![COMPACT_ROWS.to_owned()],
-            _ => Vec::new(),
-        },
+        settings: Vec::new(),
         variables: Vec::new(),
+    };
+    let entry = entry.setting("processing.order", "event_time");
+    if matches!(shape.source, Source::Live) {
+        entry
+    } else {
+        // No partition may become idle, because the input is old and pauses between rounds.
+        entry.setting("max.input.delay.ms", i64::MAX)
     }
 }
 
@@ -190,11 +194,8 @@ pub(crate) fn compression(bench: &Bench) -> Vec<Row> {
 }
 
 pub(crate) fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
-    let mut settings = ours.settings.clone();
-    settings.retain(|setting| setting != COMPACT_ROWS);
     Some(Entry {
         name: "baseline",
-        settings,
         program: Program::Rust(bench.options.baseline.clone()?),
         ..ours.clone()
     })
@@ -222,7 +223,7 @@ pub(crate) fn java(bench: &Bench) -> Vec<Row> {
             let suppressed = entries(rust(bench, "suppress", ours.shape)).into_iter();
             all.extend(suppressed.filter(|entry| matches!(entry.program, Program::Java(_))));
         }
-        all.push(ours.named("arrival order"));
+        all.push(ours.in_arrival_order().named("arrival order"));
         all
     });
     for row in &mut rows {
@@ -296,8 +297,11 @@ pub(crate) fn guarantees(bench: &Bench) -> Vec<Row> {
 /// Arrival order gets a grace period of a year, so that it loses nothing.
 pub(crate) fn order(bench: &Bench) -> Vec<Row> {
     let ours = rust(bench, "rwindow", USAGE);
-    let arrival = ours.clone().variable("GRACE_MS", 365 * 86_400_000_u64);
-    let entries = vec![ours.in_event_time().named("event time"), arrival.named("arrival")];
+    let arrival = ours
+        .clone()
+        .in_arrival_order()
+        .variable("GRACE_MS", 365 * 86_400_000_u64);
+    let entries = vec![ours.named("event time"), arrival.named("arrival")];
     vec![Row {
         needs_closing: true,
         ..row("repartition-window", Table, 500_000, entries)
@@ -308,10 +312,7 @@ pub(crate) fn order(bench: &Bench) -> Vec<Row> {
 pub(crate) fn log_time(bench: &Bench) -> Vec<Row> {
     let entries = |mode, shape| {
         let ours = rust(bench, mode, shape);
-        vec![
-            ours.clone().in_log_time().named("log time"),
-            ours.in_event_time().named("event time"),
-        ]
+        vec![ours.clone().in_log_time().named("log time"), ours.named("event time")]
     };
     let rows = [
         row("repartition-window", Table, 500_000, entries("rwindow", USAGE)),

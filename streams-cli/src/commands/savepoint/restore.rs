@@ -131,7 +131,7 @@ pub(super) fn run(
     } else {
         restore.plan(progress)?
     };
-    report.notes.extend(repeated_drops_note(&config));
+    report.notes.push(repeated_drops_note(&config));
     if let Some(newer) = foreign.last().filter(|info| info.time_ms > report.savepoint.time_ms) {
         let name = &newer.name;
         report.notes.push(format!(

@@ -3,7 +3,6 @@
 mod client_keys;
 mod clients;
 mod docs;
-mod edition;
 mod ids;
 mod librdkafka;
 mod nearest;
@@ -26,20 +25,19 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 pub use docs::render_documentation;
-pub use edition::Edition;
 pub use ids::ClientIds;
 pub use oauthbearer::{OAuthBearerToken, OAuthBearerTokenCallback};
 pub use properties::{Properties, env_properties};
 pub use settings::{GroupProtocol, OffsetReset, OnError, ProcessingGuarantee, ProcessingOrder};
 pub use validate::{ConfigError, ConfigProblem, ConfigWarning};
 
+use crate::dead_letters::details::dropped_records_topic;
 use crate::metrics::RecordingLevel;
 #[cfg(doc)]
 use crate::topology::TopologyConfig;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
 use crate::trace::{Tracer, Tracing};
 use clients::Scope;
-use edition::ExplicitKeys;
 use settings::Setting;
 
 /// The client crate's record of an instance's clients. It is not a setting, so comparisons ignore it.
@@ -80,9 +78,6 @@ macro_rules! settings {
         #[non_exhaustive]
         pub struct StreamsConfig {
             $($(#[$doc])* #[doc = ""] #[doc = concat!("Java key: `", $key, "`.")] pub $name: $type,)*
-            /// Private, because setting it changes other fields.
-            edition: Option<Edition>,
-            explicit: ExplicitKeys,
             clients: BTreeMap<(Scope, String), String>,
             notes: Vec<ConfigWarning>,
             topic_configs: BTreeMap<String, String>,
@@ -98,8 +93,6 @@ macro_rules! settings {
             pub fn new(application_id: impl Into<String>, bootstrap_servers: impl Into<String>) -> Self {
                 let mut config = StreamsConfig {
                     $($name: $default,)*
-                    edition: None,
-                    explicit: ExplicitKeys::default(),
                     clients: BTreeMap::new(),
                     notes: Vec::new(),
                     topic_configs: BTreeMap::new(),
@@ -117,7 +110,6 @@ macro_rules! settings {
             #[must_use]
             pub fn $name(mut self, $($input)*) -> Self {
                 self.$name = $value;
-                self.explicit.0.insert($key);
                 self
             })*
         }
@@ -129,14 +121,7 @@ macro_rules! settings {
                 config.$name = <$type as Setting>::from_text(text)?;
                 Ok(())
             },
-        },)* Field {
-            key: "edition",
-            get: |config| config.edition.to_text(),
-            set: |config, text| {
-                config.set_edition(Setting::from_text(text)?);
-                Ok(())
-            },
-        }];
+        },)*];
     };
 }
 
@@ -150,9 +135,8 @@ settings! {
     /// The processing guarantee. Default exactly-once; Java's is at-least-once.
     "processing.guarantee" processing_guarantee: ProcessingGuarantee = ProcessingGuarantee::ExactlyOnceV2,
         (value: ProcessingGuarantee) => value;
-    /// The order in which tasks process records. Default `event_time` under an [`Edition`], and otherwise `arrival`.
-    /// Not in Java.
-    "processing.order" processing_order: ProcessingOrder = ProcessingOrder::Arrival, (value: ProcessingOrder) => value;
+    /// The order in which tasks process records. Default `event_time`. Not in Java, whose order is `arrival`.
+    "processing.order" processing_order: ProcessingOrder = ProcessingOrder::EventTime, (value: ProcessingOrder) => value;
     /// Under `log_time`, records that were written before this instant are ordered by their event time. Default: the instant that
     /// the application has stored, if any. Not in Java.
     "log.time.cutover" log_time_cutover: Option<settings::PointInTime> = None, (value: settings::PointInTime) => Some(value);
@@ -163,12 +147,9 @@ settings! {
     /// How far an event time may be in the future, in milliseconds. Default: unlimited under `arrival`, otherwise 5 minutes.
     /// Not in Java.
     "max.time.ahead.ms" max_time_ahead_ms: Option<i64> = None, (value: i64) => Some(value);
-    /// Under `event_time` and `log_time`, whether a Kafka record of a repartition topic holds many records. Default: true under an
-    /// [`Edition`], and otherwise only in the topics of `streams-metering`. Not in Java.
-    "repartition.packing" repartition_packing: Option<bool> = None, (value: bool) => Some(value);
-    /// Under `event_time`, whether a window is closed only by the inputs whose records flow into it. Default: only under
-    /// an [`Edition`]. Not in Java.
-    "windows.follow.own.inputs" windows_follow_own_inputs: bool = false, (value: bool) => value;
+    /// Under `event_time` and `log_time`, whether a Kafka record of a repartition topic holds many records. Default true.
+    /// Not in Java.
+    "repartition.packing" repartition_packing: bool = true, (value: bool) => value;
     /// The group protocol that assigns tasks. Default `auto`; Java's is `classic`.
     "group.protocol" group_protocol: GroupProtocol = GroupProtocol::Auto, (value: GroupProtocol) => value;
     /// The longest time between commits, ms. Default 30,000 in arrival order without exactly-once, else 100.
@@ -184,9 +165,6 @@ settings! {
     "allow.lost.stores" allow_lost_stores: Option<String> = None, (value: impl Into<String>) => Some(value.into());
     /// The directory for local state. Default `/tmp/kafka-streams`, which causes a warning.
     "state.dir" state_dir: PathBuf = PathBuf::from("/tmp/kafka-streams"), (value: impl Into<PathBuf>) => value.into();
-    /// Whether TTL stores and metering write their rows in smaller formats, which 0.1.3 and earlier cannot read. Default: only
-    /// under an [`Edition`]. Not in Java.
-    "state.compact.rows" compact_rows: bool = false, (value: bool) => value;
     /// The limit on all memory that the library manages, in bytes. Default 60 % of the cgroup limit, or else 25 % of
     /// host memory. Not in Java.
     "memory.max.bytes" memory_max_bytes: Option<i64> = None, (value: i64) => Some(value);
@@ -231,7 +209,7 @@ settings! {
     "snapshot.interval.ms" snapshot_interval_ms: i64 = 600_000, (value: i64) => value;
     /// The `host:port` at which this instance serves queries, advertised to group members and tools. Default: none.
     "application.server" application_server: Option<String> = None, (value: impl Into<String>) => Some(value.into());
-    /// The dead-letter topic for records that could not be processed. Default: none.
+    /// The topic for records that failed or were dropped. Default `<application.id>-dropped-records`.
     "errors.dead.letter.queue.topic.name" errors_dead_letter_queue_topic_name: Option<String> = None,
         (value: impl Into<String>) => Some(value.into());
     /// What to do with a record that fails to deserialize. Default: fail.
@@ -254,9 +232,9 @@ settings! {
     "dsl.store.suppliers.class" dsl_store: DslStore = DslStore::RocksDb, (value: DslStore) => value;
     /// The data that DSL stores keep with each value; see [`TopologyConfig::of`]. Default: the event time.
     "dsl.store.format" dsl_store_format: DslStoreFormat = DslStoreFormat::Default, (value: DslStoreFormat) => value;
-    /// Whether to stop instead of writing a record that is already older than its topic's `retention.ms`. Default: only under
-    /// an [`Edition`]. Otherwise the record is written with a warning. Not in Java.
-    "stop.on.expired.output" stop_on_expired_output: bool = false, (value: bool) => value;
+    /// Whether to stop instead of writing a record that is already older than its topic's `retention.ms`. Default true.
+    /// Otherwise the record is written with a warning. Not in Java.
+    "stop.on.expired.output" stop_on_expired_output: bool = true, (value: bool) => value;
     /// Whether a changed topology takes over when half of the instances have it, instead of at the first one. Default false.
     /// Not in Java.
     "deploy.switch.at.half" deploy_switch_at_half: bool = false, (value: bool) => value;
@@ -283,6 +261,14 @@ impl StreamsConfig {
             ProcessingOrder::Arrival => i64::MAX,
             ProcessingOrder::EventTime | ProcessingOrder::LogTime => 300_000,
         })
+    }
+
+    /// Returns the topic of failed and dropped records: `errors.dead.letter.queue.topic.name`, or else
+    /// `<application.id>-dropped-records`.
+    #[must_use]
+    pub fn effective_dead_letter_topic(&self) -> String {
+        let configured = self.errors_dead_letter_queue_topic_name.clone();
+        configured.unwrap_or_else(|| dropped_records_topic(&self.application_id))
     }
 
     /// Returns `log.time.cutover` in milliseconds since the Unix epoch.

@@ -36,8 +36,8 @@ const OF_REGISTRY: [&str; 14] = [
     "value.subject.name.strategy",
 ];
 
-/// The keys that an earlier release accepted with any value. An invalid one therefore causes only a warning.
-const LENIENT: [&str; 2] = ["acceptable.recovery.lag", "max.warmup.replicas"];
+/// The keys that used to select what is now the only behaviour.
+const REMOVED: [&str; 3] = ["edition", "state.compact.rows", "windows.follow.own.inputs"];
 
 const TOPIC: &str = "topic.";
 const CLIENT_TAG: &str = "client.tag.";
@@ -151,14 +151,10 @@ impl StreamsConfig {
             return self.put(new, value);
         }
         if let Some(field) = FIELDS.iter().find(|field| field.key == key) {
-            self.explicit.0.insert(field.key);
-            return match (field.set)(self, value) {
-                Err(problem) if LENIENT.contains(&key) => {
-                    self.note(key, format!("ignored: {problem}"));
-                    Ok(())
-                }
-                result => result,
-            };
+            return (field.set)(self, value);
+        }
+        if REMOVED.contains(&key) {
+            return Err("removed in 0.2.0, where its behaviour always applies; delete the setting".to_owned());
         }
         if let Some(known) = table::find(key).filter(|known| known.class != Class::Translated) {
             return self.put_without_field(known, value);

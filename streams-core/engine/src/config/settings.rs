@@ -6,7 +6,6 @@ use std::time::Duration;
 use jiff::fmt::temporal::{SpanParser, SpanPrinter};
 use jiff::{SpanRelativeTo, Timestamp};
 
-use super::Edition;
 use crate::metrics::RecordingLevel;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
 
@@ -50,14 +49,14 @@ pub enum ProcessingGuarantee {
 /// whole delay. To load it while the application runs, set the delay to 9223372036854775807 and write to every input
 /// partition regularly.
 ///
-/// An output topic with the default retention would delete the results of old history at once. With
-/// `stop.on.expired.output`, which the edition sets, the application stops instead.
+/// An output topic with the default retention would delete the results of old history at once, so the application
+/// stops instead (`stop.on.expired.output`).
 ///
 /// # Inputs that close a window
 ///
-/// In event-time order with `windows.follow.own.inputs`, a window is closed only by the topics whose records flow into
-/// it. Suppose that hourly usage is joined with prices. The usage stops at 07:09, and a price changes at 10:50. The
-/// hour from 07:00 stays open. Without the setting, the price would close it, and the sender's records would be late.
+/// In event-time order, a window is closed only by the topics whose records flow into it. Suppose that hourly usage is
+/// joined with prices. The usage stops at 07:09, and a price changes at 10:50. The hour from 07:00 stays open, so the
+/// sender can still catch up.
 ///
 /// - Inputs that flow into one window or stream join close all of each other's windows. With `web.merge(&mobile)`, a
 ///   web record of 10:50 closes the hour from 07:00 if `mobile` is quiet.
@@ -298,7 +297,6 @@ macro_rules! named {
 }
 
 named! {
-    Edition: [("2027", Edition::V2027)];
     RecordingLevel: [
         ("INFO", RecordingLevel::Info),
         ("DEBUG", RecordingLevel::Debug),

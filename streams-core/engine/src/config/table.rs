@@ -98,7 +98,6 @@ const JAVA_CLASS: &str = "Java classes cannot be loaded; remove this setting";
 pub static TABLE: &[Key] = &[
     key("application.id", Text, "<required>", Honoured).note("Also used as the group id and as the prefix of internal topics."),
     key("bootstrap.servers", List, "<required>", Honoured),
-    ours("edition", Text, "null", "`2027` selects the current defaults and rules. Single settings override it. See [Editions](guide/src/editions.md)."),
     key("num.stream.threads", Int, "1", Honoured),
     key("processing.guarantee", Text, "at_least_once", Honoured)
         .default("exactly_once_v2")
@@ -127,7 +126,8 @@ pub static TABLE: &[Key] = &[
     key("state.cleanup.delay.ms", Long, "600000", Honoured),
     key("windowstore.changelog.additional.retention.ms", Long, "86400000", Honoured),
     key("client.id", Text, "", Honoured).note("If empty, `<application.id>-<process id>` is used."),
-    key("errors.dead.letter.queue.topic.name", Text, "null", Honoured),
+    key("errors.dead.letter.queue.topic.name", Text, "null", Honoured)
+        .note("Without it, failed and dropped records go to `<application.id>-dropped-records`."),
     key("deserialization.exception.handler", Clazz, "LogAndFailExceptionHandler", Honoured)
         .note("`LogAndFail…` or `LogAndContinue…`. Set a custom handler in code."),
     key("default.deserialization.exception.handler", Clazz, "LogAndFailExceptionHandler", Honoured)
@@ -140,14 +140,12 @@ pub static TABLE: &[Key] = &[
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated alias of `production.exception.handler`, which takes precedence."),
-    ours("processing.order", Text, "arrival", "`event_time` makes results independent of backlog, speed and the number of instances. `log_time` also makes them independent of the senders' clocks and delays. `arrival` is Java's behaviour. `App` and the edition default to `event_time`. See [Time and order](guide/src/event-time.md)."),
+    ours("processing.order", Text, "event_time", "`event_time` makes results independent of backlog, speed and the number of instances. `log_time` also makes them independent of the senders' clocks and delays. `arrival` is Java's behaviour. See [Time and order](guide/src/event-time.md)."),
     ours("log.time.cutover", Text, "null", "Under `log_time`, records that were written before this instant, such as `2026-03-01T00:00:00Z`, are ordered by event time. Set it to import history, or to switch a running application. It is stored with the committed offsets."),
     ours("max.input.delay.ms", Long, "1000", "Under `event_time` and `log_time`, how long to wait for an input partition that has no new records. 9223372036854775807 waits indefinitely."),
     ours("pattern.refresh.interval.ms", Long, "500", "How often an instance with a pattern source lists the cluster's topics. Under `event_time` and `log_time`, records wait for the next listing."),
-    ours("max.time.ahead.ms", Long, "300000 under event_time, else unlimited", "How far an input record's event time may be ahead of its Kafka timestamp or, except under `log_time`, of the wall clock. A record beyond this limit counts as dropped and goes to the bad-record stream or the dead-letter topic, if there is one. `log_time` has the default of `event_time`."),
-    ours("repartition.packing", Boolean, "only in metering's topics", "Under `event_time` and `log_time`, sends many records of a repartition topic in one Kafka record, which saves CPU time. The edition turns it on. Turn it on only when no instance of 0.1.1 or earlier runs. See [Packing](guide/src/event-time.md#packing)."),
-    ours("windows.follow.own.inputs", Boolean, "false", "Under `event_time`, closes a window, a stream join or `suppress` only by the inputs whose records flow into it. Otherwise a table's update can make a delayed sender's records late. The edition turns it on. See [Inputs that close a window](guide/src/event-time.md#inputs-that-close-a-window)."),
-    ours("state.compact.rows", Boolean, "false", "Writes the rows of TTL stores, and metering's ids and events, in smaller formats. Existing rows stay readable, with or without it. The edition turns it on. Turn it on only when no instance of 0.1.3 or earlier runs, because those releases cannot read the new rows. See [Fewer bytes](guide/src/metering-operations.md#fewer-bytes)."),
+    ours("max.time.ahead.ms", Long, "300000; unlimited under arrival", "How far an input record's event time may be ahead of its Kafka timestamp or, except under `log_time`, of the wall clock. A record beyond this limit counts as dropped and goes to the bad-record stream, or else to the topic of dropped records."),
+    ours("repartition.packing", Boolean, "true", "Under `event_time` and `log_time`, sends many records of a repartition topic in one Kafka record, which saves CPU time. See [Packing](guide/src/event-time.md#packing)."),
     ours("commit.adaptive", Boolean, "true", "Commits as soon as all received records are processed, without waiting for the commit interval, at most 100 times per second. Between commits, the thread waits until the transaction coordinator reports that the previous commit's markers are written. Without `commit.pipelined`, it waits four times the duration of a commit instead."),
     ours("allow.input.replay", Boolean, "false", "Allows an application without stores to start from `auto.offset.reset` even though it has run before and has lost its offsets or a repartition topic. Also accepts offsets that were rewound upstream of a store. Set it for one start only."),
     ours("allow.lost.stores", List, "null", "The stores that may start without their data after their changelog was deleted or truncated, or the store was renamed. Set it for one start only."),
@@ -181,7 +179,7 @@ pub static TABLE: &[Key] = &[
         "600000",
         "How often a snapshot of each running task is saved, if the application has set a snapshot store.",
     ),
-    ours("stop.on.expired.output", Boolean, "false", "Stops the application instead of writing a record that is already older than its topic's `retention.ms`, which the broker could delete at once. It resumes from its last commit once the topic is fixed. With `false`, the record is written with a warning. The edition turns it on."),
+    ours("stop.on.expired.output", Boolean, "true", "Stops the application instead of writing a record that is already older than its topic's `retention.ms`, which the broker could delete at once. It resumes from its last commit once the topic is fixed. With `false`, the record is written with a warning."),
     ours("deploy.switch.at.half", Boolean, "false", "In a rolling deploy that changes the topology, each new instance warms up a share of the state and then reports ready. The new version takes over when half of the instances have it. Otherwise, and with fewer than four instances, the first new instance takes all tasks."),
     ours("log.record.content", Boolean, "false", "Includes the keys and values of failing records in logs."),
     key("security.protocol", Text, "PLAINTEXT", Translated),

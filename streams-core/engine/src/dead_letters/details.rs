@@ -17,7 +17,7 @@ const RELEASED_BY: &str = "__streams.errors.released.by";
 /// The headers of [`DropDetails`].
 pub const DETAIL_HEADERS: [&str; 4] = [OPERATOR, REASON, WINDOW, RELEASED_BY];
 
-/// Returns the topic in which an application with an edition keeps its dropped records, unless it has a dead-letter topic.
+/// Returns the topic in which an application keeps its dropped records, unless it has a dead-letter topic.
 #[must_use]
 pub fn dropped_records_topic(application_id: &str) -> String {
     format!("{application_id}-dropped-records")
@@ -60,8 +60,7 @@ impl DropDetails {
 }
 
 impl FailedRecord {
-    /// Returns the operator, reason and window. They are written under an [`Edition`](crate::config::Edition), and for the results
-    /// of windows and buffers.
+    /// Returns the operator, reason and window. A record that Java or a handler wrote has none.
     ///
     /// | Header | Value |
     /// |---|---|

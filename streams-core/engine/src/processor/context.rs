@@ -60,8 +60,6 @@ pub struct TaskContext {
     pub(crate) state: TaskState,
     /// Empty except while a batch is read ahead.
     pub(crate) dependent_reads: Vec<super::read_ahead::DependentRead>,
-    /// `state.compact.rows`.
-    pub(crate) compact_rows: bool,
     pub(crate) traces: TaskTraces,
     pub(crate) outbox: OutputBuffer,
     pub(crate) postponed: PostponedRows,
@@ -87,12 +85,6 @@ pub struct TaskContext {
     pub(crate) meters: Rc<TaskMeters>,
 }
 
-/// Returns whether `state.compact.rows` is on.
-#[must_use]
-pub fn compact_rows(cx: &TaskContext) -> bool {
-    cx.compact_rows
-}
-
 impl TaskContext {
     pub(crate) fn new(
         task: TaskId,
@@ -115,7 +107,6 @@ impl TaskContext {
             restore: None,
             state,
             dependent_reads: Vec::new(),
-            compact_rows: false,
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),
             postponed: PostponedRows::default(),

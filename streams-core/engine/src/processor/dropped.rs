@@ -8,7 +8,7 @@ pub(crate) mod released;
 use std::fmt;
 use std::sync::Arc;
 
-use self::loss::{Counter, DropRules, Loss, has_edition, lose};
+use self::loss::{Counter, DropRules, Loss, lose};
 use self::released::{Origin, Unwritten};
 use super::{OperatorTime, TaskContext};
 use crate::TaskId;
@@ -200,7 +200,7 @@ impl TaskContext {
     /// Counts the current record in `dropped-records-total`. The first drop for each reason is logged immediately, and
     /// later ones as a count once a minute.
     ///
-    /// Under an [`Edition`](crate::config::Edition), the record is also written to the topic of dropped records, unless it is
+    /// The record is also written to the topic of dropped records, unless it is
     /// [outdated](DropReason::Outdated). If that is not possible, the thread stops after the current record.
     pub fn drop_record(&mut self, reason: DropReason) {
         self.lose_or_stop(Loss::anonymous(reason));
@@ -248,15 +248,11 @@ impl TaskContext {
 
     fn note_dropped(&mut self, reason: Option<DropReason>) {
         let name = reason.map_or(UNPARTITIONED, DropReason::name);
-        let is_written = has_edition(self) && reason != Some(DropReason::Outdated);
+        let is_written = self.writes_drops() && reason != Some(DropReason::Outdated);
         let untold = self.drops.of(reason);
         untold.records += 1;
         if is_written {
             untold.remedy = Some("`streams dlq list` shows those that no result or stream of the topology has");
-        }
-        if reason == Some(DropReason::Late) && self.source.plan.as_ref().is_some_and(|plan| plan.has_foreign_inputs) {
-            untold.remedy =
-                Some("if a table or another input has closed their windows, set windows.follow.own.inputs=true");
         }
         if !Arc::ptr_eq(&untold.topic, &self.current.topic) {
             untold.topic = Arc::clone(&self.current.topic);

@@ -50,8 +50,8 @@ pub struct DeadLetter {
 pub struct HandlerResponse<D = Decision> {
     /// Whether to continue.
     pub decision: D,
-    /// Custom dead-letter records. `None` sends the default one if there is a dead-letter topic. Under an
-    /// [`Edition`](crate::config::Edition), so does an empty list, and any list for a record without source bytes.
+    /// Custom dead-letter records. `None` sends the default one. So does an empty list, and any
+    /// list for a record without source bytes.
     pub dead_letters: Option<Vec<DeadLetter>>,
 }
 
@@ -339,7 +339,7 @@ impl ErrorHandlers {
             handlers.production = Arc::new(LogAndContinue);
         }
         handlers.log_record_content = config.log_record_content;
-        handlers.dead_letter_topic = config.effective_dead_letter_topic().map(Arc::from);
+        handlers.dead_letter_topic = Some(config.effective_dead_letter_topic().into());
         handlers
     }
 }

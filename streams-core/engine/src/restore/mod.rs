@@ -147,7 +147,7 @@ fn mid_replay(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
     }
 }
 
-/// The header of a changelog record that a repair has written again, later than the store accepted it. Under an edition, a
+/// The header of a changelog record that a repair has written again, later than the store accepted it. A
 /// versioned store also adds it to a version that arrives out of order. A restore accepts both, whatever its history.
 pub(crate) const REPAIRED_HEADER: &str = "__streams.repaired";
 

@@ -1,7 +1,7 @@
 //! A typed versioned store: each key's values with their validity intervals (KIP-889). Never cached, as in Java.
 
 use crate::processor::GuardedSerde;
-use crate::processor::dropped::loss::{Loss, has_edition};
+use crate::processor::dropped::loss::Loss;
 use crate::processor::dropped::released::RowBytes;
 use crate::restore::REPAIRED_HEADER;
 use std::any::Any;
@@ -232,7 +232,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             cx.state().version_put(id, key, from_ms, bytes)
         };
         let put = put.map_err(|source| Error::state(task, source))?;
-        if cx.advance_history(&self.base.name, known_ms) && has_edition(cx) {
+        if cx.advance_history(&self.base.name, known_ms) {
             // A restore with a shorter history would otherwise reject it, although it can be its key's latest version.
             headers.add(REPAIRED_HEADER, None);
         }

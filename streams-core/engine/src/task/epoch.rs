@@ -13,7 +13,6 @@ use crate::codec::{CodecError, CommitMetadata};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::processor::Schedules;
-use crate::processor::dropped::loss::has_edition;
 use crate::stores::postponed::Batches;
 use crate::topology::STANDING;
 
@@ -136,8 +135,8 @@ impl Task {
             entries: clocks.map(|(key, time)| (key.into(), time)).collect(),
         };
         metadata.before_reports(|metadata| {
-            // Under an edition, the start has checked that these entries fit.
-            for (key, time) in self.cx.operator_times().filter(|_| has_edition(&self.cx)) {
+            // The start has checked that these entries fit.
+            for (key, time) in self.cx.operator_times() {
                 if MetadataKey::is_for_deploys(key) {
                     metadata.raise(key, time);
                 }

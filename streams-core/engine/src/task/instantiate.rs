@@ -124,7 +124,6 @@ impl Task {
         let mut cx = TaskContext::new(id, handlers, topics, globals, state, now_ms);
         cx.traces.tracing = tracing;
         cx.meters = meters;
-        cx.compact_rows = topology.compact_rows;
         cx.stateful_topics = stateful_topics;
         cx.source.plan = order_plan.map(|(order, _)| Arc::clone(order));
         cx.source.cutover_ms = cutover_ms;
@@ -328,10 +327,10 @@ pub(super) fn make_stores(
             meter: cx.meters.store(name, scope_of(&cx.state, id)),
         };
         let is_ordered = (cx.source.plan.as_ref()).is_some_and(|order| order.immediate_stores.contains(name));
-        let is_awaited = topology.edition.is_some() && topology.edition_rules.immediate_stores.contains(name);
-        let store = match is_ordered || is_awaited {
-            true => definition.factory.build_forwarding_immediately(builder),
-            false => definition.factory.build(builder),
+        let store = if is_ordered || topology.needs_every_update(name) {
+            definition.factory.build_forwarding_immediately(builder)
+        } else {
+            definition.factory.build(builder)
         };
         store.open(cx);
         store.check_stored_keys(cx)?;

@@ -58,9 +58,7 @@ impl TopologyTestDriver {
                 }
             }
         }
-        if self.process.topology.windows_follow_own_inputs
-            && self.process.topology.time.order == ProcessingOrder::EventTime
-        {
+        if self.process.topology.time.order == ProcessingOrder::EventTime {
             // As in a bounded run, no table update waits for a window that only further input would close.
             self.process.settings.ends.get_or_insert_default();
             self.core.settings.ends.get_or_insert_default();

@@ -18,10 +18,10 @@ use crate::murmur2::partition_for_key;
 use crate::processor::ErrorHandlers;
 use crate::runtime::{Effect, GlobalCore, GlobalState, RuntimeSettings, StreamThreadCore};
 use crate::topics::Topics;
-use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan};
+use crate::topology::{InternalTopicDefaults, TimeSettings, Topology, TopologyPlan};
 use crate::{Headers, TopicPartition};
 
-/// The options of a test driver. As in Java's driver, the defaults are no record cache, the clock at 0 and one
+/// The options of a test driver. The defaults are those of [`StreamsConfig`], with no record cache, the clock at 0 and one
 /// partition per topic.
 #[derive(Clone)]
 pub struct DriverOptions {
@@ -29,6 +29,8 @@ pub struct DriverOptions {
     pub application_id: String,
     /// The settings of the stream thread.
     pub settings: RuntimeSettings,
+    /// The order of processing, which [`of`](Self::of) sets. `None` keeps that of [`Topology::with_time_settings`], or the default.
+    pub time: Option<TimeSettings>,
     /// The error handlers.
     pub handlers: Arc<ErrorHandlers>,
     /// Partition counts by topic; the default is 1. Also list the topics that the topology does not name: those that
@@ -48,6 +50,7 @@ impl Default for DriverOptions {
                 cache_bytes: 0,
                 ..RuntimeSettings::default()
             },
+            time: None,
             handlers: Arc::default(),
             partitions: BTreeMap::new(),
             now_ms: 0,
@@ -57,7 +60,7 @@ impl Default for DriverOptions {
 }
 
 impl DriverOptions {
-    /// Takes the application id, guarantee, handlers, tracer, dead-letter topic and `max.task.idle.ms` from `config`.
+    /// Takes every setting that affects results from `config`, such as the order of processing, the guarantee and the handlers.
     /// The record cache is off unless `statestore.cache.max.bytes` is set, so that a test sees every update.
     ///
     /// ```
@@ -73,6 +76,7 @@ impl DriverOptions {
         let cache_bytes = config.statestore_cache_max_bytes.unwrap_or(0);
         DriverOptions {
             application_id: config.application_id.clone(),
+            time: Some(TimeSettings::of(config)),
             handlers: Arc::new(ErrorHandlers::of(config)),
             settings: RuntimeSettings {
                 guarantee: config.processing_guarantee,
@@ -98,8 +102,8 @@ impl DriverOptions {
 /// The driver commits after each record ([`DriverOptions::commit_each`]). A failure in user code is returned by the
 /// call that piped the record.
 ///
-/// `DriverOptions::default()` uses arrival order. To test with an application's settings, pass them to
-/// `Topology::with_time_settings` and `DriverOptions::of`. The wall clock starts at 0. Except in log-time order, the
+/// The order of processing is that of production: event time, unless the settings that you pass to
+/// [`DriverOptions::of`] choose another. The wall clock starts at 0. Except in log-time order, the
 /// driver checks `max.time.ahead.ms` only if you set `DriverOptions::now_ms`. Internal topics are accessible by their
 /// full names, `<application.id>-…`.
 ///
@@ -126,11 +130,12 @@ impl TopologyTestDriver {
     /// # Errors
     /// Fails if the topology cannot be run.
     pub fn new(topology: &Topology, mut options: DriverOptions) -> ProcessResult<Self> {
-        if topology.edition.is_some() && options.handlers.dead_letter_topic.is_none() {
+        if options.handlers.dead_letter_topic.is_none() {
             let topic = dropped_records_topic(&options.application_id);
             Arc::make_mut(&mut options.handlers).dead_letter_topic = Some(topic.into());
         }
         let mut topology = topology.with_topics(options.partitions.keys().map(String::as_str));
+        topology.time = options.time.unwrap_or(topology.time.or_production_defaults());
         // No producer is slow here, and a clock that was not set is no reference for the future. A log time is one.
         topology.time.max_input_delay_ms = -1;
         if options.now_ms == 0 && topology.time.order != ProcessingOrder::LogTime {
@@ -389,7 +394,7 @@ impl TopologyTestDriver {
     ///
     /// - A repartition, for a record with a null key: `unpartitioned`, in `unpartitioned-records-total`.
     /// - The producer, for a record that the client rejects before sending and the production handler skips, under
-    ///   at-most-once or without an edition: `refused`, in `refused-records-total`; logged as
+    ///   at-most-once: `refused`, in `refused-records-total`; logged as
     ///   `records that could not be sent were dropped`.
     /// - A stream-stream join, for a record whose window has closed on the other stream: `late`.
     /// - A join with a versioned table, for an unmatched record older than the table's history: `late`.

@@ -6,7 +6,6 @@ use streams_state::{MemoryDisk, StoreSpec, TaskState};
 
 use super::driver::TopologyTestDriver;
 use super::shell::MemoryShell;
-use crate::dead_letters::details::dropped_records_topic;
 use crate::error::ProcessResult;
 use crate::processor::ErrorHandlers;
 use crate::query::QueryRegistry;
@@ -162,13 +161,6 @@ impl TopologyTestDriver {
     #[doc(hidden)]
     pub fn restart_with(&mut self, mut topology: Topology) -> ProcessResult {
         topology.time = self.process.topology.time;
-        topology.windows_follow_own_inputs |= self.process.topology.windows_follow_own_inputs;
-        topology.edition = topology.edition.or(self.process.topology.edition);
-        if topology.edition.is_some() && self.process.handlers.dead_letter_topic.is_none() {
-            let topic = dropped_records_topic(&self.process.application_id);
-            self.broker.create_topic(&topic, 1);
-            Arc::make_mut(&mut self.process.handlers).dead_letter_topic = Some(topic.into());
-        }
         self.process.topology = Arc::new(topology);
         self.restart()
     }

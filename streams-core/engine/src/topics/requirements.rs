@@ -4,6 +4,7 @@
 //! does any difference that loses nothing. Java counterpart: `InternalTopicManager.validate`.
 
 use super::alter_command;
+use crate::membership::KEEP_ARRIVAL_ORDER;
 use crate::topology::InternalTopic;
 
 const TIMESTAMP_TYPE: &str = "message.timestamp.type";
@@ -36,6 +37,8 @@ pub struct UnsafeSetting {
     pub(crate) actual: String,
     pub(crate) required: String,
     pub(crate) consequence: &'static str,
+    /// A remedy that leaves the topic unchanged.
+    pub(crate) alternative: Option<&'static str>,
     /// False for a setting that is only logged, because the library itself creates topics that have it.
     pub stops: bool,
 }
@@ -48,6 +51,7 @@ impl UnsafeSetting {
             actual: "LogAppendTime".to_owned(),
             required: "CreateTime".to_owned(),
             consequence: "the broker replaces each record's event time",
+            alternative: None,
             stops: true,
         }
     }
@@ -74,6 +78,7 @@ pub fn unsafe_settings<'c>(
         actual: value(setting).unwrap_or_default().to_owned(),
         required: required.to_owned(),
         consequence,
+        alternative: None,
         stops: true,
     };
     let mut found = Vec::new();
@@ -98,7 +103,12 @@ pub fn unsafe_settings<'c>(
     if deletes && declared_policy.contains("delete") {
         let consequence = "retention deletes records that are still needed";
         if let Some(required) = declared(RETENTION_MS).filter(|ms| is_too_short(kept_ms, time_limit(Some(ms)))) {
-            found.push(finding(RETENTION_MS, required, consequence));
+            let mut too_short = finding(RETENTION_MS, required, consequence);
+            // Only arrival order lets the brokers expire a changelog, so this one was probably created in that order.
+            if !is_repartition && required == "-1" {
+                too_short.alternative = Some(KEEP_ARRIVAL_ORDER);
+            }
+            found.push(too_short);
         }
         if kept_bytes < limit(declared(RETENTION_BYTES)) {
             found.push(UnsafeSetting {
@@ -157,11 +167,15 @@ pub fn describe(topic: &str, findings: &[UnsafeSetting]) -> String {
         )
     });
     let required: Vec<_> = findings.iter().map(|found| (found.setting, &*found.required)).collect();
-    format!(
+    let description = format!(
         "internal topic {topic} has {}; correct it with {}",
         each.collect::<Vec<_>>().join(", and "),
         alter_command(topic, &required)
-    )
+    );
+    match findings.iter().find_map(|found| found.alternative) {
+        Some(alternative) => format!("{description}. {alternative}"),
+        None => description,
+    }
 }
 
 /// Parses a limit. A negative, missing or unreadable one is `i64::MAX`.

@@ -7,6 +7,10 @@ use streams_core_record::__private::MetadataKey;
 use super::{NodeDefinition, STANDING, SubtopologyPlan, Topology, TopologyPlan};
 use crate::config::ProcessingOrder;
 
+/// The second half of the remedy for a store that needs another name.
+pub(super) const KEEP_ROWS: &str =
+    "To keep a renamed store's rows, stop all instances and run `streams upgrade --apply` with the new version";
+
 /// An [attachment](Topology::attach) that declares an entry which a node opens by itself.
 #[derive(Clone, Debug)]
 pub struct ReservedKey {
@@ -19,8 +23,7 @@ pub struct ReservedKey {
 }
 
 /// Returns a message for each entry that two operators would share.
-#[must_use]
-pub fn key_collisions(topology: &Topology, plan: &TopologyPlan) -> Vec<String> {
+pub(super) fn key_collisions(topology: &Topology, plan: &TopologyPlan) -> Vec<String> {
     let mut messages = Vec::new();
     for sub in &plan.subtopologies {
         let nodes = Vec::from_iter(sub.nodes.iter().filter_map(|at| topology.nodes.get(*at)));
@@ -38,7 +41,7 @@ pub fn key_collisions(topology: &Topology, plan: &TopologyPlan) -> Vec<String> {
                 };
                 messages.push(format!(
                     "{} and {other} would share the entry `{key}` of the offset metadata, so windows could close early; rename \
-                     the store of {}",
+                     the store of {}. {KEEP_ROWS}",
                     node.name, node.name
                 ));
             }

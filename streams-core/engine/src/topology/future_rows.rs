@@ -1,7 +1,5 @@
 //! Which inputs accept a record that is more than `max.time.ahead.ms` in the future, as a versioned table's next row.
 
-use streams_state::StoreKind;
-
 use super::timing::Delay;
 use super::{NodeDefinition, NodeKind, SinkTopic, Topology};
 
@@ -49,12 +47,12 @@ impl Topology {
         if !uses.has_versioned_table || uses.has_other_store {
             return FutureRows::Dropped;
         }
-        // An instance of 0.1.4 would ignore the header that a repartition needs.
-        match (uses.is_applied_at_once, uses.is_repartitioned, self.edition) {
-            (false, false, _) => FutureRows::Scheduled,
-            (false, true, Some(_)) => FutureRows::Repartitioned,
-            (true, _, Some(_)) => FutureRows::Unusable,
-            (_, _, None) => FutureRows::Dropped,
+        if uses.is_applied_at_once {
+            FutureRows::Unusable
+        } else if uses.is_repartitioned {
+            FutureRows::Repartitioned
+        } else {
+            FutureRows::Scheduled
         }
     }
 
@@ -90,9 +88,8 @@ impl Topology {
     }
 
     fn is_versioned_table(&self, node: &NodeDefinition) -> bool {
-        let mut specs = node.stores.iter().filter_map(|store| self.store_spec(store));
         matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
-            && specs.any(|spec| matches!(spec.kind, StoreKind::Versioned { .. }))
+            && self.timing(node).versions.is_some()
     }
 
     /// Returns the nodes that receive a node's output, directly or through a repartition topic.

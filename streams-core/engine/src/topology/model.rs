@@ -282,12 +282,8 @@ pub struct Topology {
     pub(crate) partial_results: std::collections::BTreeSet<String>,
     /// The nodes that give their records new keys.
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
-    pub(crate) edition: Option<crate::config::Edition>,
-    pub(crate) edition_rules: super::edition::EditionRules,
-    pub(crate) packing: super::order::Packing,
-    pub(crate) windows_follow_own_inputs: bool,
-    /// `state.compact.rows`.
-    pub(crate) compact_rows: bool,
+    /// The nodes that must not skip an update, because a grouped table would later subtract what it never added.
+    pub(crate) unskippable: std::collections::BTreeSet<Arc<str>>,
     pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,

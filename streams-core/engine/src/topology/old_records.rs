@@ -7,8 +7,6 @@ use super::{Attachment, Topology};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
-    /// `log.time.cutover`.
-    pub(crate) cutover_ms: Option<i64>,
     required: BTreeSet<Arc<str>>,
     pub(crate) loaded_first: BTreeSet<Arc<str>>,
 }

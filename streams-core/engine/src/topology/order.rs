@@ -14,6 +14,7 @@ use std::sync::Arc;
 use streams_core_record::__private::MetadataKey;
 
 use self::timelines::Timelines;
+use super::timing::Results;
 use super::timing::delays::{Delays, Hold, Reference};
 use super::{
     InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyError,
@@ -30,28 +31,50 @@ pub(crate) const UNBOUNDED: i64 = i64::MAX;
 /// Source time never gets further ahead than this, so that it cannot overflow a window downstream.
 const CENTURY_MS: i64 = 36_525 * 86_400_000;
 
-/// The settings about event time.
+/// The settings that decide the order of processing. [`Topology::with_time_settings`] lists them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct TimeSettings {
+    /// `processing.order`.
     pub order: ProcessingOrder,
     /// `max.input.delay.ms`. A negative value means that an input is complete whenever it is drained.
     pub max_input_delay_ms: i64,
+    /// `max.time.ahead.ms`.
     pub max_time_ahead_ms: i64,
     /// An upper limit for each partition's reorder buffer, in addition to its share of the memory.
     pub max_buffer_bytes: usize,
     /// How long window changelogs keep rows after they have expired.
     pub changelog_margin_ms: i64,
+    /// `log.time.cutover`.
+    pub(crate) cutover_ms: Option<i64>,
+    /// `repartition.packing`.
+    pub(crate) is_packing: bool,
+    /// Whether a configuration has set these values.
+    pub(crate) is_configured: bool,
 }
 
+/// The settings of a topology that is not about to run. Its plan has only what all orders share, which is what a lockfile
+/// records, and no check of an order applies to it.
 impl Default for TimeSettings {
     fn default() -> Self {
-        TimeSettings::of(&StreamsConfig::new("", ""))
+        TimeSettings {
+            is_configured: false,
+            ..TimeSettings::of(&StreamsConfig::new("", "").processing_order(ProcessingOrder::Arrival))
+        }
     }
 }
 
 impl TimeSettings {
-    fn of(config: &StreamsConfig) -> Self {
+    /// Returns these settings, or the defaults of [`StreamsConfig`] if no configuration has set them.
+    #[must_use]
+    pub fn or_production_defaults(self) -> Self {
+        if self.is_configured {
+            self
+        } else {
+            TimeSettings::of(&StreamsConfig::new("", ""))
+        }
+    }
+
+    pub(crate) fn of(config: &StreamsConfig) -> Self {
         TimeSettings {
             order: config.processing_order,
             max_input_delay_ms: config.max_input_delay_ms,
@@ -61,17 +84,11 @@ impl TimeSettings {
             },
             changelog_margin_ms: config.windowstore_changelog_additional_retention_ms,
             max_buffer_bytes: usize::MAX,
+            cutover_ms: config.log_time_cutover_ms(),
+            is_packing: config.repartition_packing,
+            is_configured: true,
         }
     }
-}
-
-/// Which repartition topics are packed.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Packing {
-    /// `repartition.packing`.
-    setting: Option<bool>,
-    /// Their names without the application id.
-    by_default: BTreeSet<String>,
 }
 
 /// How a topology is ordered. Topic names are full names.
@@ -99,8 +116,6 @@ pub(crate) struct OrderPlan {
     /// backlog deletes the rows of open windows.
     pub(crate) purged_stores: BTreeSet<Arc<str>>,
     pub(crate) timelines: Timelines,
-    /// Without `windows.follow.own.inputs`: some window is closed by an input whose records do not flow into it.
-    pub(crate) has_foreign_inputs: bool,
 }
 
 impl OrderPlan {
@@ -160,23 +175,11 @@ impl OrderPlan {
 
 impl Topology {
     /// Returns the topology with the time settings of `config`: `processing.order`, `log.time.cutover`, `max.input.delay.ms`,
-    /// `max.time.ahead.ms`, `windows.follow.own.inputs`, and also `edition`, `repartition.packing` and `state.compact.rows`. Use it
-    /// for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
+    /// `max.time.ahead.ms` and `repartition.packing`. Use it to simulate other settings than the defaults. `KafkaStreams` and
+    /// [`DriverOptions::of`](crate::test_driver::DriverOptions::of) apply their own configuration.
     #[must_use]
     pub fn with_time_settings(mut self, config: &StreamsConfig) -> Self {
         self.time = TimeSettings::of(config);
-        self.history.cutover_ms = config.log_time_cutover_ms();
-        self.packing.setting = config.repartition_packing;
-        self.windows_follow_own_inputs = config.windows_follow_own_inputs;
-        self.compact_rows = config.compact_rows;
-        self.edition = config.selected_edition();
-        self
-    }
-
-    /// Packs the records of a repartition topic unless `repartition.packing` is false. `topic` lacks the application id.
-    #[doc(hidden)]
-    pub fn pack_by_default(&mut self, topic: &str) -> &mut Self {
-        self.packing.by_default.insert(topic.to_owned());
         self
     }
 
@@ -230,11 +233,9 @@ impl Topology {
             cyclic_topics,
             ..OrderPlan::default()
         };
-        let is_packed = |topic: &&Arc<str>| {
-            let by_default = self.packing.by_default.contains(own_name(topic, plan));
-            self.packing.setting.unwrap_or(by_default)
-        };
-        order.packed_topics = order.ordered_topics.iter().filter(is_packed).cloned().collect();
+        if self.time.is_packing {
+            order.packed_topics = order.ordered_topics.clone();
+        }
         order.subtopologies = sorted(plan, &order.ordered_topics);
         let cyclic = order.cyclic_topics.iter();
         let cyclic = cyclic
@@ -243,7 +244,7 @@ impl Topology {
         let mut delays = Delays::new(self, Reference::SourceTime { cyclic: &cyclic });
         for node in self.in_order(plan, &order.subtopologies) {
             let mut hold = delays.hold(node);
-            if self.is_combined(node) {
+            if self.timing(node).results == Results::Combined {
                 hold.is_unbounded = false;
             }
             order.holds.insert(Arc::clone(&node.name), hold);
@@ -266,12 +267,7 @@ impl Topology {
         order.immediate_stores = self.immediate_stores(plan, &order.ordered_topics);
         order.purged_stores = self.purged_stores();
         if self.time.order == ProcessingOrder::EventTime {
-            let timelines = self.timelines(plan, &order);
-            if self.windows_follow_own_inputs {
-                order.timelines = timelines;
-            } else {
-                order.has_foreign_inputs = !timelines.own().is_empty();
-            }
+            order.timelines = self.timelines(plan, &order);
         }
         Some(order)
     }
@@ -289,12 +285,7 @@ impl Topology {
         defaults: &InternalTopicDefaults,
     ) -> Result<(), TopologyError> {
         let order = self.order_plan(plan);
-        // Without either, a task commits only the clocks that have seen a record.
-        for sub in plan
-            .subtopologies
-            .iter()
-            .filter(|_| order.is_some() || self.edition.is_some())
-        {
+        for sub in &plan.subtopologies {
             self.check_metadata_size(sub, order.as_ref())?;
         }
         let Some(order) = order else { return Ok(()) };
@@ -324,7 +315,7 @@ pub fn describe_order(topology: &Topology, plan: &TopologyPlan) -> String {
     let Some(order) = topology.order_plan(plan) else {
         return String::new();
     };
-    let parts: [&dyn std::fmt::Debug; 11] = [
+    let parts: [&dyn std::fmt::Debug; 10] = [
         &order.ordered_topics,
         &order.packed_topics,
         &order.cyclic_topics,
@@ -335,7 +326,6 @@ pub fn describe_order(topology: &Topology, plan: &TopologyPlan) -> String {
         &order.clock_holds,
         &order.purged_stores,
         &order.timelines,
-        &order.has_foreign_inputs,
     ];
     parts.map(|part| format!("{part:?}\n")).concat()
 }

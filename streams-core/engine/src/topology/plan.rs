@@ -163,8 +163,11 @@ impl Topology {
             defaults,
         };
         let mut plan = planner.plan();
-        self.apply_order(&mut plan, defaults)?;
-        self.check_edition(&plan)?;
+        if self.time.is_configured {
+            let mut problems = Vec::from_iter(self.apply_order(&mut plan, defaults).err());
+            problems.extend(self.start_problems(&plan));
+            TopologyError::all(problems)?;
+        }
         TopologyError::all(
             plan.internal_topics()
                 .iter()

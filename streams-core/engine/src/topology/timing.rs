@@ -22,6 +22,32 @@ pub struct Timing {
     pub lookups: Lookups,
     /// The records that it holds back.
     pub buffer: Buffer,
+    /// Whether final results downstream wait for other inputs too.
+    pub results: Results,
+    /// The clocks of the joins' inputs that must all emit a window before the node's store may forget it.
+    pub awaited_clocks: Vec<Arc<str>>,
+    /// The stores upstream that must forward every update at once, in any order of processing.
+    pub immediate_stores: Vec<Arc<str>>,
+    /// The versioned table that it writes.
+    pub versions: Option<Versions>,
+}
+
+/// How a node's windows become final results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Results {
+    /// By themselves, or not at all.
+    Separate,
+    /// Together with those of other nodes, in a join or cogroup. They follow the watermark even after a delay without a bound.
+    Combined,
+}
+
+/// A table that can be read as of an earlier time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Versions {
+    /// The table's store.
+    pub store: Arc<str>,
+    /// How far back it can be read, in milliseconds.
+    pub history_ms: i64,
 }
 
 /// How far the timestamps that a node forwards can be behind those that it receives.
@@ -92,6 +118,10 @@ impl Timing {
             clocks: Vec::new(),
             lookups,
             buffer: Buffer::None,
+            results: Results::Separate,
+            awaited_clocks: Vec::new(),
+            immediate_stores: Vec::new(),
+            versions: None,
         }
     }
 
@@ -112,8 +142,8 @@ impl Timing {
             delay: Delay::UpTo(delay_ms),
             closing: ClosingRule::EventTime,
             clocks: vec![Arc::clone(&clock)],
-            lookups,
             buffer: Buffer::Timed { clock, step_ms },
+            ..Timing::immediate(lookups)
         }
     }
 
@@ -162,6 +192,18 @@ pub fn add_operator(
     topology.timings.insert(name.into(), timing);
 }
 
+/// Returns the clocks that must all emit a window before `store` may forget it. See [`Timing::awaited_clocks`].
+pub fn awaited_clocks<'t>(topology: &'t Topology, store: &'t str) -> impl Iterator<Item = &'t Arc<str>> {
+    let users = topology.nodes.iter();
+    let users = users.filter(move |node| node.stores.iter().any(|name| **name == *store));
+    users.flat_map(|node| &topology.timing(node).awaited_clocks)
+}
+
+/// Declares that a failure in a node stops the application, because a grouped table would later subtract what it never added.
+pub fn declare_unskippable(topology: &mut Topology, node: &str) {
+    topology.unskippable.insert(node.into());
+}
+
 impl Topology {
     /// Declares that a node can forward timestamps up to `delay_ms` behind its own event time, because it buffers records.
     /// `i64::MAX` means that there is no bound. In event-time and log-time order, windows downstream close that much later.
@@ -174,9 +216,9 @@ impl Topology {
         self
     }
 
-    /// Declares that a node keeps a clock under `key` in the offset-commit metadata (Java uses store names as keys), so
-    /// that validation can check the worst-case metadata size.
-    pub fn declare_operator_clock(&mut self, node: &str, key: &str) -> &mut Self {
+    /// Declares that a node keeps a clock under `key` in the offset metadata.
+    #[cfg(test)]
+    pub(crate) fn declare_operator_clock(&mut self, node: &str, key: &str) -> &mut Self {
         let timing = self.timing_mut(node);
         timing.clocks.push(key.into());
         if timing.closing == ClosingRule::Never {
@@ -189,14 +231,11 @@ impl Topology {
     }
 
     fn timing_mut(&mut self, node: &str) -> &mut Timing {
-        // What the user declares holds under every edition.
-        self.edition_rules.timings.remove(node);
         self.timings.entry(node.into()).or_insert_with(|| UNDECLARED.clone())
     }
 
     pub(crate) fn timing(&self, node: &NodeDefinition) -> &Timing {
-        let of_edition = self.edition.and_then(|_| self.edition_rules.timings.get(&node.name));
-        of_edition.or(self.timings.get(&node.name)).unwrap_or(&UNDECLARED)
+        self.timings.get(&node.name).unwrap_or(&UNDECLARED)
     }
 
     /// Returns whether a node can forward records from a timer.
@@ -215,6 +254,18 @@ impl Topology {
                 !specs.any(|spec| matches!(spec.kind, StoreKind::Window { .. }))
             }
         }
+    }
+
+    /// Returns whether a node needs every update of a store, so that its cache must not combine them.
+    pub(crate) fn needs_every_update(&self, store: &Arc<str>) -> bool {
+        let mut timings = self.timings.values();
+        timings.any(|timing| timing.immediate_stores.contains(store))
+    }
+
+    /// Returns how far back a store can be read, if it is a versioned table's.
+    pub(super) fn history_ms(&self, store: &str) -> Option<i64> {
+        let mut tables = self.timings.values().filter_map(|timing| timing.versions.as_ref());
+        Some(tables.find(|table| *table.store == *store)?.history_ms)
     }
 
     pub(crate) fn closes_by_wall_clock(&self) -> bool {

@@ -1,5 +1,7 @@
 //! Membership errors and their remedies.
 
+use super::KEEP_ARRIVAL_ORDER;
+
 /// A membership error that needs an operator's action.
 ///
 /// Reported by [`MembershipEvent::Fatal`](super::MembershipEvent::Fatal), or by
@@ -25,7 +27,7 @@ pub enum MembershipError {
          all members and run `streams upgrade --bootstrap … --application-id {group} --from topology.lock.before --to \
          topology.lock --apply` with the lockfiles of the old and the new version (without lockfiles, omit --from and --to; without --apply it is a dry run). \
          This updates the group's topology and keeps the committed offsets and the rows of renamed stores. Changing \
-         processing.order also requires it. Alternatively, use a new application.id, which starts without state or \
+         processing.order also requires it. {KEEP_ARRIVAL_ORDER}. Alternatively, use a new application.id, which starts without state or \
          offsets. Broker: {broker_message}",
         describe_differences(differences)
     )]
@@ -55,7 +57,8 @@ pub enum MembershipError {
         "the group `{group}` has live members that are incompatible with this application: members of a Java \
          application, plain consumers, or instances with a different group.protocol or processing.order. Stop them \
          all (bin/kafka-consumer-groups.sh --bootstrap-server … --describe --group {group} --members lists them), and \
-         this application will resume from their committed offsets. Alternatively, choose another application.id"
+         this application will resume from their committed offsets. Alternatively, choose another application.id. \
+         {KEEP_ARRIVAL_ORDER}"
     )]
     OtherProtocol {
         /// The group.

@@ -35,3 +35,7 @@ pub use topology_wire::{CopartitionGroup, GroupTopology, Subtopology, TopicInfo}
 /// on a topic.
 #[doc(hidden)]
 pub const ORDER_MARK: (&str, &str) = ("segment.jitter.ms", "1");
+
+/// The remedy for a start that finds a group or topics which were created in another order of processing.
+pub const KEEP_ARRIVAL_ORDER: &str = "If the application has run in Java or in arrival order, the default of `KafkaStreams` \
+    before 0.2.0, it continues unchanged with processing.order=arrival";

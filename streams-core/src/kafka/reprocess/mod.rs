@@ -302,7 +302,7 @@ impl Reprocess {
         let internal = plan.internal_topics().into_iter().map(|topic| topic.name.to_string());
         let mut own = vec![offset_copy::topic_name(id)];
         if self.config.errors_dead_letter_queue_topic_name.is_none() {
-            own.extend(self.config.effective_dead_letter_topic());
+            own.push(self.config.effective_dead_letter_topic());
         }
         let mut written = self.renamed().into_values().chain(internal).chain(own);
         if let Some(topic) =

@@ -220,7 +220,7 @@ impl Inner {
         let topics = topics_of(&inputs.plan)
             .into_iter()
             .map(str::to_owned)
-            .chain(dead_letters);
+            .chain([dead_letters]);
         let metrics = ReplicaMetrics::new(config.metrics_recording_level, ids.client_id(), &config.application_id);
         ReplicaWatch::start(
             format!("{}-replicas", ids.client_id()),

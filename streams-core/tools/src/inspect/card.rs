@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use crate::config::{OnError, ProcessingGuarantee, StreamsConfig};
+use crate::config::{ProcessingGuarantee, StreamsConfig};
 use crate::topology::{InternalTopicDefaults, NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, TopologyLock};
 
 /// A one-page summary of an application, for its README or for the consumers of its results.
@@ -94,9 +94,6 @@ impl ApplicationSummary {
         // The tiers of `map_values_with_retries`.
         let retries = plan.internal_topics().into_iter().map(|topic| topic.name.to_string());
         let retries = retries.filter(|topic| topic.contains("-retry-") && topic.ends_with("-repartition"));
-        let letters = config.effective_dead_letter_topic();
-        let keeps_on = config.processing_exception_handler != OnError::Fail
-            || config.deserialization_exception_handler != OnError::Fail;
         Ok(ApplicationSummary {
             application_id: config.application_id.clone(),
             guarantee: match config.processing_guarantee {
@@ -109,8 +106,7 @@ impl ApplicationSummary {
             outputs: outputs.into_iter().collect(),
             stores: stores.collect(),
             retries: retries.collect(),
-            dead_letters: letters
-                .or_else(|| keeps_on.then(|| "none: failed records are logged and skipped".to_owned())),
+            dead_letters: Some(config.effective_dead_letter_topic()),
             owner: None,
         })
     }

@@ -92,12 +92,13 @@ impl Permission {
             may(&changelog, "AlterConfigs");
         }
         plan.global.iter().for_each(|global| may(&global.topic, "Read"));
-        if let Some(letters) = &config.effective_dead_letter_topic() {
-            // The topic is created if it is missing.
-            for operation in ["Create", "DescribeConfigs", "Write"] {
-                may(letters, operation);
-            }
-            checks_commits.then(|| may(letters, "Read"));
+        let letters = config.effective_dead_letter_topic();
+        // The topic is created if it is missing.
+        for operation in ["Create", "DescribeConfigs", "Write"] {
+            may(&letters, operation);
+        }
+        if checks_commits {
+            may(&letters, "Read");
         }
         let mut all: Vec<Permission> = topics
             .into_iter()

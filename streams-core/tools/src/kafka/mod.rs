@@ -22,7 +22,7 @@ use streams_core_client::*;
 #[doc(hidden)]
 pub mod __private {
     pub use super::appender::Appender;
-    pub use super::dropped_records::{existing_dropped_records_topic, repeated_drops_note};
+    pub use super::dropped_records::repeated_drops_note;
     pub use super::inspect::new_topics::{NewTopics, create_topics};
     pub use super::inspect::recovery::examine_recovery;
     pub use super::mirrored::{Mirrored, TOPIC_MARK, copied_offsets, topic_mark_prefix};

@@ -3,6 +3,9 @@
 use proptest::prelude::*;
 use streams_state::StoreSpec;
 
+use streams_core_engine::__private::{Lookups, Timing, add_operator};
+use streams_core_engine::topology::NodeKind;
+
 use super::*;
 use crate::codec::{CommitMetadata, SessionKey};
 use crate::fetch::{PartitionBatch, PartitionId};
@@ -143,7 +146,12 @@ fn ambiguous_or_incomplete_facts_block_resharding() {
     assert!(!in_the_way(&reusing, &facts(2)).contains(&ReshardBlocker::SourceTopic("s".into())));
 
     let (mut windowed, mut by_hand) = (known.clone(), facts(4));
-    windowed.declare_operator_clock("node", "s");
+    let factory = known.nodes().iter().find_map(|node| match &node.kind {
+        NodeKind::Processor { factory } => Some(factory.clone()),
+        _ => None,
+    });
+    let timing = Timing::clocked(vec!["s".into()], Lookups::None);
+    add_operator(&mut windowed, "window", &["source"], factory.unwrap(), timing);
     by_hand.offsets[1].metadata.clear();
     assert_eq!(
         in_the_way(&windowed, &by_hand),

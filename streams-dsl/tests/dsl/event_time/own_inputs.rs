@@ -1,6 +1,8 @@
-//! `windows.follow.own.inputs`: a table or an unrelated stream does not close a window.
+//! A table or an unrelated stream does not close a window.
 
 use streams_dsl::prelude::*;
+
+use crate::common::built;
 
 use super::{Cx, read};
 
@@ -8,16 +10,6 @@ type Stream = KStream<String, i64>;
 
 fn at(hour: i64, minute: i64) -> i64 {
     (hour * 60 + minute) * 60_000
-}
-
-fn topology(follows_own_inputs: bool, build: impl FnOnce(&StreamsBuilder)) -> Topology {
-    let builder = StreamsBuilder::new();
-    build(&builder);
-    let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
-    builder
-        .build()
-        .unwrap()
-        .with_time_settings(&config.windows_follow_own_inputs(follows_own_inputs))
 }
 
 fn start(topology: &Topology, partitions: i32) -> TopologyTestDriver {
@@ -109,12 +101,8 @@ fn a_price_makes_usage_late_only_without_the_setting() {
     ];
     for (number, shape) in shapes.into_iter().enumerate() {
         for partitions in [1, 4] {
-            let billed = [false, true].map(|setting| catch_up(&mut start(&topology(setting, shape), partitions)));
-            // A price in another task closes only windows that exist, so the unit that opens the next hour is still billed.
-            assert!(
-                matches!(billed, [10 | 11, 120]),
-                "{billed:?}: shape {number}, {partitions} partitions"
-            );
+            let billed = catch_up(&mut start(&built(shape), partitions));
+            assert_eq!(billed, 120, "shape {number}, {partitions} partitions");
         }
     }
 }
@@ -144,20 +132,19 @@ fn a_price_closes_no_session_join_or_suppression() {
         },
     ];
     for (number, (shape, owed)) in shapes.into_iter().zip([120, 120, 118]).enumerate() {
-        let billed = |setting: bool, partitions: i32| {
+        let billed = |partitions: i32| {
             let build = |b: &StreamsBuilder| {
                 shape(&priced(&b.stream("usage"), &b.table("prices"))).to("out");
             };
-            catch_up(&mut start(&topology(setting, build), partitions))
+            catch_up(&mut start(&built(build), partitions))
         };
-        assert_eq!([billed(true, 1), billed(true, 4)], [owed; 2], "shape {number}");
-        assert_ne!(billed(false, 1), owed, "shape {number}");
+        assert_eq!([billed(1), billed(4)], [owed; 2], "shape {number}");
     }
 }
 
 #[test]
 fn a_stream_join_keeps_its_rows_for_final_results() {
-    for (setting, hours_are_left) in [(false, true), (false, false), (true, true), (true, false)] {
+    for hours_are_left in [true, false] {
         let build = |b: &StreamsBuilder| {
             let mut sides = [hours(&b.stream("usage")), b.stream("prices")];
             if !hours_are_left {
@@ -167,7 +154,7 @@ fn a_stream_join_keeps_its_rows_for_final_results() {
                 .join(&sides[1], |_, left, right| left * right, JoinWindows::of(MINUTE))
                 .to("out");
         };
-        let mut driver = start(&topology(setting, build), 1);
+        let mut driver = start(&built(build), 1);
         send(&mut driver, "prices", "ann", 3, at(7, 10));
         send(&mut driver, "usage", "ann", 7, at(7, 10));
         send(&mut driver, "prices", "bob", 5, at(8, 0));
@@ -184,7 +171,7 @@ fn a_price_in_one_task_keeps_a_backlog_in_order() {
         let usage = priced(&b.stream("usage"), &b.table("prices"));
         hours(&usage.select_key(|_, _| "all".to_owned())).to("out");
     };
-    let mut driver = start(&topology(true, build), 4);
+    let mut driver = start(&built(build), 4);
     send(&mut driver, "prices", "a", 1, at(23, 0));
     let backlog = |driver: &mut TopologyTestDriver| {
         for minute in 0..=605 {
@@ -199,7 +186,7 @@ fn a_price_in_one_task_keeps_a_backlog_in_order() {
 
 #[test]
 fn another_partition_closes_a_quiet_partitions_window() {
-    let mut driver = start(&topology(true, invoices), 4);
+    let mut driver = start(&built(invoices), 4);
     send(&mut driver, "usage", "a", 7, at(7, 0));
     send(&mut driver, "usage", "c", 1, at(8, 5));
     assert_eq!(read(&mut driver), ["a 7"]);
@@ -221,7 +208,7 @@ fn a_later_result_finds_the_price_of_its_time() {
             priced(&hours(&b.stream("usage")), &prices).to("out");
             prices.to_stream().to("updates");
         };
-        let mut driver = start(&topology(true, build), 2);
+        let mut driver = start(&built(build), 2);
         send(&mut driver, "prices", "ann", 3, at(6, 0));
         send(&mut driver, "usage", "ann", 7, at(7, 0));
         send(&mut driver, "prices", "ann", 5, update_ms);
@@ -261,7 +248,7 @@ fn a_price_still_fires_timers_beside_an_open_window() {
             .repartition()
             .to("out");
     };
-    let mut driver = start(&topology(true, build), 2);
+    let mut driver = start(&built(build), 2);
     send(&mut driver, "usage", "ann", 7, at(7, 30));
     send(&mut driver, "prices", "bob", 5, at(10, 0));
     assert_eq!(read(&mut driver), ["ann 510"]);
@@ -274,34 +261,11 @@ fn a_timer_behind_final_results_waits_for_them() {
         let hours = hours(&priced(&b.stream("usage"), &b.table("prices")));
         hours.process_with(|| Reminder, Connect::stores(["timers"])).to("out");
     };
-    let mut driver = start(&topology(true, build), 1);
+    let mut driver = start(&built(build), 1);
     send(&mut driver, "usage", "ann", 1, at(7, 30));
     send(&mut driver, "usage", "ann", 1, at(8, 10));
     send(&mut driver, "prices", "bob", 5, at(12, 0));
     assert_eq!(read(&mut driver), [""; 0]);
     send(&mut driver, "usage", "ann", 1, at(12, 1));
     assert_eq!(read(&mut driver), ["ann 550"]);
-}
-
-#[test]
-fn closed_windows_stay_closed_when_the_setting_is_added() {
-    let mut driver = start(&topology(false, invoices), 1);
-    send(&mut driver, "usage", "ann", 7, at(7, 0));
-    send(&mut driver, "prices", "bob", 5, at(10, 0));
-    driver.restart_with(topology(true, invoices)).unwrap();
-    send(&mut driver, "usage", "ann", 1, at(7, 1));
-    send(&mut driver, "usage", "ann", 2, at(10, 1));
-    send(&mut driver, "prices", "bob", 5, at(13, 0));
-    send(&mut driver, "usage", "ann", 3, at(10, 2));
-    send(&mut driver, "usage", "ann", 0, at(13, 1));
-    assert_eq!(read(&mut driver), ["ann 7", "ann 5"]);
-    assert_eq!(driver.dropped_records(), 1);
-}
-
-#[test]
-fn the_warning_about_late_records_names_the_setting() {
-    let log = crate::logs::logged(|| {
-        catch_up(&mut start(&topology(false, invoices), 1));
-    });
-    assert_eq!(log.lines("windows.follow.own.inputs=true").len(), 1);
 }

@@ -40,13 +40,6 @@ const USUAL_FACT_BYTES: usize = 28;
 /// The most that a page's first layout adds to its size. Otherwise many meters would leave room for only one fact.
 const COUNTED_LAYOUT_BYTES: usize = 64;
 
-/// How new facts are written. `state.compact.rows` chooses it.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Encoding {
-    Plain,
-    Compact,
-}
-
 fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Result<T> {
     let (value, rest) = postcard::take_from_bytes(bytes)?;
     *bytes = rest;
@@ -169,7 +162,7 @@ pub(crate) fn decode(page: &[u8], facts: &mut Vec<Fact>) -> Result<()> {
     Ok(())
 }
 
-/// Appends facts to a page, which stays plain until it gets a compact fact.
+/// Appends facts to a page. A plain page becomes the first entry of a compact one.
 #[derive(Default)]
 pub(crate) struct PageWriter {
     page: Vec<u8>,
@@ -187,21 +180,8 @@ impl PageWriter {
     }
 
     /// Appends the postcard bytes of a [`Fact`]. The page grows in small steps, because each cached account holds one.
-    pub(crate) fn push(&mut self, statements: u32, fact: &[u8], encoding: Encoding) -> Result<()> {
-        let is_compact = self.page.starts_with(&COMPACT_PREFIX);
-        if encoding == Encoding::Plain {
-            let mut buffer = [0; 5];
-            let statements = postcard::to_slice(&statements, &mut buffer)?;
-            let length = statements.len() + fact.len();
-            if is_compact {
-                append(&(PLAIN, length), &mut self.page)?;
-            }
-            self.page.reserve_exact(length);
-            self.page.extend_from_slice(statements);
-            self.page.extend_from_slice(fact);
-            return Ok(());
-        }
-        if !is_compact {
+    pub(crate) fn push(&mut self, statements: u32, fact: &[u8]) -> Result<()> {
+        if !self.page.starts_with(&COMPACT_PREFIX) {
             let earlier = std::mem::replace(&mut self.page, COMPACT_PREFIX.to_vec());
             if !earlier.is_empty() {
                 self.page.push(PLAIN);

@@ -1,6 +1,6 @@
 use fastrand::Rng;
 
-use super::{Encoding, PageWriter, decode, expand};
+use super::{PageWriter, decode, expand};
 use crate::Time;
 use crate::meter::{Aggregation, Reading};
 use crate::pipeline::wire::encode;
@@ -35,8 +35,8 @@ fn usage(time_ms: i64, partition: i32, offset: i64, value: &'static str) -> Fact
     }
 }
 
-fn push(writer: &mut PageWriter, fact: &Fact<TextReading>, encoding: Encoding) {
-    writer.push(fact.statements, &encode(fact).unwrap(), encoding).unwrap();
+fn push(writer: &mut PageWriter, fact: &Fact<TextReading>) {
+    writer.push(fact.statements, &encode(fact).unwrap()).unwrap();
 }
 
 fn random_fact(random: &mut Rng) -> Fact<TextReading> {
@@ -94,24 +94,24 @@ fn random_fact(random: &mut Rng) -> Fact<TextReading> {
 fn any_page_expands_to_its_facts() {
     for seed in 0..200 {
         let random = &mut Rng::with_seed(seed);
-        let (mut writer, mut plain) = (PageWriter::default(), Vec::<u8>::new());
-        let compact_percent = random.choice([0, 50, 100, 100]).unwrap();
+        // Earlier releases wrote plain pages.
+        let mut plain = Vec::new();
+        for _ in 0..random.choice([0, 0, 1, 20]).unwrap() {
+            let fact = random_fact(random);
+            plain.extend(postcard::to_stdvec(&(fact.statements, &fact)).unwrap());
+        }
+        assert_eq!(expand(&plain).unwrap().into_owned(), plain, "seed {seed}");
+        let mut writer = PageWriter::resume(plain.clone()).unwrap();
         for _ in 0..random.usize(1..40) {
             let fact = random_fact(random);
             plain.extend(postcard::to_stdvec(&(fact.statements, &fact)).unwrap());
             if random.bool() {
                 writer = PageWriter::resume(writer.finish()).unwrap();
             }
-            let is_compact = random.u8(..100) < compact_percent;
-            push(
-                &mut writer,
-                &fact,
-                if is_compact { Encoding::Compact } else { Encoding::Plain },
-            );
+            push(&mut writer, &fact);
         }
         let page = writer.finish();
         assert_eq!(expand(&page).unwrap().into_owned(), plain, "seed {seed}");
-        assert!(compact_percent > 0 || page == plain, "seed {seed}");
     }
 }
 
@@ -136,10 +136,10 @@ fn compact_pages_keep_their_format() {
         usage(999, 40, 110, "-1.5"),
         void,
     ];
-    let mut writer = PageWriter::default();
-    push(&mut writer, &facts[0], Encoding::Plain);
+    let plain = postcard::to_stdvec(&(facts[0].statements, &facts[0])).unwrap();
+    let mut writer = PageWriter::resume(plain).unwrap();
     for fact in &facts[1..] {
-        push(&mut writer, fact, Encoding::Compact);
+        push(&mut writer, fact);
     }
     assert_eq!(writer.finish(), FIXTURE);
 
@@ -172,6 +172,6 @@ fn many_meters_leave_room_for_facts() {
     let mut fact = usage(1, 0, 1, "5");
     fact.readings = vec![reading("a_long_meter_name", Aggregation::Sum, "5"); 20];
     let mut writer = PageWriter::default();
-    push(&mut writer, &fact, Encoding::Compact);
+    push(&mut writer, &fact);
     assert!(writer.size() < 128, "{}", writer.size());
 }

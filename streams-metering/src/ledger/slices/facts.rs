@@ -7,7 +7,7 @@ use streams_dsl::Direction;
 use super::{Slice, Slices};
 use crate::Time;
 use crate::ledger::Fallible;
-use crate::ledger::page::{self, Encoding, PageWriter};
+use crate::ledger::page::{self, PageWriter};
 use crate::ledger::rows::Table;
 use crate::pipeline::wire::{EncodedFact, encode};
 use crate::rating::{Contract, Fact, FactKind};
@@ -115,8 +115,7 @@ impl Slices<'_, '_> {
     }
 
     fn write(&mut self, page: &mut PageWriter, statements: u32, fact: &[u8]) -> Fallible {
-        self.current.has_compact_facts |= self.encoding == Encoding::Compact;
-        Ok(page.push(statements, fact, self.encoding)?)
+        Ok(page.push(statements, fact)?)
     }
 
     /// Moves the newest facts of a slice to a page.

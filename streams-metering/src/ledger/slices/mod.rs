@@ -16,7 +16,6 @@ pub(super) use self::slice::{Coverage, Slice};
 pub use self::tallies::Memo;
 use super::Fallible;
 use super::assignment::Assignment;
-use super::page::Encoding;
 use super::rows::{Table, Tables, time_key};
 use crate::pipeline::Metering;
 use crate::{Counts, Time};
@@ -28,9 +27,6 @@ pub(super) struct Current {
     slice: Option<Slice>,
     /// The number of slices that were ever created.
     created: u32,
-    /// Whether the account has ever had a compact fact. The version of its row stores this.
-    #[serde(skip)]
-    pub(super) has_compact_facts: bool,
 }
 
 /// The slices of one account.
@@ -40,7 +36,6 @@ pub(super) struct Slices<'a, 'r> {
     settings: &'a Metering,
     /// The account's number of statements, which each new fact records.
     statements: u32,
-    encoding: Encoding,
 }
 
 impl Current {
@@ -73,14 +68,12 @@ impl<'a, 'r> Slices<'a, 'r> {
         current: &'a mut Current,
         settings: &'a Metering,
         statements: u32,
-        encoding: Encoding,
     ) -> Self {
         Slices {
             tables,
             current,
             settings,
             statements,
-            encoding,
         }
     }
 

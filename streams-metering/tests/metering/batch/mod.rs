@@ -22,22 +22,7 @@ use self::history::{History, Input};
 use self::oracle::METERS;
 use crate::harness::{Service, topology_with};
 
-/// The values of `state.compact.rows` for the two halves of live input, by seed. A backlog has only the first.
-const COMPACT_ROWS: [[bool; 2]; 5] = [
-    [false, false],
-    [true, true],
-    [false, true],
-    [true, false],
-    [false, true],
-];
-
-fn run(
-    history: &History,
-    order: ProcessingOrder,
-    compact_rows: [bool; 2],
-    random: &mut Rng,
-    explained: &mut usize,
-) -> Service {
+fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &mut usize) -> Service {
     let inputs = history.inputs(random);
     let others = [
         Meter::sum,
@@ -59,14 +44,10 @@ fn run(
         .slice_facts(random.choice([1, 3, 30_000]).unwrap());
     let counts_usage = random.bool();
     let metering = meters.fold(metering, Metering::meter);
-    let configs = compact_rows.map(|is_compact| {
-        StreamsConfig::new("billing", "localhost:9092")
-            .processing_order(order)
-            .compact_rows(is_compact)
-    });
+    let config = StreamsConfig::new("billing", "localhost:9092").processing_order(order);
     let mut service = Service::configured(
-        topology_with(metering.clone(), counts_usage),
-        &configs[0],
+        topology_with(metering, counts_usage),
+        &config,
         random.i32(1..4),
         |options: &mut DriverOptions| {
             options.settings.cache_bytes = random.choice([0, 4 << 10, 1 << 20]).unwrap();
@@ -86,11 +67,7 @@ fn run(
     };
     let is_live = random.bool();
     let halves = inputs.chunks(if is_live { inputs.len().div_ceil(2) } else { usize::MAX });
-    for (half, inputs) in halves.enumerate() {
-        if compact_rows[half] != compact_rows[0] {
-            let switched = topology_with(metering.clone(), counts_usage).with_time_settings(&configs[half]);
-            service.driver.restart_with(switched).unwrap();
-        }
+    for inputs in halves {
         match is_live {
             true => pipe(&mut service.driver, inputs).unwrap(),
             false => service.driver.with_backlog(|driver| pipe(driver, inputs)).unwrap(),
@@ -159,13 +136,12 @@ fn check(seed: u64) -> [usize; 3] {
         history.include_first_tiers();
     }
     crate::fairness::check(seed);
-    let compact_rows = COMPACT_ROWS[seed as usize % COMPACT_ROWS.len()];
     for order in [
         ProcessingOrder::LogTime,
         ProcessingOrder::LogTime,
         ProcessingOrder::EventTime,
     ] {
-        let mut service = run(&history, order, compact_rows, random, &mut explained);
+        let mut service = run(&history, order, random, &mut explained);
         let mut rejects = service.read::<Reject>("rejects");
         // Commands arrive in any order, and grants have any times.
         let notices = [
@@ -220,7 +196,6 @@ fn check(seed: u64) -> [usize; 3] {
         let changed = run(
             &history.disguised(random),
             ProcessingOrder::LogTime,
-            compact_rows,
             random,
             &mut explained,
         );

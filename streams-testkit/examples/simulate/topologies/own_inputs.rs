@@ -1,4 +1,4 @@
-//! Final windows that look up prices, with `windows.follow.own.inputs`.
+//! Final windows that look up prices, which must not close them.
 
 use std::collections::BTreeMap;
 
@@ -46,7 +46,7 @@ pub(super) fn invoices(rng: &mut Seeded) -> Simulation {
     inputs.push(InputRecord::new("in", "k0", "last", last_ms + 1));
     inputs.push(InputRecord::new("plans", "k1", "later", last_ms + 10 * SIZE_MS));
     let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
-    let simulation = with_config(rng, topology, inputs, &config.windows_follow_own_inputs(true));
+    let simulation = with_config(rng, topology, inputs, &config);
     simulation.at_once().compare(Compare::AnyOrder).check(check)
 }
 

@@ -73,7 +73,7 @@ fn old_versions_survive_the_log_cleaner_and_a_lost_disk() {
         app.with("topic.min.cleanable.dirty.ratio", "0")
     };
     // The group's leader creates the first changelog, and the coordinator the second.
-    for app in [service().with_edition(), service().with("group.protocol", "streams")] {
+    for app in [service(), service().with("group.protocol", "streams")] {
         import_prices(&app);
         // The commit marker has the current time, so it has closed the segment of the versions.
         let is_cleaned = || Ok(kafka.collect(&app.changelog("own"))?.len() < 3);

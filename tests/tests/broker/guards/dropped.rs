@@ -53,7 +53,7 @@ fn run_until(app: &Service, offset: i64) {
 
 #[test]
 fn the_topic_is_created_and_an_old_drop_does_not_expire_early() {
-    let (app, started_ms) = (Service::new(hourly).with_edition(), now_ms());
+    let (app, started_ms) = (Service::new(hourly), now_ms());
     assert_eq!(app.findings("missing-topic"), [""; 0]);
     send_late(&app, "late");
     let streams = app.start();
@@ -83,24 +83,19 @@ fn the_topic_is_created_and_an_old_drop_does_not_expire_early() {
 }
 
 #[test]
-fn the_topic_is_not_created_without_an_edition_or_beside_a_dead_letter_topic() {
-    let (plain, with_letters) = (
-        Service::new(hourly),
-        Service::new(hourly).with_edition().with_dead_letters(),
-    );
-    for app in [&plain, &with_letters] {
-        send_late(app, "late");
-        run_until(app, 2);
-        assert!(!app.kafka().topics().list().unwrap().contains(&topic_of(app)));
-        assert!(!app.own("describe --acls").1.contains(&topic_of(app)));
-    }
-    assert_eq!(with_letters.records("side")[0].value_text(), "late");
-    assert_fails(plain.plain("dlq list"), "no dead-letter topic is configured");
+fn the_topic_is_not_created_beside_a_dead_letter_topic() {
+    let app = &Service::new(hourly).with_dead_letters();
+    send_late(app, "late");
+    run_until(app, 2);
+    assert!(!app.kafka().topics().list().unwrap().contains(&topic_of(app)));
+    assert!(!app.own("describe --acls").1.contains(&topic_of(app)));
+    assert_eq!(app.records("side")[0].value_text(), "late");
+    assert_fails(app.plain("dlq list"), "errors.dead.letter.queue.topic.name");
 }
 
 #[test]
 fn drops_are_listed_and_only_redriven_on_request() {
-    let app = Service::new(hourly).with_edition();
+    let app = Service::new(hourly);
     send_late(&app, "late");
     run_until(&app, 2);
     assert_exits(app.own("describe --acls"), 0, &format!("--topic {}", topic_of(&app)));
@@ -141,7 +136,7 @@ fn drops_are_listed_and_only_redriven_on_request() {
 
 #[test]
 fn a_reset_and_a_restore_keep_the_drops_and_say_that_they_repeat() {
-    let app = Service::new(hourly).with_edition();
+    let app = Service::new(hourly);
     let note = format!("{} is kept. Records that are dropped again", topic_of(&app));
     send_late(&app, "first");
     run_until(&app, 2);
@@ -161,7 +156,7 @@ fn a_reset_and_a_restore_keep_the_drops_and_say_that_they_repeat() {
 
 #[test]
 fn a_deleted_topic_is_created_again_and_receives_the_next_drop() {
-    let app = Service::new(hourly).with_edition();
+    let app = Service::new(hourly);
     let app = app.with("producer.metadata.max.age.ms", "1000");
     send_late(&app, "before");
     let streams = app.start();
@@ -186,7 +181,7 @@ fn a_missing_permission_stops_the_start_and_names_the_grant() {
         Operation::Create,
     );
     for operation in [Operation::Create, Operation::Write] {
-        let app = Service::on(strict_broker(), &unique(&unique("denied")), hourly).with_edition();
+        let app = Service::on(strict_broker(), &unique(&unique("denied")), hourly);
         deny(app.kafka().bootstrap(), Resource::Topic, &topic_of(&app), operation);
         settle(app.kafka());
         let error = wait_error(&app.start());

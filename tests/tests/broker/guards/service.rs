@@ -3,7 +3,6 @@
 use std::ops::Deref;
 
 use streams_core::codec::CommitMetadata;
-use streams_core::config::Edition;
 use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};
 use streams_testkit::{Kafka, NewRecord};
 use streams_tests::local::Local;
@@ -29,7 +28,6 @@ pub(super) struct Service {
     build: Build,
     savepoints: TempDir,
     dead_letters: Option<String>,
-    edition: Option<Edition>,
 }
 
 impl Deref for Service {
@@ -58,18 +56,12 @@ impl Service {
             build,
             savepoints: TempDir::new().unwrap(),
             dead_letters: None,
-            edition: None,
         }
     }
 
     pub(super) fn with(mut self, key: &str, value: &str) -> Self {
         self.app = self.app.with(key, value);
         self
-    }
-
-    pub(super) fn with_edition(mut self) -> Self {
-        self.edition = Some(Edition::V2027);
-        self.with("edition", "2027")
     }
 
     pub(super) fn with_side_topic(mut self) -> Self {
@@ -94,9 +86,6 @@ impl Service {
         config
             .errors_dead_letter_queue_topic_name
             .clone_from(&self.dead_letters);
-        if let Some(edition) = self.edition {
-            config = config.edition(edition);
-        }
         SETTINGS
             .iter()
             .fold(config, |config, (key, value)| config.property(key, value).unwrap())

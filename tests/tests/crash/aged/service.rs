@@ -248,10 +248,6 @@ impl Service {
         }
     }
 
-    pub(super) fn wait_until_idle(&self) {
-        wait_until("an empty backlog", LIMIT, || Ok(matches!(self.backlog(), Ok(0)))).unwrap();
-    }
-
     /// Sends events, and waits until all are processed and the totals are exact.
     pub(super) fn round(&mut self, instance: &mut Instance) {
         self.send();

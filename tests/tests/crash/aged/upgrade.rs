@@ -25,44 +25,6 @@ fn billing_continues() {
     }
 }
 
-/// Two instances restart in turn, each on its own disk. Every round also retries the events of the one before.
-#[test]
-#[ignore = "run by cargo xtask nightly release-upgrade"]
-fn billing_rolls_back_until_rows_are_compact() {
-    let mut service = Service::new(Kind::Billing);
-    let (old, new) = (release("release-billing"), service.program());
-    let compact = service.program().env("STREAMS_STATE_COMPACT_ROWS", "true");
-    let mut next = service.start(old.clone(), "a");
-    service.round(&mut next);
-    let mut other = service.start(old.clone(), "b");
-    other.wait_for_log("to=RUNNING");
-    for program in [&new, &old, &new, &compact, &new] {
-        for disk in ["a", "b"] {
-            next.stop();
-            service.round(&mut other);
-            next = other;
-            other = service.start(program.clone(), disk);
-            other.wait_for_log("to=RUNNING");
-            service.send();
-            service.wait_until_idle();
-        }
-    }
-    next.stop();
-    other.stop();
-
-    // The release stops at compact rows on its disk or in a changelog, and loses none of the waiting events.
-    service.send();
-    for (disk, error) in [
-        ("a", "unreadable metadata row"),
-        ("empty", "is not in metering format 2"),
-    ] {
-        let mut too_old = service.start(old.clone(), disk);
-        too_old.wait_for_log(error);
-        too_old.kill();
-    }
-    service.run_round("a");
-}
-
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn every_kind_of_store_continues() {

@@ -41,10 +41,6 @@ fn expect(service: &Service<'_>, arguments: &[String], code: i32, text: &str) ->
     output
 }
 
-fn with_edition(arguments: &[String]) -> Vec<String> {
-    [&["--set", "edition=2027"].map(str::to_owned), arguments].concat()
-}
-
 fn imported() -> Service<'static> {
     let service = Service::new();
     expect(&service, &history(&service, b""), 0, "wrote 5 record(s)");
@@ -152,7 +148,6 @@ fn usage_without_a_subscription_is_named() {
         &service,
         String::from_iter(lines.map(|it| format!("{it}\n"))).as_bytes(),
     );
-    let import = with_edition(&import);
     let failed = expect(&service, &import, 2, "2 line(s) are invalid");
     for text in ["line 6: no subscription of \"Acme\"", "line 7: ", "line 8: "] {
         assert!(failed.contains(text), "{failed}");
@@ -172,7 +167,7 @@ fn an_implicit_withdrawal_is_counted() {
     // This flag is for a trial with `--events`.
     let strict = ["--strict".to_owned(), import[0].clone(), import[1].clone()];
     expect(&service, &strict, 2, "cannot be used with");
-    let failed = expect(&service, &with_edition(&import), 2, "no subscription of \"acme\"");
+    let failed = expect(&service, &import, 2, "no subscription of \"acme\"");
     assert!(failed.contains("line 2: the cancellation also withdraws"), "{failed}");
     let skipping = [&import[..], &["--skip-invalid".to_owned()]].concat();
     let output = expect(&service, &skipping, 0, "subscriptions withdrawn: 1");

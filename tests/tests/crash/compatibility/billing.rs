@@ -44,6 +44,9 @@ enum Release {
     V0_1_2,
     V0_1_3,
     V0_1_4,
+    V0_1_5,
+    /// Its facts are plain.
+    V0_1_5WithoutEdition,
 }
 
 impl Release {
@@ -52,6 +55,8 @@ impl Release {
             Release::V0_1_2 => format!("c7a3ad34/{name}"),
             Release::V0_1_3 => format!("92ef3085/{name}"),
             Release::V0_1_4 => format!("bd0ac24a/{name}"),
+            Release::V0_1_5 => format!("4ab159bd/{name}"),
+            Release::V0_1_5WithoutEdition => format!("4ab159bd/plain-{name}"),
         }
     }
 }
@@ -248,11 +253,17 @@ fn continue_from_fixture(release: Release, start: Start) -> u64 {
         assert_has_formats_of_0_1_3(&service);
     }
 
-    let (mut program, address) = current_program();
-    if release >= Release::V0_1_4 {
+    if release == Release::V0_1_4 {
         assert_has_formats_of_0_1_4(&service);
-        program = program.env("STREAMS_STATE_COMPACT_ROWS", "true");
     }
+    let has_drops_topic = kafka
+        .topics()
+        .list()
+        .unwrap()
+        .contains(&service.topic("dropped-records"));
+    assert_eq!(has_drops_topic, release == Release::V0_1_5);
+
+    let (program, address) = current_program();
     if start == Start::Savepoint {
         restore_savepoint(log_time::app(), &service, &stored);
     }
@@ -319,6 +330,23 @@ fn continues_compact_rows_without_the_disk() {
 #[test]
 fn continues_compact_rows_from_a_savepoint() {
     assert!(continue_from_fixture(Release::V0_1_4, Start::Savepoint) > 0);
+}
+
+#[test]
+fn continues_0_1_5_with_the_disk() {
+    assert_eq!(
+        continue_from_fixture(Release::V0_1_5, Start::Disk),
+        0,
+        "restored records"
+    );
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn continues_0_1_5_in_the_other_ways() {
+    assert!(continue_from_fixture(Release::V0_1_5, Start::Changelogs) > 0);
+    assert_eq!(continue_from_fixture(Release::V0_1_5WithoutEdition, Start::Disk), 0);
+    assert!(continue_from_fixture(Release::V0_1_5WithoutEdition, Start::Changelogs) > 0);
 }
 
 /// Without the approval, the service would stop at a statement that lacks a lost event.

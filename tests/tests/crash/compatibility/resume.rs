@@ -65,7 +65,7 @@ fn resume_in_event_time_order_and_back(kafka: &Kafka, topics: &Topics) {
     let (app, state_dir) = (Application { kafka, id }, stored.path().join("state"));
     forget_topic_ids(&state_dir);
     std::fs::rename(state_dir.join(FIXTURE_ID), state_dir.join(id)).unwrap();
-    let arrival = config(id, kafka.bootstrap(), &state_dir, "streams");
+    let arrival = config(id, kafka.bootstrap(), &state_dir, "streams").processing_order(ProcessingOrder::Arrival);
     let ordered = arrival.clone().processing_order(ProcessingOrder::EventTime);
     recreate_all(&app, topics, &ordered, &state_dir);
     for (name, topic) in topics.iter().filter(|(name, _)| name.ends_with("-changelog")) {
@@ -99,7 +99,7 @@ fn resume_in_event_time_order_and_back(kafka: &Kafka, topics: &Topics) {
 fn resume(kafka: &Kafka, id: &str, topics: &Topics, state_dir: &Path) -> u64 {
     let (app, config) = (
         Application { kafka, id },
-        config(id, kafka.bootstrap(), state_dir, "streams"),
+        config(id, kafka.bootstrap(), state_dir, "streams").processing_order(ProcessingOrder::Arrival),
     );
     recreate_all(&app, topics, &config, state_dir);
     app.produce(LATER_EVENTS);

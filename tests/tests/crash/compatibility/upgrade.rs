@@ -1,5 +1,5 @@
-//! Each release is killed under load, and the current code takes over its group, topics and state. The releases
-//! from 0.1.2 on also share a group with it.
+//! Each release is killed under load, and the current code takes over its group, topics and state. The latest
+//! release also shares a group with it.
 
 use std::path::{Path, PathBuf};
 
@@ -10,6 +10,8 @@ use tempfile::TempDir;
 
 use super::application::{Application, LIMIT, Results, config, in_order, start_broker, topology};
 
+/// The default order of every release.
+const ARRIVAL: &str = "arrival";
 const PARTITIONS: i32 = 3;
 const EVENTS: i64 = 9_000;
 /// The events that are in the input when the release starts.
@@ -107,26 +109,27 @@ fn from_bd0ac24a_with_billing() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
-fn c7a3ad34_shares_a_group_under_either_leader() {
-    // This release cannot warm up, so no task moves to it until the other member leaves.
-    share_a_group(Release("c7a3ad34", None), 1);
+fn from_4ab159bd_in_arrival_order() {
+    upgrade(Release("4ab159bd", None), &["streams"]);
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
-fn release_92ef3085_shares_a_group_under_either_leader() {
-    share_a_group(Release("92ef3085", None), 2);
+fn from_4ab159bd_in_event_time_order() {
+    upgrade(Release("4ab159bd", Some("event_time")), &["classic"]);
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
-fn bd0ac24a_shares_a_group_under_either_leader() {
-    share_a_group(Release("bd0ac24a", None), 2);
+fn from_4ab159bd_with_billing() {
+    super::billing::upgrade_under_load(&program("release-billing-4ab159bd"));
 }
 
-/// The oldest member leads the group: first the current code, then the release. `owners` is the number of members that have
-/// tasks after the release has joined.
-fn share_a_group(release: Release, owners: usize) {
+/// The oldest member leads the group: first the current code, then the release.
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn release_4ab159bd_shares_a_group_under_either_leader() {
+    let release = Release("4ab159bd", None);
     let kafka = start_broker();
     let expected = uninterrupted(&kafka, release);
     let app = Application {
@@ -137,7 +140,7 @@ fn share_a_group(release: Release, owners: usize) {
     let [first_state, old_state, last_state] = [(); 3].map(|()| TempDir::new().unwrap());
     let start_current = |state: &TempDir| {
         let config = config(app.id, kafka.bootstrap(), state.path(), "classic");
-        let streams = KafkaStreams::new(topology(app.id), config).unwrap();
+        let streams = KafkaStreams::new(topology(app.id), in_order(config, Some(ARRIVAL))).unwrap();
         streams.start().unwrap();
         streams
     };
@@ -158,7 +161,7 @@ fn share_a_group(release: Release, owners: usize) {
     let first = start_current(&first_state);
     process(1, 1);
     let mut old = start_release(release, &app, old_state.path(), "classic");
-    process(2, owners);
+    process(2, 2);
     local::stop(&first);
     process(1, 1);
     let last = start_current(&last_state);
@@ -201,7 +204,10 @@ fn upgrade(release: Release, protocols: &[&str]) {
             app.produce(BACKLOG..EVENTS);
 
             let state = if keeps_state { &old_state } else { &empty_state };
-            let restored = app.run_until_idle(in_order(config(id, kafka.bootstrap(), state.path(), protocol), order));
+            let restored = app.run_until_idle(in_order(
+                config(id, kafka.bootstrap(), state.path(), protocol),
+                order.or(Some(ARRIVAL)),
+            ));
             println!("{commit} {id}: killed after {committed} events, restored {restored} changelog records");
             // Each event writes to more than ten changelogs.
             assert!(keeps_state || restored > 10 * KILL_AFTER.unsigned_abs(), "{id}");

@@ -36,7 +36,6 @@ pub(super) fn site_on(service: Service, version: Version) -> Site<'static> {
     let (_, listener) = LISTENERS.into_iter().find(|(listed, _)| *listed == service).unwrap();
     let mut site = Site::new(kafka(), version);
     site.spec.bootstrap = kafka().listener(listener).unwrap();
-    site.spec.set("edition", "2027");
     site.spec.set("num.standby.replicas", "1");
     if matches!(service, Service::MskServerless | Service::MskServerless2022) {
         site.spec.set("topic.segment.bytes", "");

@@ -31,7 +31,6 @@ fn trial_topics(site: &Site<'_>) -> BTreeSet<String> {
 #[test]
 fn a_trial_passes_beside_the_running_application() {
     let mut site = Site::new(broker(), Version::Good);
-    site.spec.set("edition", "2027");
     site.spec.set("process.id", "11111111-2222-3333-4444-555555555555");
     site.spec.set("group.instance.id", "host-1");
     site.send();

@@ -43,7 +43,7 @@ pub enum Counter {
 enum Destination<'a> {
     /// Nowhere, because a result or a stream of late records has it.
     Elsewhere,
-    /// To the topic of dropped records, under an edition.
+    /// To the topic of dropped records.
     DroppedRecords,
     /// To the dead-letter topic, if there is one.
     DeadLetters(Failure<'a>),
@@ -125,10 +125,10 @@ impl<'a> Loss<'a> {
     }
 }
 
-/// What an edition adds to a task's handling of dropped records.
+/// What a task needs to know about its topology to keep dropped records.
 #[derive(Debug, Default)]
 pub(crate) struct DropRules {
-    /// The application's own topic. `None` without an edition.
+    /// The application's own topic. `None` for the global task.
     own_topic: Option<Arc<str>>,
     /// The source of each input topic.
     sources: BTreeMap<Arc<str>, Arc<str>>,
@@ -144,11 +144,11 @@ impl DropRules {
     pub(crate) fn of(topology: &Topology, topics: &Topics, task: TaskId) -> Self {
         let mut rules = DropRules::default();
         // Every instance reads the input of a global store, and none writes for it.
-        if topology.edition.is_none() || task == TaskId::GLOBAL {
+        if task == TaskId::GLOBAL {
             return rules;
         }
         rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
-        rules.unskippable.clone_from(&topology.edition_rules.unskippable);
+        rules.unskippable.clone_from(&topology.unskippable);
         for node in topology.nodes() {
             if let NodeKind::Sink {
                 topic: SinkTopic::Static(topic),
@@ -184,21 +184,15 @@ impl DropRules {
     }
 }
 
-/// Returns whether an edition applies to the task, which then writes every dropped record.
-#[must_use]
-pub fn has_edition(cx: &TaskContext) -> bool {
-    cx.drops.rules.own_topic.is_some()
-}
-
 /// Counts a record that goes missing from a result, and writes it unless it is kept elsewhere.
 ///
 /// # Errors
-/// Under an edition, fails if the record has no bytes, or if its topic does not accept it.
+/// Fails if the record has no bytes, or if its topic does not accept it.
 #[cold]
 pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
     let topic = cx.dead_letter_topic();
     match (loss.destination, topic) {
-        (Destination::DroppedRecords, Some(topic)) if has_edition(cx) => {
+        (Destination::DroppedRecords, Some(topic)) if cx.writes_drops() => {
             let letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss));
             cx.write_loss(&loss, letter, Target::Dropped)?;
         }
@@ -246,6 +240,11 @@ fn describe(loss: &Loss<'_>) -> String {
 }
 
 impl TaskContext {
+    /// Returns whether the task writes the records that it drops. Only the global task does not.
+    pub(super) fn writes_drops(&self) -> bool {
+        self.drops.rules.own_topic.is_some()
+    }
+
     /// Returns the topic of failed and dropped records.
     pub(crate) fn dead_letter_topic(&self) -> Option<Arc<str>> {
         let topic = self.handlers().dead_letter_topic.as_ref();
@@ -283,7 +282,7 @@ impl TaskContext {
             }
             // The handler's letters can have the record only if it was passed the bytes.
             let have_record = !letters.is_empty() && self.has_input_bytes();
-            if have_record || !has_edition(self) {
+            if have_record || !self.writes_drops() {
                 destination = Destination::Elsewhere;
             }
         }
@@ -350,22 +349,15 @@ impl TaskContext {
         self.send_with_rows(unwritten, loss.node.unwrap_or_default(), &rows)
     }
 
-    /// Sends one dead letter for each row. Without rows, it fails under an edition, and otherwise sends one without content.
+    /// Sends one dead letter for each row. Fails if there are none.
     pub(super) fn send_with_rows(
         &mut self,
         unwritten: Unwritten,
         released_by: &str,
         rows: &[RowBytes],
     ) -> ProcessResult {
-        // A released program may take the bytes of a bad record for those of its input.
-        if matches!(unwritten.target, Target::BadRecords(_)) && !has_edition(self) {
-            return self.send_loss(unwritten);
-        }
         if rows.is_empty() {
-            return match has_edition(self) {
-                true => Err(self.no_bytes(&unwritten)),
-                false => self.send_loss(unwritten),
-            };
+            return Err(self.no_bytes(&unwritten));
         }
         for row in rows {
             let mut copy = unwritten.clone();
@@ -402,7 +394,7 @@ impl TaskContext {
             details,
         } = unwritten;
         let is_bad_record = matches!(target, Target::BadRecords(_));
-        if details.released_by.is_some() || (has_edition(self) && !is_bad_record) {
+        if details.released_by.is_some() || !is_bad_record {
             details.write(&mut letter.headers);
         }
         if let Target::BadRecords(outlet) = target {

@@ -56,7 +56,7 @@ impl StreamThreadCore {
 
     /// Returns whether no record may be skipped after its task has written it, when it can no longer become a dropped record.
     pub(super) fn must_keep_records(&self) -> bool {
-        self.topology.edition.is_some() && !self.claims()
+        !self.claims()
     }
 
     /// Returns the production handler's decision on a record that could not be sent. The handler is not called if the

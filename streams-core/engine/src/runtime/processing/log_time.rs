@@ -94,7 +94,7 @@ impl StreamThreadCore {
 
     /// Returns the instant from which source time is log time, or `None` in another order.
     pub(crate) fn cutover_ms(&self) -> Option<i64> {
-        let cutover_ms = (self.topology.history.cutover_ms).or(self.processing.log_clock.stored_cutover_ms);
+        let cutover_ms = (self.topology.time.cutover_ms).or(self.processing.log_clock.stored_cutover_ms);
         (self.topology.time.order == ProcessingOrder::LogTime).then(|| cutover_ms.unwrap_or(0))
     }
 

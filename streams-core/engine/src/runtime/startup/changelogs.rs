@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_state::__private::use_compact_rows;
 use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState, disagreeing_inputs};
 
 use super::validate_store::{Use, assess_store};
@@ -313,9 +312,6 @@ impl StreamThreadCore {
                 self.standbys.kept.give(id, &mut state);
                 if let Some(path) = state.was_set_aside() {
                     tracing::warn!(task_id = %id, path = %path.display(), "moved aside local state that could not be opened; restoring the task from its changelogs");
-                }
-                if self.topology.compact_rows {
-                    use_compact_rows(&mut state).map_err(|error| Error::state(id, error))?;
                 }
                 Ok(Some(state))
             }

@@ -10,6 +10,7 @@ use crate::TaskId;
 use crate::codec::pack::Address;
 use crate::codec::{CommitMetadata, Processed, SourceTime, TaskProgress};
 use crate::config::ProcessingOrder;
+use crate::topology::collisions::KEEP_ROWS;
 use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 
 impl Topology {
@@ -22,7 +23,7 @@ impl Topology {
         let mut metadata = plan
             .map(|plan| order_entries(self.time.order, plan))
             .unwrap_or_default();
-        for clock in sub.operator_clocks.iter().filter(|_| self.edition.is_some()) {
+        for clock in &sub.operator_clocks {
             let Some(store) = MetadataKey::Clock.suffix_of(clock) else {
                 continue;
             };
@@ -42,7 +43,7 @@ impl Topology {
         }
         Err(TopologyError::Invalid(format!(
             "with processing.order={}, the offset metadata of sub-topology {} needs {length} characters, but brokers accept \
-             {}; use shorter names for its windowed stores",
+             {}; use shorter names for its windowed stores. {KEEP_ROWS}",
             self.time.order.name(),
             sub.id,
             CommitMetadata::MAX_CHARACTERS

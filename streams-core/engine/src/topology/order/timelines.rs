@@ -1,4 +1,4 @@
-//! Separates the inputs of windows from the other inputs of their tasks, for `windows.follow.own.inputs`.
+//! Separates the inputs of windows from the other inputs of their tasks, so that only its own inputs close a window.
 //!
 //! A *timeline* is a part of the topology that keeps a source time of its own in each task. It consists of operators with
 //! clocks, everything upstream of them, and the nodes downstream that depend on when their results come.
@@ -6,13 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core_record::__private::task_progress;
-use streams_state::StoreKind;
-
 use super::{OrderPlan, read_topics, written_topic};
 use crate::codec::{CommitMetadata, TaskProgress};
 use crate::topology::timing::{Buffer, Lookups};
 use crate::topology::{NodeDefinition, Topology, TopologyPlan};
+use streams_core_record::__private::task_progress;
 
 /// Selects one of a task's source times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -299,11 +297,7 @@ impl<'t> Flow<'t> {
 
     /// Returns how long after a record was due at `reader` the store can still give the row of that record's time.
     fn max_lead_ms(&self, reader: &NodeDefinition, store: &str) -> i64 {
-        let kind = self.topology.stores.get(store).map(|store| &store.spec.kind);
-        let Some(StoreKind::Versioned {
-            history_retention_ms, ..
-        }) = kind
-        else {
+        let Some(history_ms) = self.topology.history_ms(store) else {
             return 0;
         };
         // A processor may read the latest version.
@@ -312,7 +306,7 @@ impl<'t> Flow<'t> {
         }
         let own_delay_ms = self.topology.timing(reader).delay.max_ms();
         let age_ms = self.order.declared_hold_ms(&reader.name).saturating_add(own_delay_ms);
-        history_retention_ms.saturating_sub(age_ms).max(0)
+        history_ms.saturating_sub(age_ms).max(0)
     }
 }
 

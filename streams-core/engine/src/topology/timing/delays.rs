@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core_record::__private::MetadataKey;
 
-use super::{Buffer, ClosingRule, Delay};
+use super::{Buffer, ClosingRule, Delay, Results};
 use crate::config::ProcessingOrder;
 use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, UNBOUNDED};
 
@@ -190,7 +190,8 @@ impl Topology {
     pub(crate) fn wall_clock_waits(&self) -> BTreeMap<Arc<str>, Upstream> {
         let mut waits = BTreeMap::new();
         for node in &self.nodes {
-            let closes_when_silent = self.time.order == ProcessingOrder::Arrival && self.is_combined(node);
+            let closes_when_silent =
+                self.time.order == ProcessingOrder::Arrival && self.timing(node).results == Results::Combined;
             if closes_when_silent || matches!(self.timing(node).closing, ClosingRule::WallClock { .. }) {
                 waits.insert(Arc::clone(&node.name), self.upstream_of(node));
             }

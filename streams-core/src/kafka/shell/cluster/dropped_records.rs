@@ -1,4 +1,4 @@
-//! Creates the topic in which an application with an edition keeps its dropped records, and notices its deletion.
+//! Creates the topic in which an application keeps its dropped records, and notices its deletion.
 
 use std::sync::Mutex;
 
@@ -24,10 +24,10 @@ pub(crate) struct DroppedRecordsTopic {
 }
 
 impl DroppedRecordsTopic {
-    /// Returns `None` if the application has no edition, or has a dead-letter topic instead.
+    /// Returns `None` if the application has a dead-letter topic instead.
     pub(crate) fn of(config: &StreamsConfig, handlers: &ErrorHandlers) -> Option<Self> {
         let name = dropped_records_topic(&config.application_id);
-        if config.selected_edition().is_none() || handlers.dead_letter_topic.as_deref() != Some(&name) {
+        if handlers.dead_letter_topic.as_deref() != Some(&name) {
             return None;
         }
         let mut configs = config.topic_configs().clone();

@@ -54,7 +54,7 @@ pub struct Overview {
     /// The records dropped since the instance started, by reason. Includes global tables, and tasks and threads that it
     /// no longer has. A record that is processed again after an abort counts again.
     pub dropped: Vec<DroppedRecords>,
-    /// The topic to which tasks write the records that they drop; `None` without an [edition](crate::config::Edition).
+    /// The topic to which tasks write the records that they drop.
     pub dropped_records_topic: Option<Arc<str>>,
     /// The last 50 records that failed on stream threads, newest first.
     pub record_failures: Vec<RecordFailure>,
@@ -115,7 +115,7 @@ impl Health {
         let dead_letter_topic = lock(&inner.handlers).dead_letter_topic.clone();
         Some(Overview {
             dropped,
-            dropped_records_topic: inner.config.selected_edition().and(dead_letter_topic),
+            dropped_records_topic: dead_letter_topic,
             at_ms,
             conditions: recent.conditions.current(at_ms),
             application_id: inner.config.application_id.clone(),

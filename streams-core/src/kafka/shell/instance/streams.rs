@@ -1,6 +1,6 @@
 //! The handle that starts, monitors and closes an instance. Java: `KafkaStreams`.
 
-use crate::__private::{edition_warning, key_collisions, unordered_output_warning};
+use crate::__private::unordered_output_warning;
 use crate::snapshots::SnapshotStore;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -109,10 +109,10 @@ impl Inner {
 ///
 /// ```no_run
 /// # use streams_core::topology::Topology;
-/// # use streams_core::config::{Edition, StreamsConfig};
+/// # use streams_core::config::{StreamsConfig};
 /// # use streams_core::kafka::KafkaStreams;
 /// # fn run(topology: Topology) -> Result<(), Box<streams_core::Error>> {
-/// let config = StreamsConfig::new("billing", "localhost:9092").edition(Edition::V2027).state_dir("/var/lib/billing");
+/// let config = StreamsConfig::new("billing", "localhost:9092").state_dir("/var/lib/billing");
 /// let streams = KafkaStreams::new(topology, config)?;
 /// streams.start()?;
 /// // …
@@ -153,11 +153,8 @@ impl KafkaStreams {
             (Err(error), _) => return Err(Error::from(error).into()),
         };
         let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
-        let mut warnings = key_collisions(&topology, &plan);
-        warnings.extend(topology.order_warning(&plan));
-        warnings.extend(unordered_output_warning(&topology));
-        warnings.extend(edition_warning(&topology, &plan, &config));
-        for warning in warnings {
+        let warnings = [topology.order_warning(&plan), unordered_output_warning(&topology)];
+        for warning in warnings.into_iter().flatten() {
             tracing::warn!("{warning}");
         }
         let handlers = ErrorHandlers::of(&config);
@@ -216,7 +213,7 @@ impl KafkaStreams {
     /// topic, `errors.dead.letter.queue.topic.name` still applies.
     pub fn set_error_handlers(&self, mut handlers: ErrorHandlers) {
         let configured = self.inner.config.effective_dead_letter_topic();
-        handlers.dead_letter_topic = handlers.dead_letter_topic.or_else(|| configured.map(Arc::from));
+        handlers.dead_letter_topic = handlers.dead_letter_topic.or_else(|| Some(configured.into()));
         handlers.log_record_content |= self.inner.config.log_record_content;
         let mut all = lock(&self.inner.handlers);
         *all = Arc::new(handlers);

@@ -222,9 +222,7 @@ impl Inspector {
         for topic in examination.outputs.iter().chain(letters) {
             roles.insert(topic.clone(), Role::Output);
         }
-        if let Some(topic) = config.effective_dead_letter_topic() {
-            roles.entry(topic).or_insert(Role::Own);
-        }
+        roles.entry(config.effective_dead_letter_topic()).or_insert(Role::Own);
         Ok(roles)
     }
 

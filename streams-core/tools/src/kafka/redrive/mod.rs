@@ -161,7 +161,7 @@ impl Redrive {
     pub fn apply(&self) -> Result<RedriveOutcome, RedriveError> {
         // Create the sender first. That resolves any transaction left open by an earlier run, and keeps a concurrent
         // run from committing afterwards.
-        let mut sender = Sender::new(self, &self.topic()?)?;
+        let mut sender = Sender::new(self, &self.config.effective_dead_letter_topic())?;
         let outcome = self.execute(Some(&mut sender), |_, _, _| {})?;
         sender.commit()?;
         Ok(outcome)
@@ -208,10 +208,6 @@ impl Redrive {
         })?;
         Ok(outcome)
     }
-
-    fn topic(&self) -> Result<String, RedriveError> {
-        self.config.effective_dead_letter_topic().ok_or(RedriveError::NoTopic)
-    }
 }
 
 /// The current contents of a dead-letter topic.
@@ -227,7 +223,7 @@ struct DeadLetterLog {
 impl DeadLetterLog {
     /// Reads the topic to collect its notes and the topics to which records are sent back.
     fn of(redrive: &Redrive) -> Result<Self, RedriveError> {
-        let topic = redrive.topic()?;
+        let topic = redrive.config.effective_dead_letter_topic();
         let clients = Clients::new(&redrive.config, "redrive")?;
         let partitions = clients.partitions_of(std::iter::once(&*topic))?;
         if partitions.is_empty() {

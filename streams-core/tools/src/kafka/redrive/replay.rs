@@ -5,7 +5,6 @@ use streams_core_record::__private::RestoreMarks;
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
 use crate::inspect::ResetPlan;
-use crate::kafka::dropped_records::existing_dropped_records_topic;
 use crate::kafka::group::offsets_so_far;
 use crate::kafka::mirrored::metadata_of;
 use crate::kafka::upgrade::{Clients, UpgradeError};
@@ -15,10 +14,7 @@ use crate::runtime::Ranges;
 /// Names the records in these ranges of an application's inputs that were redriven, if there are any.
 #[must_use]
 pub fn redriven_in(config: &StreamsConfig, ranges: &Ranges) -> Option<String> {
-    let topic = match &config.errors_dead_letter_queue_topic_name {
-        Some(topic) => topic.clone(),
-        None => existing_dropped_records_topic(config).ok()??,
-    };
+    let topic = config.effective_dead_letter_topic();
     match find(config, &topic, ranges) {
         Ok(found) => (!found.is_empty()).then(|| found.to_string()),
         // A replay needs no permission on the dead-letter topic.

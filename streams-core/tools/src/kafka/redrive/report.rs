@@ -87,11 +87,10 @@ impl fmt::Display for RedriveReport {
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum RedriveError {
-    /// No dead-letter topic is configured.
-    #[error("no dead-letter topic is configured; set errors.dead.letter.queue.topic.name")]
-    NoTopic,
     /// There is no such topic.
-    #[error("dead-letter topic {0} does not exist")]
+    #[error(
+        "dead-letter topic {0} does not exist; if the application has another, set errors.dead.letter.queue.topic.name"
+    )]
     MissingTopic(String),
     /// A broker request failed, or a topic cannot be read.
     #[error(transparent)]

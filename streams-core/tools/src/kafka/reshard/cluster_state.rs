@@ -123,7 +123,7 @@ impl<'a> ClusterState<'a> {
 
     fn dead_letters(&self) -> Result<Option<ReshardBlocker>, ReshardError> {
         let topic = self.asked.config.effective_dead_letter_topic();
-        if self.asked.leave_dead_letters || !topic.is_some_and(|topic| self.facts.partitions.contains_key(&topic)) {
+        if self.asked.leave_dead_letters || !self.facts.partitions.contains_key(&topic) {
             return Ok(None);
         }
         let waiting = Redrive::new(self.asked.config.clone()).preview()?.sent.values().sum();

@@ -136,7 +136,7 @@ impl Restore {
             config: config.clone(),
             options: RestoreOptions {
                 needs_complete_copy: config.processing_order.is_ordered(),
-                dead_letters: config.effective_dead_letter_topic(),
+                dead_letters: Some(config.effective_dead_letter_topic()),
                 order: config.processing_order,
                 lacks_transactions: config.processing_guarantee != ProcessingGuarantee::ExactlyOnceV2,
                 ..RestoreOptions::default()

@@ -12,12 +12,18 @@ pub(super) const LONG_PAUSE_MS: i64 = 100 * TICK_MS;
 pub(super) enum Order {
     Arrival,
     EventTime,
-    /// Event-time order with `windows.follow.own.inputs`.
-    OwnInputs,
     LogTime,
 }
 
-pub(super) const ORDERS: [Order; 4] = [Order::Arrival, Order::EventTime, Order::OwnInputs, Order::LogTime];
+pub(super) const ORDERS: [Order; 3] = [Order::Arrival, Order::EventTime, Order::LogTime];
+/// The default order gets most of the cases.
+const WEIGHTED_ORDERS: [Order; 5] = [
+    Order::Arrival,
+    Order::EventTime,
+    Order::EventTime,
+    Order::LogTime,
+    Order::EventTime,
+];
 
 #[derive(Debug)]
 pub(super) struct Settings {
@@ -73,7 +79,7 @@ impl Case {
     pub(super) fn generate(seed: u64) -> Self {
         let random = &mut Rng::with_seed(seed);
         let mut case = Case {
-            order: pick(random, &[&ORDERS[..], &[Order::OwnInputs]].concat()),
+            order: pick(random, &WEIGHTED_ORDERS),
             settings: Settings {
                 partitions: random.u8(1..=2),
                 cache_bytes: pick(random, &[0, 600, 1 << 20, 1 << 20]),
@@ -143,7 +149,7 @@ impl Case {
         self.idle_step = self.steps.len() - 1;
         let (rounds, keys) = match self.order {
             Order::Arrival => (self.operators.iter().filter(|it| it.delay_ms() > 0).count(), 2),
-            Order::EventTime | Order::OwnInputs => (1, 1),
+            Order::EventTime => (1, 1),
             Order::LogTime => (0, 0),
         };
         for _ in 0..rounds {

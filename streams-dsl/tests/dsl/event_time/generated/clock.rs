@@ -63,12 +63,12 @@ impl<'c> Clock<'c> {
 
     /// Returns whether an input's records must close the operator's windows.
     fn must_follow(&self, input: usize) -> bool {
-        self.case.order != Order::OwnInputs || (self.case.is_in_chain(input) && input <= self.at + 1)
+        self.case.order != Order::EventTime || (self.case.is_in_chain(input) && input <= self.at + 1)
     }
 
     /// Returns whether they may. Inputs that meet in a later operator share their time.
     fn may_follow(&self, input: usize) -> bool {
-        self.case.order != Order::OwnInputs || self.case.is_in_chain(input)
+        self.case.order != Order::EventTime || self.case.is_in_chain(input)
     }
 
     /// Returns the source time that the chosen inputs had reached when a unit was processed. A backlog is processed in order.
@@ -155,7 +155,7 @@ impl<'c> Clock<'c> {
                     .map(|entry| entry.time_ms),
             ),
             Order::LogTime => self.case.steps[step].now_ms - hold_ms,
-            Order::EventTime | Order::OwnInputs => {
+            Order::EventTime => {
                 let units = self
                     .case
                     .units

@@ -63,7 +63,7 @@ impl Coverage {
 
     pub(super) fn assert_complete(&self) {
         println!("first seeds: {:#?}", self.first_seeds);
-        let mut missing = vec![label(Order::OwnInputs, OVERTAKEN)];
+        let mut missing = vec![label(Order::EventTime, OVERTAKEN)];
         for order in ORDERS {
             missing.extend(IN_EACH_ORDER.map(|name| label(order, name)));
         }

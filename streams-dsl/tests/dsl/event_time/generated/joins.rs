@@ -127,8 +127,8 @@ fn possible_tables<'c>(clock: &Clock<'c>, lookup: Lookup, input: &Entry, step: u
         most_ms = most_ms.max(clock.passed_ms(unit, |_| true) + wait_ms);
     }
     let (mut least, mut most) = (0, 0);
-    // With `windows.follow.own.inputs`, an update waits for earlier results, unless the wall clock closes a window.
-    let may_wait = case.order == Order::OwnInputs && case.operators.iter().any(|it| it.delay_ms() > 0);
+    // In event-time order, an update waits for earlier results, unless the wall clock closes a window.
+    let may_wait = case.order == Order::EventTime && case.operators.iter().any(|it| it.delay_ms() > 0);
     let may_overtake = may_wait && case.operators.iter().any(|it| it.wall() != Wall::Never);
     let is_ordered = case.order != Order::Arrival;
     for update in &updates {

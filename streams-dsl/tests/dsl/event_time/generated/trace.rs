@@ -108,12 +108,11 @@ impl Trace {
 fn start(case: &Case) -> Result<TopologyTestDriver, BoxError> {
     let order = match case.order {
         Order::Arrival => ProcessingOrder::Arrival,
-        Order::EventTime | Order::OwnInputs => ProcessingOrder::EventTime,
+        Order::EventTime => ProcessingOrder::EventTime,
         Order::LogTime => ProcessingOrder::LogTime,
     };
     let config = StreamsConfig::new("app", "")
         .processing_order(order)
-        .windows_follow_own_inputs(case.order == Order::OwnInputs)
         .repartition_packing(case.settings.packing);
     let inputs = 0..=case.operators.len();
     let mut options = DriverOptions {

@@ -171,8 +171,7 @@ impl<'a> Bill<'a> {
                 format!("bill --bootstrap {servers} --application-id {id} --prefix {prefix} {words}"),
             )
             .env("STREAMS_STATE_DIR", self.disk.path())
-            // As in a generated service. The aged tests save and restore without these two.
-            .env("STREAMS_STATE_COMPACT_ROWS", "true")
+            // As in a generated service. The aged tests save and restore without it.
             .env("STREAMS_PRODUCER_COMPRESSION_TYPE", "zstd")
             .env("TMPDIR", self.disk.path())
             .env("APP_CONNECT_TIMEOUT", "60")

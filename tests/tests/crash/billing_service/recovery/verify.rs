@@ -18,18 +18,18 @@ fn verify_the_next_period(bill: &Bill<'_>, flags: &str, dues: &[i64]) {
 }
 
 #[test]
-fn under_the_edition_a_reject_is_not_a_drop_and_a_replay_leaves_no_topic() {
-    let (bill, flags) = (Bill::subscribed(broker(), 35, 20), "--set edition=2027");
+fn a_reject_is_not_a_drop_and_a_replay_leaves_no_topic() {
+    let bill = Bill::subscribed(broker(), 35, 20);
     bill.send("tokens", [bill.day(29)], 9);
     bill.send("tokens", [bill.day(-100)], 5);
     let unreadable = NewRecord::new("acme", "no event");
     bill.kafka.produce(&bill.topic("usage"), [unreadable]).unwrap();
-    bill.serve(flags, &[20, 9]);
+    bill.serve("", &[20, 9]);
     assert_eq!(bill.kafka.collect(&bill.topic("rejects")).unwrap().len(), 2);
     let drops = format!("{}-dropped-records", bill.id);
     assert_eq!(bill.kafka.collect(&drops).unwrap(), []);
 
-    bill.expect(&format!("{flags} verify"), 0, "equal, 0 different, 0 not verified");
+    bill.expect("verify", 0, "equal, 0 different, 0 not verified");
     let is_left = |topic: &String| topic.starts_with(&bill.id) && topic.contains("verify");
     let are_deleted = || Ok(!bill.kafka.topics().list()?.iter().any(is_left));
     wait_until("the replay's topics to be deleted", LIMIT, are_deleted).unwrap();

@@ -45,9 +45,7 @@ pub(super) struct Outcome {
 
 impl Outcome {
     pub(super) fn record(&mut self, case: &Case) -> Result<(), BoxError> {
-        let mut config = StreamsConfig::new("app", "")
-            .edition(Edition::V2027)
-            .processing_order(case.order);
+        let mut config = StreamsConfig::new("app", "").processing_order(case.order);
         if case
             .stages
             .iter()

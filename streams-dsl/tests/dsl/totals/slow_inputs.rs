@@ -30,10 +30,6 @@ const COMBINATIONS: [Combination; 5] = [
     },
 ];
 
-fn arrival() -> StreamsConfig {
-    edition().processing_order(ProcessingOrder::Arrival)
-}
-
 fn topology(combine: Combination) -> impl FnOnce(&StreamsBuilder) {
     move |b| drop(units(&combine(&b.stream("in"), &b.stream("other"))).to("out"))
 }
@@ -103,7 +99,7 @@ fn a_silent_input_is_awaited_while_it_holds_units_upstream() {
 #[test]
 fn an_input_of_late_records_repeats_and_blocks_no_final_result() {
     for (at, combine) in COMBINATIONS.into_iter().enumerate() {
-        let mut driver = start(&edition(), |b| {
+        let mut driver = start(&defaults(), |b| {
             let input = b.stream::<String, i64>("in");
             let punctual = input.drop_duplicates(DuplicatesWithin::of(MILLISECOND), "seen");
             units(&combine(&punctual, &input.late(&punctual))).to("out");
@@ -124,13 +120,12 @@ fn a_suppress_that_cannot_follow_its_windows_is_rejected_in_arrival_order() {
     };
     let error = try_start(&arrival(), 1, build).err().unwrap().to_string();
     assert!(error.contains("processing.order=event_time"), "{error}");
-    assert!(try_start(&edition(), 1, build).is_ok());
-    assert!(try_start(&StreamsConfig::new("app", ""), 1, build).is_ok());
+    assert!(try_start(&defaults(), 1, build).is_ok());
 }
 
 #[test]
 fn a_reshard_skips_no_window_that_a_join_awaits() {
-    let topology = built(topology(COMBINATIONS[0])).with_time_settings(&edition());
+    let topology = built(topology(COMBINATIONS[0])).with_time_settings(&defaults());
     let planned = topology.plan("new", &InternalTopicDefaults::default()).unwrap();
     let mut facts = Facts {
         application_id: "old".into(),
@@ -182,11 +177,11 @@ fn a_final_result_overtakes_no_buffering_processor() {
     let [at_once, bounded, unbounded] =
         [Duration::ZERO, 5 * MINUTE, Duration::MAX].map(|delay| Connect::default().with_max_delay(delay));
     for combine in COMBINATIONS {
-        assert!(error(edition(), &unbounded, combine).contains("with_max_delay"));
+        assert!(error(defaults(), &unbounded, combine).contains("with_max_delay"));
         for connect in [&bounded, &unbounded, &Connect::default()] {
             assert!(error(arrival(), connect, combine).contains("processing.order=event_time"));
         }
-        for (config, connect) in [(edition(), &bounded), (arrival(), &at_once), (released(), &unbounded)] {
+        for (config, connect) in [(defaults(), &bounded), (arrival(), &at_once)] {
             assert_eq!(error(config, connect, combine), "");
         }
     }

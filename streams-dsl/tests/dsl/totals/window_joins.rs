@@ -25,7 +25,7 @@ fn advance(driver: &mut TopologyTestDriver, hours: std::ops::Range<i64>) {
 
 #[test]
 fn a_row_waits_for_the_delayed_side() {
-    for config in [edition(), released(), StreamsConfig::new("app", "")] {
+    for config in [defaults(), arrival()] {
         let mut driver = start(&config, |b| {
             let sessions = b
                 .stream::<String, i64>("in")
@@ -47,7 +47,7 @@ fn a_row_waits_for_the_delayed_side() {
 
 #[test]
 fn a_row_waits_for_the_side_with_the_longer_grace() {
-    for config in [edition(), released(), StreamsConfig::new("app", "")] {
+    for config in [defaults(), arrival()] {
         let mut driver = start(&config, |b| {
             let (left, right) = (sums(&b.stream("in"), 9, "left"), sums(&b.stream("other"), 0, "right"));
             units(&left.outer_join(&right, add)).to("out");
@@ -61,7 +61,7 @@ fn a_row_waits_for_the_side_with_the_longer_grace() {
 
 #[test]
 fn a_row_waits_for_a_delayed_stream() {
-    let mut driver = start(&released(), |b| {
+    let mut driver = start(&defaults(), |b| {
         let finals = final_sums(hours(&b.stream("in"), 9), "left").to_stream();
         let joined = finals.join_table(&sums(&b.stream("other"), 0, "right"), |_, left, right| {
             left.unwrap() + right
@@ -96,8 +96,8 @@ const FINAL_SIDES: [Side; 7] = [
 
 #[test]
 fn a_join_of_final_results_emits_each_window_once() {
-    let arrival = edition().processing_order(ProcessingOrder::Arrival);
-    for config in [edition(), arrival] {
+    let arrival = arrival();
+    for config in [defaults(), arrival] {
         for (left_at, left) in FINAL_SIDES.into_iter().enumerate() {
             for (right_at, right) in FINAL_SIDES.into_iter().enumerate() {
                 let mut driver = start(&config, |b| {
@@ -126,7 +126,7 @@ fn a_join_of_final_results_emits_each_window_once() {
 #[test]
 fn a_final_result_needs_no_record_on_the_other_side() {
     for right in FINAL_SIDES {
-        let mut driver = start(&edition(), |b| {
+        let mut driver = start(&defaults(), |b| {
             let joined = FINAL_SIDES[0](&b.stream("in"), "left").outer_join(&right(&b.stream("other"), "right"), add);
             units(&joined).to("out");
         });
@@ -138,7 +138,7 @@ fn a_final_result_needs_no_record_on_the_other_side() {
 
 #[test]
 fn a_failed_join_keeps_both_rows() {
-    let mut driver = start(&with_dead_letters(edition()), |b| {
+    let mut driver = start(&with_dead_letters(defaults()), |b| {
         let [left, right] = ["in", "other"].map(|topic| FINAL_SIDES[0](&b.stream(topic), topic));
         let results = units(&left.outer_join(&right, add));
         results
@@ -155,21 +155,9 @@ fn a_failed_join_keeps_both_rows() {
 }
 
 #[test]
-fn without_the_edition_each_side_emits() {
-    let mut driver = start(&released(), |b| {
-        let [left, right] = ["in", "other"].map(|topic| FINAL_SIDES[0](&b.stream(topic), topic));
-        units(&left.outer_join(&right, add)).to("out");
-    });
-    pipe(&mut driver, "in", "acme", 7, time(10, 10));
-    pipe(&mut driver, "other", "acme", 100, time(10, 10));
-    advance(&mut driver, 11..12);
-    assert_eq!(results(&driver), [107, 107]);
-}
-
-#[test]
 fn a_row_that_fails_before_the_join_is_reported_once() {
     for order in [ProcessingOrder::EventTime, ProcessingOrder::Arrival] {
-        let mut driver = start(&with_dead_letters(edition().processing_order(order)), |b| {
+        let mut driver = start(&with_dead_letters(defaults().processing_order(order)), |b| {
             let [left, right] = ["in", "other"].map(|topic| FINAL_SIDES[0](&b.stream(topic), topic));
             let checked = left.map_values(|_, sum| if *sum == 7 { panic!("no price") } else { *sum });
             units(&checked.outer_join(&right, add)).to("out");
@@ -186,7 +174,7 @@ fn a_row_that_fails_before_the_join_is_reported_once() {
 
 #[test]
 fn a_record_that_a_left_join_has_closed_is_in_one_result() {
-    for (config, expected, late) in [(edition(), &[7][..], 1), (released(), &[7, 107], 0)] {
+    for config in [defaults(), arrival()] {
         let mut driver = start(&config, |b| {
             let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
             left.left_join(&right, |_, a, b| a + b.unwrap_or(&0), JoinWindows::of(10 * MINUTE))
@@ -195,8 +183,8 @@ fn a_record_that_a_left_join_has_closed_is_in_one_result() {
         pipe(&mut driver, "in", "acme", 7, time(10, 0));
         pipe(&mut driver, "other", "zeta", 0, time(10, 15));
         pipe(&mut driver, "other", "acme", 100, time(10, 8));
-        assert_eq!(results(&driver), expected);
-        assert_eq!(dropped_units(&driver), vec![(DropReason::Late, 100); late]);
+        assert_eq!(results(&driver), [7]);
+        assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
     }
 }
 
@@ -208,7 +196,7 @@ fn sessions(stream: &Stream, grace_hours: u32, emit: EmitStrategy, name: &str) -
 
 #[test]
 fn a_joined_session_has_the_time_of_its_end() {
-    for config in [edition(), released()] {
+    for config in [defaults(), arrival()] {
         let mut driver = start(&config, |b| {
             let [left, right] =
                 ["in", "other"].map(|topic| sessions(&b.stream(topic), 0, EmitStrategy::OnWindowClose, topic));
@@ -227,7 +215,7 @@ fn a_joined_session_has_the_time_of_its_end() {
 
 #[test]
 fn updates_are_not_joined_with_an_unfinished_final_result() {
-    let mut driver = start(&edition(), |b| {
+    let mut driver = start(&defaults(), |b| {
         let finals = sessions(&b.stream("in"), 0, EmitStrategy::OnWindowClose, "left");
         let updates = sessions(&b.stream("other"), 0, EmitStrategy::OnWindowUpdate, "right");
         units(&suppressed(&finals.outer_join(&updates, add))).to("out");
@@ -250,7 +238,7 @@ fn a_shorter_grace_keeps_the_rows_that_a_join_waits_for() {
         }
     };
     for emit in [EmitStrategy::OnWindowClose, EmitStrategy::OnWindowUpdate] {
-        let mut driver = start(&edition(), topology(9, emit));
+        let mut driver = start(&defaults(), topology(9, emit));
         pipe(&mut driver, "in", "acme", 7, time(10, 10));
         pipe(&mut driver, "other", "acme", 100, time(10, 10));
         advance(&mut driver, 11..18);
@@ -262,10 +250,10 @@ fn a_shorter_grace_keeps_the_rows_that_a_join_waits_for() {
 
 /// Starts a topology in arrival order, whose caches are flushed only after a whole backlog.
 fn start_cached(build: impl FnOnce(&StreamsBuilder)) -> TopologyTestDriver {
-    let config = edition().processing_order(ProcessingOrder::Arrival);
+    let config = arrival();
     let mut options = DriverOptions::of(&config);
     (options.commit_each, options.settings.cache_bytes) = (false, 1 << 20);
-    TopologyTestDriver::new(&built(build).with_time_settings(&config), options).unwrap()
+    TopologyTestDriver::new(&built(build), options).unwrap()
 }
 
 #[test]
@@ -307,7 +295,7 @@ fn a_cogroup_keeps_its_rows_for_an_input_without_records() {
 #[test]
 fn a_crash_loses_no_window_that_waits_for_a_silent_suppress() {
     for records in 1..=4 {
-        let mut driver = start(&edition(), |b| {
+        let mut driver = start(&defaults(), |b| {
             let left = suppressed(&sums(&b.stream("other"), 0, "left"));
             units(&left.outer_join(&final_sums(hours(&b.stream("in"), 3), "right"), add)).to("out");
         });

@@ -33,16 +33,8 @@ pub(super) const TOPOLOGIES: [fn(&StreamsBuilder); 3] = [
 
 #[test]
 fn a_price_of_tomorrow_applies_tomorrow() {
-    for config in [
-        edition(),
-        released(),
-        edition().processing_order(ProcessingOrder::LogTime),
-    ] {
+    for config in [defaults(), defaults().processing_order(ProcessingOrder::LogTime)] {
         for (at, build) in TOPOLOGIES.into_iter().enumerate() {
-            // A repartition needs the edition.
-            if at == 2 && config.selected_edition().is_none() {
-                continue;
-            }
             let mut driver = start(&config, build);
             pipe(&mut driver, "prices", "acme", 7_203, time(72, 0));
             pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
@@ -61,7 +53,7 @@ fn a_price_of_tomorrow_applies_tomorrow() {
 
 #[test]
 fn a_future_price_delays_and_expires_no_other() {
-    let mut driver = start(&edition(), TOPOLOGIES[0]);
+    let mut driver = start(&defaults(), TOPOLOGIES[0]);
     let write = |driver: &mut TopologyTestDriver| {
         for (key, price) in [("acme", 9_605), ("zeta", 1_003), ("ann", 9_605), ("zeta", 1_204)] {
             pipe(driver, "prices", key, price, time(72, 0));
@@ -76,7 +68,7 @@ fn a_future_price_delays_and_expires_no_other() {
 
 #[test]
 fn a_table_without_versions_drops_a_future_row() {
-    let mut driver = start(&edition(), |b| {
+    let mut driver = start(&defaults(), |b| {
         bill(b, &b.table_with("prices", by_hour(|price| *price), "latest"));
     });
     pipe(&mut driver, "prices", "acme", 9_605, time(72, 0));
@@ -100,13 +92,11 @@ fn a_future_row_that_a_step_would_apply_today_is_unreadable() {
     for case in cases {
         let build = |b: &StreamsBuilder| case(b, &b.table_with("prices", by_hour(|price| *price), versions()));
         let send = |driver: &mut _| TestInput::<String, i64>::of("prices").pipe(driver, "acme", 9_605, time(72, 0));
-        let error = send(&mut start(&edition(), build)).unwrap_err().to_string();
+        let error = send(&mut start(&defaults(), build)).unwrap_err().to_string();
         assert!(error.contains("scheduled_table"), "{error}");
-        for (config, letters) in [(with_dead_letters(edition()), 1), (released(), 0)] {
-            let mut driver = start(&config, build);
-            send(&mut driver).unwrap();
-            assert_eq!((results(&driver), dropped(&driver).len()), (vec![], letters));
-        }
+        let mut driver = start(&with_dead_letters(defaults()), build);
+        send(&mut driver).unwrap();
+        assert_eq!((results(&driver), dropped(&driver).len()), (vec![], 1));
     }
 }
 
@@ -118,7 +108,7 @@ fn a_shorter_history_keeps_a_backdated_price() {
             bill(b, &b.table_with("prices", by_hour(|price| *price), versions));
         }
     };
-    let mut driver = start(&edition(), topology(DAY));
+    let mut driver = start(&defaults(), topology(DAY));
     for (key, price) in [("acme", 1_003), ("zeta", 2_004), ("acme", 1_105)] {
         pipe(&mut driver, "prices", key, price, time(72, 0));
     }

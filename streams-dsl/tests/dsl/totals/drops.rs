@@ -22,7 +22,7 @@ fn send_late(driver: &mut TopologyTestDriver) {
 /// This is the fixture of the format.
 #[test]
 fn a_late_record_keeps_its_format() {
-    let mut driver = start(&edition(), hourly);
+    let mut driver = start(&defaults(), hourly);
     send_late(&mut driver);
     assert_eq!(results(&driver), [7]);
     let [record] = &driver.read_all("app-dropped-records")[..] else {
@@ -56,19 +56,18 @@ fn a_late_record_keeps_its_format() {
 }
 
 #[test]
-fn drops_go_to_the_dead_letter_topic_only_under_the_edition() {
-    for (config, expected) in [(edition(), vec![(DropReason::Late, 100)]), (released(), vec![])] {
-        let mut driver = start(&with_dead_letters(config), hourly);
-        send_late(&mut driver);
-        assert_eq!((dropped_units(&driver), driver.dropped_records()), (expected, 1));
-        assert_eq!(driver.read_all("app-dropped-records"), []);
-    }
+fn drops_go_to_the_dead_letter_topic_if_there_is_one() {
+    let mut driver = start(&with_dead_letters(defaults()), hourly);
+    send_late(&mut driver);
+    assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
+    assert_eq!(driver.dropped_records(), 1);
+    assert_eq!(driver.read_all("app-dropped-records"), []);
 }
 
 #[test]
 fn a_crash_neither_loses_nor_repeats_a_drop() {
     for records in 1..=3 {
-        let mut driver = start(&edition(), hourly);
+        let mut driver = start(&defaults(), hourly);
         driver.crash_after(records);
         let send = |driver: &mut TopologyTestDriver| {
             send_late(driver);
@@ -82,7 +81,7 @@ fn a_crash_neither_loses_nor_repeats_a_drop() {
 
 #[test]
 fn a_redrive_skips_drops_unless_asked() {
-    let mut driver = start(&edition(), hourly);
+    let mut driver = start(&defaults(), hourly);
     send_late(&mut driver);
     let decide = |filter: LetterFilter| {
         let mut planner = RedrivePlanner::new(&filter, Redriven::default(), [("in".to_owned(), 1)].into());
@@ -97,7 +96,7 @@ type Build = fn(&StreamsBuilder, &Stream);
 
 /// Sends 7 units at 20:00 to both inputs, and then 100 of 10:00 to `in`. Returns what was dropped.
 fn drops_of(build: Build) -> Vec<(DropReason, i64)> {
-    let mut driver = start(&edition(), |b| {
+    let mut driver = start(&defaults(), |b| {
         b.stream::<String, i64>("prices").for_each(|_, _| {});
         build(b, &b.stream("in"));
     });
@@ -234,7 +233,7 @@ fn what_a_result_or_a_late_stream_has_is_no_drop() {
 
 #[test]
 fn a_record_from_the_future_is_kept_without_a_dead_letter_topic() {
-    let mut driver = start(&edition(), hourly);
+    let mut driver = start(&defaults(), hourly);
     pipe(&mut driver, "in", "acme", 100, time(99, 0));
     assert_eq!(dropped_units(&driver), [(DropReason::InvalidTimestamp, 100)]);
 }
@@ -258,7 +257,7 @@ fn a_handler_cannot_discard_a_record() {
             .try_map_values(|_, _| Err::<i64, _>(BoxError::from("no price")));
         failing.to("out");
     });
-    let mut driver = TopologyTestDriver::new(&topology.with_time_settings(&edition()), options).unwrap();
+    let mut driver = TopologyTestDriver::new(&topology.with_time_settings(&defaults()), options).unwrap();
     pipe(&mut driver, "in", "acme", 12, 0);
     assert_eq!(dropped_units(&driver), [(DropReason::Failed, 12)]);
 }
@@ -266,7 +265,7 @@ fn a_handler_cannot_discard_a_record() {
 #[test]
 fn a_late_record_is_kept_under_at_least_once() {
     let mut driver = start(
-        &edition().processing_guarantee(streams_core::config::ProcessingGuarantee::AtLeastOnce),
+        &defaults().processing_guarantee(streams_core::config::ProcessingGuarantee::AtLeastOnce),
         hourly,
     );
     send_late(&mut driver);
@@ -275,7 +274,7 @@ fn a_late_record_is_kept_under_at_least_once() {
 
 #[test]
 fn a_global_table_only_counts_its_drops() {
-    let mut driver = start(&with_dead_letters(edition()), |b| {
+    let mut driver = start(&with_dead_letters(defaults()), |b| {
         drop(b.global_table::<String, i64>("prices"));
         hourly(b);
     });

@@ -1,6 +1,7 @@
-//! The edition, on the test driver: its defaults, its dropped records and its rules.
+//! Every unit is in one result or in the dropped records, on the test driver.
 
 mod changed_grace;
+mod defaults;
 mod drops;
 mod duplicates;
 mod formats;
@@ -8,7 +9,6 @@ mod future_rows;
 mod grouped_tables;
 mod processors;
 mod released_rows;
-mod selection;
 mod slow_inputs;
 mod window_joins;
 
@@ -24,13 +24,12 @@ const MINUTE_MS: i64 = 60_000;
 type Stream = KStream<String, i64>;
 type Sums = KTable<Windowed<String>, i64>;
 
-/// Returns the settings of `App`.
-fn released() -> StreamsConfig {
-    StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime)
+fn defaults() -> StreamsConfig {
+    StreamsConfig::new("app", "")
 }
 
-fn edition() -> StreamsConfig {
-    StreamsConfig::new("app", "").edition(Edition::V2027)
+fn arrival() -> StreamsConfig {
+    defaults().processing_order(ProcessingOrder::Arrival)
 }
 
 /// Adds what `App::dead_letters` sets.
@@ -58,10 +57,7 @@ fn try_start(
     for topic in ["in", "other", "prices"] {
         options.partitions.insert(topic.to_owned(), partitions);
     }
-    Ok(TopologyTestDriver::new(
-        &built(build).with_time_settings(config),
-        options,
-    )?)
+    Ok(TopologyTestDriver::new(&built(build), options)?)
 }
 
 fn start(config: &StreamsConfig, build: impl FnOnce(&StreamsBuilder)) -> TopologyTestDriver {

@@ -34,7 +34,7 @@ fn a_failed_result_has_its_customer_window_and_units() {
         // The cache releases it.
         |_, s| units(&on_update(s)),
     ];
-    for config in [edition(), released(), StreamsConfig::new("app", "")] {
+    for config in [defaults(), arrival()] {
         for (at, stage) in stages.into_iter().enumerate() {
             let driver = fail_after(config.clone(), &[12], stage);
             assert_eq!(dropped_units(&driver), [(DropReason::Failed, 12)], "stage {at}");
@@ -82,7 +82,7 @@ fn every_buffer_keeps_the_units_of_a_failed_result() {
     ];
     for (at, (expected, stage)) in cases.into_iter().enumerate() {
         let failing = if at < 3 { &[12][..] } else { &[5, 7] };
-        let driver = fail_after(edition(), failing, stage);
+        let driver = fail_after(defaults(), failing, stage);
         let expected = Vec::from_iter(expected.iter().map(|units| (DropReason::Failed, *units)));
         assert_eq!(dropped_units(&driver), expected, "case {at}");
     }
@@ -91,7 +91,7 @@ fn every_buffer_keeps_the_units_of_a_failed_result() {
 #[test]
 fn a_bad_record_has_the_result_that_failed() {
     // In the other orders, a timer emits the result, and its failure goes to the handlers.
-    let mut driver = start(&edition().processing_order(ProcessingOrder::Arrival), |b| {
+    let mut driver = start(&arrival(), |b| {
         let usage = b.stream("in");
         let results = units(&final_sums(hours(&usage, 0), "sums"));
         results
@@ -179,15 +179,14 @@ fn a_failed_record_without_bytes_stops_the_application() {
         stream.try_map_values(price).to("out");
     };
     for trigger in [Trigger::Punctuation, Trigger::Record, Trigger::Batch] {
-        let error = replay(edition(), trigger, fail).err().unwrap().to_string();
+        let error = replay(defaults(), trigger, fail).err().unwrap().to_string();
         assert!(error.contains("no price") && error.contains("repartition()"), "{error}");
-        assert_eq!(dropped(&replay(released(), trigger, fail).unwrap()).len(), 1);
     }
 }
 
 #[test]
 fn a_record_that_passes_a_buffering_processor_keeps_its_bytes() {
-    let driver = replay(edition(), Trigger::Batch, |stream| {
+    let driver = replay(defaults(), Trigger::Batch, |stream| {
         let passed = stream.filter(|_, units| *units == 7);
         passed
             .try_map_values(|_, _| Err::<i64, _>(BoxError::from("no price")))
@@ -199,7 +198,7 @@ fn a_record_that_passes_a_buffering_processor_keeps_its_bytes() {
 #[test]
 fn a_late_record_from_a_processor_is_kept() {
     for trigger in [Trigger::Punctuation, Trigger::Record] {
-        let driver = replay(edition(), trigger, |stream| drop(final_sums(hours(stream, 0), "sums")));
+        let driver = replay(defaults(), trigger, |stream| drop(final_sums(hours(stream, 0), "sums")));
         assert_eq!(dropped_units(&driver.unwrap()), [(DropReason::Late, 100)]);
     }
 }
@@ -238,7 +237,7 @@ fn a_null_key_from_a_punctuation_is_kept() {
         |stream| drop(stream.group_by_key().spread_over(2).count("counts")),
     ];
     for step in steps {
-        let mut driver = start(&edition(), |b| step(&b.stream("in").process(|| Anonymous)));
+        let mut driver = start(&defaults(), |b| step(&b.stream("in").process(|| Anonymous)));
         driver.advance_wall_clock_ms(MINUTE_MS).unwrap();
         assert_eq!(dropped_units(&driver), [(DropReason::NullKey, 100)]);
     }

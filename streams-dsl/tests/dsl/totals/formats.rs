@@ -19,12 +19,10 @@ fn the_entries_of_a_changed_grace_keep_their_format() {
             units(&final_sums(hours(&hourly, 0), "second")).to("out");
         }
     };
-    let mut driver = start(&edition(), topology(9));
+    let mut driver = start(&defaults(), topology(9));
     pipe(&mut driver, "in", "acme", 7, time(10, 10));
     pipe(&mut driver, "in", "acme", 0, time(20, 0));
-    driver
-        .restart_with(built(topology(2)).with_time_settings(&edition()))
-        .unwrap();
+    driver.restart_with(built(topology(2))).unwrap();
     pipe(&mut driver, "in", "acme", 0, time(21, 0));
     assert_eq!(entry(&driver, "in", "closed~first"), Some(time(19, 0) + 1));
     assert_eq!(
@@ -35,7 +33,7 @@ fn the_entries_of_a_changed_grace_keep_their_format() {
 
 #[test]
 fn an_id_per_key_keeps_its_format() {
-    let mut driver = start(&edition(), |b| {
+    let mut driver = start(&defaults(), |b| {
         let (usage, within) = (b.stream::<String, i64>("in"), DuplicatesWithin::of(HOUR).per_key());
         usage.drop_duplicates_by(within, |_, id| *id, "seen").to("out");
     });
@@ -52,7 +50,7 @@ fn an_id_per_key_keeps_its_format() {
 
 #[test]
 fn a_repartitioned_future_row_keeps_its_format() {
-    let (config, build) = (edition().repartition_packing(false), future_rows::TOPOLOGIES[2]);
+    let (config, build) = (defaults().repartition_packing(false), future_rows::TOPOLOGIES[2]);
     let plan = built(build).plan("app", &Default::default()).unwrap();
     let topic = plan
         .subtopologies

@@ -17,7 +17,7 @@ fn sum_of(rows: &KTable<String, i64>) -> KTable<String, i64> {
 
 /// One row is 3. The other is `x`, 5 and then 6.
 fn last_sum(build: fn(&KTable<String, String>) -> KTable<String, i64>) -> Result<i64, BoxError> {
-    let mut driver = start(&with_dead_letters(edition()), |b| {
+    let mut driver = start(&with_dead_letters(defaults()), |b| {
         build(&b.table("in")).to_stream().to("out");
     });
     for (key, text) in [("a", "3"), ("b", "x"), ("b", "5"), ("b", "6")] {
@@ -66,7 +66,7 @@ fn a_row_that_never_reaches_the_sum_can_be_skipped() {
 
 #[test]
 fn a_final_result_can_be_skipped() {
-    let mut driver = start(&with_dead_letters(edition()), |b| {
+    let mut driver = start(&with_dead_letters(defaults()), |b| {
         let all = final_sums(hours(&b.stream("in"), 0), "hours").group_by(|_, units| ("all".to_owned(), *units));
         let add = |_: &String, units: &i64, sum: &i64| Ok(sum + i64::from(u8::try_from(*units)?));
         all.try_aggregate(|| 0, add, |_, units, sum| Ok(sum - units), "sum")
@@ -81,7 +81,7 @@ fn a_final_result_can_be_skipped() {
 
 #[test]
 fn a_step_before_a_cogroup_can_skip_a_record() {
-    let mut driver = start(&with_dead_letters(edition()), |b| {
+    let mut driver = start(&with_dead_letters(defaults()), |b| {
         let add = |_: &String, units: &i64, sum: i64| sum + units;
         let parsed = b.stream::<String, String>("in").try_map_values(|_, text| parse(text));
         let other = b.stream::<String, i64>("other").group_by_key();

@@ -54,9 +54,7 @@ fn lengthen(config: &StreamsConfig, stage: Stage) -> TopologyTestDriver {
     let mut driver = start(config, topology(stage, 0));
     pipe(&mut driver, "in", "acme", 7, time(10, 10));
     pipe(&mut driver, "in", "acme", 0, time(11, 10));
-    driver
-        .restart_with(built(topology(stage, 2)).with_time_settings(config))
-        .unwrap();
+    driver.restart_with(built(topology(stage, 2))).unwrap();
     pipe(&mut driver, "in", "zeta", 0, time(11, 11));
     driver.restart().unwrap();
     pipe(&mut driver, "in", "acme", 100, time(10, 30));
@@ -68,19 +66,17 @@ fn lengthen(config: &StreamsConfig, stage: Stage) -> TopologyTestDriver {
 fn a_longer_grace_reopens_no_window() {
     let updates: Stage = |_, s, grace| units(&hours(s, grace).reduce(sum, "sums"));
     for (at, stage) in FINAL.into_iter().chain([updates]).enumerate() {
-        let driver = lengthen(&edition(), stage);
-        assert_eq!(results(&driver), [7], "stage {at}");
-        assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)], "stage {at}");
-        for config in [released(), StreamsConfig::new("app", "")] {
+        for config in [defaults(), arrival()] {
             let driver = lengthen(&config, stage);
-            assert_eq!((results(&driver), driver.dropped_records()), (vec![7], 1), "stage {at}");
+            assert_eq!(results(&driver), [7], "stage {at}");
+            assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)], "stage {at}");
         }
     }
 }
 
 #[test]
 fn a_longer_grace_applies_to_open_windows() {
-    let mut driver = lengthen(&edition(), FINAL[0]);
+    let mut driver = lengthen(&defaults(), FINAL[0]);
     pipe(&mut driver, "in", "acme", 5, time(18, 30));
     pipe(&mut driver, "in", "zeta", 0, time(30, 0));
     assert_eq!(results(&driver), [7, 5]);
@@ -89,7 +85,7 @@ fn a_longer_grace_applies_to_open_windows() {
 #[test]
 fn a_longer_grace_passes_no_duplicate() {
     let stage: Stage = |_, s, grace| s.drop_duplicates(DuplicatesWithin::of(30 * MINUTE).grace(grace * HOUR), "seen");
-    let driver = lengthen(&edition(), stage);
+    let driver = lengthen(&defaults(), stage);
     assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
 }
 
@@ -106,15 +102,13 @@ fn a_longer_grace_hides_no_expired_match() {
         })
     };
     for (at, stage) in [stream_join, table_join].into_iter().enumerate() {
-        let mut driver = start(&edition(), topology(stage, 0));
+        let mut driver = start(&defaults(), topology(stage, 0));
         for hour in [1, 2, 10, 20] {
             pipe(&mut driver, "other", "acme", 1, time(hour, 0));
         }
         driver.restart().unwrap();
         pipe(&mut driver, "other", "acme", 1, time(21, 0));
-        driver
-            .restart_with(built(topology(stage, 2)).with_time_settings(&edition()))
-            .unwrap();
+        driver.restart_with(built(topology(stage, 2))).unwrap();
         // The operator cannot know that this key had no row in the time that it has discarded.
         pipe(&mut driver, "in", "zeta", 100, time(1, 10));
         assert_eq!(results(&driver), [0; 0], "stage {at}");
@@ -124,14 +118,12 @@ fn a_longer_grace_hides_no_expired_match() {
 
 #[test]
 fn a_shorter_grace_emits_the_windows_that_it_closes() {
-    for config in [edition(), released(), StreamsConfig::new("app", "")] {
+    for config in [defaults(), arrival()] {
         for (at, stage) in FINAL.into_iter().enumerate() {
             let mut driver = start(&config, topology(stage, 9));
             pipe(&mut driver, "in", "acme", 7, time(10, 10));
             pipe(&mut driver, "in", "zeta", 0, time(18, 0));
-            driver
-                .restart_with(built(topology(stage, 0)).with_time_settings(&config))
-                .unwrap();
+            driver.restart_with(built(topology(stage, 0))).unwrap();
             pipe(&mut driver, "in", "zeta", 0, time(30, 0));
             assert_eq!(results(&driver), [7], "stage {at}");
         }
@@ -147,23 +139,20 @@ fn a_shorter_grace_makes_no_result_late_downstream() {
             "days",
         ))
     };
-    for config in [edition(), released()] {
-        let mut driver = start(&config, topology(daily, 9));
-        pipe(&mut driver, "in", "acme", 0, time(0, 10));
-        pipe(&mut driver, "in", "acme", 7, time(23, 10));
-        pipe(&mut driver, "in", "zeta", 0, time(30, 0));
-        driver
-            .restart_with(built(topology(daily, 0)).with_time_settings(&config))
-            .unwrap();
-        driver.restart().unwrap();
-        pipe(&mut driver, "in", "zeta", 5, time(31, 0));
-        driver.advance_wall_clock_ms(26 * 60 * MINUTE_MS).unwrap();
-        pipe(&mut driver, "in", "zeta", 3, time(73, 0));
-        driver.restart().unwrap();
-        // The day after the deploy closes without the earlier grace period.
-        pipe(&mut driver, "in", "zeta", 0, time(97, 10));
-        assert_eq!(results(&driver), [7, 5, 3]);
-    }
+    let config = defaults();
+    let mut driver = start(&config, topology(daily, 9));
+    pipe(&mut driver, "in", "acme", 0, time(0, 10));
+    pipe(&mut driver, "in", "acme", 7, time(23, 10));
+    pipe(&mut driver, "in", "zeta", 0, time(30, 0));
+    driver.restart_with(built(topology(daily, 0))).unwrap();
+    driver.restart().unwrap();
+    pipe(&mut driver, "in", "zeta", 5, time(31, 0));
+    driver.advance_wall_clock_ms(26 * 60 * MINUTE_MS).unwrap();
+    pipe(&mut driver, "in", "zeta", 3, time(73, 0));
+    driver.restart().unwrap();
+    // The day after the deploy closes without the earlier grace period.
+    pipe(&mut driver, "in", "zeta", 0, time(97, 10));
+    assert_eq!(results(&driver), [7, 5, 3]);
 }
 
 #[test]
@@ -182,18 +171,17 @@ fn an_overdue_result_is_late_for_no_operator() {
         },
     ];
     for (at, stage) in stages.into_iter().enumerate() {
-        for config in [edition(), released()] {
-            let mut driver = start(&config, topology(stage, 9));
-            pipe(&mut driver, "in", "acme", 7, time(10, 10));
-            pipe(&mut driver, "in", "zeta", 0, time(18, 0));
-            let shorter = built(topology(stage, 0)).with_time_settings(&config);
-            driver.restart_with(shorter).unwrap();
-            for hour in [19, 25, 60] {
-                pipe(&mut driver, "in", "zeta", 0, time(hour, 0));
-                driver.restart().unwrap();
-            }
-            assert_eq!((results(&driver), driver.dropped_records()), (vec![7], 0), "stage {at}");
+        let config = defaults();
+        let mut driver = start(&config, topology(stage, 9));
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        pipe(&mut driver, "in", "zeta", 0, time(18, 0));
+        let shorter = built(topology(stage, 0));
+        driver.restart_with(shorter).unwrap();
+        for hour in [19, 25, 60] {
+            pipe(&mut driver, "in", "zeta", 0, time(hour, 0));
+            driver.restart().unwrap();
         }
+        assert_eq!((results(&driver), driver.dropped_records()), (vec![7], 0), "stage {at}");
     }
 }
 
@@ -207,7 +195,7 @@ fn long_store_names_reopen_no_window() {
             }
         }
     };
-    for config in [edition(), edition().processing_order(ProcessingOrder::Arrival)] {
+    for config in [defaults(), arrival()] {
         let mut started = 0;
         for length in (100..220).step_by(10) {
             let mut driver = match try_start(&config, 1, topology(length, 0)) {
@@ -216,7 +204,7 @@ fn long_store_names_reopen_no_window() {
                 Err(error) => panic!("{error}"),
             };
             pipe(&mut driver, "in", "acme", 0, time(11, 10));
-            let longer = built(topology(length, 2)).with_time_settings(&config);
+            let longer = built(topology(length, 2));
             driver.restart_with(longer).unwrap();
             pipe(&mut driver, "in", "acme", 100, time(10, 30));
             assert_eq!(results(&driver), [0; 0], "{length} characters");
@@ -224,24 +212,6 @@ fn long_store_names_reopen_no_window() {
         }
         assert!(started > 0);
     }
-}
-
-#[test]
-fn a_released_program_in_arrival_order_starts_with_many_clocks() {
-    let mut started = 0;
-    for length in (130..200).step_by(2) {
-        let builder = StreamsBuilder::new();
-        let input = builder.stream("in");
-        for number in 0..8 {
-            units(&final_sums(hours(&input, 0), &format!("{number:x>length$}"))).to("out");
-        }
-        let Ok(topology) = builder.build() else { continue };
-        let config = StreamsConfig::new("app", "");
-        let driver = TopologyTestDriver::new(&topology.with_time_settings(&config), DriverOptions::of(&config));
-        assert_eq!(driver.err().map(|error| error.to_string()), None, "{length} characters");
-        started += 1;
-    }
-    assert!(started > 0);
 }
 
 #[test]
@@ -254,12 +224,10 @@ fn a_longer_grace_pairs_no_record_that_was_emitted_alone() {
             windows,
         )
     };
-    let mut driver = start(&edition(), topology(join, 0));
+    let mut driver = start(&defaults(), topology(join, 0));
     pipe(&mut driver, "in", "acme", 7, time(10, 0));
     pipe(&mut driver, "other", "zeta", 0, time(10, 15));
-    driver
-        .restart_with(built(topology(join, 2)).with_time_settings(&edition()))
-        .unwrap();
+    driver.restart_with(built(topology(join, 2))).unwrap();
     pipe(&mut driver, "other", "acme", 100, time(10, 8));
     assert_eq!(results(&driver), [7]);
     assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
@@ -271,11 +239,9 @@ fn only_event_times_delay_the_purge_of_a_changelog() {
         let hourly = hours(&FINAL[0](b, s, grace), 0).close_by_wall_clock(10 * DAY);
         units(&final_sums(hourly, "again"))
     };
-    let mut driver = start(&edition(), topology(again, 1));
+    let mut driver = start(&defaults(), topology(again, 1));
     pipe(&mut driver, "in", "acme", 7, time(10, 10));
-    driver
-        .restart_with(built(topology(again, 0)).with_time_settings(&edition()))
-        .unwrap();
+    driver.restart_with(built(topology(again, 0))).unwrap();
     for hour in 11..20 {
         pipe(&mut driver, "in", "acme", 7, time(hour, 10));
     }

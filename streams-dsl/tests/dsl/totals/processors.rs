@@ -33,7 +33,7 @@ pub(super) fn with_store(b: &StreamsBuilder, connect: Connect) -> Stream {
 
 /// One customer sends 7 units and pauses, while another continues in its own partition.
 fn total(build: impl FnOnce(&StreamsBuilder)) -> Result<i64, BoxError> {
-    let mut driver = try_start(&edition(), 2, build)?;
+    let mut driver = try_start(&defaults(), 2, build)?;
     let [quiet, busy] = keys_of_two_partitions();
     pipe(&mut driver, "in", quiet, 7, time(0, 10));
     for hour in 0..52 {
@@ -65,7 +65,7 @@ fn a_processor_that_no_window_follows_declares_nothing() {
 
 #[test]
 fn a_join_waits_for_results_that_pass_a_processor() {
-    let mut driver = start(&edition(), |b| {
+    let mut driver = start(&defaults(), |b| {
         let sums = units(&final_sums(hours(&b.stream("in"), 9), "hours")).process_values(|| Forward);
         let other = b.stream::<String, i64>("other");
         sums.join(&other, |_, a, b| a + b, JoinWindows::of(MINUTE)).to("out");
@@ -83,11 +83,9 @@ fn a_join_waits_for_results_that_pass_a_processor() {
 fn a_delay_that_falls_to_zero_stays_committed() {
     let topology =
         |delay| move |b: &StreamsBuilder| hourly_then_daily(&with_store(b, Connect::default().with_max_delay(delay)));
-    let mut driver = start(&edition(), topology(2 * HOUR));
+    let mut driver = start(&defaults(), topology(2 * HOUR));
     pipe(&mut driver, "in", "acme", 7, time(10, 10));
-    driver
-        .restart_with(built(topology(Duration::ZERO)).with_time_settings(&edition()))
-        .unwrap();
+    driver.restart_with(built(topology(Duration::ZERO))).unwrap();
     driver.restart().unwrap();
     pipe(&mut driver, "in", "acme", 7, time(10, 20));
     let entries = ["delay~notes", "extra~hours"].map(|key| formats::entry(&driver, "in", key));

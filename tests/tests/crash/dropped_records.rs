@@ -1,4 +1,4 @@
-//! An `App` under the edition: its dropped records, and its adoption by an application with state.
+//! An `App`'s dropped records, also after an upgrade from 0.1.5 or from arrival order.
 
 #[path = "../../examples/release-operators/hours.rs"]
 mod hours;
@@ -17,10 +17,8 @@ use crate::application::{LIMIT, assert_exits};
 use crate::compatibility::upgrade::program;
 use crate::kills::kill_at_work;
 
-const APP: &str = "edition::app";
-const EDITION: &str = "--set edition=2027";
+const APP: &str = "dropped_records::app";
 const ARRIVAL: &str = "--set processing.order=arrival";
-const WARNING: &str = "no edition is selected";
 const PEAK: &str = "peak memory in kB: ";
 /// 2020-01-01T00:00:00Z.
 const OLD_MS: i64 = 1_577_836_800_000;
@@ -46,7 +44,7 @@ fn app() {
 #[derive(Clone, Copy, PartialEq)]
 enum Version {
     Current,
-    /// The program of 0.1.4.
+    /// The program of 0.1.5.
     Released,
 }
 
@@ -85,7 +83,7 @@ impl Service {
     fn run(&self, version: Version, words: &str) -> RunningApp {
         let child = match version {
             Version::Current => ChildApp::this_test(APP).unwrap(),
-            Version::Released => ChildApp::new(program("release-operators-bd0ac24a")).args(["hours"]),
+            Version::Released => ChildApp::new(program("release-operators-4ab159bd")).args(["hours"]),
         };
         child
             .current_dir(self.disk.path())
@@ -141,8 +139,8 @@ impl Service {
         waited.unwrap_or_else(|error| panic!("{error}: {} of {total}: {:#?}", self.total(), running.lines()));
     }
 
-    /// Asserts that the edition has counted on top of the earlier state, and keeps a late record.
-    fn assert_adopted(&self, mut new: RunningApp, total: usize) {
+    /// Asserts that the new instance has counted on top of the earlier state, and keeps a late record.
+    fn assert_continued(&self, mut new: RunningApp, total: usize) {
         self.wait_for_total(&mut new, total);
         self.send(total..total + 1, |_| true);
         let drops = broker()
@@ -153,7 +151,7 @@ impl Service {
             Vec::from_iter(drops.iter().map(Record::value_text)),
             [total.to_string()]
         );
-        assert_eq!(warnings(&stop(new)), 0);
+        stop(new);
         assert_eq!(self.total(), total);
     }
 
@@ -190,10 +188,6 @@ fn stop(mut running: RunningApp) -> Vec<String> {
     running.lines()
 }
 
-fn warnings(lines: &[String]) -> usize {
-    lines.iter().filter(|line| line.contains(WARNING)).count()
-}
-
 fn peak_mb(lines: &[String]) -> u64 {
     let peak = lines.iter().find_map(|line| line.split_once(PEAK)).unwrap().1;
     peak.parse::<u64>().unwrap() / 1024
@@ -207,14 +201,14 @@ fn drops_are_exactly_once_through_sigkills() {
     // No transaction is committed, so the first kill aborts drops that the brokers already have.
     let slow = "--set commit.adaptive=false --set commit.interval.ms=400000 --set transaction.timeout.ms=900000";
     service.send(0..BATCH, is_late);
-    let mut running = service.start("a", &format!("{EDITION} {slow}"));
+    let mut running = service.start("a", slow);
     kill_at_work(&mut running, &service.drops_topic(), Duration::ZERO, |_| {});
 
-    let mut running = service.start("a", EDITION);
+    let mut running = service.start("a", "");
     service.wait_for_commit(&mut running, BATCH, LIMIT);
     service.send(BATCH..2 * BATCH, is_late);
     assert_eq!(running.kill().unwrap(), Exit::Signal(9));
-    let mut running = service.start("a", EDITION);
+    let mut running = service.start("a", "");
     service.wait_for_commit(&mut running, 2 * BATCH, LIMIT);
     stop(running);
 
@@ -230,68 +224,61 @@ fn drops_are_exactly_once_through_sigkills() {
     assert_eq!(service.total(), BATCH);
 }
 
-#[test]
-fn a_rolling_deploy_from_event_time_order_adopts_the_edition() {
-    adopt_by_rolling_deploy(Version::Current);
-}
-
-fn adopt_by_rolling_deploy(from: Version) {
+/// `words` are the arguments of 0.1.5.
+fn roll_from_the_release(words: &str) {
     let service = Service::new("repartitioned", 3);
     service.send(0..1_000, |_| false);
-    let mut old = service.start_version(from, "a", "");
+    let mut old = service.start_version(Version::Released, "a", words);
     service.wait_for_total(&mut old, 1_000);
-    let mut new = service.start("b", EDITION);
+    let mut new = service.start("b", "");
     service.send(1_000..2_000, |_| false);
     new.wait_for_line(LIMIT, |line| {
         line.contains("state changed") && line.contains("to=RUNNING")
     })
     .unwrap();
     service.send(2_000..3_000, |_| false);
-    assert_eq!(warnings(&stop(old)), usize::from(from == Version::Current));
+    stop(old);
     service.send(3_000..4_000, |_| false);
-    service.assert_adopted(new, 4_000);
+    service.assert_continued(new, 4_000);
 }
 
 #[test]
-fn a_stop_and_an_upgrade_from_arrival_order_adopt_the_edition() {
-    adopt_from_arrival_order(Version::Current);
+fn a_stop_and_an_upgrade_switch_from_arrival_order() {
+    switch_from_arrival_order(Version::Current);
 }
 
 mod upgrade {
     #[test]
     #[ignore = "run by cargo xtask nightly release-upgrade"]
-    fn bd0ac24a_adopts_the_edition_from_both_orders() {
-        super::adopt_by_rolling_deploy(super::Version::Released);
-        super::adopt_from_arrival_order(super::Version::Released);
+    fn from_4ab159bd_in_both_orders() {
+        super::roll_from_the_release("");
+        super::roll_from_the_release("--set edition=2027");
+        super::switch_from_arrival_order(super::Version::Released);
     }
 }
 
-fn adopt_from_arrival_order(from: Version) {
+fn switch_from_arrival_order(from: Version) {
     let service = Service::new("repartitioned", 3);
     service.send(0..1_000, |_| false);
     let mut old = service.start_version(from, "a", ARRIVAL);
     service.wait_for_total(&mut old, 1_000);
-    assert_eq!(warnings(&stop(old)), usize::from(from == Version::Current));
+    stop(old);
     service.send(1_000..2_000, |_| false);
-    assert_exits(
-        &mut service.start("a", &format!("{EDITION} streams upgrade --apply")),
-        0,
-        "",
-    );
+    assert_exits(&mut service.start("a", "streams upgrade --apply"), 0, "");
     // As with any change from arrival order, the start prints this step. Ordered tasks purge the changelog themselves.
-    assert_exits(&mut service.start("a", EDITION), 1, "--add-config 'retention.ms=-1'");
+    assert_exits(&mut service.start("a", ""), 1, "--add-config 'retention.ms=-1'");
     let (topics, changelog) = (broker().topics(), format!("{}-hours-changelog", service.id));
     let configs = [("cleanup.policy", "compact,delete"), ("retention.ms", "-1")];
     topics.replace_configs(&changelog, &configs).unwrap();
     let is_set = || Ok(topics.configs(&changelog)?["retention.ms"] == "-1");
     wait_until("the new retention", LIMIT, is_set).unwrap();
-    service.assert_adopted(service.start("a", EDITION), 2_000);
+    service.assert_continued(service.start("a", ""), 2_000);
 }
 
 #[test]
 fn a_run_on_a_file_prints_the_first_drops_with_their_lines() {
     let service = Service::offline("file");
-    let lines = service.run_on_file(5_000, &format!("{EDITION} --crash"));
+    let lines = service.run_on_file(5_000, "--crash");
     let drops = Vec::from_iter(lines.iter().filter(|line| line.starts_with("dropped: ")));
     assert_eq!(drops.len(), 101, "{lines:#?}");
     assert!(
@@ -299,9 +286,6 @@ fn a_run_on_a_file_prints_the_first_drops_with_their_lines() {
         "{lines:#?}"
     );
     assert_eq!(drops[100], "dropped: 4900 more record(s)");
-
-    let lines = service.run_on_file(5, "");
-    assert!(lines.iter().all(|line| !line.starts_with("dropped: ")), "{lines:#?}");
 }
 
 #[test]
@@ -317,7 +301,7 @@ fn slow_a_million_late_records_do_not_grow_the_memory() {
         for first in (0..RECORDS).step_by(50_000) {
             service.send(first..first + 50_000, is_late);
         }
-        let (started, mut running) = (Instant::now(), service.start("a", EDITION));
+        let (started, mut running) = (Instant::now(), service.start("a", ""));
         service.wait_for_commit(&mut running, RECORDS, 10 * LIMIT);
         let (took, peak) = (started.elapsed(), peak_mb(&stop(running)));
         let written = broker().topics().end_offsets(&service.drops_topic()).unwrap()[&0];
@@ -329,7 +313,7 @@ fn slow_a_million_late_records_do_not_grow_the_memory() {
     assert!(late < on_time + ALLOWANCE_MB, "{late} MB against {on_time} MB");
 
     let service = Service::offline("file");
-    let [counted, written] = ["", EDITION].map(|words| peak_mb(&service.run_on_file(RECORDS, words)));
-    println!("a file of late records: {counted} MB without the edition, {written} MB with it");
-    assert!(written < counted + ALLOWANCE_MB, "{written} MB against {counted} MB");
+    let [few, many] = [1_000, RECORDS].map(|late| peak_mb(&service.run_on_file(late, "")));
+    println!("a file of late records: {few} MB for a thousand, {many} MB for a million");
+    assert!(many < few + ALLOWANCE_MB, "{many} MB against {few} MB");
 }

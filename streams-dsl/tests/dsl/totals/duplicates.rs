@@ -30,14 +30,14 @@ fn sums(config: &StreamsConfig, partitions: i32, within: DuplicatesWithin) -> Re
 fn the_partition_count_changes_no_total() {
     let within = DuplicatesWithin::of(HOUR);
     for partitions in [1, 2, 7] {
-        assert_eq!(sums(&edition(), partitions, within.per_key()).unwrap(), [5, 17]);
-        assert_eq!(sums(&edition(), partitions, within.across_keys()).unwrap(), [17]);
+        assert_eq!(sums(&defaults(), partitions, within.per_key()).unwrap(), [5, 17]);
+        assert_eq!(sums(&defaults(), partitions, within.across_keys()).unwrap(), [17]);
     }
 }
 
 #[test]
 fn the_scope_must_be_chosen() {
-    let error = sums(&edition(), 1, HOUR.into()).unwrap_err().to_string();
+    let error = sums(&defaults(), 1, HOUR.into()).unwrap_err().to_string();
     assert!(
         error.contains("per_key()") && error.contains("across_keys()"),
         "{error}"
@@ -45,16 +45,14 @@ fn the_scope_must_be_chosen() {
 }
 
 #[test]
-fn the_released_scope_stays_selectable() {
-    let within = DuplicatesWithin::of(HOUR);
-    for (config, within) in [(released(), within), (edition(), within.per_partition())] {
-        assert_eq!(sums(&config, 1, within).unwrap(), [17]);
-        assert_eq!(sums(&config, 2, within).unwrap(), [5, 17]);
-    }
+fn ids_can_be_compared_within_a_partition() {
+    let within = DuplicatesWithin::of(HOUR).per_partition();
+    assert_eq!(sums(&defaults(), 1, within).unwrap(), [17]);
+    assert_eq!(sums(&defaults(), 2, within).unwrap(), [5, 17]);
 }
 
 #[test]
-fn choosing_the_released_scope_changes_no_store() {
+fn choosing_the_scope_of_a_partition_changes_no_store() {
     let describe = |within: DuplicatesWithin| {
         let stream = |b: &StreamsBuilder| b.stream::<String, i64>("in");
         let topology = built(|b| drop(stream(b).drop_duplicates_by(within, |_, id| *id, "seen").to("out")));
