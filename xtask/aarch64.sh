@@ -26,7 +26,7 @@ edition = "2024"
 
 [dependencies]
 streams-app = { path = "$library/streams-app", features = ["rocksdb"] }
-jiff = "0.2"
+jiff = "1"
 serde = { version = "1", features = ["derive"] }
 
 [profile.dev]

@@ -194,7 +194,7 @@ impl InMemory {
             }
         } else if config.processing_order == ProcessingOrder::LogTime {
             // A file is history: it does not say when its events became known.
-            config.log_time_cutover = Some(jiff::Timestamp::MAX.into());
+            config.log_time_cutover = Some(jiff::Timestamp::MAX.try_into().map_err(AppError::failed)?);
         }
         for hook in self.arrange {
             hook(&mut input, &config).map_err(AppError::failed)?;

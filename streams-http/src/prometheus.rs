@@ -224,7 +224,7 @@ impl Recorder for PrometheusRecorder {
         let registry = &self.0.registry;
         let make = || registry.get_or_create_counter(key, Arc::clone);
         let series = self.series(key, || registry.get_counter(key), make);
-        series.map_or_else(Counter::noop, Counter::from_arc)
+        series.map_or_else(Counter::noop, |series| Counter::from_arc(series))
     }
 
     fn describe_gauge(&self, name: KeyName, _: Option<Unit>, help: SharedString) {
@@ -235,7 +235,7 @@ impl Recorder for PrometheusRecorder {
         let registry = &self.0.registry;
         let make = || registry.get_or_create_gauge(key, Arc::clone);
         let series = self.series(key, || registry.get_gauge(key), make);
-        series.map_or_else(Gauge::noop, Gauge::from_arc)
+        series.map_or_else(Gauge::noop, |series| Gauge::from_arc(series))
     }
 
     fn describe_histogram(&self, name: KeyName, _: Option<Unit>, help: SharedString) {
@@ -246,7 +246,7 @@ impl Recorder for PrometheusRecorder {
         let registry = &self.0.registry;
         let make = || registry.get_or_create_histogram(key, Arc::clone);
         let series = self.series(key, || registry.get_histogram(key), make);
-        series.map_or_else(Histogram::noop, Histogram::from_arc)
+        series.map_or_else(Histogram::noop, |series| Histogram::from_arc(series))
     }
 }
 

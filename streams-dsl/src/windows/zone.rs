@@ -59,7 +59,7 @@ impl FromStr for Zone {
         let rules = rules.ok_or_else(|| UnknownZone(name.chars().take(64).collect()))?;
         let offset = || {
             Timestamp::UNIX_EPOCH
-                .to_zoned(rules.clone())
+                .to_zoned_datetime(rules.clone())
                 .strftime("%:z")
                 .to_string()
         };

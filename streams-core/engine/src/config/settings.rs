@@ -154,7 +154,7 @@ impl Setting for PointInTime {
             Err(_) => text.parse(),
         };
         let time = time.ok().filter(|time| *time >= Timestamp::UNIX_EPOCH);
-        time.map(PointInTime::from)
+        time.and_then(|time| PointInTime::try_from(time).ok())
             .ok_or_else(|| format!("`{text}` is not an instant since 1970; write it like 2026-03-01T00:00:00Z"))
     }
 

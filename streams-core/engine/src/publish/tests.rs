@@ -77,9 +77,8 @@ impl Recorder for Seen {
         Gauge::from_arc(self.number(key))
     }
     fn register_histogram(&self, key: &Key, _: &Metadata<'_>) -> Histogram {
-        Histogram::from_arc(Arc::clone(
-            self.samples.lock().unwrap().entry(key.name().to_owned()).or_default(),
-        ))
+        let mut samples = self.samples.lock().unwrap();
+        Histogram::from_arc(samples.entry(key.name().to_owned()).or_default().clone())
     }
 }
 

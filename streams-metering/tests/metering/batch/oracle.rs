@@ -107,7 +107,7 @@ impl Terms {
                 Span::new().days(index * self.days)
             };
             (self.anchor + span)
-                .to_zoned(zone.clone())
+                .to_zoned_datetime(zone.clone())
                 .unwrap()
                 .timestamp()
                 .as_millisecond()
