@@ -11,7 +11,6 @@ type Visitor<'v> = &'v mut dyn FnMut(Statement) -> Result<(), BoxError>;
 
 /// Visits the statements in a sequence or an array of JSON values, or in a CSV file with one in each row.
 pub(crate) fn parse(text: &str, visit: Visitor<'_>) -> Result<(), BoxError> {
-    let text = text.trim_start_matches('\u{feff}');
     if !text.trim_start().starts_with(['{', '[']) {
         return parse_csv(text, visit);
     }
@@ -82,10 +81,10 @@ mod tests {
     fn each_form_gives_the_same_statements() {
         let cell = format!("\"{}\"", SAMPLE.replace('"', "\"\""));
         for text in [
-            format!("\u{feff}\r\n {SAMPLE}\r\n\r\n{SAMPLE}"),
+            format!("\r\n {SAMPLE}\r\n\r\n{SAMPLE}"),
             format!("[{SAMPLE},\n{}]", SAMPLE.replace(',', ",\n  ")),
             format!("{{\"body\":{SAMPLE}}}\n{{\"body\":{SAMPLE:?}}}"),
-            format!("\u{feff}id,due,body\r\na,50,{cell}\r\n,,\r\n\r\nb,50,{cell}\r\n"),
+            format!("id,due,body\r\na,50,{cell}\r\n,,\r\n\r\nb,50,{cell}\r\n"),
             format!("Body;due\n{cell};50,00\n{cell};50,00"),
             format!("a\t{SAMPLE}\nb\t{SAMPLE}"),
             format!("{cell}\n{cell}\n"),

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use streams_core::text::read_text;
 use streams_dsl::inspect::Inspector;
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::{Properties, StreamsConfig, Topology};
@@ -164,7 +165,7 @@ pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
         let lock = ask_instance(async |security, timeout| streams_http::topology_lock(url, security, timeout).await);
         return lock.map_err(Failure::of);
     }
-    let text = std::fs::read_to_string(file);
+    let text = std::fs::File::open(file).and_then(read_text);
     let text = text.map_err(|error| Failure::of(format!("cannot read the lockfile {}: {error}", file.display())))?;
     TopologyLock::parse(&text).map_err(|error| Failure::of(format!("{}: {error}", file.display())))
 }

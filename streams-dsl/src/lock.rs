@@ -32,6 +32,7 @@
 
 use std::path::{Path, PathBuf};
 
+use streams_core::text::read_text;
 use streams_core::topology::{Topology, TopologyError};
 
 pub use streams_core::topology::{LockError, LockFinding, LockReport, LockVerdict, LockedStore, TopologyLock};
@@ -128,7 +129,7 @@ fn may_write(wanted: &str, verdict: LockVerdict) -> bool {
 pub fn compare(topology: &Topology, path: impl AsRef<Path>) -> Result<(), CheckError> {
     let path = path.as_ref();
     let new = TopologyLock::of(topology)?;
-    let text = match std::fs::read_to_string(path) {
+    let text = match std::fs::File::open(path).and_then(read_text) {
         Ok(text) => text,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
             return Err(CheckError::Missing { path: path.to_owned() });

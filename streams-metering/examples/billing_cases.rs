@@ -7,6 +7,7 @@ use std::process::ExitCode;
 
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
+use streams_core::text::read_text;
 use streams_dsl::BoxError;
 use streams_metering::*;
 
@@ -21,8 +22,9 @@ fn main() -> ExitCode {
 
 fn run() -> Result<ExitCode> {
     let path = std::env::args().nth(1).ok_or("usage: cargo xtask billing-cases FILE")?;
-    let text = std::fs::read_to_string(&path).map_err(|error| format!("cannot read {path}: {error}"))?;
-    let file = serde_json::from_str(text.trim_start_matches('\u{feff}'));
+    let text = std::fs::File::open(&path).and_then(read_text);
+    let text = text.map_err(|error| format!("cannot read {path}: {error}"))?;
+    let file = serde_json::from_str(&text);
     let file = Fields(file.map_err(|error| format!("{path} is not a JSON object: {error}"))?);
     let (mut passed, mut failed, mut skipped) = (0, 0, 0);
     for example in file.list("examples")? {

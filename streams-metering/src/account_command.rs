@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::Value;
+use streams_core::text::without_byte_order_mark;
 use streams_dsl::{DefaultSerde, Json};
 
-use crate::cloud_events::without_bom;
 use crate::error::{check_name, ensure};
 use crate::{Action, Command, Decimal, Error, Meter, Plan, Schedule, Time};
 
@@ -301,7 +301,7 @@ impl AccountCommand {
             bytes <= MAX_BYTES,
             "the command has {bytes} bytes; use at most {MAX_BYTES}"
         );
-        let json = without_bom(json);
+        let json = without_byte_order_mark(json);
         serde_json::from_slice(json).map_err(|error| {
             let fields = serde_json::from_slice::<serde_json::Map<_, _>>(json).unwrap_or_default();
             let cause = fields.iter().find_map(|(name, value)| field_error(name, value));
@@ -314,7 +314,7 @@ impl AccountCommand {
 
     /// Returns the customer and the id in the JSON of a command that may be invalid.
     pub(crate) fn names_in(json: &[u8]) -> [Option<String>; 2] {
-        let fields = serde_json::from_slice::<Value>(without_bom(json)).unwrap_or_default();
+        let fields = serde_json::from_slice::<Value>(without_byte_order_mark(json)).unwrap_or_default();
         let text = |name| fields.get(name)?.as_str().filter(|text| check_name("", text).is_ok());
         ["customer", "id"].map(|name| text(name).map(str::to_owned))
     }

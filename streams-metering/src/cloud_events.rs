@@ -8,6 +8,7 @@ use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use base64::{Engine, alphabet};
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use streams_core::text::without_byte_order_mark;
 use streams_dsl::{BoxError, DefaultSerde, Headers, Serde, SerdeError};
 
 use self::properties::{Doubts, flatten};
@@ -85,12 +86,8 @@ impl UsageEvent for CloudEvent {
     }
 
     fn decode(&self, headers: &Headers, timestamp: Time) -> Result<Decoded, BoxError> {
-        Ok(envelope(without_bom(&self.0), headers)?.decode(timestamp)?)
+        Ok(envelope(without_byte_order_mark(&self.0), headers)?.decode(timestamp)?)
     }
-}
-
-pub(crate) fn without_bom(json: &[u8]) -> &[u8] {
-    json.strip_prefix("\u{feff}".as_bytes()).unwrap_or(json)
 }
 
 fn envelope<'a>(value: &'a [u8], headers: &Headers) -> Result<Envelope<'a>, Error> {
@@ -236,7 +233,7 @@ impl<'a> Envelope<'a> {
 
 /// Returns the JSON object in the bytes of an event's data. Data of any other kind has no properties.
 fn object_in<'a>(bytes: &'a [u8], content_type: &str) -> Result<Option<&'a RawValue>, Error> {
-    let bytes = without_bom(bytes);
+    let bytes = without_byte_order_mark(bytes);
     if !bytes.trim_ascii_start().starts_with(b"{") {
         return Ok(None);
     }

@@ -54,6 +54,7 @@ mod decimals;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer, Serialize};
 use streams_core::serde::{DefaultSerde, Json};
+use streams_core::text::without_byte_order_mark;
 use streams_core::{Serde, SerdeError};
 
 pub use self::column::Column;
@@ -210,10 +211,7 @@ struct WithSchema<T, S = Unread> {
 
 /// Returns whether the message is an envelope whose schema is an `S`.
 fn has_schema<S: DeserializeOwned>(bytes: &[u8]) -> bool {
-    let text = bytes
-        .strip_prefix("\u{feff}".as_bytes())
-        .unwrap_or(bytes)
-        .trim_ascii_start();
+    let text = without_byte_order_mark(bytes).trim_ascii_start();
     // serde would also accept a two-element array as the struct.
     text.starts_with(b"{") && serde_json::from_slice::<WithSchema<Unread, S>>(text).is_ok()
 }

@@ -4,7 +4,8 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
-use anyhow::{Result, anyhow, bail, ensure};
+use anyhow::{Result, bail, ensure};
+use streams_core::text::read_text;
 use unicode_normalization::UnicodeNormalization as _;
 
 /// The maximum unpacked size of a file. The examples keep all records in memory.
@@ -58,26 +59,11 @@ fn check_size(bytes: u64) -> Result<()> {
 /// Fails if the bytes are not such text, or are more than 128 MiB.
 pub fn decode(bytes: &[u8]) -> Result<String> {
     check_size(bytes.len() as u64)?;
-    let invalid = |before: &str| {
-        let line = before.split('\n').count().max(before.split('\r').count());
-        anyhow!("line {line} is not UTF-8 or UTF-16 text; save it as UTF-8")
-    };
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let ((pairs, rest), mut text) = (bytes.as_chunks(), String::new());
-        for c in char::decode_utf16(pairs.iter().copied().map(unit)) {
-            text.push(c.map_err(|_| invalid(&text))?);
-        }
-        if rest.is_empty() { Ok(text) } else { Err(invalid(&text)) }
-    };
-    let mut text = match bytes {
-        [0xff, 0xfe, ..] => utf16(u16::from_le_bytes)?,
-        [0xfe, 0xff, ..] => utf16(u16::from_be_bytes)?,
-        _ => String::from_utf8(bytes.to_vec())
-            .map_err(|_| invalid(bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid())))?,
-    };
+    let mut text = read_text(bytes)?;
     // UTF-16 without a byte order mark is valid UTF-8 with many NULs.
     if let Some((before, _)) = text.split_once('\0') {
-        return Err(invalid(before));
+        let line = before.split('\n').count().max(before.split('\r').count());
+        bail!("line {line} is not UTF-8 or UTF-16 text; save it as UTF-8");
     }
     // Concatenated files have a byte order mark each.
     for (from, to) in [("\u{feff}", ""), ("\r\n", "\n"), ("\r", "\n")] {

@@ -3,6 +3,7 @@
 use std::io::{BufRead, Read as _};
 
 use anyhow::{Context as _, Result, bail, ensure};
+use streams_core::text::without_byte_order_mark;
 
 /// The longest line. With a record's overhead, it is within librdkafka's default `message.max.bytes`.
 const LINE_BYTES: u64 = 999_000;
@@ -43,9 +44,11 @@ impl<R: BufRead> Lines<R> {
 
 fn parse(line: &[u8]) -> Result<Option<(String, String)>> {
     ensure!(line.len() as u64 <= LINE_BYTES, "it has more than {LINE_BYTES} bytes");
-    let text = str::from_utf8(line).ok().filter(|text| !text.contains('\0'));
+    let text = str::from_utf8(without_byte_order_mark(line))
+        .ok()
+        .filter(|text| !text.contains('\0'));
     let text = text.context("it is not UTF-8 text; convert the input to UTF-8")?;
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim();
     ensure!(
         !text.contains('\r'),
         "it contains a carriage return; end each line with a line feed"

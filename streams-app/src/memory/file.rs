@@ -5,6 +5,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use streams_core::text::{INVALID_TEXT, valid_text, without_byte_order_mark};
 use streams_dsl::{BoxError, Headers, Topology};
 
 use super::files::Files;
@@ -65,10 +66,10 @@ impl Reader<'_> {
             number += 1;
             let origin = format!("{name}, line {number}");
             // Concatenated files have a byte order mark on later lines too.
-            let event = match std::str::from_utf8(&line).map(|line| line.trim_start_matches('\u{feff}')) {
-                Ok(line) if line.trim().is_empty() => continue,
-                Ok(line) => topic.map_or_else(|| self.record(line), |topic| self.value(topic, line)),
-                Err(_) => Err("not valid UTF-8; unpack the file or save it as UTF-8".to_owned()),
+            let event = match valid_text(without_byte_order_mark(&line)) {
+                Some(line) if line.trim().is_empty() => continue,
+                Some(line) => topic.map_or_else(|| self.record(line), |topic| self.value(topic, line)),
+                None => Err(format!("{INVALID_TEXT}, or unpack the file")),
             };
             match (event, &input.on_unreadable) {
                 (Ok(mut event), _) => {

@@ -3,13 +3,13 @@
 use std::io::{BufRead as _, BufReader, Read};
 use std::path::Path;
 
+use streams_core::text::{INVALID_TEXT, decoder, valid_text};
 use streams_dsl::BoxError;
 
 const MAX_BYTES: u64 = 4 << 30;
 const TOO_LARGE: &str = "it is larger than 4 GiB; split it, or write it to Kafka";
 const MAX_LINE_BYTES: usize = 1 << 30;
 const TOO_LONG: &str = "a line is longer than 1 GiB; write one record on each line";
-const NOT_UTF16: &str = "it is not valid UTF-16; save it as UTF-8";
 
 /// Returns a whole file as UTF-8, with LF after each line.
 ///
@@ -18,7 +18,7 @@ const NOT_UTF16: &str = "it is not valid UTF-16; save it as UTF-8";
 pub fn read_text(path: &Path) -> Result<String, BoxError> {
     let (mut lines, mut text) = (Lines::open(path)?, String::new());
     while let Some(line) = lines.next()? {
-        text.push_str(str::from_utf8(&line).map_err(|_| "it is not valid UTF-8; save it as UTF-8")?);
+        text.push_str(valid_text(&line).ok_or_else(|| format!("it is {INVALID_TEXT}"))?);
         text.push('\n');
     }
     Ok(text)
@@ -26,45 +26,32 @@ pub fn read_text(path: &Path) -> Result<String, BoxError> {
 
 pub(super) struct Lines {
     input: BufReader<Box<dyn Read>>,
-    /// Decodes a code unit of UTF-16.
-    unit: Option<fn([u8; 2]) -> u16>,
     follows_cr: bool,
-    /// The bytes that were read, and the file's size if it is known.
+    /// The bytes of UTF-8 that were read, and the file's size if it is known.
     pub(super) progress: (u64, u64),
 }
 
 impl Lines {
     /// Opens a file, or standard input for `-`.
     pub(super) fn open(path: &Path) -> Result<Self, BoxError> {
-        let (mut input, size): (Box<dyn Read>, _) = match path.to_str() {
+        let (input, size): (Box<dyn Read>, _) = match path.to_str() {
             Some("-") => (Box::new(std::io::stdin()), 0),
             _ => (Box::new(std::fs::File::open(path)?), path.metadata()?.len()),
         };
         if size > MAX_BYTES {
             return Err(TOO_LARGE.into());
         }
-        let mut start = Vec::new();
-        input.by_ref().take(2).read_to_end(&mut start)?;
-        let unit: Option<fn(_) -> _> = match *start {
-            [0xff, 0xfe] => Some(u16::from_le_bytes),
-            [0xfe, 0xff] => Some(u16::from_be_bytes),
-            _ => None,
-        };
         Ok(Lines {
-            input: BufReader::with_capacity(64 << 10, Box::new(std::io::Cursor::new(start).chain(input))),
-            unit,
+            input: BufReader::with_capacity(64 << 10, Box::new(decoder(input))),
             follows_cr: false,
             progress: (0, size),
         })
     }
 
-    /// Returns the next line. LF, CRLF and CR end one.
+    /// Returns the next line, which the caller must check with [`valid_text`]. LF, CRLF and CR end one.
     pub(super) fn next(&mut self) -> Result<Option<Vec<u8>>, BoxError> {
         loop {
-            let (line, end) = match self.unit {
-                Some(unit) => self.read_utf16(unit)?,
-                None => self.read_utf8()?,
-            };
+            let (line, end) = self.read_line()?;
             let follows_cr = std::mem::replace(&mut self.follows_cr, end == Some(b'\r'));
             match end {
                 Some(b'\n') if follows_cr && line.is_empty() => {}
@@ -83,7 +70,7 @@ impl Lines {
         }
     }
 
-    fn read_utf8(&mut self) -> Result<(Vec<u8>, Option<u8>), BoxError> {
+    fn read_line(&mut self) -> Result<(Vec<u8>, Option<u8>), BoxError> {
         let mut line = Vec::new();
         loop {
             let buffer = self.input.fill_buf()?;
@@ -100,19 +87,6 @@ impl Lines {
                 return Ok((line, end));
             }
         }
-    }
-
-    fn read_utf16(&mut self, decode: fn([u8; 2]) -> u16) -> Result<(Vec<u8>, Option<u8>), BoxError> {
-        let (mut units, mut end, mut pair) = (Vec::new(), None, [0; 2]);
-        while end.is_none() && !self.input.fill_buf()?.is_empty() {
-            self.input.read_exact(&mut pair).map_err(|_| NOT_UTF16)?;
-            self.advance(2, 2 * units.len())?;
-            match u8::try_from(decode(pair)) {
-                Ok(byte @ (b'\n' | b'\r')) => end = Some(byte),
-                _ => units.push(decode(pair)),
-            }
-        }
-        Ok((String::from_utf16(&units).map_err(|_| NOT_UTF16)?.into_bytes(), end))
     }
 }
 

@@ -13,6 +13,7 @@ use serde_json::value::RawValue;
 use streams_app::http::__private::Views;
 use streams_app::http::ViewError;
 use streams_core::__private::NewRecord;
+use streams_core::text::without_byte_order_mark;
 use streams_dsl::Headers;
 use streams_metering::__private::{check_event, reads_cloud_events};
 use streams_metering::CloudEvent;
@@ -83,7 +84,7 @@ pub(super) async fn post(
 fn messages(headers: &HeaderMap, body: Vec<u8>) -> ViewResult<Vec<Message>> {
     let content_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     let media_type = content_type.and_then(|text| text.split(';').next()).unwrap_or_default();
-    let json = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&body);
+    let json = without_byte_order_mark(&body);
     let is_batch = match &*media_type.trim().to_ascii_lowercase() {
         "application/cloudevents-batch+json" => true,
         "application/cloudevents+json" => false,

@@ -1,6 +1,51 @@
-//! Escapes untrusted text for terminals and logs.
+//! Decodes text files, and escapes untrusted text for terminals and logs.
 
 use std::fmt::{self, Display, Write};
+use std::io::{self, Read};
+
+use encoding_rs_io::DecodeReaderBytesBuilder;
+
+/// Returns a reader of a file's text as UTF-8, without a byte order mark. The file is UTF-8, or UTF-16 with such a mark.
+///
+/// The reader passes invalid UTF-8 through, and turns invalid UTF-16 into U+FFFD. [`valid_text`] rejects both.
+pub fn decoder(file: impl Read) -> impl Read {
+    DecodeReaderBytesBuilder::new()
+        .utf8_passthru(true)
+        .strip_bom(true)
+        .build(file)
+}
+
+/// Returns the output of a [`decoder`] as a string, or `None` if it is not UTF-8 or has the replacement character U+FFFD.
+#[must_use]
+pub fn valid_text(decoded: &[u8]) -> Option<&str> {
+    let text = str::from_utf8(decoded).ok()?;
+    (!text.contains(char::REPLACEMENT_CHARACTER)).then_some(text)
+}
+
+/// The message for a line that [`valid_text`] rejects.
+pub const INVALID_TEXT: &str = "not valid UTF-8 or UTF-16, or has the replacement character U+FFFD; save it as UTF-8";
+
+/// Reads a whole file through a [`decoder`].
+///
+/// # Errors
+/// Fails if the file cannot be read, or if [`valid_text`] rejects a line. The error states the line.
+pub fn read_text(file: impl Read) -> io::Result<String> {
+    let mut decoded = Vec::new();
+    decoder(file).read_to_end(&mut decoded)?;
+    let text = String::from_utf8_lossy(&decoded);
+    if let Some((before, _)) = text.split_once(char::REPLACEMENT_CHARACTER) {
+        let line = before.split('\n').count().max(before.split('\r').count());
+        let message = format!("line {line} is {INVALID_TEXT}");
+        return Err(io::Error::new(io::ErrorKind::InvalidData, message));
+    }
+    Ok(text.into_owned())
+}
+
+/// Returns a record or a request body without its leading UTF-8 byte order mark. Files go through a [`decoder`].
+#[must_use]
+pub fn without_byte_order_mark(bytes: &[u8]) -> &[u8] {
+    bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes)
+}
 
 /// Displays a value on one line, with control characters escaped as in JSON, so that it can neither drive a terminal nor
 /// forge a line. Backslashes are kept, so applying it twice changes nothing.
@@ -18,5 +63,47 @@ impl<T: Display> Display for Printable<T> {
             }
             c => f.write_char(c),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        format!("\u{feff}{text}").encode_utf16().flat_map(unit).collect()
+    }
+
+    #[test]
+    fn each_encoding_gives_the_same_text() {
+        // The last one is longer than the decoder's buffer.
+        for text in ["", "a", "é🦀\r\nb", &"a🦀".repeat(10_000)] {
+            for file in [
+                text.as_bytes().to_vec(),
+                format!("\u{feff}{text}").into_bytes(),
+                utf16(text, u16::to_le_bytes),
+                utf16(text, u16::to_be_bytes),
+            ] {
+                assert_eq!(read_text(file.as_slice()).unwrap(), text);
+            }
+        }
+    }
+
+    #[test]
+    fn invalid_text_is_an_error_with_its_line() {
+        let start = utf16("a\r\nb", u16::to_le_bytes);
+        let (half_a_unit, lone_surrogate) = ([0x61].as_slice(), [0x00, 0xd8, 0x61, 0x00].as_slice());
+        for file in [
+            b"a\n\xe9".to_vec(),
+            b"\xef\xbb\xbfa\r\xe9".to_vec(),
+            [&start, half_a_unit].concat(),
+            [&start, lone_surrogate].concat(),
+        ] {
+            let error = read_text(file.as_slice()).unwrap_err().to_string();
+            assert!(error.starts_with("line 2 is not valid"), "{error}");
+            let mut decoded = Vec::new();
+            decoder(file.as_slice()).read_to_end(&mut decoded).unwrap();
+            assert_eq!(valid_text(&decoded), None);
+        }
     }
 }

@@ -13,6 +13,7 @@ use serde_json::Value;
 use super::settings::Properties;
 use crate::clock::Clock;
 use crate::config::{OAuthBearerToken, OAuthBearerTokenCallback};
+use crate::text::read_text;
 use endpoint::TokenEndpoint;
 
 /// The maximum size of a token file or an endpoint's response.
@@ -64,10 +65,9 @@ fn built_in(properties: &Properties<'_>) -> Option<OAuthBearerTokenCallback> {
 }
 
 fn from_file(path: &str, now_ms: i64) -> Result<OAuthBearerToken, String> {
-    let mut text = String::new();
-    let read = std::fs::File::open(path).and_then(|file| file.take(MAX_BYTES).read_to_string(&mut text));
-    read.map_err(|error| format!("cannot read the token file {path}: {error}"))?;
-    let mut token = token_of(text.trim_start_matches('\u{feff}').trim(), None, now_ms)
+    let text = std::fs::File::open(path).and_then(|file| read_text(file.take(MAX_BYTES)));
+    let text = text.map_err(|error| format!("cannot read the token file {path}: {error}"))?;
+    let mut token = token_of(text.trim(), None, now_ms)
         .map_err(|problem| format!("the token in {path} {problem}; check the process that writes the file"))?;
     // The file may be replaced at any time.
     token.lifetime_ms = token.lifetime_ms.min(now_ms + SHORT_LIFETIME_MS);

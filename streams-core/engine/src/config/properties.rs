@@ -61,7 +61,8 @@ impl Properties {
     /// # Errors
     /// Fails on a malformed `\u` escape, or a line that has no value and does not look like a key.
     pub fn file(self, name: &str, contents: &[u8]) -> Result<Self, ConfigError> {
-        java::logical_lines(&java::decode(contents))
+        let text = java::decode(contents).map_err(|error| problem(name.to_owned(), &error.to_string()))?;
+        java::logical_lines(&text)
             .iter()
             .try_fold(self, |properties, (number, line)| {
                 let origin = format!("{name}, line {number}");

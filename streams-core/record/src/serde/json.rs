@@ -10,6 +10,7 @@ use serde_json::error::Category;
 use super::primitives::{convert_error, null_of};
 use super::round_trip::{Encoding, NamedFloats, Observed, Observer, with_frame_hint, write_checked, write_observed};
 use super::{Serde, SerdeError};
+use crate::text::without_byte_order_mark;
 
 /// A compact JSON serde for any type that implements `Serialize` and `Deserialize`.
 ///
@@ -141,10 +142,6 @@ pub fn from_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, SerdeError> {
         }
         _ => with_frame_hint(read_error::<T>(cause), bytes),
     })
-}
-
-pub(super) fn without_byte_order_mark(bytes: &[u8]) -> &[u8] {
-    bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes)
 }
 
 fn has_float_name(text: &[u8]) -> bool {

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::json::without_byte_order_mark;
+use crate::text::without_byte_order_mark;
 
 /// Returns the string that stands for NaN or an infinity in JSON, as in Jackson.
 pub(super) fn non_finite_name(value: f64) -> &'static str {

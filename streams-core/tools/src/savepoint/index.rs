@@ -12,6 +12,7 @@ use super::cluster::partitions_of;
 use super::globals::SavedGlobal;
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::text::without_byte_order_mark;
 
 const MAGIC: &str = "streams-savepoint";
 const VERSION: &str = "1";
@@ -163,7 +164,7 @@ impl Index {
     /// The error completes the sentence "the savepoint cannot be used".
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, String> {
         // A transfer as text may have changed the line ends, or added a byte order mark.
-        let text = str::from_utf8(bytes).unwrap_or_default().trim_start_matches('\u{feff}');
+        let text = str::from_utf8(without_byte_order_mark(bytes)).unwrap_or_default();
         let (header, json) = text.trim().split_once('\n').unwrap_or_default();
         let checksum = format!("{:08x}", crc32fast::hash(json.as_bytes()));
         match Vec::from_iter(header.split_whitespace())[..] {

@@ -2,22 +2,20 @@
 //!
 //! The `java-properties` crate would enable further features of `regex`, which RocksDB's build depends on.
 
+use std::io::{self, Read as _};
+
+use crate::text::decoder;
+
 const WHITESPACE: [char; 3] = [' ', '\t', '\u{c}'];
 
 /// Decodes a file. Like Java's `PropertyResourceBundle`, it falls back to ISO 8859-1 if the file is not UTF-8.
-pub(super) fn decode(bytes: &[u8]) -> String {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-        String::from_utf16_lossy(&units)
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => match std::str::from_utf8(rest) {
-            Ok(text) => text.to_owned(),
-            Err(_) => rest.iter().copied().map(char::from).collect(),
-        },
-    }
+pub(super) fn decode(file: &[u8]) -> io::Result<String> {
+    let mut decoded = Vec::new();
+    decoder(file).read_to_end(&mut decoded)?;
+    Ok(match String::from_utf8(decoded) {
+        Ok(text) => text,
+        Err(error) => error.into_bytes().into_iter().map(char::from).collect(),
+    })
 }
 
 /// Joins continued lines and removes comments and blank lines. Returns each line with the number on which it starts.

@@ -52,8 +52,6 @@ pub(super) fn write(lock: &TopologyLock) -> String {
 }
 
 pub(super) fn parse(text: &str) -> Result<TopologyLock, LockError> {
-    // Some editors on Windows add a byte order mark.
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut lines = text
         .lines()
         .enumerate()
