@@ -154,10 +154,12 @@ pub(crate) fn test_binary_call(name: &str) -> Invocation {
     whole().args(["--test", name]).env("RUST_TEST_THREADS", &threads)
 }
 
-/// The integration tests of the packages in the folder `examples`. They need no broker.
+/// The integration tests of the packages in the folder `examples`, and of `usage-billing`. They need no broker.
 fn example_tests(metadata: &Metadata) -> Vec<&str> {
     let examples = crate::cargo::root().join("examples");
-    let inside = |package: &crate::cargo::Package<'_>| package.folder().starts_with(&examples);
+    let inside = |package: &crate::cargo::Package<'_>| {
+        package.folder().starts_with(&examples) || package.name() == "usage-billing"
+    };
     metadata
         .packages()
         .into_iter()

@@ -12,10 +12,7 @@ fn main() -> ExitCode {
 
 fn events() -> Result<Vec<Event>, BoxError> {
     let event = |(topic, key, value): sample::Sent| Event::new(format!("{NAME}.{topic}"), key, value.to_string());
-    Ok(sample::records("examples".as_ref(), 1..=31)?
-        .into_iter()
-        .map(event)
-        .collect())
+    Ok(sample::records(".".as_ref(), 1..=31)?.into_iter().map(event).collect())
 }
 
 fn report(driver: &mut TopologyTestDriver) -> Result<(), BoxError> {

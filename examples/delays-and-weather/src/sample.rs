@@ -17,17 +17,17 @@ pub type Sent = (&'static str, String, Value);
 const AIRPORTS: [&str; 3] = ["EWR", "JFK", "LGA"];
 const MINUTE_MS: i64 = 60_000;
 
-/// Returns the records of these January days in arrival order; a flight arrives when it departs. `examples` is the
-/// directory that contains all examples.
+/// Returns the records of these January days in arrival order; a flight arrives when it departs. `root` is the
+/// repository's root directory.
 ///
 /// Each airport ends with one synthetic departure. It advances stream time to release the real ones, and itself stays
 /// buffered indefinitely.
 ///
 /// # Errors
 /// Fails if the files cannot be read.
-pub fn records(examples: &Path, days: RangeInclusive<u8>) -> Result<Vec<Sent>, BoxError> {
+pub fn records(root: &Path, days: RangeInclusive<u8>) -> Result<Vec<Sent>, BoxError> {
     let columns = ["origin", "day", "time_hour", "minute", "dep_delay"];
-    let flights = read_csv(&examples.join("usage-billing/data/flights.csv"), &columns, |row| {
+    let flights = read_csv(&root.join("tests/usage-billing/data/flights.csv"), &columns, |row| {
         let scheduled_ms = row.time_ms("time_hour")? + row.integer("minute", 0..=59)? * MINUTE_MS;
         let delay_minutes = row
             .optional("dep_delay")
@@ -45,18 +45,22 @@ pub fn records(examples: &Path, days: RangeInclusive<u8>) -> Result<Vec<Sent>, B
         Ok((row.integer("day", 1..=31)?, left_ms, sent))
     });
     let columns = ["origin", "day", "time_hour", "precip", "visib"];
-    let observations = read_csv(&examples.join("delays-and-weather/data/weather.csv"), &columns, |row| {
-        let weather = Weather {
-            at_ms: row.time_ms("time_hour")?,
-            precipitation_inches: row.number("precip")?,
-            visibility_miles: row.number("visib")?,
-        };
-        Ok((
-            row.integer("day", 1..=31)?,
-            weather.at_ms,
-            ("weather", row.code("origin")?, json!(weather)),
-        ))
-    });
+    let observations = read_csv(
+        &root.join("examples/delays-and-weather/data/weather.csv"),
+        &columns,
+        |row| {
+            let weather = Weather {
+                at_ms: row.time_ms("time_hour")?,
+                precipitation_inches: row.number("precip")?,
+                visibility_miles: row.number("visib")?,
+            };
+            Ok((
+                row.integer("day", 1..=31)?,
+                weather.at_ms,
+                ("weather", row.code("origin")?, json!(weather)),
+            ))
+        },
+    );
     let mut known: Vec<(i64, Sent)> = Vec::new();
     for rows in [flights, observations] {
         let rows = rows.map_err(|error| format!("{error:#}"))?.into_iter();

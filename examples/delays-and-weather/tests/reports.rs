@@ -55,7 +55,7 @@ fn early_and_late_flights_get_the_weather_of_their_scheduled_time() {
 /// They have rain, fog, and the longest delay of the year.
 #[test]
 fn five_real_days_give_what_a_batch_computes() {
-    let sent = sample::records(Path::new(".."), 9..=13).unwrap();
+    let sent = sample::records(Path::new("../.."), 9..=13).unwrap();
     let expected = sample::batch(&sent).unwrap();
     assert!(
         [Sky::Clear, Sky::Wet, Sky::Fog]

@@ -35,11 +35,14 @@ fn the_readme_shows_the_examples_topology() {
 }
 
 #[test]
-fn the_shown_manifest_has_the_examples_dependencies() {
-    let (shown, ours) = (
-        block(&project_file("examples/hourly-bill/README.md"), "toml"),
-        project_file("examples/hourly-bill/Cargo.toml"),
-    );
-    assert_eq!(dependencies(&shown), dependencies(&ours));
+fn the_shown_manifest_has_the_crates_that_the_program_imports() {
+    let shown = block(&project_file("examples/invoices/README.md"), "toml");
+    let mut imported = Vec::new();
+    for line in project_file("examples/invoices/src/bin/hourly-bill.rs").lines() {
+        if let Some(path) = line.strip_prefix("use ") {
+            imported.push(path.split("::").next().unwrap().replace('_', "-"));
+        }
+    }
+    assert_eq!(dependencies(&shown), imported);
     assert!(shown.contains("edition = \"2024\"") && project_file("Cargo.toml").contains("edition = \"2024\""));
 }

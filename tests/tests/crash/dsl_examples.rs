@@ -42,9 +42,8 @@ fn clickstream_writes_each_visit_once() {
 #[test]
 #[ignore = "run by cargo xtask nightly examples-dsl"]
 fn delays_and_weather_counts_each_flight_of_january_once() {
-    // The tests have a directory `examples` too.
-    let examples = project_file("examples/usage-billing").join("..");
-    let sent = delays_and_weather::sample::records(&examples, 1..=31).unwrap();
+    let root = project_file("tests/usage-billing").join("../..");
+    let sent = delays_and_weather::sample::records(&root, 1..=31).unwrap();
     let written = under_kills("delays", &["departures", "weather"], "reports", &sent);
     let mut reports: BTreeMap<String, delays_and_weather::Report> = BTreeMap::new();
     reports.extend(written);

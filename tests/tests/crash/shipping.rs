@@ -349,9 +349,9 @@ fn assert_self_contained(package: &Path, path: &Path) {
     }
 }
 
-/// Builds the example `hourly-bill` as its README says, with `source` in place of its path to the library, and runs it on a broker.
+/// Builds `hourly-bill` as the README of `invoices` says, with `source` in place of its path to the library, and runs it on a broker.
 fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBuf {
-    let readme = fs::read_to_string(checkout().join("examples/hourly-bill/README.md")).unwrap();
+    let readme = fs::read_to_string(checkout().join("examples/invoices/README.md")).unwrap();
     let block = |language: &str| {
         readme
             .split(&format!("```{language}\n"))
@@ -373,7 +373,7 @@ fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBu
         ("Cargo.lock", fs::read_to_string(checkout().join("Cargo.lock")).unwrap()),
         (
             "src/main.rs",
-            fs::read_to_string(checkout().join("examples/hourly-bill/src/main.rs")).unwrap(),
+            fs::read_to_string(checkout().join("examples/invoices/src/bin/hourly-bill.rs")).unwrap(),
         ),
         (".cargo/config.toml", rocksdb + cargo_config),
     ] {

@@ -16,7 +16,7 @@ fn rows(path: &str) -> Vec<Vec<String>> {
 
 #[test]
 fn sample_covers_all_of_january_2013() {
-    let path = "examples/usage-billing/data/flights.csv";
+    let path = "tests/usage-billing/data/flights.csv";
     let header = "year,month,day,dep_time,sched_dep_time,dep_delay,arr_time,sched_arr_time,arr_delay,carrier,flight,\
                   tailnum,origin,dest,air_time,distance,hour,minute,time_hour";
     assert_eq!(text(path).lines().next(), Some(header));
@@ -34,16 +34,16 @@ fn sample_covers_all_of_january_2013() {
 
 #[test]
 fn sample_carriers_have_names_and_some_aircraft_are_unknown() {
-    let airlines: BTreeSet<_> = rows("examples/usage-billing/data/airlines.csv")
+    let airlines: BTreeSet<_> = rows("tests/usage-billing/data/airlines.csv")
         .into_iter()
         .map(|row| row[0].clone())
         .collect();
-    let planes: BTreeSet<_> = rows("examples/usage-billing/data/planes.csv")
+    let planes: BTreeSet<_> = rows("tests/usage-billing/data/planes.csv")
         .into_iter()
         .map(|row| row[0].clone())
         .collect();
     assert_eq!((airlines.len(), planes.len()), (16, 3_322));
-    let flights = rows("examples/usage-billing/data/flights.csv");
+    let flights = rows("tests/usage-billing/data/flights.csv");
     assert!(flights.iter().all(|row| airlines.contains(&row[9])));
     let known = flights.iter().filter(|row| planes.contains(&row[11]));
     assert!((1..27_004).contains(&known.count()));

@@ -22,7 +22,7 @@ pub fn sample_dir() -> PathBuf {
 }
 
 /// The sample's directory, relative to the project root.
-const SAMPLE: &str = "examples/usage-billing/data";
+const SAMPLE: &str = "tests/usage-billing/data";
 
 fn sample_above(start: &Path) -> Option<PathBuf> {
     start

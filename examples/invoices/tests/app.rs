@@ -1,4 +1,4 @@
-//! Runs the program as a user would, without a broker.
+//! Runs `hourly-bill` as a user would, without a broker.
 #![allow(clippy::unwrap_used, reason = "test code")]
 
 use std::collections::BTreeMap;
