@@ -70,6 +70,4 @@ pub use streams_core_engine::{external, restore, runtime, topics};
 #[doc(hidden)]
 pub use streams_core_group::membership;
 #[doc(hidden)]
-pub use streams_core_record::{
-    codec, fetch, headers, java_hash, murmur3, output, output as outbox, record, text, windowed,
-};
+pub use streams_core_record::{codec, fetch, headers, java_hash, murmur3, output, record, text, windowed};

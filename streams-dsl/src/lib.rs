@@ -93,13 +93,6 @@ mod topology_builder;
 mod transactional_loop;
 mod windows;
 
-/// The former path of [`testing`].
-#[doc(hidden)]
-pub mod doctest {
-    pub use crate::testing::*;
-    pub use crate::*;
-}
-
 pub use builder::StreamsBuilder;
 pub use config::{
     Connect, Consumed, Grouped, Joined, Materialized, Produced, Repartitioned, Retries, StreamJoined, Suppressed,
@@ -128,9 +121,6 @@ pub use streams_core::config::{
 };
 pub use streams_core::config::{ProcessingOrder, Properties};
 pub use streams_core::dead_letters::DropDetails;
-#[cfg(feature = "kafka")]
-#[doc(hidden)]
-pub use streams_core::kafka::Operator;
 /// Inspects an application and its topics from outside: lag, tasks, transactions, and records with their transaction
 /// status.
 #[cfg(feature = "kafka")]

@@ -17,7 +17,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use streams_core::membership::codec::structs::{Endpoint, EndpointPartitions, TopicPartitions};
 use streams_core::query::{
-    HostInfo, HostMap, LocalStores, QueryBoard, QueryDecision, QueryError, StoreRequest, Surroundings,
+    HostInfo, HostMap, LocalStores, QueryDecision, QueryEnvironment, QueryError, QueryRegistry, StoreRequest,
 };
 use streams_core::topics::Topics;
 use streams_core::{TaskId, Windowed};
@@ -94,7 +94,7 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
 /// An instance without tasks, whose group reports that `owner` has all of them.
 struct Elsewhere;
 
-impl Surroundings for Elsewhere {
+impl QueryEnvironment for Elsewhere {
     fn now_ms(&self) -> i64 {
         0
     }
@@ -109,7 +109,7 @@ fn elsewhere(owner: &HostInfo) -> Arc<LocalStores> {
 }
 
 fn with_copy(owner: &HostInfo, copy: Option<&HostInfo>) -> Arc<LocalStores> {
-    let (topology, board) = (Arc::new(topology()), Arc::new(QueryBoard::default()));
+    let (topology, board) = (Arc::new(topology()), Arc::new(QueryRegistry::default()));
     let plan = Arc::new(topology.plan("app", &Default::default()).unwrap());
     let mut topics = Topics::new("app");
     topics.set_partitions("in", PARTITIONS);

@@ -20,7 +20,7 @@ use benches::machine::{Ticks, keep_awake};
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::fetch::Fetched;
 use streams_core::kafka::producer::TransactionalProducer;
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 
 /// How long the last records may take to come out.
 const DRAIN: Duration = Duration::from_secs(10);
@@ -138,7 +138,7 @@ fn write(load: &Load, began: Instant, began_ms: i64) -> Result<Duration> {
     ];
     let mut producer = TransactionalProducer::new(settings("PRODUCER", &own))?;
     let epoch = producer.begin()?;
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let topic = outbox.topic(&load.topic);
     let (mut slip, mut number) = (Duration::ZERO, 0_u64);
     while number < load.records {

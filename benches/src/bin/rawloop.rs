@@ -22,7 +22,7 @@ use benches::machine::cpu_seconds;
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::fetch::Fetched;
 use streams_core::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 
 const OWN_STAT: &str = "/proc/self/stat";
 
@@ -46,7 +46,7 @@ fn copy(input: &str, output: &str, app: &str) -> Result<()> {
     producer.init_transactions(LIMIT_MS)?;
     let mut input = Input::open(input, app)?;
     let group = anonymous_member(app);
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let output = outbox.topic(output);
     let (mut fetched, mut meter, mut commits_us) = (Vec::new(), Meter::start(), Vec::new());
     let (mut open, mut last_commit) = (false, Instant::now());
@@ -112,7 +112,7 @@ fn commits(output: &str, app: &str) -> Result<()> {
     let mut producer = TransactionalProducer::new(settings("PRODUCER", &[("transactional.id", app)]))?;
     producer.init_transactions(LIMIT_MS)?;
     let group = anonymous_member(app);
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let topic = outbox.topic(output);
     for number in 0..100_u32 {
         outbox.push(
@@ -196,7 +196,7 @@ fn fill(topic: &str, count: u64, size: usize) -> Result<()> {
             .context("no answer about the topic")?;
         described?.partitions
     };
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let index = outbox.topic(topic);
     let mut value = vec![b'.'; size];
     let mut meter = Meter::start();

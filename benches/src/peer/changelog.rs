@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use streams_core::kafka::admin::{AdminClient, TopicSpec};
 use streams_core::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use streams_core::murmur2::partition_for_key;
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 
 const LIMIT_MS: u64 = 600_000;
 const BATCH: usize = 4_096;
@@ -50,7 +50,7 @@ fn fill(topic: &str, keys: u64) -> Result<()> {
     let now_ms = i64::try_from(now.as_millis())?;
     let mut producer = TransactionalProducer::new(client(&[]))?;
     let epoch = producer.begin()?;
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let to = outbox.topic(topic);
     for number in 0..keys {
         let customer = number * STEP % keys;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use streams_dsl::StoredRow;
-use streams_dsl::inspect::{ReadPart, ReadRecord, Stretch};
+use streams_dsl::inspect::{ReadFrom, ReadPart, ReadRecord};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
@@ -48,14 +48,14 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let kind = store.map_or("key-value", |store| &store.kind).to_owned();
     let key = args.key.as_deref().map(|key| reading.key(key)).transpose()?;
     let default = if key.is_some() {
-        Stretch::Beginning
+        ReadFrom::Beginning
     } else {
-        Stretch::Last(20)
+        ReadFrom::Last(20)
     };
     let part = ReadPart {
         topic: topic.clone(),
         partitions: Vec::new(),
-        from: args.last.map_or(default, Stretch::Last),
+        from: args.last.map_or(default, ReadFrom::Last),
         limit: args.limit,
         uncommitted: false,
     };

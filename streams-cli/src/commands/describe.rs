@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use serde_json::json;
 use streams_core::inspect::Resource;
-use streams_dsl::inspect::{Card, Permission};
+use streams_dsl::inspect::{ApplicationSummary, Permission};
 use streams_dsl::lock::{LockVerdict, LockedStore};
 
 use crate::application::{Application, Target, lockfile};
@@ -101,7 +101,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         return grants(&needed, &config.bootstrap_servers, &args.principal);
     }
     if args.card {
-        let mut card = Card::of(application.topology(), &config).map_err(Failure::of)?;
+        let mut card = ApplicationSummary::of(application.topology(), &config).map_err(Failure::of)?;
         card.owner.clone_from(&args.owner);
         return Report::of(&card, page(&card), true);
     }
@@ -152,7 +152,7 @@ fn stores(stores: &[LockedStore]) -> Report {
 }
 
 /// Renders the summary as Markdown.
-fn page(card: &Card) -> String {
+fn page(card: &ApplicationSummary) -> String {
     let list = |names: Vec<String>| {
         if names.is_empty() {
             "none".to_owned()

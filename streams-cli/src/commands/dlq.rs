@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use streams_dsl::FailedRecord;
-use streams_dsl::dead_letters::{LetterFate, LetterFilter};
+use streams_dsl::dead_letters::{LetterFilter, RedriveDecision};
 use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
 
 use crate::application::{Application, Target};
@@ -140,8 +140,8 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
 
 fn list(redrive: &Redrive, filter: &LetterFilter, limit: usize) -> Result<Report, Failure> {
     let (mut lines, mut letters, mut more) = (Vec::new(), Vec::new(), 0_u64);
-    let visit = |letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>| {
-        if fate == LetterFate::LeftOut && !filter.takes(letter) {
+    let visit = |letter: &FailedRecord, fate: RedriveDecision, risk: Option<&RedriveRisk>| {
+        if fate == RedriveDecision::LeftOut && !filter.takes(letter) {
             return;
         }
         if letters.len() >= limit {
@@ -202,7 +202,7 @@ fn details(letter: &FailedRecord) -> String {
     format!(" [{}]", parts.join(", "))
 }
 
-fn described(letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>) -> Value {
+fn described(letter: &FailedRecord, fate: RedriveDecision, risk: Option<&RedriveRisk>) -> Value {
     let details = letter.details().map(|details| {
         json!({
             "operator": details.operator,
@@ -227,24 +227,24 @@ fn described(letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>
 }
 
 /// Returns the text that the listing shows for a record's status.
-fn describe(fate: LetterFate) -> &'static str {
+fn describe(fate: RedriveDecision) -> &'static str {
     match fate {
-        LetterFate::Send { .. } => "can be redriven",
-        LetterFate::Sent => "already redriven",
-        LetterFate::LeftOut => "redriven only with --include-drops",
-        LetterFate::NoRecord => "has no input record",
-        LetterFate::NoTopic => "its topic does not exist",
+        RedriveDecision::Send { .. } => "can be redriven",
+        RedriveDecision::Sent => "already redriven",
+        RedriveDecision::LeftOut => "redriven only with --include-drops",
+        RedriveDecision::NoRecord => "has no input record",
+        RedriveDecision::NoTopic => "its topic does not exist",
     }
 }
 
 /// Returns the value of the JSON field `fate`. Scripts compare it, so it must not change.
-fn word(fate: LetterFate) -> &'static str {
+fn word(fate: RedriveDecision) -> &'static str {
     match fate {
-        LetterFate::Send { .. } => "can go back",
-        LetterFate::Sent => "went back",
-        LetterFate::LeftOut => "left out",
-        LetterFate::NoRecord => "has no record",
-        LetterFate::NoTopic => "its topic is gone",
+        RedriveDecision::Send { .. } => "can go back",
+        RedriveDecision::Sent => "went back",
+        RedriveDecision::LeftOut => "left out",
+        RedriveDecision::NoRecord => "has no record",
+        RedriveDecision::NoTopic => "its topic is gone",
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use streams_core::__private::{examine_recovery, torn_commits};
 use streams_core::text::Printable;
-use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspector, Severity};
+use streams_dsl::inspect::{DoctorOptions, DroppedRecords, Finding, IdField, Inspector, Severity};
 use streams_dsl::savepoint::Savepoints;
 
 use crate::application::{Application, Target, ask_instance};
@@ -47,7 +47,7 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
-    let examination = Examination {
+    let examination = DoctorOptions {
         topology: application.map(|application| application.topology().clone()),
         outputs: args.outputs.clone(),
         readers: args.reader.clone(),

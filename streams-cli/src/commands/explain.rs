@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use streams_dsl::StoredRow;
-use streams_dsl::inspect::{Card, Explainer, InputRecord, ReadPart, ReadRecord, Stretch, in_task_order};
+use streams_dsl::inspect::{ApplicationSummary, Explainer, InputRecord, ReadFrom, ReadPart, ReadRecord, in_task_order};
 
 use crate::application::{Application, Target};
 use crate::format::Format;
@@ -59,12 +59,12 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         config.log_time_cutover = inspector.stored_cutover().map_err(Failure::of)?;
     }
     let (mut counts, mut partitions) = (BTreeMap::new(), Vec::new());
-    let card = Card::of(known.topology(), &config).map_err(Failure::of)?;
+    let card = ApplicationSummary::of(known.topology(), &config).map_err(Failure::of)?;
     for topic in card.inputs {
         let part = ReadPart {
             topic: topic.clone(),
             partitions: Vec::new(),
-            from: args.from.map_or(Stretch::Beginning, Stretch::Since),
+            from: args.from.map_or(ReadFrom::Beginning, ReadFrom::Since),
             limit: args.limit,
             uncommitted: false,
         };

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use streams_core::text::Printable;
-use streams_dsl::inspect::{Holder, PartitionPart, ReadPart, ReadRecord, RecordState, Stretch};
+use streams_dsl::inspect::{BlockingProducer, PartitionPart, ReadFrom, ReadPart, ReadRecord, RecordState};
 
 use crate::application::{Application, Target};
 use crate::format::Format;
@@ -78,10 +78,10 @@ enum Which {
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     let from = match (args.offset, args.from, args.beginning) {
-        (Some(offset), _, _) => Stretch::Offset(offset),
-        (None, Some(time_ms), _) => Stretch::Since(time_ms),
-        (None, None, true) => Stretch::Beginning,
-        (None, None, false) => Stretch::Last(args.last),
+        (Some(offset), _, _) => ReadFrom::Offset(offset),
+        (None, Some(time_ms), _) => ReadFrom::Since(time_ms),
+        (None, None, true) => ReadFrom::Beginning,
+        (None, None, false) => ReadFrom::Last(args.last),
     };
     let part = ReadPart {
         topic: args.topic.clone(),
@@ -160,7 +160,7 @@ impl Args {
     }
 }
 
-fn who(holder: &Holder) -> String {
+fn who(holder: &BlockingProducer) -> String {
     match &holder.transactional_id {
         Some(id) => format!("{} (producer {})", Printable(id), holder.producer_id),
         None => format!(

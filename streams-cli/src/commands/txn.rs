@@ -5,7 +5,7 @@ mod repair;
 use serde_json::json;
 use streams_core::text::Printable;
 use streams_dsl::TopicPartition;
-use streams_dsl::inspect::{AbortTarget, Aborted, Holder, Inspector, TransactionReport};
+use streams_dsl::inspect::{AbortTarget, Aborted, BlockingProducer, Inspector, TransactionReport};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
@@ -128,8 +128,8 @@ fn transactions(found: &[TransactionReport]) -> Result<Report, Failure> {
     Report::of(&found, text, true)
 }
 
-fn holders(found: &[Holder], topic: &str) -> Result<Report, Failure> {
-    let row = |of: &Holder| {
+fn holders(found: &[BlockingProducer], topic: &str) -> Result<Report, Failure> {
+    let row = |of: &BlockingProducer| {
         [
             of.partition.to_string(),
             of.start_offset.to_string(),

@@ -83,9 +83,9 @@ fn prepared(args: &Args, target: &Target, application: Option<&Application>) -> 
 }
 
 fn preview(preview: &Preview) -> Report {
-    let topics = |topics: &[streams_dsl::upgrade::TopicFate]| -> Vec<Value> {
+    let topics = |topics: &[streams_dsl::upgrade::TopicAction]| -> Vec<Value> {
         let topic =
-            |topic: &streams_dsl::upgrade::TopicFate| json!({ "topic": topic.topic, "fate": topic.fate.word() });
+            |topic: &streams_dsl::upgrade::TopicAction| json!({ "topic": topic.topic, "fate": topic.fate.word() });
         topics.iter().map(topic).collect()
     };
     let plan = &preview.plan;

@@ -4,10 +4,6 @@ use super::ffi::error::{NativeError, code, name};
 use crate::fetch::FetchErrorKind;
 use crate::membership::grant_text;
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::RecoveryAction as Reaction;
-
 /// A failed call of a consumer or of the admin client.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{operation} {subject}: {message} ({name}){}", kind.advice(operation, subject))]

@@ -11,10 +11,6 @@ pub use crate::packed_headers::HeaderIter;
 
 use crate::packed_headers;
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::OutputBuffer as Outbox;
-
 /// Let the client's partitioner choose (murmur2 of the key, random without one).
 pub const ANY_PARTITION: i32 = -1;
 

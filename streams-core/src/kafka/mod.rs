@@ -24,7 +24,3 @@ pub use shell::{Condition, ConditionKind};
 pub use shell::{ControlHandle, LogLevelSetter, Overview, RunReport, RunUntil, ThreadFailure, ThreadOverview};
 pub use shell::{Health, KafkaStreams, LagInfo, State, StateListener, ThreadMetadata, UncaughtExceptionHandler};
 pub use shell::{MemoryPressure, on_memory_pressure};
-
-// Earlier names.
-#[doc(hidden)]
-pub use self::ControlHandle as Operator;

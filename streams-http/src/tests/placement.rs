@@ -70,7 +70,7 @@ fn filled() -> TopologyTestDriver {
 
 /// An instance without tasks. `owners` has the owner of each partition.
 fn front(owners: [&HostInfo; 3]) -> RunningServer {
-    let (topology, board) = (Arc::new(topology()), Arc::new(QueryBoard::default()));
+    let (topology, board) = (Arc::new(topology()), Arc::new(QueryRegistry::default()));
     let plan = Arc::new(topology.plan("app", &Default::default()).unwrap());
     let mut topics = Topics::new("app");
     topics.set_partitions("in", PARTITIONS);

@@ -9,7 +9,7 @@ use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer};
 use streams_core::kafka::errors::{ClientError, ClientErrorKind};
 use streams_core::kafka::producer::{DeliveryFailure, TransactionalProducer};
 use streams_core::kafka::properties::ClientProperties;
-use streams_core::outbox::{ANY_PARTITION, Outbox};
+use streams_core::output::{ANY_PARTITION, OutputBuffer};
 
 use super::choose::Refusal;
 use super::rows::MAX_RELAYS;
@@ -60,7 +60,7 @@ pub(crate) struct Log {
     call_ms: u64,
     producer: Option<TransactionalProducer>,
     epoch: u32,
-    records: Outbox,
+    records: OutputBuffer,
 }
 
 fn kafka<E: std::fmt::Display>(doing: &'static str) -> impl Fn(E) -> OutboxError {
@@ -78,7 +78,7 @@ impl Log {
             outbox: outbox.to_owned(),
             producer: None,
             epoch: 0,
-            records: Outbox::default(),
+            records: OutputBuffer::default(),
         }
     }
 
@@ -339,7 +339,7 @@ fn last_receipt(
     )))
 }
 
-fn push(records: &mut Outbox, event: &ClaimedEvent, number: u32) -> Result<(), String> {
+fn push(records: &mut OutputBuffer, event: &ClaimedEvent, number: u32) -> Result<(), String> {
     // The client would reject this entire batch and every later one, because `records` keeps its topic names.
     if !(1..=TOPIC_BYTES).contains(&event.topic.len()) || event.topic.contains('\0') {
         return Err(format!(

@@ -4,7 +4,7 @@
 
 use streams_core::Error;
 use streams_core::membership::MembershipCommand;
-use streams_core::runtime::Reaction;
+use streams_core::runtime::ThreadFailureAction;
 
 use super::process::{Key, Thread};
 use super::user_faults::MARK;
@@ -38,7 +38,7 @@ impl World<'_> {
         let reaction = machine.failures.react(key.thread + 1, error, answer, clock_ms);
         let stopping = machine.stopping;
         let after_ms = match reaction {
-            Reaction::Replace { after_ms, .. } if !stopping && !self.is_struck() => Some(after_ms),
+            ThreadFailureAction::Replace { after_ms, .. } if !stopping && !self.is_struck() => Some(after_ms),
             _ => None,
         };
         let what = if after_ms.is_some() {

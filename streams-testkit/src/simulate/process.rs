@@ -8,8 +8,8 @@ use streams_core::__private::{CopyTracker, OutputRange, ProcessInventory};
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy;
 use streams_core::membership::{MembershipCommand, MembershipEvent};
-use streams_core::outbox::ANY_PARTITION;
-use streams_core::runtime::{FailureLog, GlobalCore, KeptStores, Reports, StreamThreadCore, Undelivered};
+use streams_core::output::ANY_PARTITION;
+use streams_core::runtime::{FailureLog, GlobalCore, Reports, RetainedStores, StreamThreadCore, Undelivered};
 use streams_core::stores::GlobalStores;
 use streams_core::test_driver::{
     LogRecord, MemoryBroker, MemoryConsumer, ProducerSession, TransactionError, any_partition, log_record,
@@ -70,7 +70,7 @@ pub(super) struct Instance {
     pub(super) disk_slow_until_ms: i64,
     pub(super) global: Option<GlobalRun>,
     pub(super) globals: Arc<GlobalStores>,
-    pub(super) kept: Arc<KeptStores>,
+    pub(super) kept: Arc<RetainedStores>,
     pub(super) inventory: Arc<ProcessInventory>,
     /// `None` while a thread is being driven, and after its end.
     pub(super) threads: Vec<Option<Box<Thread>>>,

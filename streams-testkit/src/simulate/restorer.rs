@@ -1,11 +1,11 @@
 //! Replays topics into stores concurrently with the stream threads: each one's restore thread, and the global thread.
-//! The restore thread passes fetched records to the core's [`SideBySide`], and its loop mirrors the production shell's
+//! The restore thread passes fetched records to the core's [`ChangelogReader`], and its loop mirrors the production shell's
 //! (`streams-core/src/kafka/shell/restore/restorer/work.rs`).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use streams_core::fetch::PartitionId;
-use streams_core::restore::{EndedRestore, LogNow, LogQuestion, SideBySide};
+use streams_core::restore::{ChangelogReader, EndedRestore, LogCheck, LogStatus};
 use streams_core::runtime::{CallFailure, FailureClass, Outcome, RestoreJob, Restored};
 use streams_core::test_driver::MemoryConsumer;
 use streams_core::{TaskId, TopicPartition};
@@ -19,7 +19,7 @@ use super::world::{Event, World};
 #[derive(Default)]
 pub(super) struct Restorer {
     waiting: VecDeque<RestoreJob>,
-    restores: SideBySide,
+    restores: ChangelogReader,
     results: VecDeque<Restored>,
     consumer: MemoryConsumer,
     /// The fetched partitions, and when each was last read while it was slow.
@@ -48,7 +48,7 @@ impl Restorer {
         self.wanted.retain(|(task, lease)| waited_for(*task, *lease));
     }
 
-    pub(super) fn reader(&self) -> &SideBySide {
+    pub(super) fn reader(&self) -> &ChangelogReader {
         &self.restores
     }
 
@@ -167,10 +167,10 @@ impl World<'_> {
 
     /// Reports whether the changelogs are still the ones that the jobs started with.
     fn report_logs(&self, restorer: &mut Restorer, clock_ms: i64) {
-        let answer = |asked: LogQuestion| {
+        let answer = |asked: LogCheck| {
             let facts = self.facts_of(&asked.topic_partition);
             let (topic_id, end) = (facts.topic_id?, asked.with_end.then_some(facts.high_watermark));
-            Some((asked.topic_partition, LogNow::There { topic_id, end }))
+            Some((asked.topic_partition, LogStatus::There { topic_id, end }))
         };
         let logs = restorer.restores.logs_wanted(clock_ms).into_iter().filter_map(answer);
         restorer.restores.logs_known(&logs.collect(), clock_ms);

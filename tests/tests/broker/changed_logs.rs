@@ -3,7 +3,7 @@
 use streams_core::TopicPartition;
 use streams_core::kafka::admin::AdminClient;
 use streams_core::kafka::producer::TransactionalProducer;
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 use streams_dsl::KafkaStreams;
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_error, wait_running};
@@ -35,7 +35,7 @@ fn held(app: &Local) -> (KafkaStreams, TransactionalProducer) {
     let mut producer = TransactionalProducer::new(&config).unwrap();
     producer.init_transactions(30_000).unwrap();
     producer.begin().unwrap();
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let (to, count) = (outbox.topic(&changelog), 7_i64.to_be_bytes());
     outbox.push(to, 0, 1, Some(b"a"), Some(&count), [], 1).unwrap();
     producer.send_all(&outbox).unwrap();

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use rdkafka::ClientConfig;
 use rdkafka::producer::{BaseProducer, BaseRecord, Producer};
-use streams_dsl::inspect::{Examination, Inspector};
+use streams_dsl::inspect::{DoctorOptions, Inspector};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::upgrade::Upgrade;
 use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};
@@ -80,10 +80,10 @@ fn crc32_table_stops_the_join_and_the_remedy_loses_nothing() {
     let consumed = usize::try_from(committed.unwrap().values().sum::<i64>()).unwrap();
     assert_eq!(app.records("out").len(), consumed, "every committed event is charged");
 
-    let examination = Examination {
+    let examination = DoctorOptions {
         topology: Some(topology(&app, false)),
         sample: 200,
-        ..Examination::default()
+        ..DoctorOptions::default()
     };
     let config = StreamsConfig::new(&app.id, app.kafka().bootstrap());
     let inspector = Inspector::new(&config).unwrap();

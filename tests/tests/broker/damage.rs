@@ -5,7 +5,7 @@ use std::fs::OpenOptions;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
-use streams_core::kafka::group::{GroupTarget, WhenEmpty, set_offsets};
+use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, set_offsets};
 use streams_core::upgrade::GroupOffset;
 use streams_dsl::{KafkaStreams, State};
 use streams_testkit::{Kafka, KafkaOptions, wait_until};
@@ -81,7 +81,7 @@ fn corrupt_input_record_stops_the_application_before_later_records() {
         metadata: String::new(),
     }];
     let group = GroupTarget::new(app.kafka().bootstrap(), &app.id);
-    let is_set = || Ok(set_offsets(&group, &past_the_damage).unwrap() == WhenEmpty::Done);
+    let is_set = || Ok(set_offsets(&group, &past_the_damage).unwrap() == EmptyGroupOutcome::Done);
     wait_until("the offset to be set", LIMIT, is_set).unwrap();
     let streams = app.start_running();
     app.wait_committed(&streams, "in", 3);

@@ -15,7 +15,7 @@ use streams_core::TopicPartition;
 use streams_core::fetch::{Fetched, PartitionId};
 use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer};
 use streams_core::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 
 use streams_testkit::Kafka;
 use streams_tests::{broker, unique};
@@ -52,8 +52,8 @@ fn transactional(id: &str) -> TransactionalProducer {
 }
 
 /// `count` records `0, 1, …` as text for one partition, each with its slot.
-pub(crate) fn numbers(topic: &str, partition: i32, range: std::ops::Range<u32>, slot: u32) -> Outbox {
-    let mut outbox = Outbox::default();
+pub(crate) fn numbers(topic: &str, partition: i32, range: std::ops::Range<u32>, slot: u32) -> OutputBuffer {
+    let mut outbox = OutputBuffer::default();
     let index = outbox.topic(topic);
     for number in range {
         let value = number.to_string();

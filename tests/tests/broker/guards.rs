@@ -31,7 +31,7 @@ mod versions;
 
 use std::collections::BTreeMap;
 
-use streams_core::kafka::group::{GroupTarget, WhenEmpty, committed_offsets, delete_group, set_offsets};
+use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, committed_offsets, delete_group, set_offsets};
 use streams_core::upgrade::GroupOffset;
 use streams_dsl::KafkaStreams;
 use streams_testkit::wait_until;
@@ -57,7 +57,7 @@ pub(crate) fn offsets_of(app: &Local) -> Vec<GroupOffset> {
 /// Deletes the group and returns the offsets that it had.
 fn lose_offsets(app: &Local) -> Vec<GroupOffset> {
     let offsets = offsets_of(app);
-    let is_deleted = || Ok(delete_group(&group(app)).unwrap() == WhenEmpty::Done);
+    let is_deleted = || Ok(delete_group(&group(app)).unwrap() == EmptyGroupOutcome::Done);
     wait_until("the group to be deleted", LIMIT, is_deleted).unwrap();
     offsets
 }
@@ -80,7 +80,7 @@ fn set_with_metadata<'a>(app: &Local, offsets: impl IntoIterator<Item = &'a Grou
         ..offset.clone()
     };
     let offsets: Vec<GroupOffset> = offsets.into_iter().map(changed).collect();
-    let is_set = || Ok(set_offsets(&group(app), &offsets).unwrap() == WhenEmpty::Done);
+    let is_set = || Ok(set_offsets(&group(app), &offsets).unwrap() == EmptyGroupOutcome::Done);
     wait_until("the offsets to be set", LIMIT, is_set).unwrap();
 }
 

@@ -11,7 +11,7 @@ use std::time::UNIX_EPOCH;
 
 use rdkafka::admin::{AdminOptions, NewPartitions};
 use streams_core::murmur2::partition_for_key;
-use streams_dsl::reshard::{Obstacle, Reshard, ReshardError};
+use streams_dsl::reshard::{Reshard, ReshardBlocker, ReshardError};
 use streams_dsl::{
     Connect, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized, RunUntil, SECOND,
     SessionWindows, SlidingWindows, Stores, StreamsBuilder, StreamsConfig, Suppressed, TimeWindows, Topology,
@@ -265,7 +265,7 @@ fn reshard_rejects_leftover_records_and_replaces_a_failed_attempt() {
     // A producer that has not moved yet writes while rows are copied.
     let reshard = Reshard::new(new.topology.clone(), old.config(), &new.id).input(&input, &other);
     let failed = reshard.run(|_| one_of_each(&input)).unwrap_err();
-    let unread = Obstacle::Unread {
+    let unread = ReshardBlocker::Unread {
         topic: input.clone(),
         records: 30,
     };
@@ -337,13 +337,13 @@ fn dead_letters_and_input_overlap_block_resharding_unless_allowed() {
         .unwrap();
 
     let reshard = Reshard::new(new.topology, config, new.id).input(input, &other);
-    let overlap = Obstacle::Overlap {
+    let overlap = ReshardBlocker::Overlap {
         topic: other,
         behind_ms: 500,
     };
     assert_eq!(
         reshard.preview(None).unwrap().obstacles,
-        [overlap, Obstacle::DeadLetters(1)]
+        [overlap, ReshardBlocker::DeadLetters(1)]
     );
     assert_eq!(
         reshard

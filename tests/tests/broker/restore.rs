@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use streams_core::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 use streams_dsl::{KafkaStreams, State, StreamsBuilder, StreamsConfig};
 use streams_testkit::{NewRecord, wait_until};
 use streams_tests::{broker, topic, topic_with, unique};
@@ -196,7 +196,7 @@ fn revoking_a_task_cancels_its_blocked_restore() {
     let mut producer = TransactionalProducer::new(&config).unwrap();
     producer.init_transactions(30_000).unwrap();
     producer.begin().unwrap();
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let to = outbox.topic(&changelog);
     for partition in 0..2 {
         let count = 7_i64.to_be_bytes();

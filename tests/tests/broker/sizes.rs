@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rdkafka::admin::{AdminOptions, AlterConfig, ResourceSpecifier};
 use streams_core::kafka::producer::TransactionalProducer;
-use streams_core::outbox::Outbox;
+use streams_core::output::OutputBuffer;
 use streams_dsl::{ErrorHandlers, KafkaStreams, LogAndContinue, StreamsBuilder};
 use streams_testkit::{NewRecord, wait_until};
 use streams_tests::local::{LIMIT, Local, Names, stop, wait_error, wait_running};
@@ -188,7 +188,7 @@ fn produce_large(app: &Local, value: &[u8], compression: &str) {
     ];
     let settings = settings.map(|(name, value)| (name.to_owned(), value.to_owned()));
     let mut producer = TransactionalProducer::new(settings.to_vec()).unwrap();
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let topic = outbox.topic(app.name("in"));
     outbox.push(topic, 0, 1, Some(b"k"), Some(value), [], 0).unwrap();
     let epoch = producer.begin().unwrap();

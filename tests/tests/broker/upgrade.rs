@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use streams_core::murmur2::partition_for_key;
 use streams_dsl::lock::TopologyLock;
-use streams_dsl::upgrade::{Event, Obstacle, Outcome, Upgrade, UpgradeError};
+use streams_dsl::upgrade::{Event, Outcome, Upgrade, UpgradeBlocker, UpgradeError};
 use streams_dsl::{Grouped, StreamsBuilder, StreamsConfig};
 use streams_testkit::NewRecord;
 use streams_tests::local::{LIMIT, Local, stop, wait_error};
@@ -276,7 +276,7 @@ fn records_only_old_version_can_process_block_upgrade_unless_abandoned() {
     let UpgradeError::Obstacles { plan } = &error else {
         panic!("{error}")
     };
-    let unread = Obstacle::Unread {
+    let unread = UpgradeBlocker::Unread {
         topic: repartition.clone(),
         records: 2,
         known: true,

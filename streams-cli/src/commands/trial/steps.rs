@@ -8,7 +8,7 @@ use streams_core::kafka::ConditionKind;
 use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::kafka::upgrade::Clients;
 use streams_core::output::OutputBuffer;
-use streams_dsl::inspect::{Examination, Inspector};
+use streams_dsl::inspect::{DoctorOptions, Inspector};
 use streams_dsl::savepoint::{Restore, Save, Savepoints};
 use streams_dsl::{BoxError, KafkaStreams};
 
@@ -53,7 +53,7 @@ impl<'t> Steps<'t> {
     }
 
     pub(super) fn requests(&self) -> Limits {
-        let (facts, _) = self.inspector()?.examine_with_skipped(&Examination::default())?;
+        let (facts, _) = self.inspector()?.examine_with_skipped(&DoctorOptions::default())?;
         if let Some(finding) = facts.findings().iter().find(|finding| finding.rule == "version") {
             return Err(format!("{}: {}; {}", finding.subject, finding.reason, finding.remedy).into());
         }
@@ -101,9 +101,9 @@ impl<'t> Steps<'t> {
 
     pub(super) fn commit_checks(&self) -> Limits {
         let inspector = self.inspector()?;
-        let examination = Examination {
+        let examination = DoctorOptions {
             topology: Some(self.temporary.topology.clone()),
-            ..Examination::default()
+            ..DoctorOptions::default()
         };
         let (facts, _) = inspector.examine_with_skipped(&examination)?;
         let (mut torn, mut skipped) = (Vec::new(), Vec::new());

@@ -69,10 +69,6 @@ pub use self::oneshot::{describe_group, leave_classic, leave_consumer, leave_sur
 #[doc(hidden)]
 pub use self::transaction::TransactionWatch;
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::{EmptyGroupOutcome as WhenEmpty, InternalTopicManager as TopicKeeper};
-
 /// The capacity of a stream thread's event queue. A thread that falls this far behind has long since lost its tasks, so
 /// its membership ends.
 const EVENT_QUEUE_LIMIT: usize = 1024;

@@ -19,10 +19,6 @@ pub use sort::{RedriveDecision, RedrivePlanner};
 use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER, ErrorStage};
 use crate::{EventId, Headers, TopicPartition};
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::{RedriveDecision as LetterFate, RedrivePlanner as LetterSorter};
-
 /// The header of a dead-letter record that was truncated to fit its topic. Its value is the original length of the key
 /// and value in bytes, as a decimal string. Not in KIP-1034.
 pub const TRUNCATED_HEADER: &str = "__streams.errors.truncated";

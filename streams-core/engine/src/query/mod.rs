@@ -79,10 +79,6 @@ pub mod __private {
     pub use super::local::{read_partition, read_task_or_standby, reserve_query_cache};
 }
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::{QueryEnvironment as Surroundings, QueryRegistry as QueryBoard, StandbyFreshness as CopyAge};
-
 /// A query's requirements for freshness and isolation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Freshness {

@@ -33,13 +33,6 @@ pub use log_check::{LogCheck, LogStatus, LogsNow};
 pub use rows::SourceRows;
 pub use stall::{StallDetector, StallEvent};
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::{
-    ChangelogReader as SideBySide, LogCheck as LogQuestion, LogStatus as LogNow, StallDetector as Standstill,
-    StallEvent as StandstillNews,
-};
-
 /// Starts a replay. A full restore first marks and clears the store, unless it resumes an interrupted one.
 ///
 /// # Errors

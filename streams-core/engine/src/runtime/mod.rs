@@ -62,7 +62,3 @@ pub use status::meter::{AbortReason, CommitSample};
 pub use status::{CoreStatus, CoreTotals, TaskPhase, TaskStatus};
 pub use thread_loop::{ThreadIo, ThreadLoop};
 pub use uncaught::{FailureLog, StreamThreadExceptionResponse, ThreadFailureAction};
-
-// Earlier names.
-#[doc(hidden)]
-pub use self::{RetainedStores as KeptStores, ThreadFailureAction as Reaction};

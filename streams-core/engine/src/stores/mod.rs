@@ -70,10 +70,6 @@ pub use window_rows::{StoredWindow, WindowRows};
 
 pub use streams_state::{Direction, VersionPut};
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::TtlIter as LivingRows;
-
 /// A key-value store of typed keys and values. Java: `TimestampedKeyValueStore` (and `KeyValueStore` without times).
 pub type KeyValueStore<K, V> = TypedStore<KeyValueLayout<K>, V>;
 

@@ -30,7 +30,3 @@ pub use redrive::{RedriveCheck, RedriveRisk};
 pub use reset::{MovedOffset, OwnTopics, ResetPlan};
 pub use tasks::{GroupReport, MemberReport};
 pub use transactions::{BlockingProducer, TransactionReport};
-
-// Earlier names.
-#[doc(hidden)]
-pub use self::{ApplicationSummary as Card, BlockingProducer as Holder};

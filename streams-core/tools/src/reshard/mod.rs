@@ -16,10 +16,6 @@ pub use obstacle::ReshardBlocker;
 pub use plan::{Facts, Input, Plan};
 pub use rows::{Move, Moved, Rows};
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::ReshardBlocker as Obstacle;
-
 /// An old and a new number of partitions.
 ///
 /// ```

@@ -22,9 +22,3 @@ pub(crate) use plan::{repartitions_of, stores::marked_changelogs};
 pub use saved::{SavedError, SavedGroup};
 pub use step::{Disagreement, GroupNow, GroupType, Outcome, Step, next_step};
 pub use streams_core_record::GroupOffset;
-
-// Earlier names.
-#[doc(hidden)]
-pub use self::{
-    ChangelogCopy as Carry, NewRepartitionTopic as Begin, TopicAction as TopicFate, UpgradeBlocker as Obstacle,
-};

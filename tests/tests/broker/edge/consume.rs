@@ -95,7 +95,7 @@ fn paused_partition_delivers_nothing_and_resumes_at_its_position() {
 fn keys_values_timestamps_and_headers_round_trip() {
     let topic = topic("edge-bytes", 1, &[]);
     let mut producer = TransactionalProducer::new(config(&[])).unwrap();
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let index = outbox.topic(&topic);
     let headers = [
         ("twice", Some(&b"1"[..])),

@@ -8,7 +8,7 @@ use super::*;
 /// Sends one batch of keys and timestamps in a transaction, which the broker rejects.
 fn rejected_batch(producer: &mut TransactionalProducer, topic: &str, records: &[(Option<&[u8]>, i64)]) -> Reports {
     let epoch = producer.begin().unwrap();
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let index = outbox.topic(topic);
     for (key, time) in records {
         let headers = [("trace", Some(&b"7f"[..])), ("null", None)];

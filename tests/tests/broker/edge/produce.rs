@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use streams_core::kafka::errors::{Reaction, TxnErrorClass};
+use streams_core::kafka::errors::{RecoveryAction, TxnErrorClass};
 use streams_core::kafka::producer::Reports;
 use streams_testkit::{Isolation, KafkaOptions, Link, Listener, wait_until};
 
@@ -80,7 +80,7 @@ fn records_repeated_after_an_abort_are_not_taken_for_duplicates() {
     producer.flush(500).unwrap_err();
 
     if let Err(error) = producer.abort(LIMIT_MS).and_then(|()| producer.begin()) {
-        assert_eq!(error.reaction(), Reaction::ReplaceProducer, "{error}");
+        assert_eq!(error.reaction(), RecoveryAction::ReplaceProducer, "{error}");
         producer = start();
         producer.begin().unwrap();
     }
@@ -129,7 +129,7 @@ fn a_second_producer_with_the_same_id_fences_the_first() {
     let error = first.commit(LIMIT_MS).unwrap_err();
     assert_eq!(error.class, TxnErrorClass::Fatal, "{error}");
     assert!(error.is_fenced(), "{error}");
-    assert_eq!(error.reaction(), Reaction::ReplaceProducer);
+    assert_eq!(error.reaction(), RecoveryAction::ReplaceProducer);
     assert!(first.fatal_error().is_some_and(|error| error.is_fenced()));
     drop(first);
     commit_numbers(&mut second, &topic, 0, 10..12);
@@ -159,7 +159,7 @@ fn commit_by_unknown_member_must_abort() {
         .send_offsets(&[offset_commit(&topic, 0, 3, "")], &member, LIMIT_MS)
         .unwrap_err();
     assert_eq!(error.class, TxnErrorClass::Abortable, "{error}");
-    assert_eq!(error.reaction(), Reaction::AbortAndRejoin, "{error}");
+    assert_eq!(error.reaction(), RecoveryAction::AbortAndRejoin, "{error}");
     producer.abort(LIMIT_MS).unwrap();
     commit_numbers(&mut producer, &topic, 0, 0..1);
     assert_eq!(
@@ -178,7 +178,7 @@ fn metadata_above_the_brokers_limit_stops_the_commit() {
     let error = producer
         .send_offsets(&[commit], &anonymous_member(&topic), LIMIT_MS)
         .unwrap_err();
-    assert_eq!(error.reaction(), Reaction::AbortAndStop, "{error}");
+    assert_eq!(error.reaction(), RecoveryAction::AbortAndStop, "{error}");
     producer.abort(LIMIT_MS).unwrap();
 }
 
@@ -207,7 +207,7 @@ fn record_over_broker_limit_is_abortable() {
     let topic = topic("edge-refused", 1, &[("max.message.bytes", "500")]);
     let mut producer = transactional(&topic);
     let epoch = producer.begin().unwrap();
-    let mut outbox = Outbox::default();
+    let mut outbox = OutputBuffer::default();
     let index = outbox.topic(&topic);
     outbox.push(index, 0, 1, None, Some(&[7; 3_000]), [], 4).unwrap();
     producer.send_all(&outbox).unwrap();
@@ -219,11 +219,11 @@ fn record_over_broker_limit_is_abortable() {
         (failure.topic.as_str(), failure.partition, failure.code, failure.slot),
         (&*topic, 0, 10, 4)
     );
-    assert_eq!(failure.reaction(), Reaction::AbortAndStop);
+    assert_eq!(failure.reaction(), RecoveryAction::AbortAndStop);
     let error = producer.commit(LIMIT_MS).unwrap_err();
     assert_eq!(
         (error.class, error.reaction()),
-        (TxnErrorClass::Abortable, Reaction::AbortAndStop),
+        (TxnErrorClass::Abortable, RecoveryAction::AbortAndStop),
         "{error}"
     );
     producer.abort(LIMIT_MS).unwrap();
@@ -292,7 +292,7 @@ fn without_a_broker_waits_end_and_closing_does_not_hang() {
     let error = producer.flush(50).unwrap_err();
     assert_eq!(
         (error.class, error.reaction()),
-        (TxnErrorClass::Retriable, Reaction::Again),
+        (TxnErrorClass::Retriable, RecoveryAction::Again),
         "{error}"
     );
     drop(producer);
@@ -301,7 +301,7 @@ fn without_a_broker_waits_end_and_closing_does_not_hang() {
     config.push(("transactional.id".to_owned(), "t".to_owned()));
     let producer = TransactionalProducer::new(&config).unwrap();
     let error = producer.init_transactions(200).unwrap_err();
-    assert_eq!(error.reaction(), Reaction::Again, "{error}");
+    assert_eq!(error.reaction(), RecoveryAction::Again, "{error}");
     drop(producer);
 }
 
@@ -382,10 +382,10 @@ fn rule_1_7_new_producer_resolves_commit_with_late_response() {
             committed.push(number.to_string());
             continue;
         };
-        assert_eq!(error.reaction(), Reaction::ReplaceProducer, "{error}");
+        assert_eq!(error.reaction(), RecoveryAction::ReplaceProducer, "{error}");
         unknown.push(number.to_string());
         for again in [current.commit(wait_ms), current.abort(wait_ms), current.commit(wait_ms)] {
-            assert_eq!(again.unwrap_err().reaction(), Reaction::ReplaceProducer);
+            assert_eq!(again.unwrap_err().reaction(), RecoveryAction::ReplaceProducer);
         }
         kept.push(std::mem::replace(&mut current, producer()));
     }

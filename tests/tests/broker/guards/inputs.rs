@@ -1,6 +1,6 @@
 //! An input is deleted and created again while the application is down.
 
-use streams_core::kafka::group::{WhenEmpty, set_offsets};
+use streams_core::kafka::group::{EmptyGroupOutcome, set_offsets};
 use streams_core::upgrade::GroupOffset;
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, wait_error};
@@ -22,7 +22,7 @@ fn recreate_input(app: &Local) -> Vec<GroupOffset> {
 
 /// Commits the old offsets for the new topic, as an instance does that has not noticed the change.
 fn commit_late(app: &Local, offsets: &[GroupOffset]) {
-    let is_set = || Ok(set_offsets(&group(app), offsets).unwrap() == WhenEmpty::Done);
+    let is_set = || Ok(set_offsets(&group(app), offsets).unwrap() == EmptyGroupOutcome::Done);
     wait_until("the offsets to be set", LIMIT, is_set).unwrap();
 }
 

@@ -1,6 +1,6 @@
 //! Every `streams` command on an aged application, except `new`, `completions` and `outbox`, which do not read Kafka.
 
-use streams_core::kafka::group::{GroupTarget, WhenEmpty, delete_group};
+use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group};
 use streams_testkit::{OldMarkers, latest_by_key, wait_until};
 
 use super::MARKERS;
@@ -35,7 +35,7 @@ fn run_all(kind: Kind, store: &str, markers: OldMarkers) {
 
     let group = GroupTarget::new(service.kafka.bootstrap(), service.id);
     wait_until("the group's deletion", LIMIT, || {
-        Ok(delete_group(&group).unwrap() == WhenEmpty::Done)
+        Ok(delete_group(&group).unwrap() == EmptyGroupOutcome::Done)
     })
     .unwrap();
     service.command("restore-offsets --apply", 0, "meter-usage");

@@ -46,7 +46,7 @@ pub struct DoctorOptions {
 
 impl std::fmt::Debug for DoctorOptions {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Examination")
+        f.debug_struct("DoctorOptions")
             .field("outputs", &self.outputs)
             .finish_non_exhaustive()
     }

@@ -38,12 +38,6 @@ pub use read::{AuditedTopics, PartitionPart, ReadFrom, ReadPart, ReadRecord};
 pub use transactions::{AbortTarget, Aborted};
 pub use watermarks::InputWatermark;
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::{
-    ApplicationSummary as Card, BlockingProducer as Holder, DoctorOptions as Examination, ReadFrom as Stretch,
-};
-
 /// The timeout for reading batch headers, in milliseconds.
 const HEADS_MS: u64 = 20_000;
 

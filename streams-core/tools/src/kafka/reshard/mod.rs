@@ -13,10 +13,6 @@ use cluster_state::ClusterState;
 pub use crate::reshard::{Counts, ReshardBlocker};
 pub use report::{ReshardError, ReshardReport, ReshardedStore};
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::ReshardBlocker as Obstacle;
-
 /// A tool that changes an application's partition count and keeps its state. It repartitions the changelog rows by
 /// murmur2 into the changelogs of a new `application.id`, which resumes where the old one stopped, with its open
 /// windows and stream time. Stop all instances first.

@@ -39,10 +39,6 @@ pub use report::{Event, Preview};
 #[doc(hidden)]
 pub use rolling::{Admission, RollingDeploy};
 
-// Earlier names.
-#[doc(hidden)]
-pub use self::{TopicAction as TopicFate, UpgradeBlocker as Obstacle};
-
 /// The maximum number of steps in one run. An upgrade takes five, or more if the application is started concurrently.
 const MAX_STEPS: usize = 20;
 /// How long to wait for deliveries and new topics, in milliseconds.
