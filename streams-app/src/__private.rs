@@ -3,7 +3,6 @@
 use streams_dsl::{BoxError, StreamsConfig};
 
 use crate::App;
-pub use crate::added::{AddedCommand, AddedSwitch, Chosen, Switch};
 pub use crate::memory::lines::read_text;
 pub use crate::memory::{FileReader, Files};
 

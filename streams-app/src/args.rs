@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use streams_dsl::Properties;
 
-use crate::added::{AddedSwitch, Switch};
+use crate::collision;
 use crate::error::{AppError, Exit};
 use crate::logging::LogFormat;
 
@@ -31,11 +31,6 @@ use crate::logging::LogFormat;
 /// ```
 #[derive(Clone, Default, clap::Parser)]
 #[command(about = None, long_about = None)]
-// Clap leaves the group of a struct with a flattened field empty. See `added.rs` before you add a flag.
-#[group(args = [
-    "bootstrap", "application_id", "state_dir", "config", "set", "http", "log", "log_format", "connect_timeout", "stop_timeout",
-    "events", "key_field", "time_field", "log_time", "builtin-sort", "topic", "crash",
-])]
 #[cfg_attr(
     not(feature = "kafka"),
     allow(dead_code, reason = "every build accepts the same flags")
@@ -80,10 +75,11 @@ pub struct AppArgs {
     /// With --events TOPIC=FILE: the JSON field that holds the timestamp
     #[arg(long, value_name = "FIELD", requires = "events")]
     pub(crate) time_field: Option<String>,
-    #[command(flatten)]
-    pub(crate) log_time: Switch<LogTime>,
+    /// With --events: take the timestamps as log time, so that a dump of the topics replays as it ran
+    #[arg(long, requires = "events")]
+    pub(crate) log_time: bool,
     /// With --events: sort each topic by event time first
-    #[arg(id = "builtin-sort", long = "sort", requires = "events")]
+    #[arg(long, requires = "events")]
     pub(crate) sort: bool,
     /// In memory: set a topic's partition count, or create one that the topology chooses per record; can be repeated
     #[arg(long, value_name = "TOPIC[:PARTITIONS]", conflicts_with = "bootstrap", value_parser = topic)]
@@ -93,20 +89,6 @@ pub struct AppArgs {
     pub(crate) crash: bool,
     #[command(subcommand)]
     pub(crate) command: Option<Command>,
-}
-
-#[derive(Clone, Default)]
-pub(crate) struct LogTime;
-
-impl AddedSwitch for LogTime {
-    const PREFIXED: &str = "builtin-log-time";
-
-    fn flag() -> clap::Arg {
-        clap::Arg::new("log_time")
-            .long("log-time")
-            .requires("events")
-            .help("With --events: take the timestamps as log time, so that a dump of the topics replays as it ran")
-    }
 }
 
 #[derive(Clone, clap::Subcommand)]
@@ -177,6 +159,9 @@ pub fn parse<T: clap::Parser>() -> T {
 }
 
 pub(crate) fn parse_as<T: clap::FromArgMatches>(command: clap::Command) -> (T, clap::ArgMatches) {
+    if let Err(error) = collision::check(&command) {
+        exit_with(&error);
+    }
     let matches = command.disable_help_subcommand(true).try_get_matches();
     let error = match matches.and_then(|matches| Ok((T::from_arg_matches(&matches)?, matches))) {
         Ok(parsed) => return parsed,
@@ -184,6 +169,11 @@ pub(crate) fn parse_as<T: clap::FromArgMatches>(command: clap::Command) -> (T, c
         Err(help) => help.exit(),
     };
     let problem = error.split("\n\n").next().unwrap_or_default();
-    AppError::invalid(format!("{}; see --help", problem.trim().trim_start_matches("error: "))).print(false);
+    let problem = problem.trim().trim_start_matches("error: ");
+    exit_with(&AppError::invalid(format!("{problem}; see --help")))
+}
+
+fn exit_with(error: &AppError) -> ! {
+    error.print(false);
     std::process::exit(Exit::Invalid as i32)
 }

@@ -5,14 +5,13 @@ use std::process::ExitCode;
 use clap::{ArgMatches, Command, CommandFactory as _};
 use streams_dsl::{StreamsConfig, Topology};
 
-use crate::{App, AppError};
+use crate::{App, AppArgs, AppError, collision};
 
 /// Flags and subcommands, with what they do to an [`App`]. `streams_billing::Billing` is one.
 ///
 /// Your own flags need clap 4, which `streams-app` does not re-export: run `cargo add clap@4 --features derive`.
 ///
-/// If a later release adds a flag or command with the name of one of yours, yours keeps the name. The library's then
-/// has the prefix `builtin-`, as in `builtin-import` or `--builtin-log-time`.
+/// If one of your flags or commands has the name of another, the application stops with an error that names it.
 ///
 /// ```no_run
 /// use streams_app::{Extension, prelude::*};
@@ -53,6 +52,15 @@ pub(crate) struct Registered {
     apply: fn(&ArgMatches, App) -> Result<App, clap::Error>,
 }
 
+impl Registered {
+    /// Returns the values that the extension's flags have on an empty command line.
+    fn defaults(self) -> Result<ArgMatches, AppError> {
+        let command = (self.augment)(AppArgs::command());
+        collision::check(&command)?;
+        command.try_get_matches_from([""]).map_err(AppError::invalid)
+    }
+}
+
 impl App {
     /// Adds an extension's flags to the command line, and applies it when the application runs. With [`args`](Self::args), the
     /// flags have their defaults; to accept them there, flatten the extension into your parser and call [`Extension::apply`].
@@ -76,10 +84,11 @@ impl App {
 
     pub(crate) fn apply_extensions(mut self, matches: Option<&ArgMatches>) -> Result<Self, AppError> {
         for extension in std::mem::take(&mut self.extensions) {
-            let defaults = || (extension.augment)(crate::AppArgs::command()).try_get_matches_from([""]);
-            let matches = matches.cloned().map_or_else(defaults, Ok);
-            let applied = matches.and_then(|matches| (extension.apply)(&matches, self));
-            self = applied.map_err(AppError::invalid)?;
+            let matches = match matches {
+                Some(matches) => matches.clone(),
+                None => extension.defaults()?,
+            };
+            self = (extension.apply)(&matches, self).map_err(AppError::invalid)?;
         }
         Ok(self)
     }

@@ -31,10 +31,10 @@
 
 #[doc(hidden)]
 pub mod __private;
-mod added;
 mod app;
 mod args;
 mod closures;
+mod collision;
 mod error;
 mod extension;
 mod logging;

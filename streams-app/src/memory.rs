@@ -174,7 +174,7 @@ impl InMemory {
     pub(crate) fn run(self, topology: &Topology, config: &StreamsConfig, args: &AppArgs) -> Result<(), AppError> {
         self.before.into_iter().for_each(|hook| hook());
         let (mut input, mut config) = (Files::now(), config.clone());
-        (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time.is_on);
+        (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time);
         let fields = [&args.key_field, &args.time_field].map(Option::as_deref);
         let read = self.read.read((topology, &config), &args.events, fields, &mut input);
         read.map_err(AppError::invalid)?;
@@ -185,7 +185,7 @@ impl InMemory {
         if args.sort {
             event_time::sort(&mut input, topology).map_err(AppError::failed)?;
         }
-        if args.log_time.is_on {
+        if args.log_time {
             config.processing_order = ProcessingOrder::LogTime;
             // A dump has one partition after another.
             for topic in Vec::from_iter(input.partitions.keys().cloned()) {

@@ -4,7 +4,7 @@ use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
 
-use streams_app::__private::{AddedSwitch, Chosen, Switch, change_config, command_flag, file_reader};
+use streams_app::__private::{change_config, command_flag, file_reader};
 use streams_app::http::__private::add_finding;
 use streams_app::{App, AppError, Exit};
 use streams_core::topology::{NodeKind, SinkTopic};
@@ -19,8 +19,9 @@ use crate::{api, explain, export, import, reconcile, startup, verify};
 #[derive(Clone, Default, clap::Args)]
 #[group(id = "billing-service")]
 pub(crate) struct Args {
-    #[command(flatten)]
-    accept_writes: Switch<AcceptWrites>,
+    /// Take events and commands over HTTP, and write them to the input topics; needs INSTANCE_TOKEN
+    #[arg(long, env = "APP_ACCEPT_WRITES", value_parser = clap::builder::BoolishValueParser::new())]
+    accept_writes: bool,
     /// Copy statements to the table `statements` of this PostgreSQL database
     #[arg(long, value_name = "URL", env = "APP_DATABASE", hide_env_values = true)]
     database: Option<String>,
@@ -29,39 +30,18 @@ pub(crate) struct Args {
     statements: Option<String>,
     #[command(subcommand)]
     command: Option<Command>,
-    #[command(flatten)]
-    import: Chosen<import::Args>,
-    #[command(flatten)]
-    reconcile: Chosen<reconcile::Args>,
-}
-
-#[derive(Clone, Default)]
-struct AcceptWrites;
-
-impl AddedSwitch for AcceptWrites {
-    const PREFIXED: &str = "builtin-accept-writes";
-
-    fn flag() -> clap::Arg {
-        clap::Arg::new("accept_writes")
-            .long("accept-writes")
-            .env("APP_ACCEPT_WRITES")
-            .value_parser(clap::builder::BoolishValueParser::new())
-            .help("Take events and commands over HTTP, and write them to the input topics; needs INSTANCE_TOKEN")
-    }
 }
 
 #[derive(Clone, clap::Subcommand)]
 enum Command {
     Explain(explain::Args),
-    #[command(skip)]
-    Import(import::Args),
-    #[command(skip)]
-    Reconcile(reconcile::Args),
     /// Recompute the statements from the input topics, and compare them with those that were issued
     ///
     /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
     /// release would do to the bills. Exits with 0 only if there is no difference.
     Verify(verify::Args),
+    Import(import::Args),
+    Reconcile(reconcile::Args),
 }
 
 impl Args {
@@ -70,16 +50,11 @@ impl Args {
         let statements = statements
             .ok_or("the pipeline's statements are not written to a topic as they are; pass --statements TOPIC");
         let pipeline = pipeline.clone();
-        let added = self
-            .import
-            .0
-            .map(Command::Import)
-            .or(self.reconcile.0.map(Command::Reconcile));
-        let Some(command) = self.command.or(added) else {
+        let Some(command) = self.command else {
             let imported = pipeline.clone();
             let app = change_config(app, move |config| import::adopt_cutover(config, &imported));
             let app = guard(app, pipeline.clone(), statements.clone().ok());
-            let app = serve(app, pipeline.clone(), self.accept_writes.is_on);
+            let app = serve(app, pipeline.clone(), self.accept_writes);
             let Some(url) = self.database else { return app };
             let supervisor = export::Supervisor::default();
             let watched = supervisor.clone();

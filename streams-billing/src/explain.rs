@@ -44,10 +44,10 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAME=VALUE", value_parser = pair)]
     group: Vec<(String, String)>,
     /// The instance to ask, which gets $INSTANCE_TOKEN_READ or $INSTANCE_TOKEN [default: one that the group advertises]
-    #[arg(id = "builtin-instance", long = "instance", value_name = "URL", value_parser = url)]
+    #[arg(long, value_name = "URL", value_parser = url)]
     instance: Option<String>,
     /// Recompute the events of an expired period from the input topics, as a temporary application like `verify`
-    #[arg(id = "builtin-replay", long = "replay")]
+    #[arg(long)]
     replay: bool,
     #[command(flatten)]
     start: StartArgs,

@@ -8,7 +8,7 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
-use streams_app::__private::{AddedCommand, FileReader, Files};
+use streams_app::__private::{FileReader, Files};
 use streams_app::ProgressBar;
 use streams_core::__private::Appender;
 use streams_core::kafka::upgrade::Clients;
@@ -39,19 +39,14 @@ const TRANSACTION_BYTES: usize = 4 << 20;
 #[group(id = "billing-import")]
 pub(crate) struct Args {
     /// Files in the format of --events, such as accounts=accounts.jsonl usage=usage.jsonl
-    #[arg(id = "builtin-files", value_name = "[TOPIC=]FILE", required = true)]
+    #[arg(value_name = "[TOPIC=]FILE", required = true)]
     files: Vec<PathBuf>,
     /// With TOPIC=FILE: the JSON field that holds the timestamp
     #[arg(long, value_name = "FIELD")]
     time_field: Option<String>,
     /// Name the lines that cannot be billed, and import the rest
-    #[arg(id = "builtin-skip-invalid", long = "skip-invalid")]
+    #[arg(long)]
     skip_invalid: bool,
-}
-
-impl AddedCommand for Args {
-    const NAME: &str = "import";
-    const PREFIXED: &str = "builtin-import";
 }
 
 struct Import<'a> {

@@ -8,7 +8,6 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use streams_app::__private::AddedCommand;
 use streams_core::__private::progress_bars;
 use streams_core::kafka::upgrade::Clients;
 use streams_core::record::GroupOffset;
@@ -39,19 +38,14 @@ const DELAY_WAIT_MS: i64 = 60_000;
 #[group(id = "billing-reconcile")]
 pub(crate) struct Args {
     /// Issue the statements of the dry run that has printed this code
-    #[arg(id = "builtin-apply", long = "apply", value_name = "CODE")]
+    #[arg(long, value_name = "CODE")]
     apply: Option<Code>,
     /// The statements that were invoiced, as JSON or as a CSV copy of the export's table. Those that the topic lacks are written back
-    #[arg(id = "builtin-invoiced", long = "invoiced", value_name = "FILE")]
+    #[arg(long, value_name = "FILE")]
     invoiced: Option<PathBuf>,
     /// Continue although the replay lacks input records that the bills depend on
-    #[arg(id = "builtin-accept-missing-history", long = "accept-missing-history")]
+    #[arg(long)]
     accept_missing_history: bool,
-}
-
-impl AddedCommand for Args {
-    const NAME: &str = "reconcile";
-    const PREFIXED: &str = "builtin-reconcile";
 }
 
 impl Args {

@@ -31,12 +31,7 @@ const BATCH: usize = 50_000;
 #[group(id = "billing-verify")]
 pub(crate) struct Args {
     /// Start from the newest savepoint before this time, such as the start of the last period [default: as early as possible]
-    #[arg(
-        id = "builtin-since",
-        long = "since",
-        value_name = "TIME",
-        requires = "builtin-location"
-    )]
+    #[arg(long, value_name = "TIME", requires = "location")]
     since: Option<Time>,
     #[command(flatten)]
     start: StartArgs,

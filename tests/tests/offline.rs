@@ -28,10 +28,10 @@ mod lost_files;
 mod memory;
 #[path = "offline/msk_iam.rs"]
 mod msk_iam;
+#[path = "offline/name_collisions.rs"]
+mod name_collisions;
 #[path = "offline/ops.rs"]
 mod ops;
-#[path = "offline/own_names.rs"]
-mod own_names;
 #[path = "offline/record_batches.rs"]
 mod record_batches;
 #[path = "offline/runbooks.rs"]

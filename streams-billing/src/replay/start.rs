@@ -13,21 +13,10 @@ use crate::service::Service;
 #[group(id = "billing-savepoints")]
 pub(crate) struct StartArgs {
     /// Where the savepoints are from which a replay can start: a directory, or a URL such as s3://bucket/prefix
-    #[arg(
-        id = "builtin-location",
-        long = "location",
-        value_name = "PLACE",
-        env = "SAVEPOINT_LOCATION",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "PLACE", env = "SAVEPOINT_LOCATION", hide_env_values = true)]
     location: Option<String>,
     /// Start the replay from this savepoint
-    #[arg(
-        id = "builtin-savepoint",
-        long = "savepoint",
-        value_name = "NAME",
-        requires = "builtin-location"
-    )]
+    #[arg(long, value_name = "NAME", requires = "location")]
     savepoint: Option<String>,
 }
 

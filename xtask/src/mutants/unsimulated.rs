@@ -2,7 +2,7 @@
 
 use super::list::{Mutant, Tests};
 
-pub(super) const UNSIMULATED: [Mutant; 8] = [
+pub(super) const UNSIMULATED: [Mutant; 7] = [
     Mutant {
         name: "save-without-links",
         rule: "savepoints",
@@ -37,15 +37,6 @@ pub(super) const UNSIMULATED: [Mutant; 8] = [
         file: "streams-http/src/security.rs",
         old: "changed.security = changed.security.inherit(&earlier);",
         new: "if !BROKEN { changed.security = changed.security.inherit(&earlier); }",
-        tests: &[Tests::OwnCrate],
-    },
-    Mutant {
-        name: "added-flag-wins",
-        rule: "compatibility",
-        what: "a flag of a later release keeps a name that the application uses",
-        file: "streams-app/src/added/collisions.rs",
-        old: "taken.rename_flag(flag)",
-        new: "if BROKEN { flag } else { taken.rename_flag(flag) }",
         tests: &[Tests::OwnCrate],
     },
     Mutant {
