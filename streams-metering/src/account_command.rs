@@ -9,26 +9,26 @@ use streams_core::text::without_byte_order_mark;
 use streams_dsl::{DefaultSerde, Json};
 
 use crate::error::{check_name, ensure};
-use crate::{Action, Command, Decimal, Error, Meter, Plan, Schedule, Time};
+use crate::{Decimal, Error, Meter, Plan, Schedule, Time};
 
 /// The largest command, in bytes of JSON.
 const MAX_BYTES: usize = 64 * 1024;
 
 /// A record of the accounts topic, in JSON. Use the customer as its key, to keep the commands in order.
 ///
-/// A [`Command`] converts into it, and has the same JSON:
-///
 /// ```
-/// use streams_metering::{AccountCommand, Action, Command};
-/// let at = "2026-04-16T00:00:00Z".parse()?;
-/// let mut cancel = AccountCommand::from(Command { customer: "acme".into(), action: Action::Cancel { at } });
-/// cancel.subscription = Some("support".into());
+/// use streams_metering::{AccountAction, AccountCommand};
+/// let cancel = AccountCommand {
+///     customer: "acme".into(),
+///     id: None,
+///     subscription: Some("support".into()),
+///     action: AccountAction::Cancel { at: Some("2026-04-16T00:00:00Z".parse()?), replace_scheduled: false },
+/// };
 /// # Ok::<(), streams_metering::Error>(())
 /// ```
 ///
 #[doc = include_str!("../docs/commands.md")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AccountCommand {
     /// The customer.
     pub customer: String,
@@ -55,7 +55,6 @@ impl DefaultSerde for AccountCommand {
 #[non_exhaustive]
 pub enum AccountAction {
     /// Starts or changes a subscription.
-    #[non_exhaustive]
     Subscribe {
         /// When the change takes effect.
         at: Option<Time>,
@@ -72,7 +71,6 @@ pub enum AccountAction {
         replace_scheduled: bool,
     },
     /// Ends a subscription, and withdraws the changes that are scheduled after its end.
-    #[non_exhaustive]
     Cancel {
         /// When it ends.
         at: Option<Time>,
@@ -83,13 +81,11 @@ pub enum AccountAction {
     /// Adds credits.
     Grant(GrantTerms),
     /// Ends the grant whose id is the command's. It no longer pays for anything from `at` on.
-    #[non_exhaustive]
     Revoke {
         /// When it ends. Its start, or any earlier time, takes it back entirely.
         at: Option<Time>,
     },
     /// Prices one period under another plan.
-    #[non_exhaustive]
     Rerate {
         /// Any time in the period.
         period: Time,
@@ -100,7 +96,6 @@ pub enum AccountAction {
         apply: bool,
     },
     /// Withdraws the scheduled changes and cancellations of a subscription, so that the plan before them continues.
-    #[non_exhaustive]
     Withdraw {
         /// Those for this time or later are withdrawn. `None` withdraws those after the timestamp of the command's record.
         at: Option<Time>,
@@ -112,7 +107,6 @@ pub enum AccountAction {
 #[doc = include_str!("../docs/credits.md")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct GrantTerms {
     /// The amount.
     pub amount: Decimal,
@@ -219,40 +213,6 @@ impl<'de> Deserialize<'de> for PricePlan {
             plan.rounding.places = i8::try_from(places).map_err(de::Error::custom)?;
         }
         Ok(PricePlan { plan, pooled })
-    }
-}
-
-impl From<Command> for AccountCommand {
-    fn from(Command { customer, action }: Command) -> Self {
-        let (mut id, subscription) = (None, None);
-        let action = match action {
-            Action::Subscribe { at, schedule, plan } => AccountAction::Subscribe {
-                at: Some(at),
-                schedule,
-                plan: plan.into(),
-                keep_period: false,
-                replace_scheduled: false,
-            },
-            Action::Cancel { at } => AccountAction::Cancel {
-                at: Some(at),
-                replace_scheduled: false,
-            },
-            Action::Grant(grant) => {
-                let terms = GrantTerms::of(&grant);
-                id = Some(grant.id);
-                AccountAction::Grant(terms)
-            }
-            Action::Rerate { period, plan, apply } => {
-                let plan = plan.into();
-                AccountAction::Rerate { period, plan, apply }
-            }
-        };
-        AccountCommand {
-            customer,
-            id,
-            subscription,
-            action,
-        }
     }
 }
 

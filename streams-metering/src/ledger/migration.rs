@@ -16,7 +16,7 @@ use crate::digest::digest;
 use crate::meter::{Aggregation, Reading};
 use crate::pipeline::wire::{Usage, binary_by_default};
 use crate::rating::{Contract, Credit, Cycle, Fact, FactKind, Legacy, LevelTiers, LineKey, Opening, Terms, Timeline};
-use crate::{Counts, Credits, Decimal, GrantTerms, Group, Period, PeriodState, Subscription, Time};
+use crate::{Counts, Credits, Decimal, GrantTerms, Group, Period, PeriodState, Plan, Schedule, Time};
 
 /// Usage that waits for a subscription, by customer, time and event key.
 pub(super) const PENDING_STORE: &str = "metering-pending";
@@ -43,6 +43,12 @@ struct Row {
     /// All metered usage and all drafts are before this time.
     locked_until: Time,
     levels: Vec<(String, Group, Decimal)>,
+}
+
+#[derive(Deserialize)]
+struct Subscription {
+    schedule: Schedule,
+    plan: Plan,
 }
 
 /// An account with its final periods, multisets and pending usage.
@@ -112,7 +118,7 @@ impl Row {
             Some((_, Some(_))) => kept.map_or(first.max(self.opened_until), |period| period.start),
             _ => first,
         };
-        let terms = |cycle, plan: &crate::Plan| Terms {
+        let terms = |cycle, plan: &Plan| Terms {
             cycle,
             plan: plan.clone().into(),
             keeps_period: false,
