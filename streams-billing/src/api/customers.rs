@@ -29,8 +29,7 @@ pub(super) const PARTITION_PATH: &str = "/billing/partitions/{partition}/custome
 #[derive(Default, Serialize, Deserialize)]
 struct Listing {
     customers: Vec<String>,
-    /// By name. An instance of an earlier release sends none.
-    #[serde(default)]
+    /// By name.
     accounts: BTreeMap<String, Value>,
     next: Option<String>,
 }

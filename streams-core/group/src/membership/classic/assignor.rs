@@ -70,7 +70,8 @@ pub fn assign(layout: &TaskLayout, members: &[Candidate], replicas: usize) -> Ve
     assigned.into_iter().map(|(share, _)| share).collect()
 }
 
-/// Like [`assign`], with each member's report. `max_warm_ups` is `max.warmup.replicas`; with `None`, tasks move at once.
+/// Like [`assign`], with each member's report. `max_warm_ups` is `max.warmup.replicas`; with `None`, members have no
+/// reports and tasks move at once.
 pub(super) fn assign_with(
     layout: &TaskLayout,
     members: &[(&Candidate, Option<&Report>)],
@@ -182,10 +183,7 @@ impl Outcome {
         let heir = following.map_or(target, |copy| copy.member);
         let mut planned = Vec::from_iter([heir].iter().chain(wanted).copied());
         let is_planned = |member: &Member| planned.iter().any(|other| other.process == member.process);
-        // A leaving member cannot wait for one of an earlier release, which never reports that it has caught up.
-        let can_wait = |member: Member| !member.is_leaving || wanted.iter().all(|other| other.reports);
         let warm = task.copies.iter().filter(|copy| copy.is_warm && self.warms_up);
-        let warm = warm.filter(|copy| can_wait(copy.member));
         let replaced = Vec::from_iter(warm.map(|copy| copy.member).filter(|member| !is_planned(member)));
         planned.retain(|member| member.process != holder.process);
         planned.sort_by_key(|member| (!is_warm(member), !is_open(member)));
@@ -194,7 +192,8 @@ impl Outcome {
         placed.extend(replaced.into_iter().filter(|member| member.process != holder.process));
         placed.extend(planned.iter().filter(|member| !is_warm(member)));
         placed.truncate(wanted.len());
-        for member in planned.into_iter().filter(|member| member.reports && !is_warm(member)) {
+        planned.retain(|member| self.warms_up && !is_warm(member));
+        for member in planned {
             match (placed.contains(&member), member == heir) {
                 (true, true) => self.warm_up(task.id, member),
                 (true, false) => {}
@@ -219,7 +218,7 @@ impl Outcome {
                 }
             }
         }
-        if task.is_free_for(holder) && placed.iter().any(|member| member.reports) {
+        if task.is_free_for(holder) && !placed.is_empty() {
             self.change(holder, |_, advice| {
                 advice.best_elsewhere.entry(task.id).or_default();
             });

@@ -27,12 +27,41 @@ const MAX_CHECK_TIMEOUT_MS: i32 = 10_000;
 struct Known {
     candidate: Candidate,
     report: Option<Report>,
-    /// Whether it has the leader's topology.
-    is_alike: bool,
+    /// Why it gets no tasks.
+    rejection: Option<Rejection>,
     /// Its endpoint for queries.
     endpoint: Option<Endpoint>,
     /// Whether it requests a shutdown of the application.
     alarms: bool,
+}
+
+/// Why a member cannot share the leader's tasks.
+#[derive(Clone, Copy)]
+enum Rejection {
+    OtherTopology,
+    /// It does not report its copies of state.
+    OldRelease,
+}
+
+impl Rejection {
+    fn detail(self) -> &'static str {
+        match self {
+            Rejection::OtherTopology => {
+                "the group leader has a different topology; this member will be assigned tasks once all members have the \
+                 same one"
+            }
+            Rejection::OldRelease => {
+                "this member's release of Kafka Streams for Rust is too old to share a group with the leader's, so it gets \
+                 no tasks; stop all instances of the old release"
+            }
+        }
+    }
+}
+
+impl Known {
+    fn is_accepted(&self) -> bool {
+        self.rejection.is_none()
+    }
 }
 
 /// The data that is sent to every member.
@@ -150,12 +179,12 @@ impl ClassicMember {
         assignments
     }
 
-    /// Computes the shares. Another topology's tasks read the same partitions, so while any member holds one, members
-    /// with this topology get no new tasks.
+    /// Computes the shares. A rejected member's tasks read the same partitions, so while it holds one, the others get
+    /// no new tasks.
     fn shares(&self, layout: &TaskLayout, known: &[Known]) -> Vec<(Share, Advice)> {
-        let works_on_others = |member: &Known| !member.is_alike && !member.candidate.active.is_empty();
+        let works_on_others = |member: &Known| !member.is_accepted() && !member.candidate.active.is_empty();
         if known.iter().any(works_on_others) {
-            let share = |member: &Known| match member.is_alike {
+            let share = |member: &Known| match member.is_accepted() {
                 true => keeps(member),
                 false => as_reported(
                     member,
@@ -167,8 +196,8 @@ impl ClassicMember {
             };
             return known.iter().map(share).collect();
         }
-        let alike = known.iter().filter(|member| member.is_alike && !member.alarms);
-        let candidates = Vec::from_iter(alike.map(|member| (&member.candidate, member.report.as_ref())));
+        let accepted = known.iter().filter(|member| member.is_accepted() && !member.alarms);
+        let candidates = Vec::from_iter(accepted.map(|member| (&member.candidate, member.report.as_ref())));
         let max_warm_ups = self.warm_ups.as_ref().map(|warm_ups| warm_ups.max_replicas.max(1));
         let placement = (self.warm_ups.as_ref()).map_or(Placement::Sticky, |warm_ups| warm_ups.inventory.placement());
         let mut shares = assign_with(
@@ -179,7 +208,7 @@ impl ClassicMember {
             placement,
         )
         .into_iter();
-        let share = |member: &Known| match member.is_alike && !member.alarms {
+        let share = |member: &Known| match member.is_accepted() && !member.alarms {
             true => shares.next().unwrap_or_default(),
             false => as_reported(member, Share::default()),
         };
@@ -191,7 +220,13 @@ impl ClassicMember {
         let (subscription, report) = read_subscription(&member.metadata).unwrap_or_default();
         let counts = claims_count(subscription.generation, self.generation);
         let data = subscription.data;
-        let is_alike = data.as_ref().is_some_and(|data| data.topology == self.topology);
+        let rejection = if data.as_ref().is_none_or(|data| data.topology != self.topology) {
+            Some(Rejection::OtherTopology)
+        } else if self.warm_ups.is_some() && report.is_none() {
+            Some(Rejection::OldRelease)
+        } else {
+            None
+        };
         let MemberData {
             process_id,
             active,
@@ -209,7 +244,7 @@ impl ClassicMember {
                 standby: claims(&standby),
             },
             report,
-            is_alike,
+            rejection,
             endpoint,
             alarms: shutdown_application,
         }
@@ -222,13 +257,10 @@ impl ClassicMember {
         for_all: &ForAll<'_>,
     ) -> MemberAssignment {
         let mut status = for_all.status.clone();
-        if !member.is_alike {
+        if let Some(rejection) = member.rejection {
             status.push(WireStatus {
                 code: 0,
-                detail:
-                    "the group leader has a different topology; this member will be assigned tasks once all members \
-                     have the same one"
-                        .to_owned(),
+                detail: rejection.detail().to_owned(),
             });
         }
         let standby: BTreeSet<TaskId> = share.standby.difference(&share.active).copied().collect();

@@ -44,7 +44,7 @@ fn config(process: &str) -> ClassicConfig {
     }
 }
 
-fn layout(tasks: i32) -> TaskLayout {
+pub(super) fn layout(tasks: i32) -> TaskLayout {
     let sub = SubtopologyLayout {
         tasks,
         is_stateful: true,

@@ -61,7 +61,10 @@ impl ClassicMember {
 mod tests {
     use super::super::inventory::{OpenCopy, Positions};
     use super::*;
-    use crate::membership::classic::tests::{follower, task};
+    use crate::membership::classic::TopicsReport;
+    use crate::membership::classic::tests::{follower, layout, task};
+    use crate::membership::codec::classic::JoinedMember;
+    use crate::membership::codec::consumer_protocol::{Assignment, MemberData, Subscription, write_subscription};
 
     /// Returns a member `m1` with the active task 0 and the warm-up 1. When the leader gave this advice to `advised`, the
     /// standby of task 0 was still empty.
@@ -111,6 +114,33 @@ mod tests {
         assert!(!rejoins(&mut member));
         inventory.update([(task(0), copy(false, false))].into());
         assert!(rejoins(&mut member));
+    }
+
+    #[test]
+    fn a_member_without_a_report_is_rejected() {
+        let (mut leader, _) = member("m1");
+        let data = MemberData {
+            topology: leader.topology,
+            ..MemberData::default()
+        };
+        let subscription = Subscription {
+            data: Some(data),
+            ..Subscription::default()
+        };
+        let joined = |id: &str, report: Option<Report>| JoinedMember {
+            member_id: id.to_owned(),
+            metadata: write_subscription(&subscription, report.as_ref()),
+            instance_id: None,
+        };
+        let members = [joined("m1", leader.report()), joined("old", None)];
+        let mut outcomes = Vec::new();
+        for assigned in leader.share_out(&members, TopicsReport::Ready(layout(2)), 0) {
+            let data = Assignment::read(&assigned.assignment).ok().and_then(|it| it.data);
+            let data = data.unwrap_or_default();
+            let is_rejected = data.status.iter().any(|status| status.detail.contains("too old"));
+            outcomes.push((data.active.is_empty(), is_rejected));
+        }
+        assert_eq!(outcomes, [(false, false), (true, true)]);
     }
 
     #[test]

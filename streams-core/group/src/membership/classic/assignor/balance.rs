@@ -9,7 +9,7 @@ use super::group::{Group, Member, Task};
 
 /// Returns the target of each task of the group. Without warm-ups, copies only break ties.
 pub(super) fn targets(group: &Group, warms_up: bool, placement: Placement) -> Vec<Member> {
-    let mut plan = Plan::new(group, warms_up);
+    let mut plan = Plan::new(group);
     plan.seed();
     if warms_up {
         plan.move_to_copies();
@@ -35,7 +35,6 @@ type Numbered<'a> = (usize, &'a Task);
 
 struct Plan<'a> {
     group: &'a Group,
-    warms_up: bool,
     /// By task.
     targets: Vec<Option<Member>>,
     /// By member.
@@ -80,7 +79,7 @@ impl Load {
 }
 
 impl<'a> Plan<'a> {
-    fn new(group: &'a Group, warms_up: bool) -> Self {
+    fn new(group: &'a Group) -> Self {
         let (members, processes) = group.size();
         let mut processes = vec![Load::default(); processes];
         for member in &group.staying {
@@ -90,7 +89,6 @@ impl<'a> Plan<'a> {
         }
         Plan {
             group,
-            warms_up,
             targets: vec![None; group.tasks.len()],
             members: vec![Planned::default(); members],
             processes,
@@ -99,11 +97,6 @@ impl<'a> Plan<'a> {
 
     fn staying(&self) -> impl Iterator<Item = Member> + use<'a> {
         self.group.staying.iter().copied()
-    }
-
-    /// Returns whether a task that has an owner may move to this member. An earlier release cannot warm one up.
-    fn accepts_moves(&self, member: &Member) -> bool {
-        !member.is_leaving && (member.reports || !self.warms_up)
     }
 
     fn load(&self, member: Member) -> usize {
@@ -152,8 +145,7 @@ impl<'a> Plan<'a> {
         }
         for (number, task) in free {
             let holders = task.copies.iter().flat_map(|copy| self.group.members_for(copy));
-            let holders =
-                holders.filter(|member| self.accepts_moves(member) || (!member.is_leaving && task.can_run_at(*member)));
+            let holders = holders.filter(|member| !member.is_leaving);
             let by_copy = |a: &Member, b: &Member| readiness(task, *b).cmp(&readiness(task, *a));
             match holders.min_by(|a, b| by_copy(a, b).then_with(|| self.by_load(*a, *b, task))) {
                 Some(member) => self.give((number, task), member),
@@ -161,9 +153,7 @@ impl<'a> Plan<'a> {
             }
         }
         for (number, task) in cold {
-            let is_unfit = |member: &Member| !self.accepts_moves(member) && !task.can_run_at(*member);
-            let order = |a: &Member, b: &Member| is_unfit(a).cmp(&is_unfit(b)).then_with(|| self.by_load(*a, *b, task));
-            if let Some(member) = self.staying().min_by(order) {
+            if let Some(member) = self.staying().min_by(|a, b| self.by_load(*a, *b, task)) {
                 self.give((number, task), member);
             }
         }
@@ -189,7 +179,7 @@ impl<'a> Plan<'a> {
         let mut usable: BTreeMap<Member, Vec<Numbered<'a>>> = BTreeMap::new();
         for (number, task) in self.group.tasks.iter().enumerate() {
             let holders = task.copies.iter().flat_map(|copy| self.group.members_for(copy));
-            for member in holders.filter(|member| self.accepts_moves(member)) {
+            for member in holders.filter(|member| !member.is_leaving) {
                 usable.entry(member).or_default().push((number, task));
             }
         }
@@ -227,10 +217,7 @@ impl<'a> Plan<'a> {
             let Some(from) = from.filter(|from| from.process == process) else {
                 continue;
             };
-            for to in self
-                .staying()
-                .filter(|to| self.accepts_moves(to) && task.can_run_at(*to))
-            {
+            for to in self.staying().filter(|to| task.can_run_at(*to)) {
                 let rank = (self.room(to), Reverse(self.load(to)), self.preference(task, from, to));
                 moves.push((rank, (number, task), to));
             }
@@ -254,7 +241,7 @@ impl<'a> Plan<'a> {
     /// Returns a move from the most to the least loaded member, as long as that balances the members, or balances the
     /// processes without unbalancing the members. Each move lowers a sum of squares, so they come to an end.
     fn best_move(&self, members: &[Member]) -> Option<(Numbered<'a>, Member)> {
-        let takers = members.iter().copied().filter(|member| self.accepts_moves(member));
+        let takers = members.iter().copied().filter(|member| !member.is_leaving);
         let to = takers.min_by(|a, b| self.by_cost(*a, *b, Load::of_next_task))?;
         // Tasks that their member does not have yet move first, because that revokes nothing.
         let gains = |member: &Member| self.members.get(member.index).is_some_and(|planned| planned.gained > 0);

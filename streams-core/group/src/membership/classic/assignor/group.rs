@@ -17,8 +17,6 @@ pub(super) struct Member {
     pub(super) rack: Option<usize>,
     /// Whether it is to lose all its tasks. Never set for all members.
     pub(super) is_leaving: bool,
-    /// Whether it reports its state, which earlier releases do not.
-    pub(super) reports: bool,
 }
 
 /// A process's copy of a task's state.
@@ -132,7 +130,6 @@ fn members_of(candidates: &[(&Candidate, Option<&Report>)]) -> Vec<Member> {
         process: processes.binary_search(&&*candidate.process_id).unwrap_or(0),
         rack: rack_of(report).and_then(|rack| racks.binary_search(&rack).ok()),
         is_leaving: is_any_staying && leaves(report),
-        reports: report.is_some(),
     });
     members.collect()
 }
@@ -144,7 +141,7 @@ impl Task {
         let reported = report.map(|report| report.copies.get(&self.id).copied().unwrap_or_default());
         let (position, is_warm) = match reported {
             Some(copy) => (copy.position, copy.is_warm && is_open),
-            // An earlier release's progress is unknown. Its active task is assumed to run. Its standby is assumed to be
+            // Without warm-ups, progress is unknown. An active task is assumed to run. A standby is assumed to be
             // complete only if no owner is left, so that no task is revoked for it.
             None if is_owner || self.owners.is_empty() => (i64::MAX, true),
             None => (0, false),
@@ -180,8 +177,7 @@ impl Task {
 
     /// Returns the highest position that another process has reported.
     pub(super) fn best_position_outside(&self, process: usize) -> Option<i64> {
-        let reported = self.copies.iter().filter(|copy| copy.member.reports);
-        let others = reported.filter(|copy| copy.member.process != process);
+        let others = self.copies.iter().filter(|copy| copy.member.process != process);
         others.map(|copy| copy.position).max()
     }
 

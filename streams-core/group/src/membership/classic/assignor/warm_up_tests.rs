@@ -16,7 +16,6 @@ struct Thread {
     candidate: Candidate,
     rack: Option<String>,
     is_leaving: bool,
-    is_old_release: bool,
     /// Whether its restores make no progress.
     is_stalled: bool,
     advice: Advice,
@@ -129,7 +128,7 @@ impl Model {
         !cold.is_empty()
     }
 
-    fn report(&self, thread: &Thread) -> Option<Report> {
+    fn report(&self, thread: &Thread) -> Report {
         let disk = self.disks.get(&thread.candidate.process_id).into_iter().flatten();
         let copy = |(task, position): (&TaskId, &i64)| {
             let copy = StateCopy {
@@ -139,12 +138,12 @@ impl Model {
             };
             (*task, copy)
         };
-        (!thread.is_old_release).then(|| Report {
+        Report {
             copies: disk.map(copy).collect(),
             target: thread.advice.target.clone(),
             rack: thread.rack.clone(),
             is_leaving: thread.is_leaving,
-        })
+        }
     }
 
     /// Rebalances once and checks the invariants. Returns whether a member must rejoin.
@@ -152,7 +151,7 @@ impl Model {
     fn rebalance(&mut self) -> bool {
         let reports = Vec::from_iter(self.threads.iter().map(|thread| self.report(thread)));
         let members = self.threads.iter().zip(&reports);
-        let members = Vec::from_iter(members.map(|(thread, report)| (&thread.candidate, report.as_ref())));
+        let members = Vec::from_iter(members.map(|(thread, report)| (&thread.candidate, Some(report))));
         let started = std::time::Instant::now();
         let assigned = assign_with(
             &self.layout,
@@ -185,7 +184,7 @@ impl Model {
     fn check(&self, assigned: &[(Share, Advice)]) {
         let stateful = BTreeSet::from_iter(self.layout.stateful_ids());
         let mut best: BTreeMap<TaskId, i64> = BTreeMap::new();
-        for thread in self.threads.iter().filter(|thread| !thread.is_old_release) {
+        for thread in &self.threads {
             for (task, position) in self.disks.get(&thread.candidate.process_id).into_iter().flatten() {
                 best.insert(*task, best.get(task).copied().unwrap_or(0).max(*position));
             }
@@ -200,7 +199,7 @@ impl Model {
                 assert!(claims.get(task).is_none_or(|owner| *owner == member), "{task}");
                 let has_best = self.position(thread, *task) >= best.get(task).copied().unwrap_or(0);
                 assert!(
-                    has_best || thread.is_old_release || !stateful.contains(task),
+                    has_best || !stateful.contains(task),
                     "{task} waits at {member}: {self:#?}"
                 );
             }
@@ -213,8 +212,7 @@ impl Model {
 
     /// Returns whether a member would start a rebalance.
     fn is_outdated(&self) -> bool {
-        let threads = self.threads.iter().enumerate();
-        let mut threads = threads.filter(|(_, thread)| !thread.is_old_release);
+        let mut threads = self.threads.iter().enumerate();
         threads.any(|(member, thread)| thread.advice.warm_ups.iter().any(|task| self.is_warm(member, *task)))
     }
 
@@ -368,15 +366,6 @@ fn owner_is_notified_of_an_empty_standby() {
 }
 
 #[test]
-fn a_handover_does_not_wait_for_an_earlier_release() {
-    let mut model = Model::running(&[0, 4], &[0, 1], 1);
-    model.join(2);
-    (model.threads[1].is_leaving, model.threads[2].is_old_release) = (true, true);
-    model.settle();
-    assert_eq!((model.active(), model.standbys()), (vec![4, 0, 0], vec![0, 0, 4]));
-}
-
-#[test]
 fn stateless_and_empty_tasks_move_at_once() {
     let mut model = Model::running(&[4, 4], &[0], 0);
     model.join(1);
@@ -476,23 +465,6 @@ fn a_leaving_member_keeps_its_tasks_until_they_are_warm_elsewhere() {
 }
 
 #[test]
-fn no_running_task_moves_to_an_earlier_release() {
-    let mut model = Model::running(&[0, 4], &[0], 1);
-    model.join(1);
-    model.threads[1].is_old_release = true;
-    model.settle();
-    model.rebalance_fully();
-    assert_eq!((model.active(), model.standbys()), (vec![4, 0], vec![0, 4]));
-    // Its standbys are better than an empty disk.
-    model.stop(0);
-    model.join(2);
-    model.rebalance_fully();
-    assert_eq!(model.active(), [4, 0]);
-    model.settle();
-    assert_eq!(model.active(), [2, 2]);
-}
-
-#[test]
 fn a_group_of_200_members_and_2000_tasks_converges() {
     for (before, replicas) in [(1, 0), (100, 1)] {
         let mut model = Model::running(
@@ -533,24 +505,6 @@ fn changes() -> impl Strategy<Value = Vec<Change>> {
 }
 
 proptest! {
-    #[test]
-    fn rebalances_end_in_a_group_of_two_releases(
-        tasks in prop::collection::vec(1i32..9, 2..5),
-        joining in prop::collection::vec((0usize..6, any::<bool>()), 1..8),
-        replicas in 0usize..3,
-    ) {
-        let mut model = Model::running(&tasks, &[0, 1], replicas);
-        for (process, restarts) in joining {
-            if restarts {
-                model.stop(process);
-            }
-            model.join(process);
-            model.threads.last_mut().unwrap().is_old_release = process > 2;
-            model.settle();
-            prop_assert_eq!(model.active().iter().sum::<usize>(), model.layout.task_ids().count());
-        }
-    }
-
     #[test]
     fn any_history_converges_without_a_needless_restore(
         tasks in prop::collection::vec(1i32..9, 2..5),
