@@ -6,6 +6,7 @@ for (const link of document.querySelectorAll("main a[href]")) {
     const href = link.getAttribute("href");
     const mapped = href
         .replace(/^\.\.\/\.\.\/compatibility\.html/, "../../docs/compatibility.md")
+        .replace(/^\.\.\/(\.\.\/\.\.\/(?:CHANGELOG|SECURITY))\.html/, "$1.md")
         .replace(outside, "../../docs/$1.md")
         .replace(/^\.\.\/\.\.\/errors\.html/, "error-reference.html")
         .replace(/^(?:\.\.\/\.\.|guide\/src)\/([\w-]+\.html)/, "$1");

@@ -49,7 +49,6 @@ chapters! {
     Limits: "limits.md";
     Glossary: "glossary.md";
     JavaDifferences: "java-differences.md";
-    EarlierReleases: "earlier-releases.md";
     Compatibility: "compatibility.md";
     Performance: "performance.md";
 }
