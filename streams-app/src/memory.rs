@@ -78,7 +78,6 @@ pub(crate) struct InMemory {
     sample: Option<Box<dyn FnOnce() -> Events>>,
     pub(crate) read: FileReader,
     report: Option<Report>,
-    before: Vec<Box<dyn FnOnce()>>,
     pub(crate) arrange: Vec<Arrange>,
     after: Vec<After>,
 }
@@ -139,14 +138,6 @@ impl App {
         self
     }
 
-    /// Calls `hook` before any event is read.
-    #[doc(hidden)]
-    pub fn before_events(mut self, hook: impl FnOnce() + 'static) -> Self {
-        self.closures
-            .change(|closures| closures.memory.before.push(Box::new(hook)));
-        self
-    }
-
     /// Calls `hook` when the events are processed and before the output is written, for example to add a summary. An error gives
     /// exit code 1 and no output.
     pub fn after_events(mut self, hook: impl FnOnce(&mut EventsRun) -> Result<(), BoxError> + 'static) -> Self {
@@ -172,7 +163,6 @@ impl InMemory {
     }
 
     pub(crate) fn run(self, topology: &Topology, config: &StreamsConfig, args: &AppArgs) -> Result<(), AppError> {
-        self.before.into_iter().for_each(|hook| hook());
         let (mut input, mut config) = (Files::now(), config.clone());
         (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time);
         let fields = [&args.key_field, &args.time_field].map(Option::as_deref);

@@ -92,12 +92,6 @@ impl StoresClient {
         RemoteStore::new(self, serdes)
     }
 
-    /// Forgets the positions of earlier results. Call this after an application reset, which restarts the stores'
-    /// positions.
-    pub fn forget_positions(&self) {
-        self.known().seen.clear();
-    }
-
     fn known(&self) -> MutexGuard<'_, Known> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -27,7 +27,6 @@ pub trait PartitionSource: std::fmt::Debug + Send + Sync {
 pub struct Topics {
     partitions: BTreeMap<Arc<str>, i32>,
     max_message_bytes: BTreeMap<Arc<str>, usize>,
-    max_request_bytes: Option<usize>,
     prefix: String,
     others: Option<Arc<dyn PartitionSource>>,
     limits: Option<Arc<dyn LimitSource>>,
@@ -40,7 +39,6 @@ impl Topics {
         Topics {
             partitions: BTreeMap::new(),
             max_message_bytes: BTreeMap::new(),
-            max_request_bytes: None,
             prefix: format!("{application_id}-"),
             others: None,
             limits: None,
@@ -85,11 +83,6 @@ impl Topics {
         self.max_message_bytes.get(topic).copied()
     }
 
-    /// Sets the client's size limit for a record of any topic, before compression (`max.request.size`).
-    pub fn set_max_request_bytes(&mut self, bytes: usize) {
-        self.max_request_bytes = Some(bytes);
-    }
-
     /// Sets the source of limits. Its values replace those that were set directly.
     #[doc(hidden)]
     pub fn set_limit_source(&mut self, limits: Arc<dyn LimitSource>) {
@@ -111,7 +104,6 @@ impl Topics {
     /// Returns the limits of the producer.
     pub(crate) fn producer_limits(&self) -> ProducerLimits {
         let mut given = ProducerLimits::default();
-        given.max_bytes = self.max_request_bytes.unwrap_or(given.max_bytes);
         self.limits.as_ref().map_or(given, |source| source.producer())
     }
 

@@ -53,13 +53,6 @@ impl ClientIds {
         format!("{}-GlobalStreamThread", self.client_id)
     }
 
-    /// Returns the name of the thread that cleans up the state of migrated tasks.
-    #[must_use]
-    #[doc(hidden)]
-    pub fn cleanup_thread(&self) -> String {
-        format!("{}-CleanupThread", self.client_id)
-    }
-
     /// Returns the client id of a stream thread's consumer.
     #[must_use]
     pub fn main_consumer(&self, thread: usize) -> String {

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::metrics::meters::TaskMeters;
-use crate::output::{OutboxMark, OutputBuffer};
+use crate::output::OutputBuffer;
 use crate::stores::GlobalStores;
 use crate::stores::postponed::PostponedRows;
 use crate::topics::Topics;
@@ -282,13 +282,6 @@ impl TaskContext {
     #[must_use]
     pub fn globals(&self) -> &GlobalStores {
         &self.globals
-    }
-
-    /// Returns a mark that the output buffer can be truncated to.
-    #[must_use]
-    #[doc(hidden)]
-    pub fn outbox_mark(&self) -> OutboxMark {
-        self.outbox.mark()
     }
 
     // ---- failures

@@ -206,19 +206,6 @@ impl TaskContext {
         self.lose_or_stop(Loss::anonymous(reason));
     }
 
-    /// Like [`drop_record`](Self::drop_record), for a record that Java's operator loses without counting it. It is left
-    /// out of [`TaskCounters::dropped_records`](super::TaskCounters::dropped_records), which stays comparable with
-    /// Java's total.
-    pub fn count_loss(&mut self, reason: DropReason) {
-        self.lose_or_stop(Loss::anonymous(reason).counted(Counter::ByReason));
-    }
-
-    /// Like [`drop_record`](Self::drop_record), for a record with a null key before a repartition topic. Java does not count
-    /// these, so they have a separate counter, `unpartitioned-records-total`.
-    pub fn leave_unpartitioned(&mut self) {
-        self.lose_or_stop(Loss::anonymous(DropReason::NullKey).counted(Counter::Unpartitioned));
-    }
-
     /// Drops a record for a caller that cannot return an error.
     pub(crate) fn lose_or_stop(&mut self, loss: Loss<'_>) {
         if let Err(error) = lose(self, loss) {

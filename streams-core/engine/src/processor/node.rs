@@ -430,13 +430,6 @@ impl<'a> NodeBuilder<'a> {
         Ok((Children { nodes: first.into() }, Children { nodes: second.into() }))
     }
 
-    /// Returns the index of the child with this name, for nodes that route to one child.
-    #[must_use]
-    #[doc(hidden)]
-    pub fn child_index(&self, name: &str) -> Option<usize> {
-        self.children.iter().position(|(child, _)| &**child == name)
-    }
-
     /// Returns a connected store as the type it was defined with.
     ///
     /// # Errors

@@ -108,16 +108,6 @@ impl LocalStores {
         })
     }
 
-    /// Returns the store's partitions that this instance hosts or is about to host, or `None` for a global store.
-    /// `copies` includes those of standby tasks.
-    ///
-    /// # Errors
-    /// [`QueryError::NoSuchStore`].
-    pub fn local_partitions(&self, store: &str, copies: bool) -> Result<Option<Vec<i32>>, QueryError> {
-        let sub = self.place(store)?.sub;
-        Ok(sub.map(|sub| self.board.partitions_of(sub.id, copies).into_iter().collect()))
-    }
-
     /// Returns whether `partitions` covers all partitions of the store.
     pub(super) fn are_all(&self, store: &str, partitions: usize) -> bool {
         let Ok(Place { sub: Some(sub), .. }) = self.place(store) else {

@@ -33,12 +33,7 @@ impl TaskContext {
     }
 
     /// Moves a versioned store's committed cutoff after a version was written; see
-    /// [`add_late_cutoff`](Self::add_late_cutoff).
-    pub fn note_version(&mut self, store: &str, from_ms: i64) {
-        self.advance_history(store, from_ms);
-    }
-
-    /// Like [`note_version`](Self::note_version). Returns whether the cutoff shows that the store has a later version.
+    /// [`add_late_cutoff`](Self::add_late_cutoff). Returns whether the cutoff shows that the store has a later version.
     pub(crate) fn advance_history(&mut self, store: &str, from_ms: i64) -> bool {
         let Some((_, history_ms)) = self.dead_letter_topic().and_then(|_| self.history_of(store)) else {
             return false;
@@ -48,7 +43,7 @@ impl TaskContext {
         self.advance_clock(cutoff, cutoff_ms) > cutoff_ms.max(-1)
     }
 
-    /// Returns whether a committed entry is one that [`note_version`](Self::note_version) writes in this task.
+    /// Returns whether a committed entry is one that [`advance_history`](Self::advance_history) writes in this task.
     pub(in crate::processor) fn is_history_key(&self, key: &str) -> bool {
         let store = key.strip_prefix(LATE_BEFORE);
         store.is_some_and(|store| self.history_of(store).is_some())

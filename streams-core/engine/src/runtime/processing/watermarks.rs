@@ -63,13 +63,8 @@ impl PollHistory {
 
 impl Topology {
     /// Returns the number of inputs whose tasks have yet to fire a timer that the input has passed, given the metadata of the
-    /// committed offsets by topic. A bounded run must not end before they have.
-    #[doc(hidden)]
-    pub fn due_timers<'m>(&self, plan: &TopologyPlan, committed: impl Iterator<Item = (&'m str, &'m str)>) -> usize {
-        self.timers_due_by(plan, committed, None)
-    }
-
-    /// Like [`due_timers`](Self::due_timers), for a run whose [end in log time](StreamThreadCore::set_end_time) is `end_ms`.
+    /// committed offsets by topic. A bounded run must not end before they have. `end_ms` is its
+    /// [end in log time](StreamThreadCore::set_end_time).
     #[doc(hidden)]
     pub fn timers_due_by<'m>(
         &self,

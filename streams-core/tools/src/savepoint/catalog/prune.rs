@@ -67,11 +67,6 @@ impl Keep {
 
 #[allow(clippy::missing_errors_doc, reason = "each fails if the storage does")]
 impl Savepoints {
-    /// Returns the savepoints that [`prune`](Self::prune) would remove.
-    pub fn prunable(&self, keep: usize) -> Result<Vec<String>> {
-        self.prunable_with(Keep::last(keep))
-    }
-
     /// Returns the savepoints that [`prune_with`](Self::prune_with) would remove.
     pub fn prunable_with(&self, keep: Keep) -> Result<Vec<String>> {
         let own = self.own()?;
