@@ -10,7 +10,7 @@ use streams_core::fuzzing::Target;
 static DECODER: LazyLock<&Target> = LazyLock::new(|| {
     let name = std::env::var("DECODER").unwrap_or_default();
     streams_core::fuzzing::targets()
-        .chain(streams_billing::__private::FUZZ_TARGETS)
+        .chain(streams_billing::fuzzing::FUZZ_TARGETS)
         .chain(streams_http::fuzzing::TARGETS)
         .chain(streams_metering::fuzzing::TARGETS)
         .chain(streams_serdes::fuzzing::TARGETS)

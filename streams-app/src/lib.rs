@@ -29,14 +29,13 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[doc(hidden)]
-pub mod __private;
 mod app;
 mod args;
 mod closures;
 mod collision;
 mod error;
 mod extension;
+pub mod internal;
 mod logging;
 mod memory;
 #[cfg(feature = "kafka")]
@@ -51,8 +50,6 @@ pub use logging::init_logging;
 pub use memory::{Event, EventsRun};
 #[cfg(feature = "kafka")]
 pub use service::Companion;
-#[doc(hidden)]
-pub use streams_core::__private::ProgressBar;
 /// Implements [`dsl::DefaultSerde`](trait@dsl::DefaultSerde) with JSON, or with the serde in `#[default_serde(TYPE)]`.
 ///
 /// ```

@@ -9,7 +9,6 @@ use std::ffi::OsString;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{APP_SESSION_TIMEOUT_MS, prefer_rolling_deploys};
 use streams_dsl::{Error, KafkaStreams, StreamsConfig};
 use tracing_subscriber::EnvFilter;
 
@@ -18,6 +17,7 @@ use crate::error::{AppError, Exit};
 use crate::logging::{self, FilterHandle, LogFormat};
 use crate::topology::Program;
 use stop::Stop;
+use streams_core::kafka::app_defaults::{prefer_rolling_deploys, prefer_short_session};
 
 pub use hooks::Companion;
 pub(crate) use hooks::{Hooks, Options};
@@ -108,7 +108,7 @@ impl Options {
         if !self.has_no_rolling_deploys {
             prefer_rolling_deploys(streams).map_err(AppError::invalid)?;
         }
-        streams.prefer_session_timeout(APP_SESSION_TIMEOUT_MS);
+        prefer_short_session(streams);
         stop.closes(streams)?;
         let started = match &self.until {
             Some(until) => streams.start_until(until.clone()),

@@ -4,15 +4,19 @@ use streams_dsl::{BoxError, Topology, TransactionalLoop};
 
 /// A [`Topology`], a [`TransactionalLoop`], or a `Result` of either.
 pub trait IntoTopology {
-    #[doc(hidden)]
+    /// Returns what an [`App`](crate::App) runs.
+    ///
+    /// # Errors
+    /// Returns the error of a `Result`.
     fn into_program(self) -> Result<Program, BoxError>;
 }
 
 /// A loop is kept apart from its topology because it sets up its own instance.
-#[doc(hidden)]
 #[derive(Clone)]
 pub enum Program {
+    /// A topology.
     Topology(Topology),
+    /// A transactional loop.
     Loop(TransactionalLoop),
 }
 

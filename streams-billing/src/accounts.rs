@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use streams_dsl::BoxError;
-use streams_metering::__private::{Remembered, remembered};
 use streams_metering::ACCOUNTS_STORE;
-use streams_metering::inspect::{CopiedRows, LEDGER_STORE, Pipeline};
+use streams_metering::inspect::{CopiedRows, LEDGER_STORE, Pipeline, Remembered, remembered};
 
 use crate::issued::scan_records;
 use crate::service::Service;

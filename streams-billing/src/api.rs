@@ -16,13 +16,11 @@ use std::time::Duration;
 use axum::Router;
 use axum::routing::{get, post};
 use serde_json::{Value, json};
-use streams_app::http::__private::{routes_with_views, view_with_standbys};
-use streams_app::http::{Scope, StateServer, ViewError};
+use streams_app::http::internal::{ViewError, add_view, routes_with_views, view_with_standbys};
+use streams_app::http::{Scope, StateServer};
+use streams_core::query::{LocalStores, read_task_or_standby};
 use streams_dsl::BoxError;
-use streams_dsl::queries::__private::read_task_or_standby;
-use streams_dsl::queries::LocalStores;
-use streams_metering::__private as metering;
-use streams_metering::inspect::{AccountReader, Pipeline, SeriesQuery};
+use streams_metering::inspect::{self, AccountReader, Pipeline, SeriesQuery};
 use streams_metering::{ACCOUNTS_STORE, Schedule, StatementKind, Time, Unit};
 
 use self::allowances::Allowances;
@@ -113,12 +111,12 @@ pub(crate) fn add(
             },
         );
     }
-    server = server.view(rows::PATH, move |stores, customer, query| {
+    server = add_view(server, rows::PATH, move |stores, customer, query| {
         let id = application_id.get().cloned().unwrap_or_default();
         rows::get(stores, id, customer, Parameters(query))
     });
     let listed = pipeline.clone();
-    server = server.view(customers::PARTITION_PATH, move |stores, partition, query| {
+    server = add_view(server, customers::PARTITION_PATH, move |stores, partition, query| {
         customers::of_partition(stores, &listed, partition, Parameters(query))
     });
     server = routes_with_views(server, &[Scope::Read], |views| {
@@ -241,7 +239,7 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         let levels = query
             .after
             .is_none()
-            .then(|| metering::levels_at(account, first.start, query.meter.as_ref()));
+            .then(|| inspect::levels_at(account, first.start, query.meter.as_ref()));
         Ok((series, levels.transpose()?.unwrap_or_default(), next))
     })?;
     Ok(json!({
@@ -256,7 +254,7 @@ fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         let (account, mut plans) = (reader.account()?, Vec::new());
         for period in &account.periods {
             let subscription = period.subscription.as_deref().unwrap_or_default();
-            plans.push(metering::plans_between(
+            plans.push(inspect::plans_between(
                 reader,
                 subscription,
                 &(period.start..period.end),
@@ -306,7 +304,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
     let unknown =
         || format!("the customer has no final statement or correction {id:.600?}; pass an id from /statements");
-    let statement = request.read(|account| metering::statement_by_id(account, &id))?;
+    let statement = request.read(|account| inspect::statement_by_id(account, &id))?;
     let statement = statement.ok_or_else(|| ViewError::Status(404, unknown()))?;
     let pages = statement.detail_pages.max(1);
     if !(1..=pages).contains(&page) {
@@ -317,7 +315,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     } else {
         let key = request.customer.as_bytes();
         let found = read_task_or_standby(request.stores, ACCOUNTS_STORE, key, None, |task| {
-            metering::line_page(task, &id, page)
+            inspect::line_page(task, &id, page)
         });
         let found = found
             .map_err(ViewError::Query)?
@@ -332,7 +330,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         statement.start..statement.end,
     );
     let bill = Bill {
-        plans: &request.read(|account| metering::plans_between(account, &subscription, &period))?,
+        plans: &request.read(|account| inspect::plans_between(account, &subscription, &period))?,
         total: &statement.total,
         is_correction: statement.kind == StatementKind::Correction,
         summary: &summary,
@@ -342,7 +340,7 @@ fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
 
 fn subscriptions(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
-    Ok(json!({ "subscriptions": request.read(|account| metering::subscriptions(account, now()))? }))
+    Ok(json!({ "subscriptions": request.read(|account| inspect::subscriptions(account, now()))? }))
 }
 
 fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {

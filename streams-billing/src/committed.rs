@@ -2,17 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::__private::group_target;
-use streams_core::__private::{MetadataKey, RestoreMarks};
-use streams_core::codec::CommitMetadata;
+use streams_core::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::{EmptyGroupOutcome, offsets_so_far, set_offsets};
+use streams_core::kafka::inspect::{InspectError, Inspector};
+use streams_core::kafka::target::group_target;
 use streams_core::record::GroupOffset;
-use streams_dsl::inspect::{InspectError, Inspector};
 use streams_dsl::{BoxError, StreamsConfig, TopicPartition, partition_for_key};
-use streams_metering::__private::{COMPARED, Setting, compared_mark};
 use streams_metering::Time;
-use streams_metering::inspect::LEDGER_INPUT;
+use streams_metering::inspect::{COMPARED, LEDGER_INPUT, Setting, compared_mark};
 
 const UNRECONCILED: &str = MetadataKey::Unreconciled.text();
 

@@ -4,13 +4,12 @@ use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
 
-use streams_app::__private::{change_config, command_flag, file_reader};
-use streams_app::http::__private::add_finding;
+use streams_app::http::internal::add_finding;
+use streams_app::internal::{change_config, command_flag, file_reader};
 use streams_app::{App, AppError, Exit};
+use streams_core::kafka::inspect::Inspector;
 use streams_core::topology::{NodeKind, SinkTopic};
-use streams_dsl::inspect::Inspector;
 use streams_dsl::{BoxError, Topology};
-use streams_metering::__private::generation;
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
 use crate::service::{Service, TIMEOUT_MS};
@@ -63,7 +62,7 @@ impl Args {
                 add_finding(server, "Export failing", move || watched.fault())
             });
             let app = command_flag(app, format!("--also-runs={}", export::SUFFIX));
-            return app.companion(move |billing| supervisor.start(billing, url, statements?, generation(&pipeline)));
+            return app.companion(move |billing| supervisor.start(billing, url, statements?, pipeline.generation()));
         };
         let reader = file_reader(&app);
         app.run_instead(move |config, topology| {

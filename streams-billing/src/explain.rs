@@ -12,8 +12,7 @@ use std::io::Write;
 
 use streams_core::text::Printable;
 use streams_dsl::BoxError;
-use streams_metering::__private::{self as metering, Issued};
-use streams_metering::inspect::{AccountReader, ExplainedUsage, split_id};
+use streams_metering::inspect::{self, AccountReader, ExplainedUsage, Issued, RunMode, split_id};
 use streams_metering::{Line, Statement, Time};
 
 use self::format::Format;
@@ -108,7 +107,7 @@ fn explain_stored(args: &Args, service: &Service<'_>) -> Result<Explained, BoxEr
     let mut rows = source.read(args)?;
     let mut reader = source.reader(&mut rows)?;
     if name == OPEN {
-        return metering::explain_open(&mut reader, period, &|line| args.is_wanted(line));
+        return inspect::explain_open(&mut reader, period, &|line| args.is_wanted(line));
     }
     // Until a task has caught up with the topic, its statements may not be those that were issued.
     let reason = match statements::in_ledger(&mut reader, &args.id)? {
@@ -129,7 +128,7 @@ fn plan_replay(args: &Args, service: &Service<'_>, issued: Time) -> Result<Repla
     let until = Watermarks::read(service)?.highest().min(Time(issued.0 + 60_000));
     let mut replay = Replay::up_to(service, cutover(service)?, until)?;
     args.start.choose(service, &mut replay, Some(issued))?;
-    metering::keep_facts(&replay.pipeline);
+    replay.pipeline.run_as(RunMode::Explanation);
     // The replay must number the statements of a reconciled period as the service has.
     if let Some(approval) = approvals(&service.inspector, service.pipeline)?.remove(split_id(&args.id).0) {
         let mut approved = Issued::new(&replay.config.application_id, until, [approval.clone()]);
@@ -139,7 +138,7 @@ fn plan_replay(args: &Args, service: &Service<'_>, issued: Time) -> Result<Repla
             }
             Ok(())
         })?;
-        metering::compare_with(&replay.pipeline, approved);
+        replay.pipeline.compare_with(approved);
     }
     Ok(replay)
 }

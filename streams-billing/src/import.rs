@@ -8,17 +8,14 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
-use streams_app::__private::{FileReader, Files};
-use streams_app::ProgressBar;
-use streams_core::__private::Appender;
+use streams_app::internal::{FileReader, Files};
+use streams_core::kafka::appender::Appender;
+use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart, ReadRecord};
 use streams_core::kafka::upgrade::Clients;
-use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart, ReadRecord};
+use streams_core::progress_bar::ProgressBar;
 use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology, partition_for_key};
-use streams_metering::__private::{
-    CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, UsageOrder, horizon_ms,
-};
 use streams_metering::Time;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, Pipeline, UsageOrder};
 
 pub(crate) use self::cutover::adopt_cutover;
 use self::cutover::last_import;
@@ -271,7 +268,7 @@ impl<'a> Import<'a> {
             );
         }
         match latest.zip(topic.first_time) {
-            Some((latest, first)) if next < topic.records && latest.0 - first.0 >= horizon_ms(self.pipeline) => Err(format!(
+            Some((latest, first)) if next < topic.records && latest.0 - first.0 >= self.pipeline.horizon_ms() => Err(format!(
                 "{name} already has usage of {latest}, so that of {first} would be too old; create the topic again, and import all \
                  files in one call"
             )

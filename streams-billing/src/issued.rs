@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
+use streams_core::kafka::inspect::{InspectError, Inspector, ReadRecord};
 use streams_dsl::BoxError;
-use streams_dsl::inspect::{InspectError, Inspector, ReadRecord};
-use streams_metering::__private::{APPROVAL_HEADER, APPROVAL_VERSION, Approval};
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{APPROVAL_HEADER, APPROVAL_VERSION, Approval, Pipeline};
 use streams_metering::{Statement, StatementKind, Time};
 
 use crate::service::Service;

@@ -30,9 +30,6 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[cfg(feature = "fuzzing")]
-#[doc(hidden)]
-pub mod __private;
 #[cfg(feature = "kafka")]
 mod accounts;
 #[cfg(feature = "kafka")]
@@ -45,6 +42,8 @@ mod dispatch;
 mod explain;
 #[cfg(feature = "kafka")]
 mod export;
+#[cfg(feature = "fuzzing")]
+pub mod fuzzing;
 #[cfg(feature = "kafka")]
 mod import;
 #[cfg(any(feature = "kafka", feature = "fuzzing"))]

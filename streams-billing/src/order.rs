@@ -1,11 +1,12 @@
 //! Sorts the records of files, so that all of them are billed.
 
-use streams_app::__private::Files;
 use streams_app::Event;
+use streams_app::internal::Files;
 use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig};
-use streams_metering::__private::{CommandOrder, FileRecord, Placement, SortedCommands, UsageOrder, UsagePlace};
 use streams_metering::Time;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{
+    CommandOrder, FileRecord, Pipeline, Placement, SortedCommands, UsageOrder, UsagePlace,
+};
 
 pub(crate) fn record(event: &Event) -> FileRecord<'_> {
     FileRecord {

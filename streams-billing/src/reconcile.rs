@@ -8,10 +8,10 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use streams_core::__private::progress_bars;
+use streams_core::kafka::inspect::InspectError;
 use streams_core::kafka::upgrade::Clients;
+use streams_core::progress_bar::progress_bars;
 use streams_core::record::GroupOffset;
-use streams_dsl::inspect::InspectError;
 use streams_dsl::savepoint::{Save, Savepoints};
 use streams_dsl::{BoxError, RunUntil, TopicPartition, Topology};
 use streams_metering::Time;

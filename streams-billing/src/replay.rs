@@ -7,19 +7,19 @@ use std::io::Write as _;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
-use streams_app::ProgressBar;
-use streams_core::__private::{INTERRUPTED, StopSignals, dropped_records_topic, exit_now, progress_bars};
-use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
+use streams_core::dead_letters::dropped_records_topic;
+use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart};
+use streams_core::kafka::reset::Reset;
+use streams_core::kafka::{INTERRUPTED, StopSignals, exit_now};
+use streams_core::progress_bar::{ProgressBar, progress_bars};
 use streams_dsl::lock::TopologyLock;
-use streams_dsl::reset::Reset;
 use streams_dsl::savepoint::{Restore, SavepointError, SavepointInfo, Savepoints};
 use streams_dsl::{
     BoxError, KafkaStreams, ProcessingOrder, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, State,
     StreamsConfig, TopicPartition, Topology, partition_for_key,
 };
-use streams_metering::__private::UNSORTED;
 use streams_metering::Time;
-use streams_metering::inspect::{LEDGER_INPUT, Pipeline};
+use streams_metering::inspect::{LEDGER_INPUT, Pipeline, UNSORTED};
 use tempfile::TempDir;
 
 pub(crate) use self::start::StartArgs;

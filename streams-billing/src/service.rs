@@ -1,7 +1,7 @@
 //! What the commands and the API of a billing service have in common.
 
+use streams_core::kafka::inspect::Inspector;
 use streams_dsl::StreamsConfig;
-use streams_dsl::inspect::Inspector;
 use streams_metering::Time;
 use streams_metering::inspect::Pipeline;
 

@@ -2,12 +2,11 @@
 
 use streams_core::config::ClientIds;
 use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
+use streams_core::kafka::inspect::{InspectError, Inspector};
 use streams_core::kafka::properties::ClientProperties;
-use streams_dsl::inspect::{InspectError, Inspector};
 use streams_dsl::{BoxError, StreamsConfig, TopicPartition};
-use streams_metering::__private::{self as metering, Issued};
 use streams_metering::Time;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{Issued, Pipeline, RunMode};
 
 use crate::committed::{Committed, Standing};
 use crate::issued::{RawStatement, approvals, scan_records};
@@ -22,7 +21,8 @@ const UNRECONCILED: &str = "the service was restored from another cluster, whose
 
 pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
     let (committed, inspector) = (Committed::read(config)?, Inspector::new(config)?);
-    metering::serve(pipeline, committed.generation(pipeline.topics()[1]));
+    let generation = committed.generation(pipeline.topics()[1]);
+    pipeline.run_as(RunMode::Service { generation });
     let Some(topic) = topic else { return Ok(()) };
     let tasks = committed.tasks(&inspector)?;
     match tasks.standing() {
@@ -46,7 +46,7 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
         Ok(())
     });
     let Err(error) = read else {
-        metering::compare_with(pipeline, issued);
+        pipeline.compare_with(issued);
         return Ok(());
     };
     if admin(config)?

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use streams_app::__private::arrange_events;
+use streams_app::internal::arrange_events;
 use streams_app::{App, EventsRun};
+use streams_core::test_driver::{pass_time_to, read_tasks};
 use streams_dsl::{BoxError, Direction, TopicPartition};
-use streams_metering::__private::{
-    CORRECTION_DELAY_MS, UnpricedReading, end_input, last_time, max_spread_ms, observe_unpriced, read_files,
+use streams_metering::inspect::{
+    AccountReader, CORRECTION_DELAY_MS, Outcomes, Pipeline, RunMode, UNPRICED, UnpricedReading,
 };
-use streams_metering::inspect::{AccountReader, Outcomes, Pipeline, UNPRICED};
 use streams_metering::{ACCOUNTS_STORE, Origin, Time};
 
 use crate::order::{Warnings, repair};
@@ -44,7 +44,7 @@ fn collect_unpriced(pipeline: &Pipeline, unpriced: Arc<Mutex<Unpriced>>) {
             unpriced.first.entry(message).or_insert_with(|| place(&reading.origin));
         }
     };
-    observe_unpriced(pipeline, Box::new(observer));
+    pipeline.observe_unpriced(Box::new(observer));
 }
 
 fn place(origin: &Origin) -> (TopicPartition, i64) {
@@ -63,7 +63,7 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
     let app = arrange_events(app, move |files, config| {
         collect_unpriced(&observer, collected);
         is_dump.set(files.is_log_time);
-        read_files(&observer);
+        observer.run_as(RunMode::Files { end: None });
         observer.observe_rejects(Box::new(move |origin, message| {
             let (mut rejects, (at, offset)) = (observed.lock().unwrap_or_else(PoisonError::into_inner), place(origin));
             rejects.records.entry(at.clone()).or_default().insert(offset);
@@ -79,19 +79,19 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
         if is_log_time.get() {
             // The last late events are waiting for their correction.
             let end_ms = run.driver().now_ms();
-            run.driver().pass_time_to(end_ms + CORRECTION_DELAY_MS)?;
+            pass_time_to(run.driver(), end_ms + CORRECTION_DELAY_MS)?;
         }
         let mut problems = run.driver().problems().into_iter();
         let unpriced = problems.find(|problem| problem.name == UNPRICED).map_or(0, |problem| problem.count);
         let mut all = outcomes(run, &pipeline)?;
-        let spread_ms = max_spread_ms(&pipeline);
+        let spread_ms = pipeline.max_spread_ms();
         if closes && (all.closed_at.is_some() || spread_ms > 0) {
             let mut end = Time(0);
             each_account(run, &pipeline, |account| {
-                end = end.max(last_time(account)?);
+                end = end.max(account.last_time()?);
                 Ok(())
             })?;
-            end_input(&pipeline, end);
+            pipeline.run_as(RunMode::Files { end: Some(end) });
             // A dump's last records may have reached no account.
             let reached = if is_log_time.get() {
                 Time(run.driver().now_ms())
@@ -99,8 +99,7 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 end
             };
             // Another customer's period that ends at the same time may have a longer delay.
-            run.driver()
-                .pass_time_to(all.closed_at.unwrap_or(reached).0 + spread_ms)?;
+            pass_time_to(run.driver(), all.closed_at.unwrap_or(reached).0 + spread_ms)?;
             all = outcomes(run, &pipeline)?;
         }
         let rejects = rejects.lock().unwrap_or_else(PoisonError::into_inner);
@@ -202,7 +201,7 @@ fn each_account(
     mut visit: impl FnMut(&mut AccountReader<'_>) -> Result<(), BoxError>,
 ) -> Result<(), BoxError> {
     const PAGE: usize = 1_000;
-    run.driver().read_tasks(ACCOUNTS_STORE, |task| {
+    read_tasks(run.driver(), ACCOUNTS_STORE, |task| {
         let mut from = Some(Vec::new());
         while let Some(first) = from.take() {
             let mut rows = Vec::new();

@@ -11,8 +11,7 @@ use std::sync::PoisonError;
 
 use streams_core::text::Printable;
 use streams_dsl::BoxError;
-use streams_metering::__private::{Setting, number_of};
-use streams_metering::inspect::{LEDGER_STORE, migration, split_id};
+use streams_metering::inspect::{LEDGER_STORE, Setting, migration, number_of, split_id};
 use streams_metering::{Statement, Time};
 
 pub(crate) use self::compare::ALL_TIME;

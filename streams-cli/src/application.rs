@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use streams_core::kafka::inspect::Inspector;
 use streams_core::text::read_text;
-use streams_dsl::inspect::Inspector;
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::{Properties, StreamsConfig, Topology};
 
@@ -162,7 +162,8 @@ pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
         .to_str()
         .filter(|text| text.starts_with("http://") || text.starts_with("https://"))
     {
-        let lock = ask_instance(async |security, timeout| streams_http::topology_lock(url, security, timeout).await);
+        let lock =
+            ask_instance(async |security, timeout| streams_http::internal::topology_lock(url, security, timeout).await);
         return lock.map_err(Failure::of);
     }
     let text = std::fs::File::open(file).and_then(read_text);
@@ -183,5 +184,5 @@ pub(crate) fn ask_instance<T>(
     if let Some(file) = std::env::var_os("INSTANCE_TLS_CA").filter(|file| !file.is_empty()) {
         security = security.authorities(file);
     }
-    Ok(streams_core::__private::BlockingRuntime::new()?.block_on(request(&security, TIMEOUT))?)
+    Ok(streams_core::BlockingRuntime::new()?.block_on(request(&security, TIMEOUT))?)
 }

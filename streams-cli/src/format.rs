@@ -1,8 +1,8 @@
 //! Human-readable formats for keys and values.
 
 use serde_json::{Value, json};
+use streams_core::serde::round_trip::{float_value, json_value};
 use streams_core::text::Printable;
-use streams_dsl::serdes::{float_value, json_value};
 
 /// The format of a key or value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]

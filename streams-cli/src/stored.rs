@@ -1,7 +1,7 @@
 //! Decodes the rows of stores and changelogs for display.
 
 use serde_json::{Value, json};
-use streams_core::__private::JsonForm;
+use streams_core::serde::JsonForm;
 use streams_dsl::lock::{LockedStore, TopologyLock};
 use streams_dsl::{StoredRow, StreamsConfig};
 

@@ -1,15 +1,15 @@
 //! The runtime of Kafka Streams for Rust.
 //!
-//! **Applications depend on `streams-dsl`**, which re-exports what they need: `streams_core::serde::Utf8` is
-//! `streams_dsl::serdes::Utf8`. Use this crate to build on the runtime itself:
+//! **This crate is internal, and its API may change in any release.** Applications depend on `streams-app` or `streams-dsl`,
+//! which re-export what they need. Only the paths that the guide and the examples show are kept. The main modules are:
 //!
 //! - to define work: [`topology`], [`processor`], [`stores`], [`serde`] and [`calls`];
 //! - to run it: [`config`], and `kafka::KafkaStreams` (feature `kafka`) or the [`test_driver`];
 //! - to observe it: [`query`], [`metrics`], [`trace`] and [`inspect`];
 //! - to operate it: [`dead_letters`], [`operations`], [`snapshots`], [`upgrade`] and [`reshard`].
 //!
-//! This crate contains the threads and re-exports five inner crates. Runtime internals are hidden here and documented
-//! there: `streams-core-record`, `streams-core-group`, `streams-core-engine`, `streams-core-client` and
+//! This crate contains the threads and re-exports five inner crates:
+//! `streams-core-record`, `streams-core-group`, `streams-core-engine`, `streams-core-client` and
 //! `streams-core-tools`.
 //!
 //! ```
@@ -21,53 +21,30 @@
 //! ```
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
-
-/// Items that are public only for the other crates of this workspace. They may change in any release.
-#[doc(hidden)]
-pub mod __private {
-    #[cfg(feature = "kafka")]
-    pub use streams_core_client::__private::{INTERRUPTED, StopSignal, StopSignals, create_short_log, exit_now};
-    #[cfg(feature = "kafka")]
-    pub use streams_core_client::{client_set::ClientSet, target::group_target};
-    pub use streams_core_engine::__private::*;
-    pub use streams_core_group::__private::*;
-    pub use streams_core_record::__private::*;
-    pub use streams_core_tools::__private::*;
-    #[cfg(feature = "kafka")]
-    pub use streams_core_tools::kafka::__private::*;
-
-    #[cfg(feature = "blocking-runtime")]
-    pub use crate::blocking_runtime::BlockingRuntime;
-    #[cfg(feature = "kafka")]
-    pub use crate::kafka::app_defaults::{APP_SESSION_TIMEOUT_MS, prefer_rolling_deploys};
-}
 #[cfg(feature = "blocking-runtime")]
 mod blocking_runtime;
 #[cfg(feature = "fuzzing")]
-#[doc(hidden)]
 pub mod fuzzing;
 #[cfg(feature = "kafka")]
 pub mod kafka;
 
+#[cfg(feature = "blocking-runtime")]
+pub use blocking_runtime::BlockingRuntime;
 #[doc(inline)]
 pub use streams_core_engine::{
-    BoxError, Error, EventId, EventIdText, FailurePlace, ProcessResult, calls, config, dead_letters, error, metrics,
-    operations, processor, query, snapshots, stores, test_driver, topology, trace,
+    BoxError, Error, EventId, EventIdText, FailurePlace, ProcessResult, calls, config, dead_letters, error, external,
+    metrics, operations, processor, publish, query, restore, runtime, snapshots, stores, test_driver, topics, topology,
+    trace,
 };
+#[doc(inline)]
+pub use streams_core_group::membership;
 #[doc(inline)]
 pub use streams_core_record::{
     Change, DefaultSerde, Header, Headers, Record, Serde, SerdeError, SharedSerde, TaskId, TopicPartition, Window,
-    Windowed, murmur2, serde,
+    Windowed, codec, fetch, headers, java_hash, log_record, murmur2, murmur3, output, record, serde, text, windowed,
 };
 #[doc(inline)]
-pub use streams_core_tools::{inspect, reshard, savepoint, upgrade};
+pub use streams_core_tools::{inspect, progress_bar, reshard, savepoint, upgrade};
 #[cfg(feature = "rocksdb")]
 #[doc(inline)]
 pub use streams_state::{StoredRow, StoredStore, StoredTask};
-
-#[doc(hidden)]
-pub use streams_core_engine::{external, restore, runtime, topics};
-#[doc(hidden)]
-pub use streams_core_group::membership;
-#[doc(hidden)]
-pub use streams_core_record::{codec, fetch, headers, java_hash, murmur3, output, record, text, windowed};

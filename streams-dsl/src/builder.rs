@@ -12,6 +12,7 @@ use streams_core::topology::{TopicPattern, Topology, TopologyError};
 
 use crate::config::{Consumed, Materialized};
 use crate::graph::{Kind, Shared, Source};
+use crate::internal::attach;
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::NameKind;
@@ -41,7 +42,7 @@ use streams_core::topology::TopologyConfig;
 /// Java counterpart: `org.apache.kafka.streams.StreamsBuilder`.
 #[derive(Clone, Default)]
 pub struct StreamsBuilder {
-    shared: Shared,
+    pub(crate) shared: Shared,
 }
 
 impl StreamsBuilder {
@@ -249,20 +250,7 @@ impl StreamsBuilder {
     /// # Ok::<(), TopologyError>(())
     /// ```
     pub fn add_problem(&self, problem: crate::Problem) -> &Self {
-        self.attach(std::sync::Arc::new(problem))
-    }
-
-    /// See [`Topology::attach`].
-    #[doc(hidden)]
-    pub fn attach(&self, value: streams_core::topology::Attachment) -> &Self {
-        self.shared.with(|graph| graph.attachments.push(value));
-        self
-    }
-
-    /// See [`Topology::load_history_first`].
-    #[doc(hidden)]
-    pub fn load_history_first(&self, topic: &str) -> &Self {
-        self.shared.with(|graph| graph.history_first.push(topic.to_owned()));
+        attach(self, std::sync::Arc::new(problem));
         self
     }
 

@@ -79,6 +79,7 @@ mod graph;
 mod grouped;
 #[cfg(doctest)]
 mod guide;
+pub mod internal;
 mod kstream;
 mod ktable;
 pub mod lock;
@@ -120,33 +121,13 @@ pub use streams_core::config::{
     GroupProtocol, OAuthBearerToken, OffsetReset, OnError, ProcessingGuarantee, StreamsConfig, env_properties,
 };
 pub use streams_core::config::{ProcessingOrder, Properties};
-pub use streams_core::dead_letters::DropDetails;
-/// Inspects an application and its topics from outside: lag, tasks, transactions, and records with their transaction
-/// status.
-#[cfg(feature = "kafka")]
-#[doc(hidden)]
-pub use streams_core::kafka::inspect;
+pub use streams_core::dead_letters::{DropDetails, FailedRecord};
 /// Writes the rows of stores in the newest version of their values.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::migrate;
-/// Sends dead-letter records back to their source topics.
-#[cfg(feature = "kafka")]
-pub use streams_core::kafka::redrive;
-/// Resets an application.
-#[cfg(feature = "kafka")]
-pub use streams_core::kafka::reset;
 /// Changes the partition count of a stateful application.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::reshard;
-/// Restores the offsets of a group that was deleted or has expired.
-#[cfg(feature = "kafka")]
-pub use streams_core::kafka::restore_offsets;
-/// Backs up an application, and restores it.
-#[cfg(feature = "kafka")]
-pub use streams_core::kafka::savepoint;
-/// Switches an application's group to a new topology and keeps its offsets.
-#[cfg(feature = "kafka")]
-pub use streams_core::kafka::upgrade;
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::{
     Applications, AsyncMapper, ControlHandle, KafkaStreams, LagInfo, LogLevelSetter, MemoryPressure, Reprocess,
@@ -154,23 +135,6 @@ pub use streams_core::kafka::{
     StateRestoreListener, StorePosition, StreamThreadExceptionResponse, SuspendReason, ThreadMetadata,
     UncaughtExceptionHandler, on_memory_pressure,
 };
-/// Inspects and controls a running application.
-#[doc(hidden)]
-pub use streams_core::operations;
-/// Interactive queries: the read-only stores that `KafkaStreams::store` and `TopologyTestDriver::store` return.
-pub use streams_core::query as queries;
-/// The trace context of records, and the interface of a tracer.
-pub use streams_core::trace as traces;
-/// Reads state on disk without locking it.
-#[cfg(feature = "rocksdb")]
-#[doc(hidden)]
-pub use streams_core::{StoredRow, StoredStore, StoredTask};
-// Not under the names of the crates `metrics` and `serde`, which `use streams_dsl::*` would hide.
-#[doc(hidden)]
-pub use streams_core::Change;
-/// Parsed dead-letter records. [`StreamsBuilder::dead_letters`] returns them as a stream.
-pub use streams_core::dead_letters::{self, FailedRecord};
-pub use streams_core::metrics as streams_metrics;
 pub use streams_core::metrics::Problem;
 pub use streams_core::murmur2::partition_for_key;
 pub use streams_core::processor::{
@@ -215,6 +179,9 @@ pub use streams_core::test_driver::{DriverOptions, TestInput, TestOutput, TestRe
 pub use streams_core::topology::{AutoOffsetReset, Topology, TopologyError};
 pub use streams_core::topology::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use streams_core::{BoxError, Error, EventId, Header, Headers, ProcessResult, Record, TaskId, Window, Windowed};
+/// Reads state on disk without locking it.
+#[cfg(feature = "rocksdb")]
+pub use streams_core::{StoredRow, StoredStore, StoredTask};
 /// Implements [`DefaultSerde`](trait@DefaultSerde) with [`Json`], or with the serde in `#[default_serde(TYPE)]`.
 ///
 /// ```
@@ -233,3 +200,55 @@ pub use streams_core::{BoxError, Error, EventId, Header, Headers, ProcessResult,
 /// # Ok::<(), streams_dsl::SerdeError>(())
 /// ```
 pub use streams_derive::DefaultSerde;
+
+/// Parsed dead-letter records. [`StreamsBuilder::dead_letters`](crate::StreamsBuilder::dead_letters) returns them as a stream.
+pub mod dead_letters {
+    pub use streams_core::dead_letters::{
+        DropDetails, FailedRecord, LetterFilter, ORIGINAL_TIMESTAMP_HEADER, REDRIVEN_HEADER, RedriveDecision,
+        TRUNCATED_HEADER,
+    };
+}
+
+/// Interactive queries: the read-only stores that `KafkaStreams::store` and `TopologyTestDriver::store` return.
+pub mod queries {
+    pub use streams_core::query::{
+        Answer, AnswerSource, Freshness, HostInfo, Isolation, KeyQueryMetadata, KeyValueKind, Position, QueryDecision,
+        QueryError, QueryRows, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyStore, ReadOnlyVersionedStore,
+        ReadOnlyWindowStore, SessionKind, StandbyFreshness, StoreRole, StoreView, StreamsMetadata, VersionedKind,
+        WindowKind,
+    };
+}
+
+/// The metrics that an application publishes through the `metrics` crate, and the counts that the test driver returns.
+// Not called `metrics`, because `use streams_dsl::*` would then hide that crate.
+pub mod streams_metrics {
+    pub use streams_core::metrics::{DroppedRecords, METRICS, Metric, ProblemCount, RecordingLevel, describe};
+}
+
+/// The trace context of records, and the interface of a tracer.
+pub mod traces {
+    pub use streams_core::trace::{Operation, Span, SpanStart, TRACEPARENT, TRACESTATE, TraceContext, Tracer};
+}
+
+/// Sends dead-letter records back to their source topics.
+#[cfg(feature = "kafka")]
+pub mod redrive {
+    pub use streams_core::kafka::redrive::{Redrive, RedriveError, RedriveOutcome, RedriveReport, RedriveRisk};
+}
+
+/// Backs up an application, and restores it.
+#[cfg(feature = "kafka")]
+pub mod savepoint {
+    pub use streams_core::kafka::savepoint::{
+        Keep, OutputOffset, Progress, Restore, RestoreReport, Risk, RiskKind, Save, SavepointError, SavepointInfo,
+        SavepointKind, SavepointStorage, Savepoints,
+    };
+}
+
+/// Switches an application's group to a new topology and keeps its offsets.
+#[cfg(feature = "kafka")]
+pub mod upgrade {
+    pub use streams_core::kafka::upgrade::{
+        Disagreement, Event, Fate, Outcome, Preview, TopicAction, Upgrade, UpgradeBlocker, UpgradeError,
+    };
+}

@@ -19,8 +19,6 @@
 
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use streams_core::serde::round_trip::{float_value, json_value};
 pub use streams_core::serde::{
     Boolean, Bytes, ChangeSerde, DefaultSerde, Double, Float, Integer, Json, List, Long, OptionSerde, Serde,
     SerdeError, SessionWindowed, SharedSerde, Short, TimeWindowed, Utf8, UuidText, Void,

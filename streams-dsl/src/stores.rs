@@ -10,7 +10,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::MetadataKey;
 use streams_core::query::{ComputedValues, StoreSerdes};
 use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
@@ -23,6 +22,7 @@ use crate::config::{Materialized, StoreSettings, store_settings};
 use crate::windows::millis;
 pub(crate) use of_operators::{join_window_store, suppress_buffer, unmatched_store};
 pub(crate) use shape::{KeyValueShape, SessionShape, Shape, StoreShape, WindowShape};
+use streams_core::codec::MetadataKey;
 use timed::{Retention, VersionedFactory};
 
 /// Constructors for the named stores that processors use. Add each store to the builder. Java counterpart: `Stores`.
@@ -122,8 +122,8 @@ pub struct StateStore<K, V> {
     /// Replaces the factory of a `TypedStore`.
     special: Option<Arc<dyn StoreFactory>>,
     placement: Placement,
-    computed: Option<ComputedValues>,
-    definitions: Vec<(String, String)>,
+    pub(crate) computed: Option<ComputedValues>,
+    pub(crate) definitions: Vec<(String, String)>,
 }
 
 impl<K: 'static, V: 'static> StateStore<K, V> {
@@ -168,22 +168,6 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 }),
             ..StateStore::new(name, key, value, shape)
         }
-    }
-
-    /// Makes queries of a key-value store return computed values instead of the stored ones.
-    #[must_use]
-    #[doc(hidden)]
-    pub fn computing(mut self, values: ComputedValues) -> Self {
-        self.computed = Some(values);
-        self
-    }
-
-    /// See [`StoreFactory::definitions`].
-    #[must_use]
-    #[doc(hidden)]
-    pub fn with_definitions(mut self, definitions: Vec<(String, String)>) -> Self {
-        self.definitions = definitions;
-        self
     }
 
     /// Stores rows without their event time.
@@ -272,8 +256,8 @@ pub(crate) struct TypedFactory<K, V> {
     open: Open<K, V>,
     /// Set for a processor's window or session store, whose rows expire by the store's own clock.
     clock_key: Option<Arc<str>>,
-    computed: Option<ComputedValues>,
-    definitions: Vec<(String, String)>,
+    pub(crate) computed: Option<ComputedValues>,
+    pub(crate) definitions: Vec<(String, String)>,
 }
 
 impl<K: 'static, V: 'static> TypedFactory<K, V> {

@@ -156,7 +156,6 @@ impl<K: DefaultSerde> DefaultSerde for InSession<K> {
 }
 
 /// The serde of [`InSession`]; it writes the same bytes as the DSL.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct SessionKeySerde<S>(streams_core::serde::SessionWindowed<S>);
 

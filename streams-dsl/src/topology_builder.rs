@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use streams_core::__private::{Delay, Timing, add_operator};
 use streams_core::processor::{
     NodeBuilder, NodeFactory, Processor, ProcessorNode, ProcessorSupplier, RecordContext, SinkTarget, TypedSink,
 };
+use streams_core::topology::timing::{Delay, Timing, add_operator};
 use streams_core::topology::{SinkTopic, SourceTopic, TopicPattern, Topology, TopologyError};
 
 use crate::config::{Consumed, Produced};

@@ -19,7 +19,7 @@ pub(crate) const SLOW_DISK_PERCENT: u64 = 50;
 /// ```no_run
 /// # async fn run() -> Result<(), streams_http::AskError> {
 /// let (security, timeout) = (streams_http::Security::default(), std::time::Duration::from_secs(5));
-/// let lock = streams_http::topology_lock("http://localhost:9404", &security, timeout).await?;
+/// let lock = streams_http::internal::topology_lock("http://localhost:9404", &security, timeout).await?;
 /// println!("{} stores", lock.stores_of("billing").len());
 /// # Ok(()) }
 /// ```
@@ -54,7 +54,6 @@ pub async fn dropped_records(
 ///
 /// # Errors
 /// See [`topology_lock`].
-#[doc(hidden)]
 pub async fn expired_outputs(
     url: &str,
     security: &Security,

@@ -2,7 +2,7 @@
 //! can be displayed without its types. Custom formats appear as `{"base64": …}`.
 
 use serde_json::{Value, json};
-use streams_core::__private::JsonForm;
+use streams_core::serde::JsonForm;
 use streams_core::serde::round_trip::{float_value, json_value};
 
 use crate::wire::Bytes;

@@ -60,10 +60,10 @@ mod caller;
 mod client;
 mod error;
 #[cfg(feature = "fuzzing")]
-#[doc(hidden)]
 pub mod fuzzing;
 mod health;
 mod instance;
+pub mod internal;
 mod json;
 mod operations;
 mod path_parameter;
@@ -86,21 +86,8 @@ pub use async_trait::async_trait;
 pub use client::StoresClient;
 pub use error::{AskError, ServerError};
 pub use health::HealthSource;
-pub use instance::{dropped_records, expired_outputs, topology_lock};
 pub use prometheus::{PrometheusOptions, PrometheusRecorder};
 pub use remote::{RemoteRows, RemoteStore};
 pub use security::{Scope, Security};
 pub use server::{RunningServer, StateServer};
 pub use streams_core::query::HostInfo;
-#[doc(hidden)]
-pub use views::ViewError;
-
-/// Public only for other crates of this workspace.
-#[doc(hidden)]
-pub mod __private {
-    pub use crate::instance::{WarmUpStatus, disk_waits, warm_ups};
-    pub use crate::security::change_server;
-    #[cfg(feature = "kafka")]
-    pub use crate::status::add_finding;
-    pub use crate::views::{Views, routes_with_views, view_with_standbys};
-}

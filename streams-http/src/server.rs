@@ -195,27 +195,6 @@ impl StateServer {
         self
     }
 
-    /// Serves the JSON that `view` computes from the [stores](Self::stores), for the one parameter in `path` and those of the
-    /// query. If it reports that another instance has the state, that one answers.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn view(
-        mut self,
-        path: &str,
-        view: impl Fn(&Arc<LocalStores>, &str, BTreeMap<String, String>) -> Result<serde_json::Value, ViewError>
-        + Send
-        + Sync
-        + 'static,
-    ) -> Self {
-        self.views.push(View {
-            path: path.to_owned(),
-            store: None,
-            scopes: READ,
-            read: Arc::new(move |stores, key, query, _| view(stores, key, query)),
-        });
-        self
-    }
-
     /// Adds a page to which the [status page](Self::status_page) links, as the path, media type and text of each of its files.
     /// The first file is the page. They are served without a token, and may load nothing from other hosts or inline.
     #[cfg(feature = "kafka")]
@@ -405,6 +384,26 @@ impl StateServer {
             thread: Some(thread.map_err(ServerError::Thread)?),
         })
     }
+}
+
+/// Serves the JSON that `view` computes from the [stores](StateServer::stores), for the one parameter in `path` and those of the
+/// query. If it reports that another instance has the state, that one answers.
+#[must_use]
+pub fn add_view(
+    mut server: StateServer,
+    path: &str,
+    view: impl Fn(&Arc<LocalStores>, &str, BTreeMap<String, String>) -> Result<serde_json::Value, ViewError>
+    + Send
+    + Sync
+    + 'static,
+) -> StateServer {
+    server.views.push(View {
+        path: path.to_owned(),
+        store: None,
+        scopes: READ,
+        read: Arc::new(move |stores, key, query, _| view(stores, key, query)),
+    });
+    server
 }
 
 impl std::fmt::Debug for StateServer {

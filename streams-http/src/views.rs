@@ -27,7 +27,6 @@ const STALE: &str = "x-streams-stale";
 const OWNER_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Why a view has no result.
-#[doc(hidden)]
 #[derive(Debug)]
 pub enum ViewError {
     /// The state cannot be read here.
@@ -142,7 +141,7 @@ pub fn routes_with_views(
     server
 }
 
-/// Like [`StateServer::view`]. If a request has the parameter `max_staleness_ms` and the owner of its key in `store` does not
+/// Like [`add_view`](crate::internal::add_view). If a request has the parameter `max_staleness_ms` and the owner of its key in `store` does not
 /// respond, `read` is called with `true` on this instance and then on those with standby replicas. It must enforce the limit.
 ///
 /// The owner comes first, because a standby's stores can be at different commits while the owner writes.

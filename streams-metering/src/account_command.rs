@@ -316,7 +316,7 @@ impl AccountCommand {
     pub(crate) fn processing_time(&self, written: Time) -> Time {
         match (&self.action, self.action.time()) {
             (AccountAction::Rerate { .. }, _) | (_, None) => written,
-            (_, Some(at)) => written.min(at.plus(-1)).max(Time(0)),
+            (_, Some(at)) => written.min(at.just_before()).max(Time(0)),
         }
     }
 }

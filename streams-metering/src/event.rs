@@ -75,7 +75,6 @@ pub trait UsageEvent: DefaultSerde {
     fn to_message(&self, headers: &Headers, timestamp: Time) -> Result<Message, BoxError>;
 
     /// Like [`to_message`](Self::to_message), with what a [`Message`] cannot hold.
-    #[doc(hidden)]
     fn decode(&self, headers: &Headers, timestamp: Time) -> Result<Decoded, BoxError> {
         Ok(Decoded {
             message: self.to_message(headers, timestamp)?,

@@ -1,21 +1,36 @@
-//! What `streams-billing` needs to query, explain and verify a pipeline. Not public API.
+//! What `streams-billing` needs to run, query, explain and verify a pipeline.
+//!
+//! **This module is internal, and may change in any release.**
 #![allow(clippy::missing_errors_doc, reason = "every error is a row that cannot be read")]
 
 use std::any::TypeId;
 use std::sync::Arc;
 
+use streams_core::query::TaskRows;
+use streams_core::topology::attachments;
 use streams_dsl::prelude::*;
-use streams_dsl::queries::TaskRows;
 
 use crate::event::Decoded;
+pub use crate::import::{
+    CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, NewEvent, Placement, SortedCommands, UNSORTED,
+    UsageOrder, UsagePlace, WRITTEN_HEADER, written,
+};
+pub use crate::issued::{APPROVAL_HEADER, APPROVAL_VERSION, Approval, Issued, Settlement, amounts, number_of, settle};
 pub use crate::ledger::{
-    AccountReader, Allowance, CopiedRows, ExplainedEvent, ExplainedUsage, LEDGER_STORE, Limit, Memo, Outcomes,
-    RecentReject, Series, SeriesPosition, SeriesQuery, SeriesRow, migration,
+    AccountReader, Allowance, COMPARED, CORRECTION_DELAY_MS, Change, CommandRecord, CopiedRows, ExplainedEvent,
+    ExplainedUsage, LEDGER_STORE, LevelRow, Limit, Memo, Outcome, Outcomes, Preview, RecentReject, Remembered, Series,
+    SeriesPosition, SeriesQuery, SeriesRow, SubscriptionHistory, UnpricedObserver, UnpricedReading, command_records,
+    compared_mark, explain_open, levels_at, migration, plans_between, remembered, statement_by_id, subscriptions,
 };
 use crate::meter::Aggregation;
 pub use crate::output::split_id;
+pub use crate::pipeline::RunMode;
+pub use crate::pipeline::revisions::Setting;
 use crate::pipeline::{ACCOUNTS_STORE, Metered, Metering, key_of};
-use crate::{CloudEvent, Error, Message, Meter, Origin, Statement, Time, UsageEvent};
+pub use crate::rating::ZONE_DIFFERENCE_MS;
+use crate::{
+    AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Message, Meter, Origin, Statement, Time, UsageEvent,
+};
 
 /// The name of the node whose output is the statements.
 pub const LEDGER_NODE: &str = "metering-ledger";
@@ -32,7 +47,7 @@ pub type RejectObserver = Box<dyn Fn(&Origin, &str) + Send + Sync>;
 pub struct Pipeline {
     settings: Arc<Metering>,
     /// Whether the usage topic has `CloudEvents`.
-    pub(crate) reads_cloud_events: bool,
+    reads_cloud_events: bool,
     attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
     decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Decoded, BoxError>,
 }
@@ -104,7 +119,7 @@ impl Pipeline {
 
     /// Finds the pipeline of a topology.
     pub fn of(topology: &Topology) -> Option<Self> {
-        topology.attachments::<Self>().next().cloned()
+        attachments::<Self>(topology).next().cloned()
     }
 
     /// Returns the usage topic and the accounts topic.
@@ -173,6 +188,89 @@ impl Pipeline {
             event.id = Some((own.source.clone(), own.id.clone()));
         }
     }
+
+    /// Sets how the pipeline is run.
+    pub fn run_as(&self, mode: RunMode) {
+        self.settings.readers.set_mode(mode);
+    }
+
+    /// Returns the generation of the accounts topic's offsets, which is 0 outside a service.
+    #[must_use]
+    pub fn generation(&self) -> i64 {
+        match self.settings.readers.mode() {
+            RunMode::Service { generation } => generation,
+            _ => 0,
+        }
+    }
+
+    /// Returns the longest delay of a statement by `spread_closing`, in milliseconds.
+    #[must_use]
+    pub fn max_spread_ms(&self) -> i64 {
+        self.settings.max_spread_ms()
+    }
+
+    /// Returns the horizon in milliseconds.
+    #[must_use]
+    pub fn horizon_ms(&self) -> i64 {
+        self.settings.horizon_ms
+    }
+
+    /// Returns the grace period in milliseconds.
+    #[must_use]
+    pub fn grace_ms(&self) -> i64 {
+        self.settings.grace_ms
+    }
+
+    /// Returns whether the usage topic has `CloudEvents`.
+    #[must_use]
+    pub fn reads_cloud_events(&self) -> bool {
+        self.reads_cloud_events
+    }
+
+    /// Returns a command unless it is invalid for any account.
+    pub fn check_command(&self, json: &[u8]) -> Result<AccountCommand, Error> {
+        let command = AccountCommand::parse(json)?;
+        command.check(&self.settings.meters).map(|()| command)
+    }
+
+    /// Checks an event that is written `now` as far as that needs no state. Returns the id of the event that it adds or corrects.
+    pub fn check_event(
+        &self,
+        event: &CloudEvent,
+        headers: &Headers,
+        (now, max_ahead_ms): (Time, i64),
+    ) -> Result<String, BoxError> {
+        let decoded = event.decode(headers, now)?;
+        self.check_billable(&decoded)?;
+        if decoded.message.time().0 - now.0 > max_ahead_ms {
+            return Err(
+                format!("`time` is more than {max_ahead_ms} ms after {now}; correct the sender's clock").into(),
+            );
+        }
+        Ok(decoded.message.event().id.clone())
+    }
+
+    /// Returns the digest of the source and id in a record of the usage topic.
+    #[must_use]
+    pub fn event_key(&self, value: Option<&[u8]>, headers: &Headers, time: Time) -> Option<[u8; 12]> {
+        Some(key_of(self.message(value, headers, time).ok()?.event()))
+    }
+
+    /// Makes the ledger compare its statements with `issued` until it has caught up with them.
+    pub fn compare_with(&self, issued: Issued) {
+        self.settings.readers.issued.get_or_init(|| issued.into());
+    }
+
+    /// Sets the observer of unpriced readings, unless there is one.
+    pub fn observe_unpriced(&self, observer: UnpricedObserver) {
+        self.settings.readers.unpriced.get_or_init(|| observer);
+    }
+}
+
+/// Returns a page of a large statement's lines, unless it has expired. The first has the number 1.
+pub fn line_page(task: &mut TaskRows<'_>, statement: &str, number: usize) -> Result<Option<LinePage>, BoxError> {
+    let json = get(task, LINES_STORE, &LinePage::key(statement, number))?;
+    Ok(json.map(|json| serde_json::from_slice(&json)).transpose()?)
 }
 
 /// Returns the value of one key in a task's store.

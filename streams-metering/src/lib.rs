@@ -16,8 +16,6 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[doc(hidden)]
-pub mod __private;
 mod account;
 mod account_command;
 mod cloud_events;
@@ -27,10 +25,8 @@ mod digest;
 mod error;
 mod event;
 #[cfg(feature = "fuzzing")]
-#[doc(hidden)]
 pub mod fuzzing;
 mod import;
-#[doc(hidden)]
 pub mod inspect;
 mod issued;
 mod ledger;

@@ -17,7 +17,11 @@ pub(crate) const DAY_MS: i64 = 24 * HOUR_MS;
 #[must_use]
 pub fn local_days(range: &Range<Time>, zone: &Zone) -> i64 {
     let date = |time: Time| zone.rules().to_datetime(time.timestamp()).date();
-    date(range.end.plus(-1)).duration_since(date(range.start)).as_hours() / 24 + 1
+    date(range.end.just_before())
+        .duration_since(date(range.start))
+        .as_hours()
+        / 24
+        + 1
 }
 
 /// The unit of a period's length.
@@ -150,7 +154,7 @@ impl Schedule {
     /// Returns the index of the period that contains `time`.
     #[must_use]
     pub fn index_of(&self, time: Time) -> i64 {
-        let time = time.clamp(Time(0), Time::MAX.plus(-1));
+        let time = time.clamp(Time(0), Time::MAX.just_before());
         let mut index = (time.0 - self.boundary(0).0) / self.typical_ms();
         while self.boundary(index) > time {
             index -= 1;

@@ -41,6 +41,16 @@ impl Time {
         Time(self.0.saturating_add(ms).min(Time::MAX.0))
     }
 
+    /// Returns the previous millisecond.
+    pub(crate) fn just_before(self) -> Time {
+        self.plus(-1)
+    }
+
+    /// Returns the next millisecond.
+    pub(crate) fn just_after(self) -> Time {
+        self.plus(1)
+    }
+
     pub(crate) fn timestamp(self) -> Timestamp {
         Timestamp::from_millisecond(self.0.min(Time::MAX.0)).unwrap_or(Timestamp::MIN)
     }

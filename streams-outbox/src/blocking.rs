@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use streams_core::__private::BlockingRuntime;
+use streams_core::BlockingRuntime;
 use tokio::time::{Instant, timeout};
 use tokio_postgres::{Client, Transaction};
 

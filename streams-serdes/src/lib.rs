@@ -42,7 +42,6 @@ pub mod debezium;
 mod decimal;
 mod errors;
 #[cfg(feature = "fuzzing")]
-#[doc(hidden)]
 pub mod fuzzing;
 #[cfg(feature = "registry")]
 pub mod registry;

@@ -46,7 +46,6 @@ mod collect;
 mod error;
 mod files;
 #[cfg(feature = "fuzzing")]
-#[doc(hidden)]
 pub mod fuzzing;
 mod load;
 mod manifest;
@@ -63,7 +62,6 @@ use std::time::Duration;
 
 use object_store::ObjectStore;
 use object_store::local::LocalFileSystem;
-use streams_core::__private::BlockingRuntime;
 use streams_core::snapshots::{LoadedSnapshot, SavedSnapshot, SnapshotStore, SnapshotWanted, TaskSnapshot, Transfer};
 use streams_state::BoxError;
 
@@ -71,6 +69,7 @@ pub use error::SnapshotError;
 use files::Hashes;
 pub use object_store;
 pub use savepoints::savepoint_storage;
+use streams_core::BlockingRuntime;
 
 /// The default number of snapshots to keep per task.
 const RETAIN: usize = 2;

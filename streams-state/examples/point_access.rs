@@ -13,7 +13,6 @@
 use std::ops::Bound;
 use std::time::Instant;
 
-use streams_state::__private::read_counts;
 use streams_state::{
     Direction, EpochMetadata, MemoryBudget, StateDirectory, StateDirectoryConfig, StateError, StoreId, StoreMetadata,
     StoreSpec, TaskState,
@@ -85,12 +84,12 @@ fn measure_large(millions: u32) -> Result<(), StateError> {
     restore_counters(&mut state, id, keys)?;
     let mut random = fastrand::Rng::with_seed(1);
     for cache in ["cold", "warm"] {
-        let (before, begin) = (read_counts(&state, id).unwrap_or_default(), Stopwatch::start());
+        let (before, begin) = (state.read_counts(id).unwrap_or_default(), Stopwatch::start());
         for _ in 0..READS {
             let row = Counter::new(random.u64(..keys));
             state.get(id, &row.key, &mut |value| assert_eq!(value, Some(&row.value[..])))?;
         }
-        let after = read_counts(&state, id).unwrap_or_default();
+        let after = state.read_counts(id).unwrap_or_default();
         println!(
             "{millions} million counters in {} MB, {cache} cache: {} bytes and {:.1} µs per read ({:.1} µs elapsed)",
             state.property(id, "live-sst-files-size").unwrap_or(0) / 1_000_000,

@@ -98,7 +98,7 @@ mod absent {
             Vec::new()
         }
 
-        pub(crate) fn read_counts(&self, _: usize) -> Option<crate::__private::ReadCounts> {
+        pub(crate) fn read_counts(&self, _: usize) -> Option<crate::ReadCounts> {
             match self.0 {}
         }
 

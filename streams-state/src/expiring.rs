@@ -62,7 +62,6 @@ impl<S: KeyValueStore> Expiring<S> {
     }
 
     /// Like [`put`](Self::put), without its lookup, for a key that has no row, not even an expired one.
-    #[doc(hidden)]
     pub fn insert(&mut self, key: &[u8], value: Option<&[u8]>, dies_at_ms: i64) -> Result<(), StateError> {
         self.replace(key, None, value, dies_at_ms)
     }
@@ -76,14 +75,12 @@ impl<S: KeyValueStore> Expiring<S> {
     }
 
     /// Like [`insert`](Self::insert), for a row that the caller then lists in a [pack](Self::put_pack).
-    #[doc(hidden)]
     pub fn insert_packed(&mut self, key: &[u8], value: &[u8], dies_at_ms: i64) -> Result<(), StateError> {
         let row = self.format.encode(dies_at_ms.max(0) | PACKED, value);
         self.rows.put(&row_key(key), Some(&row))
     }
 
     /// Records a pack of these rows. Its key starts with the time by which all of them have expired.
-    #[doc(hidden)]
     pub fn put_pack<'k>(&mut self, pack: &[u8], keys: impl Iterator<Item = &'k [u8]>) -> Result<(), StateError> {
         let mut listed = Vec::new();
         for key in keys.take_while(|_| !self.is_compacted) {
@@ -94,7 +91,6 @@ impl<S: KeyValueStore> Expiring<S> {
     }
 
     /// Removes a pack and, in memory, those of its rows that have not been written again.
-    #[doc(hidden)]
     pub fn remove_pack(&mut self, pack: &[u8]) -> Result<(), StateError> {
         let mut listed = Vec::new();
         if !self.is_compacted {
@@ -117,7 +113,6 @@ impl<S: KeyValueStore> Expiring<S> {
     }
 
     /// Returns the keys of the packs that expire at or after `from_ms`, earliest first.
-    #[doc(hidden)]
     pub fn packs_from(&mut self, from_ms: i64) -> Result<PackKeys, StateError> {
         let start = pack_key(&from_ms.max(0).to_be_bytes());
         let rows = self
@@ -286,7 +281,6 @@ pub(crate) fn pack_key(pack: &[u8]) -> Vec<u8> {
 
 /// Returns the time by which all rows of a pack have expired.
 #[must_use]
-#[doc(hidden)]
 pub fn pack_time_ms(pack: &[u8]) -> i64 {
     pack.first_chunk().copied().map_or(0, i64::from_be_bytes)
 }

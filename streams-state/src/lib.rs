@@ -1,5 +1,7 @@
 //! The byte-level state of a stream task: its stores, their transaction overlay and their changelog positions.
 //!
+//! **This crate is internal, and its API may change in any release.**
+//!
 //! A [`TaskState`] is one database (RocksDB or memory) with a column family per store and one for metadata. The writes
 //! between two commits form an *epoch*, which stays in an in-memory *overlay* until its transaction commits. Its rows
 //! and metadata then reach the base store in one batch ([`TaskState::freeze`], [`TaskState::apply`]). So a crash always
@@ -26,8 +28,6 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[doc(hidden)]
-pub mod __private;
 mod assess;
 mod buckets;
 mod budget;
@@ -41,7 +41,6 @@ mod error;
 mod expiring;
 mod family;
 #[cfg(feature = "fuzzing")]
-#[doc(hidden)]
 pub mod fuzzing;
 mod held;
 mod memory;
@@ -67,30 +66,35 @@ pub use assess::{
     ChangelogFacts, Cleanup, InputDisagreement, RestoreReason, StopReason, Verdict, assess, disagreeing_inputs,
 };
 pub use budget::{MemoryBudget, MemorySource, OVERLAY_COPIES, memory_limit, process_memory};
+pub use directory::files::DEPLOYED_TOPOLOGY;
+pub use directory::restored::LastRestore;
 pub use directory::{
     IdentityOrigin, IncomingState, InputHistory, ProcessIdentity, STATE_FORMAT, StateDirectory, StateDirectoryConfig,
     TaskDirectory,
 };
 pub use error::{BoxError, StateError};
-#[doc(hidden)]
 pub use expiring::pack_time_ms;
 pub use expiring::{DeadKeys, Expiring, ExpiringRows, NEVER_MS};
 pub use held::HeldSnapshot;
 pub use memory::MemoryStore;
-#[doc(hidden)]
-pub use memory_disk::MemoryDisk;
+pub use memory_disk::{MemoryDisk, PendingRead};
 pub use metadata::{EpochMetadata, StateMark, StoreMetadata};
 pub use overlay::Overlay;
 pub use query::{PageOf, StorePage, StoreQuery, StoreRow};
 pub use range::{Cursor, Direction, KeyRange, LayerRow, RangeIter};
+pub use read_ahead::BatchId;
+pub use read_ahead::pool::reader_jobs;
+#[cfg(feature = "rocksdb")]
+pub use rocks::positions::stored_positions;
 #[cfg(feature = "rocksdb")]
 pub use rocks::{StoredRow, StoredStore, StoredTask};
 pub use session::{SessionIter, SessionLayout, SessionRow, Sessions};
 pub use snapshot::{StateReader, StateSnapshot};
-pub use spec::{PROPERTY_NAMES, Statistic, StoreId, StoreKind, StoreSpec};
+pub use sort::sorted_by_key;
+pub use spec::{PROPERTY_NAMES, ReadCounts, Statistic, StoreId, StoreKind, StoreSpec};
 pub use store::{KeyValueStore, KeyValueStoreExt, SessionStore, WindowStore, WindowStoreExt};
-#[doc(hidden)]
 pub use task::ExpiringChange;
+pub use task::read_ahead::ReadRequests;
 pub use task::{MemoryStores, RestoredRow, StoreView, TaskState};
-pub use versioned::{Version, VersionLayout, VersionPut, VersionRow, Versioned};
+pub use versioned::{RestoredVersion, Version, VersionLayout, VersionPut, VersionRow, Versioned};
 pub use window::{WindowIter, WindowLayout, WindowRow, Windowed};

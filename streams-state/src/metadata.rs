@@ -22,6 +22,14 @@ pub struct StoreMetadata {
     pub applied_at_ms: i64,
 }
 
+impl StoreMetadata {
+    /// Returns the first changelog offset that a store still needs. The marker of its own transaction is not needed.
+    #[must_use]
+    pub fn next_offset(&self) -> i64 {
+        self.position + i64::from(self.own_commit)
+    }
+}
+
 /// A store's position at the time of a snapshot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StateMark {

@@ -249,3 +249,16 @@ pub enum Statistic {
     /// A duration.
     Milliseconds(f64),
 }
+
+/// The reads of a store since its database was opened.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ReadCounts {
+    /// The lookups and seeks that reached RocksDB.
+    pub reads: u64,
+    /// Those that read at least one block from a file.
+    pub misses: u64,
+    /// The size of those blocks in the files.
+    pub miss_bytes: u64,
+    /// How long the stream thread has waited for reads that took longer than the page cache needs.
+    pub wait_ns: u64,
+}

@@ -8,7 +8,6 @@ pub(crate) mod layout;
 
 use std::ops::Bound;
 
-use crate::__private::RestoredVersion;
 use crate::error::StateError;
 use crate::range::Direction;
 use crate::store::KeyValueStore;
@@ -17,6 +16,20 @@ pub use layout::VersionLayout;
 #[cfg(feature = "rocksdb")]
 pub(crate) use layout::stored_version;
 use layout::{OBSERVED, VersionKey, decode_row, encode_row, latest_key};
+
+/// A changelog record of a versioned store. Times are event time, in milliseconds since the Unix epoch.
+pub struct RestoredVersion<'r> {
+    /// The key.
+    pub key: &'r [u8],
+    /// When the version became known.
+    pub known_ms: i64,
+    /// The start of its validity.
+    pub from_ms: i64,
+    /// The value; `None` is a tombstone.
+    pub value: Option<&'r [u8]>,
+    /// Whether the repair of a torn commit has written it again, after newer records.
+    pub is_repaired: bool,
+}
 
 /// A version of a key's value. Times are milliseconds of event time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use streams_dsl::inspect::Inspector;
+use streams_core::kafka::inspect::Inspector;
 use streams_dsl::prelude::*;
 use streams_testkit::{NewRecord, wait_until};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use streams_dsl::inspect::Inspector;
+use streams_core::kafka::inspect::Inspector;
 use streams_dsl::prelude::*;
 use streams_dsl::{Reprocess, RunUntil};
 use streams_testkit::{Kafka, NewRecord};

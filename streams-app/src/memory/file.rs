@@ -5,6 +5,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use streams_core::progress_bar::ProgressBar;
 use streams_core::text::{INVALID_TEXT, valid_text, without_byte_order_mark};
 use streams_dsl::{BoxError, Headers, Topology};
 
@@ -12,7 +13,6 @@ use super::files::Files;
 use super::lines::Lines;
 use super::run::LARGE_BYTES;
 use super::{Event, formats};
-use crate::ProgressBar;
 
 /// A line of a file that is given without a topic.
 #[derive(Deserialize)]

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde_json::json;
 use serde_json::value::RawValue;
-use streams_core::__private::JsonForm;
+use streams_core::serde::JsonForm;
 use streams_core::topology::{NodeDefinition, NodeKind, Topology};
 
 /// Returns the names of the external input topics.

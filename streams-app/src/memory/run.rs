@@ -3,14 +3,14 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker};
+use streams_core::progress_bar::ProgressBar;
+use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker, process_backlog};
 use streams_dsl::{BoxError, DriverOptions, Error, StreamsConfig, TopicPartition, Topology, TopologyTestDriver};
 
 use super::dead_letters::DeadLetters;
 use super::files::{Files, NO_TIMESTAMP};
 use super::spool::Spool;
 use super::{driver, formats, note};
-use crate::ProgressBar;
 use crate::args::AppArgs;
 use crate::error::AppError;
 
@@ -116,7 +116,7 @@ impl EventsRun {
             run.driver.crash_after(crash_after);
         }
         let is_large = run.input.bytes() > LARGE_BYTES;
-        let processed = run.driver.process_backlog(&mut Feed {
+        let mut feed = Feed {
             input: &run.input,
             now_ms: input.now_ms,
             output: &mut run.output,
@@ -124,7 +124,10 @@ impl EventsRun {
             letters,
             bar: is_large.then(|| ProgressBar::new("processing")),
             progress: (0, records),
-        });
+        };
+        let processed = process_backlog(&mut run.driver, &mut feed);
+        // This removes the progress bar.
+        drop(feed);
         processed.map_err(|error| run.located(&error))?;
         match run.driver.crashes() {
             0 if args.crash => note("no crash was simulated: too few records reached a task"),

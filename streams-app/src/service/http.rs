@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::sync::OnceLock;
 
 use streams_dsl::KafkaStreams;
-use streams_http::__private::change_server;
+use streams_http::internal::change_server;
 use streams_http::{PrometheusRecorder, RunningServer, Scope, Security, StateServer};
 
 use super::hooks::ChangeServer;

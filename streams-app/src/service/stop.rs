@@ -3,7 +3,7 @@
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-use streams_core::__private::{StopSignal, StopSignals, exit_now};
+use streams_core::kafka::{StopSignal, StopSignals, exit_now};
 use streams_dsl::KafkaStreams;
 
 use crate::error::{AppError, Exit};

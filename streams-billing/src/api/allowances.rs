@@ -7,8 +7,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use streams_app::http::ViewError;
-use streams_dsl::queries::__private::reserve_query_cache;
+use streams_app::http::internal::ViewError;
+use streams_core::query::reserve_query_cache;
 use streams_metering::inspect::{Allowance, Limit, Memo};
 
 use super::{Request, ViewResult};

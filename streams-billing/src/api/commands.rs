@@ -7,12 +7,10 @@ use axum::body::Body;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::{Value, json};
-use streams_app::http::__private::Views;
-use streams_app::http::ViewError;
-use streams_core::__private::NewRecord;
+use streams_app::http::internal::{ViewError, Views};
+use streams_core::kafka::writer::NewRecord;
 use streams_dsl::Headers;
-use streams_metering::__private::{Outcome, check_command, command_records, generation};
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{Outcome, Pipeline, command_records};
 
 use super::parameters::{Parameters, invalid};
 use super::writes::{Inputs, blocking, unconfirmed};
@@ -38,7 +36,9 @@ pub(super) async fn post(
     let (value, permit) = input.receive(&headers, body).await?;
     let check = move || {
         Ok((
-            check_command(&pipeline, &value).map_err(|error| invalid(error.to_string()))?,
+            pipeline
+                .check_command(&value)
+                .map_err(|error| invalid(error.to_string()))?,
             value,
         ))
     };
@@ -105,7 +105,7 @@ pub(super) fn outcome(request: &Request<'_>, parameters: &mut Parameters) -> Vie
         records => records?,
     };
     // Offsets from before a move are unrelated to the position.
-    let generation = generation(request.pipeline);
+    let generation = request.pipeline.generation();
     let first = match position {
         Some((partition, offset)) => records.iter().rposition(|it| it.covers(generation, partition, offset)),
         None => Some(0),

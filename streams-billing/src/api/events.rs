@@ -10,12 +10,10 @@ use percent_encoding::percent_decode;
 use serde::de::{Deserializer as _, IgnoredAny, SeqAccess, Visitor};
 use serde_json::json;
 use serde_json::value::RawValue;
-use streams_app::http::__private::Views;
-use streams_app::http::ViewError;
-use streams_core::__private::NewRecord;
+use streams_app::http::internal::{ViewError, Views};
+use streams_core::kafka::writer::NewRecord;
 use streams_core::text::without_byte_order_mark;
 use streams_dsl::Headers;
-use streams_metering::__private::{check_event, reads_cloud_events};
 use streams_metering::CloudEvent;
 use streams_metering::inspect::Pipeline;
 
@@ -36,7 +34,7 @@ pub(super) async fn post(
     body: Body,
 ) -> ViewResult<Response> {
     let inputs = inputs.get(&views)?;
-    if !reads_cloud_events(&pipeline) {
+    if !pipeline.reads_cloud_events() {
         let message = "this service reads events of its own type, not CloudEvents; write them to its usage topic";
         return Err(ViewError::Status(415, message.to_owned()));
     }
@@ -44,7 +42,7 @@ pub(super) async fn post(
     let check = move || {
         let (mut records, mut errors, now) = (Vec::new(), Vec::new(), now());
         for (index, (event, headers)) in messages(&headers, body)?.into_iter().enumerate() {
-            match check_event(&pipeline, &event, &headers, (now, max_ahead_ms)) {
+            match pipeline.check_event(&event, &headers, (now, max_ahead_ms)) {
                 // The key spreads even one customer over all partitions, and keeps an event before its corrections.
                 Ok(key) => records.push(NewRecord {
                     key,

@@ -2,9 +2,8 @@
 
 use serde::Serialize;
 use streams_dsl::BoxError;
-use streams_metering::__private::{Change, subscriptions};
 use streams_metering::Time;
-use streams_metering::inspect::AccountReader;
+use streams_metering::inspect::{AccountReader, Change, subscriptions};
 
 /// A customer with several subscriptions has the highest of their states.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use streams_app::http::ViewError;
+use streams_app::http::internal::ViewError;
 use streams_metering::{Schedule, Time, Unit};
 
 use super::ViewResult;

@@ -1,8 +1,8 @@
 //! The stored rows of one customer, for `explain`.
 
 use serde_json::json;
-use streams_app::http::ViewError;
-use streams_dsl::queries::{LocalStores, TaskRows};
+use streams_app::http::internal::ViewError;
+use streams_core::query::{LocalStores, TaskRows, read_task};
 use streams_dsl::{BoxError, Direction};
 use streams_metering::ACCOUNTS_STORE;
 use streams_metering::inspect::{LEDGER_STORE, Pipeline};
@@ -42,9 +42,7 @@ pub(super) fn get(
         }
         Ok(builder.finish(application_id, account.as_deref()))
     };
-    let page = stores
-        .read_task(ACCOUNTS_STORE, customer.as_bytes(), read)
-        .map_err(ViewError::Query)?;
+    let page = read_task(stores, ACCOUNTS_STORE, customer.as_bytes(), read).map_err(ViewError::Query)?;
     let page = page.map_err(|error| ViewError::Status(500, error.to_string()))?;
     Ok(json!(page))
 }

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_dsl::inspect::ReadRecord;
+use streams_core::kafka::inspect::ReadRecord;
 use streams_dsl::{BoxError, Headers};
-use streams_metering::__private::event_key;
 use streams_metering::Time;
 use streams_metering::inspect::{ExplainedEvent, ExplainedUsage};
 
@@ -68,7 +67,10 @@ fn search(service: &Service<'_>, usage: &mut [ExplainedUsage]) -> Result<(), Box
             return;
         }
         let (value, headers, time) = (record.value.as_deref(), headers(&record), Time(record.timestamp_ms));
-        let events = event_key(service.pipeline, value, &headers, time).and_then(|key| wanted.remove(&key));
+        let events = service
+            .pipeline
+            .event_key(value, &headers, time)
+            .and_then(|key| wanted.remove(&key));
         for event in events.unwrap_or_default() {
             service.pipeline.identify(event, value, &headers, time);
         }

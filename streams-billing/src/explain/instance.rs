@@ -5,11 +5,12 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use streams_app::http::__private::Views;
 use streams_app::http::HostInfo;
-use streams_core::__private::{group_target, read_assignment};
+use streams_app::http::internal::Views;
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::{describe_classic_group, describe_group};
+use streams_core::kafka::target::group_target;
+use streams_core::membership::codec::consumer_protocol::read_assignment;
 use streams_dsl::{BoxError, StreamsConfig};
 use streams_metering::{Line, Statement};
 use ureq::Agent;

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use streams_core::kafka::inspect::ReadRecord;
 use streams_dsl::BoxError;
-use streams_dsl::inspect::ReadRecord;
-use streams_metering::__private::{number_of, statement_by_id};
-use streams_metering::inspect::{AccountReader, split_id};
+use streams_metering::inspect::{AccountReader, number_of, split_id, statement_by_id};
 use streams_metering::{Statement, Time};
 
 use super::ID_HINT;

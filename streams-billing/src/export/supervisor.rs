@@ -4,7 +4,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use streams_app::Companion;
-use streams_dsl::inspect::{InspectError, Inspector};
+use streams_core::kafka::inspect::{InspectError, Inspector};
 use streams_dsl::prelude::*;
 use streams_outbox::{BlockingDatabase, Database};
 

@@ -3,11 +3,10 @@
 use std::time::{Duration, UNIX_EPOCH};
 
 use streams_app::{AppError, Exit};
-use streams_dsl::inspect::{InspectError, Inspector, ReadFrom, ReadPart, ReadRecord};
+use streams_core::kafka::inspect::{InspectError, Inspector, ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig};
-use streams_metering::__private::{CommandOrder, FileRecord, ImportMarker, UsageOrder};
 use streams_metering::Time;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{CommandOrder, FileRecord, ImportMarker, Pipeline, UsageOrder};
 
 use super::HEADER;
 use crate::issued::scan_records;

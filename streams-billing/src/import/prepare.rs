@@ -1,14 +1,12 @@
 //! Checks and sorts the records of an import, and gives them their keys and headers. Nothing is written before that is done.
 
 use sha2::{Digest as _, Sha256};
-use streams_app::__private::Files;
-use streams_app::{Event, ProgressBar};
+use streams_app::Event;
+use streams_app::internal::Files;
+use streams_core::progress_bar::ProgressBar;
 use streams_dsl::{BoxError, StreamsConfig};
-use streams_metering::__private::{
-    CommandOrder, Coverage, NewEvent, UsageOrder, UsagePlace, WRITTEN_HEADER, horizon_ms,
-};
 use streams_metering::Time;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{CommandOrder, Coverage, NewEvent, Pipeline, UsageOrder, UsagePlace, WRITTEN_HEADER};
 
 use super::invalid::InvalidLines;
 use crate::order::{Warnings, record, usage_key, warnings};
@@ -195,7 +193,7 @@ pub(super) fn sort<'p>(
     }
     let warnings = sort_commands(files, pipeline, &mut coverage, invalid)?;
     let latest = Time(files.now_ms.saturating_add(config.effective_max_time_ahead_ms()));
-    let expired_until = Time(files.now_ms - horizon_ms(pipeline));
+    let expired_until = Time(files.now_ms - pipeline.horizon_ms());
     let first_time = sort_usage(files, pipeline, latest, &coverage, expired_until, invalid)?;
     let mut topics = Vec::new();
     for (name, first_time) in [(accounts, None), (usage, first_time)] {

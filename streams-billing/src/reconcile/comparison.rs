@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use streams_app::__private::read_text;
+use streams_app::internal::read_text;
 use streams_dsl::BoxError;
-use streams_metering::__private::{Approval, Settlement, amounts, number_of, settle};
+use streams_metering::inspect::{Approval, Settlement, amounts, number_of, settle};
 use streams_metering::{ACCOUNTS_STORE, Statement, Time};
 
 use crate::accounts::Accounts;

@@ -6,9 +6,8 @@ use std::str::FromStr;
 
 use sha2::{Digest as _, Sha256};
 use streams_core::text::Printable;
-use streams_metering::__private::{Settlement, amounts};
 use streams_metering::Time;
-use streams_metering::inspect::split_id;
+use streams_metering::inspect::{Settlement, amounts, split_id};
 
 use super::Args;
 

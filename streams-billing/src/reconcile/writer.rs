@@ -1,10 +1,10 @@
 //! Issues statements and approvals.
 
-use streams_core::__private::Appender;
+use streams_core::kafka::appender::Appender;
 use streams_core::kafka::upgrade::Clients;
 use streams_dsl::{BoxError, TopicPartition, partition_for_key};
-use streams_metering::__private::{APPROVAL_HEADER, APPROVAL_VERSION, Settlement};
 use streams_metering::Time;
+use streams_metering::inspect::{APPROVAL_HEADER, APPROVAL_VERSION, Settlement};
 
 use crate::service::{Service, now};
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use streams_dsl::{BoxError, Headers};
-use streams_metering::__private::{check_command, written};
+use streams_metering::inspect::written;
 use streams_metering::{AccountAction, Decimal, Statement, Time};
 
 use crate::issued::scan_records;
@@ -26,7 +26,9 @@ pub(super) fn read(service: &Service<'_>) -> Result<BTreeMap<String, Vec<PlanCha
     let [_, accounts] = service.pipeline.topics();
     let mut changes = BTreeMap::<String, Vec<PlanChange>>::new();
     scan_records(&service.inspector, accounts, |record| {
-        if let Ok(command) = check_command(service.pipeline, record.value.as_deref().unwrap_or_default())
+        if let Ok(command) = service
+            .pipeline
+            .check_command(record.value.as_deref().unwrap_or_default())
             && let AccountAction::Subscribe {
                 at, keep_period: true, ..
             } = command.action

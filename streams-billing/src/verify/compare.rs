@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_metering::__private::{ZONE_DIFFERENCE_MS, grace_ms, horizon_ms};
-use streams_metering::inspect::{Pipeline, split_id};
+use streams_metering::inspect::{Pipeline, ZONE_DIFFERENCE_MS, split_id};
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
 use super::changes::{PlanChange, shows_change, shows_prorated_fee};
@@ -110,8 +109,8 @@ impl Doubts<'_> {
         let grace_changed = self.grace_changed.filter(|changed| end <= changed);
         // A timer keeps the grace period under which it was set, and that is shorter than the horizon.
         let has_ended_within = |duration_ms: i64| now().0 < end.0 + duration_ms;
-        let is_closing = (recomputed.is_empty() && has_ended_within(grace_ms(self.pipeline)))
-            || (issued.is_empty() && has_ended_within(horizon_ms(self.pipeline)));
+        let is_closing = (recomputed.is_empty() && has_ended_within(self.pipeline.grace_ms()))
+            || (issued.is_empty() && has_ended_within(self.pipeline.horizon_ms()));
         let ids = BTreeSet::from_iter(issued.iter().map(|statement| &statement.id));
         let is_equal_in = |lines| figures(issued, lines) == figures(recomputed, lines);
         // A line in format 1 does not name its charge.
@@ -198,7 +197,7 @@ impl Doubts<'_> {
         // Until such a bill expires, its correction can move the credits of later ones.
         let moves_credits =
             self.plan_changes.contains_key(&first.customer) && issued.iter().skip(1).any(|it| !it.credits.is_zero());
-        let is_soon = first.start.0 <= changed.0 + 2 * horizon_ms(self.pipeline);
+        let is_soon = first.start.0 <= changed.0 + 2 * self.pipeline.horizon_ms();
         moves_credits && is_soon && figures(issued, None) == figures(recomputed, None)
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! A task's watermark stays at its last record or timer. If no input waits for the task, it is complete until its next timer.
 
+use streams_core::kafka::inspect::InputWatermark;
 use streams_dsl::BoxError;
-use streams_dsl::inspect::InputWatermark;
 use streams_metering::Time;
 use streams_metering::inspect::LEDGER_INPUT;
 

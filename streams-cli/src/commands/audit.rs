@@ -1,6 +1,6 @@
 //! `streams audit`: checks that every input event reached the output exactly once.
 
-use streams_dsl::inspect::{AuditReport, AuditedTopics, IdCount, IdField};
+use streams_core::kafka::inspect::{AuditReport, AuditedTopics, IdCount, IdField};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};

@@ -1,8 +1,8 @@
 //! `streams changelog`: shows a store's rows as recorded in its changelog.
 
 use serde_json::json;
+use streams_core::kafka::inspect::{ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::StoredRow;
-use streams_dsl::inspect::{ReadFrom, ReadPart, ReadRecord};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use serde_json::json;
 use streams_core::inspect::Resource;
-use streams_dsl::inspect::{ApplicationSummary, Permission};
+use streams_core::kafka::inspect::{ApplicationSummary, Permission};
 use streams_dsl::lock::{LockVerdict, LockedStore};
 
 use crate::application::{Application, Target, lockfile};

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::__private::{examine_recovery, torn_commits};
+use streams_core::kafka::inspect::{
+    DoctorOptions, DroppedRecords, Finding, IdField, Inspector, Severity, examine_recovery,
+};
 use streams_core::text::Printable;
-use streams_dsl::inspect::{DoctorOptions, DroppedRecords, Finding, IdField, Inspector, Severity};
 use streams_dsl::savepoint::Savepoints;
 
 use crate::application::{Application, Target, ask_instance};
@@ -80,7 +81,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         .iter()
         .all(|finding| finding.rule != "mirrored" || finding.severity != Severity::Error)
     {
-        torn_commits(&inspector, &facts, &mut findings, &mut skipped);
+        inspector.torn_commits(&facts, &mut findings, &mut skipped);
     }
     findings.extend(inspector.examine_inputs(&examination, &facts, &mut skipped));
     findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
@@ -148,11 +149,11 @@ fn of_instance(
     disk_waits: &mut Vec<Finding>,
 ) -> Result<Vec<DroppedRecords>, streams_dsl::BoxError> {
     ask_instance(async |security, timeout| {
-        expired.extend(streams_http::expired_outputs(url, security, timeout).await?);
-        for (thread, percent) in streams_http::__private::disk_waits(url, security, timeout).await? {
+        expired.extend(streams_http::internal::expired_outputs(url, security, timeout).await?);
+        for (thread, percent) in streams_http::internal::disk_waits(url, security, timeout).await? {
             disk_waits.push(Finding::of_disk_wait(url, thread, percent));
         }
-        streams_http::dropped_records(url, security, timeout).await
+        streams_http::internal::dropped_records(url, security, timeout).await
     })
 }
 

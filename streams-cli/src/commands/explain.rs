@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use streams_core::kafka::inspect::{
+    ApplicationSummary, Explainer, InputRecord, ReadFrom, ReadPart, ReadRecord, in_task_order,
+};
 use streams_dsl::StoredRow;
-use streams_dsl::inspect::{ApplicationSummary, Explainer, InputRecord, ReadFrom, ReadPart, ReadRecord, in_task_order};
 
 use crate::application::{Application, Target};
 use crate::format::Format;
@@ -144,6 +146,6 @@ fn input(topic: &str, partition: i32, record: ReadRecord) -> InputRecord {
     }
 }
 
-fn row_of<'a>(kind: &str, row: &'a streams_dsl::inspect::LogRecord) -> StoredRow<'a> {
+fn row_of<'a>(kind: &str, row: &'a streams_core::kafka::inspect::LogRecord) -> StoredRow<'a> {
     StoredRow::of_changelog(kind, row.key.as_deref().unwrap_or_default(), row.value.as_deref())
 }

@@ -1,6 +1,6 @@
 //! `streams lag`: shows an application's lag.
 
-use streams_dsl::inspect::PartitionLag;
+use streams_core::kafka::inspect::PartitionLag;
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};

@@ -65,7 +65,7 @@ pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
             "no database specified; pass --database or set STREAMS_OUTBOX_DATABASE",
         ));
     };
-    streams_core::__private::BlockingRuntime::new()
+    streams_core::BlockingRuntime::new()
         .map_err(Failure::of)?
         .block_on(execute_command(connection, &args.command))
         .map_err(Failure::of)

@@ -1,8 +1,8 @@
 //! `streams read`: shows a topic's records with their transaction status.
 
 use serde_json::{Value, json};
+use streams_core::kafka::inspect::{BlockingProducer, PartitionPart, ReadFrom, ReadPart, ReadRecord, RecordState};
 use streams_core::text::Printable;
-use streams_dsl::inspect::{BlockingProducer, PartitionPart, ReadFrom, ReadPart, ReadRecord, RecordState};
 
 use crate::application::{Application, Target};
 use crate::format::Format;

@@ -1,8 +1,8 @@
 //! `streams reprocess`: processes old input again while the application keeps running.
 
 use serde_json::{Map, Value, json};
-use streams_core::__private::cumulative_inputs;
-use streams_dsl::inspect::Inspector;
+use streams_core::kafka::inspect::Inspector;
+use streams_core::topology::{cumulative_inputs, required_history};
 use streams_dsl::savepoint::Savepoints;
 use streams_dsl::{DropReason, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, Topology};
 
@@ -67,7 +67,7 @@ pub(crate) fn run(
                 "the time range is empty: --from must be earlier than --until",
             ));
         }
-        if let Some(topic) = topology.required_history().next() {
+        if let Some(topic) = required_history(topology).next() {
             return Err(Failure::of(format!(
                 "--from would skip history of `{topic}` that the results depend on; run `{}`, and select the results that \
                  you need from the output",
@@ -131,7 +131,7 @@ fn loses_history(topology: &Topology, warning: &ReprocessWarning) -> bool {
         _ => return false,
     };
     cumulative_inputs(topology)
-        .chain(topology.required_history())
+        .chain(required_history(topology))
         .any(|needed| needed == topic)
 }
 

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use serde_json::json;
-use streams_core::__private::{redriven_after_reset, repeated_drops_note};
-use streams_dsl::reset::{MovedOffset, Reset, ResetPlan, ResetTo};
+use streams_core::kafka::dropped_records::repeated_drops_note;
+use streams_core::kafka::redrive::redriven_after_reset;
+use streams_core::kafka::reset::{MovedOffset, Reset, ResetPlan, ResetTo};
 
 use crate::application::{Application, Target, lockfile};
 use crate::report::{Failure, Report};

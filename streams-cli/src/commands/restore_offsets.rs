@@ -1,7 +1,7 @@
 //! `streams restore-offsets`: restores the offsets of a group that was deleted or has expired.
 
 use serde_json::json;
-use streams_dsl::restore_offsets::RestoreOffsets;
+use streams_core::kafka::restore_offsets::RestoreOffsets;
 
 use super::reset::moves;
 use crate::application::{Application, Target};

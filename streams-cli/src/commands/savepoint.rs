@@ -270,7 +270,7 @@ fn summary(info: &SavepointInfo) -> String {
 /// Returns a function that shows one bar for each step, unless the output is captured.
 pub(super) fn progress_bars(console: &Console) -> impl FnMut(&Progress) + use<> {
     let is_shown = matches!(console, Console::Process);
-    let mut show = streams_core::__private::progress_bars();
+    let mut show = streams_core::progress_bar::progress_bars();
     move |progress| {
         if is_shown {
             show(progress);

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_dsl::inspect::{InputWatermark, MemberReport};
-use streams_http::__private::{WarmUpStatus, warm_ups};
+use streams_core::kafka::inspect::{InputWatermark, MemberReport};
+use streams_http::internal::{WarmUpStatus, warm_ups};
 
 use crate::application::{Application, Target, ask_instance};
 use crate::report::{Failure, Report};

@@ -1,7 +1,7 @@
 //! `streams topics`: creates an application's input and output topics.
 
 use serde_json::json;
-use streams_core::__private::{NewTopics, create_topics};
+use streams_core::kafka::inspect::{NewTopics, create_topics};
 
 use crate::application::{Application, Target, own};
 use crate::report::{Failure, Report};

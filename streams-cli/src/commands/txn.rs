@@ -3,9 +3,9 @@
 mod repair;
 
 use serde_json::json;
+use streams_core::kafka::inspect::{AbortTarget, Aborted, BlockingProducer, Inspector, TransactionReport};
 use streams_core::text::Printable;
 use streams_dsl::TopicPartition;
-use streams_dsl::inspect::{AbortTarget, Aborted, BlockingProducer, Inspector, TransactionReport};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};

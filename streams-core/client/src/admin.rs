@@ -65,7 +65,6 @@ pub struct TopicConfig {
 }
 
 /// Returns the configs that are set on the topic itself, which suffice to create an equivalent topic.
-#[doc(hidden)]
 pub fn own_settings(
     configs: impl IntoIterator<Item = (String, TopicConfig)>,
 ) -> impl Iterator<Item = (String, String)> {
@@ -74,7 +73,6 @@ pub fn own_settings(
 }
 
 /// Returns the value of a setting, unless the broker hides it.
-#[doc(hidden)]
 #[must_use]
 pub fn actual_setting<'c>(configs: &'c BTreeMap<String, TopicConfig>, setting: &str) -> Option<Actual<'c>> {
     let config = configs.get(setting)?;
@@ -147,7 +145,6 @@ impl AdminClient {
     }
 
     /// Returns the time since a broker last responded to any client of the same instance.
-    #[doc(hidden)]
     #[must_use]
     pub fn silence(&self) -> Option<Duration> {
         self.0.get().ok()?.set()?.silence()
@@ -166,7 +163,6 @@ impl AdminClient {
     }
 
     /// Returns the results that [`create_topics`](Self::create_topics) would have, without creating a topic.
-    #[doc(hidden)]
     pub fn validate_topics(
         &self,
         specs: &[TopicSpec],
@@ -296,7 +292,6 @@ impl AdminClient {
     }
 
     /// Sets configs of a topic and keeps its other configs.
-    #[doc(hidden)]
     pub fn set_configs(&self, topic: &str, configs: &[(String, String)], timeout_ms: u64) -> Result<(), ClientError> {
         native::set_topic_configs(&*self.client()?, topic, configs, native_ms(timeout_ms))
             .map_err(|error| ClientError::new(super::errors::ALTER_CONFIGS, topic.to_owned(), error))
@@ -396,6 +391,32 @@ impl AdminClient {
         self.client()?
             .list_topics(native_ms(timeout_ms))
             .map_err(|error| ClientError::new("listing topics", "", error))
+    }
+
+    /// Creates a compacted topic that is read from its start. Small segments and a short life of transaction markers keep that read
+    /// short. These and `more` are only defaults for `spec`, and are left out if the brokers' policy rejects them.
+    pub fn create_short_log(
+        &self,
+        spec: &TopicSpec,
+        more: &[(&str, &str)],
+        timeout_ms: u64,
+    ) -> Result<(), ClientError> {
+        // Confluent Cloud rejects smaller segments.
+        const DEFAULTS: [(&str, &str); 2] = [("segment.bytes", "52428800"), ("delete.retention.ms", "3600000")];
+        let create = |defaults: &[(&str, &str)]| {
+            let is_unset = |(name, _): &&(&str, &str)| spec.configs.iter().all(|(set, _)| set != name);
+            let defaults = defaults.iter().filter(is_unset);
+            let mut spec = spec.clone();
+            (spec.configs).extend(defaults.map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
+            // An empty value leaves the setting to the brokers.
+            spec.configs.retain(|(_, value)| !value.is_empty());
+            let results = self.create_topics(&[spec], timeout_ms)?;
+            results.into_iter().try_for_each(|(_, result)| result)
+        };
+        create(&[&DEFAULTS, more].concat()).or_else(|error| match &*error.name {
+            "POLICY_VIOLATION" | "INVALID_CONFIG" => create(&[]),
+            _ => Err(error),
+        })
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use crate::clock::Clock;
-use crate::config::StreamsConfig;
+use crate::config::{StreamsConfig, client_set_of, set_client_set};
 use crate::ffi::client::Client;
 use crate::ffi::error::{NativeError, code};
 
@@ -59,14 +59,14 @@ impl ClientSet {
     /// Creates an empty set for the clients of `config`.
     pub fn attach(config: &mut StreamsConfig) -> Arc<Self> {
         let set = Arc::<Self>::default();
-        config.set_client_set(Arc::clone(&set) as _);
+        set_client_set(config, Arc::clone(&set) as _);
         set
     }
 
     /// Returns the set that is attached to `config`.
     #[must_use]
     pub fn of(config: &StreamsConfig) -> Option<Arc<Self>> {
-        config.client_set()?.downcast().ok()
+        client_set_of(config)?.downcast().ok()
     }
 
     /// Adds a client, unless the set is closing.
@@ -98,7 +98,9 @@ impl ClientSet {
         self.contact_ns.store(Clock::now_ns().max(1), Ordering::Relaxed);
     }
 
-    pub(crate) fn is_closing(&self) -> bool {
+    /// Returns whether the instance is closing its clients.
+    #[must_use]
+    pub fn is_closing(&self) -> bool {
         self.is_closing.load(Ordering::Relaxed)
     }
 

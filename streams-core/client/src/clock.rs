@@ -12,6 +12,7 @@ pub struct Clock {
 
 #[allow(clippy::disallowed_methods, reason = "the shell is where time comes from")]
 impl Clock {
+    /// Creates a clock that starts at the system time.
     #[allow(clippy::new_without_default, reason = "reading the system clock is not a default")]
     pub fn new() -> Self {
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or(Duration::ZERO);
@@ -34,6 +35,7 @@ impl Clock {
         u64::try_from(START.get_or_init(Instant::now).elapsed().as_nanos()).unwrap_or(u64::MAX)
     }
 
+    /// Returns the time in milliseconds since the Unix epoch.
     pub fn now_ms(&self) -> i64 {
         self.base_ms + i64::try_from(self.started.elapsed().as_millis()).unwrap_or(0)
     }
@@ -45,10 +47,12 @@ pub struct Watch(Instant);
 
 #[allow(clippy::disallowed_methods, reason = "the shell is where time comes from")]
 impl Watch {
+    /// Starts a stopwatch.
     pub fn start() -> Self {
         Watch(Instant::now())
     }
 
+    /// Returns the microseconds since the start.
     pub fn elapsed_us(self) -> u64 {
         u64::try_from(self.0.elapsed().as_micros()).unwrap_or(u64::MAX)
     }

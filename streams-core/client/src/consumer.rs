@@ -207,7 +207,6 @@ impl BatchConsumer {
 
     /// Omits the headers from these partitions' records. librdkafka allocates a buffer to read a record's headers, even
     /// if it has none.
-    #[doc(hidden)]
     pub fn leave_out_headers(&mut self, ids: &[PartitionId]) {
         for slot in self.slots.iter_mut().filter(|slot| ids.contains(&slot.partition.id)) {
             slot.with_headers = false;
@@ -264,13 +263,11 @@ impl BatchConsumer {
     }
 
     /// Takes the metric values from the latest [statistics](Self::take_statistics).
-    #[doc(hidden)]
     pub fn take_report(&self) -> Option<ClientReport> {
         crate::metrics::statistics::read(&self.take_statistics()?)
     }
 
     /// Returns the client's failed logins.
-    #[doc(hidden)]
     #[must_use]
     pub fn logins(&self) -> &crate::logins::Logins {
         self.client.logins()
@@ -356,6 +353,11 @@ impl BatchConsumer {
             }
         }
         records
+    }
+
+    /// Returns how many metadata responses this consumer has received. Each is counted before the consumer acts on it.
+    pub fn metadata_responses(&self) -> u64 {
+        self.client.metadata_responses()
     }
 }
 

@@ -36,6 +36,7 @@ impl Deadline {
         i32::try_from(self.remaining_ms()).unwrap_or(i32::MAX).min(slice_ms)
     }
 
+    /// Returns whether no time is left.
     pub fn has_passed(self) -> bool {
         self.remaining_ms() == 0
     }

@@ -49,7 +49,6 @@ pub const PRODUCER: &[(&str, &str)] = &[
 pub const PRODUCER_MANDATORY: &[(&str, &str)] = &[("delivery.report.only.error", "false")];
 
 /// Concatenates the defaults, the given properties and the mandatory ones. In librdkafka, the last value wins.
-#[doc(hidden)]
 pub fn merge(
     defaults: &[(&str, &str)],
     given: &[(String, String)],

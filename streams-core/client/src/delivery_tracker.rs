@@ -5,9 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use streams_core_record::__private::OutputRange;
-
 use crate::TopicPartition;
+use crate::codec::OutputRange;
 use crate::errors::{RecoveryAction, delivery_reaction};
 use crate::ffi::error::{code, describe, name};
 use crate::ffi::produce::Delivery;
@@ -24,7 +23,6 @@ pub const MAX_SLOT: u32 = 1 << 20;
 const MAX_EPOCHS: usize = 16;
 
 /// How many rejected records of an epoch are kept. The others are rejected again when the input is processed again.
-#[doc(hidden)]
 pub const MAX_REJECTED_RECORDS: usize = 20_000;
 
 /// Added to the message of a record that may be valid.
@@ -43,37 +41,35 @@ pub struct Reports {
     /// Each slot's highest offset, with its partition.
     highest: Vec<(i64, i32)>,
     /// The size of the acknowledged records' keys and values.
-    #[doc(hidden)]
     pub acked_bytes: u64,
     /// The partitions that they were written to.
-    #[doc(hidden)]
     pub partitions: BTreeSet<(usize, i32)>,
     /// Their offsets in each of those partitions.
-    pub(crate) outputs: Vec<OutputRange>,
+    pub outputs: Vec<OutputRange>,
     /// Each partition's index in `outputs`.
     indexes: BTreeMap<(usize, i32), usize>,
     /// The last partition seen, with its index. Reports arrive in batches, so this saves most lookups.
     last_partition: Option<((usize, i32), usize)>,
     /// The records that may have caused the rejection of a batch.
-    #[doc(hidden)]
     pub rejected: Vec<RejectedRecord>,
     /// For each topic, whether the first acknowledged batch of every partition had the broker's append time.
-    #[doc(hidden)]
     pub restamped: BTreeMap<String, bool>,
     /// For each such topic, one of those append times, in milliseconds since the Unix epoch.
-    #[doc(hidden)]
     pub append_times_ms: BTreeMap<String, i64>,
 }
 
 /// A record of a batch that a broker rejected for its content.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct RejectedRecord {
+    /// The record's topic.
     pub topic: String,
     /// The name of the batch's error.
     pub code: &'static str,
+    /// A hash that identifies the record.
     pub fingerprint: u64,
+    /// The record's timestamp, in milliseconds since the Unix epoch.
     pub timestamp_ms: i64,
+    /// Whether the topic is a changelog.
     pub is_changelog: bool,
     /// Whether this record is known to be a cause.
     pub is_invalid: bool,
@@ -132,7 +128,6 @@ impl DeliveryFailure {
     }
 
     /// Returns whether this record may be valid, because the broker may have rejected its batch for another record.
-    #[doc(hidden)]
     pub fn is_bystander(&self) -> bool {
         self.code == code::INVALID_DIFFERENT_RECORD || self.message.ends_with(MAY_BE_VALID)
     }
@@ -144,7 +139,6 @@ impl DeliveryFailure {
 
 impl Reports {
     /// Returns the first failure that was not caused by another record of the same batch.
-    #[doc(hidden)]
     pub fn cause(&self) -> Option<&DeliveryFailure> {
         let own = self.failed.iter().find(|failure| !failure.is_bystander());
         own.or(self.failed.first())
@@ -157,7 +151,9 @@ impl Reports {
         self.position(slot).map(|(_, offset)| offset)
     }
 
-    pub(crate) fn position(&self, slot: u32) -> Option<(i32, i64)> {
+    /// Returns the partition and the offset of [`highest`](Self::highest).
+    #[must_use]
+    pub fn position(&self, slot: u32) -> Option<(i32, i64)> {
         let (offset, partition) = *self.highest.get(slot as usize)?;
         (offset >= 0).then_some((partition, offset))
     }

@@ -163,7 +163,7 @@ fn topic_permission(operation: &'static str) -> &'static str {
     }
 }
 
-#[doc(hidden)]
+/// The operation of an error in creating a topic.
 pub const CREATE_TOPICS: &str = "creating topic";
 pub(crate) const DELETE_TOPICS: &str = "deleting topic";
 pub(crate) const DELETE_RECORDS: &str = "deleting records of";
@@ -173,7 +173,6 @@ pub(crate) const DESCRIBE_CONFIGS: &str = "reading the settings of topic";
 
 impl ClientError {
     /// Adapts the error for an output topic, where the missing permission is Write instead of Read.
-    #[doc(hidden)]
     pub fn of_output(self) -> Self {
         match self.kind {
             ClientErrorKind::Denied(_) => ClientError {
@@ -185,7 +184,7 @@ impl ClientError {
         }
     }
 
-    #[doc(hidden)]
+    /// Classifies the error with which `operation` failed for `subject`.
     pub fn new(operation: &'static str, subject: impl Into<String>, error: NativeError) -> Self {
         let kind = if error.fatal {
             ClientErrorKind::Fatal

@@ -129,7 +129,8 @@ impl TransactionalProducer {
         })
     }
 
-    pub(crate) fn request_id(&self) {
+    /// Makes a new idempotent producer ask for its id. librdkafka does so after a metadata response, and otherwise only after 500 ms.
+    pub fn request_id(&self) {
         const TIMEOUT_MS: i32 = 500;
         // The first response is from a bootstrap connection, which is then closed.
         for _ in 0..2 {
@@ -147,7 +148,6 @@ impl TransactionalProducer {
     }
 
     /// Sets the metrics that record waits for queue space.
-    #[doc(hidden)]
     pub fn with_buffer_metrics(mut self, metrics: &BufferMetrics) -> Self {
         self.buffer_metrics = metrics.clone();
         self
@@ -251,13 +251,11 @@ impl TransactionalProducer {
     }
 
     /// Takes the metric values from the latest [statistics](Self::take_statistics).
-    #[doc(hidden)]
     pub fn take_report(&self) -> Option<ClientReport> {
         crate::metrics::statistics::read(&self.take_statistics()?)
     }
 
     /// Returns the client's failed logins.
-    #[doc(hidden)]
     #[must_use]
     pub fn logins(&self) -> &crate::logins::Logins {
         self.client.logins()

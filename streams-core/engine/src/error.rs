@@ -282,7 +282,6 @@ impl Error {
     }
 
     /// Creates the error for a broken invariant.
-    #[doc(hidden)]
     pub fn bug(what: impl Into<String>) -> Box<Error> {
         Box::new(Error::Bug { what: what.into() })
     }
@@ -344,7 +343,6 @@ fn disagreement(task: TaskId, store: &str) -> String {
 }
 
 /// Formats a record's destination. It has no partition until the client knows the topic.
-#[doc(hidden)]
 pub fn destination(topic: &str, partition: i32) -> String {
     match partition {
         0.. => format!("{topic}-{partition}"),

@@ -1,26 +1,23 @@
 //! The processing engine: topologies, processors, stores, tasks and the commit protocol. Part of `streams-core`, which
 //! re-exports it.
 //!
+//! **This crate is internal, and its API may change in any release.**
+//!
 //! The engine does no I/O and reads no clock. It receives records, results and the time as values, and returns output
 //! records and effects for its caller to execute.
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[doc(hidden)]
-pub mod __private;
 pub mod calls;
 pub mod config;
 pub mod dead_letters;
 pub mod error;
 mod event_id;
-#[doc(hidden)]
 pub mod external;
 pub mod metrics;
 pub mod operations;
-#[doc(hidden)]
 pub mod partitioning;
 pub mod processor;
-#[doc(hidden)]
 pub mod publish;
 pub mod query;
 pub mod restore;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use crate::error::{Error, ProcessResult};
-pub use hand_over::{HandOver, WarmUp};
+pub use hand_over::{HandOver, WarmUp, hand_over_of};
 
 /// A change to a running application. Changes are not persisted: a restart uses the configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]

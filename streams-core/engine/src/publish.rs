@@ -30,10 +30,13 @@ use crate::metrics::meters::TaskSight;
 pub use crate::metrics::statistics::{ClientReport, LogEnds};
 pub use client::{ClientMetrics, ReplicaMetrics, TopicReplicas};
 pub use clients::BufferMetrics;
+pub use commit_checks::CheckMetrics;
 pub use global::GlobalMetrics;
+pub use savepoints::SavepointMetrics;
 pub use start_up::Phase;
 pub use stores::store_restored;
 pub use thread::ThreadMetrics;
+pub use warm_ups::WarmUpMetrics;
 
 /// The labels that identify a thread, task or instance, and the level at which it is measured.
 #[derive(Clone)]

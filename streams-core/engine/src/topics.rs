@@ -1,10 +1,7 @@
 //! The application's topics as the broker knows them: partition counts and limits, provided by the shell.
 
-#[doc(hidden)]
 pub mod limits;
-#[doc(hidden)]
 pub mod requirements;
-#[doc(hidden)]
 pub mod retention;
 pub(crate) mod versions;
 
@@ -14,9 +11,10 @@ use std::sync::Arc;
 use crate::error::ProcessResult;
 use limits::{LimitSource, ProducerLimits, TopicLimits};
 
+pub use versions::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
+
 /// Looks up the partition counts of topics that the topology does not list, or that did not exist when the other counts
 /// were loaded.
-#[doc(hidden)]
 pub trait PartitionSource: std::fmt::Debug + Send + Sync {
     /// Returns a topic's partition count, or `None` if the topic does not exist.
     fn partitions(&self, topic: &str) -> ProcessResult<Option<i32>>;
@@ -61,7 +59,6 @@ impl Topics {
     }
 
     /// Sets the source of unknown partition counts.
-    #[doc(hidden)]
     pub fn set_source(&mut self, others: Arc<dyn PartitionSource>) {
         self.others = Some(others);
     }
@@ -84,7 +81,6 @@ impl Topics {
     }
 
     /// Sets the source of limits. Its values replace those that were set directly.
-    #[doc(hidden)]
     pub fn set_limit_source(&mut self, limits: Arc<dyn LimitSource>) {
         self.limits = Some(limits);
     }
@@ -103,8 +99,7 @@ impl Topics {
 
     /// Returns the limits of the producer.
     pub(crate) fn producer_limits(&self) -> ProducerLimits {
-        let mut given = ProducerLimits::default();
-        self.limits.as_ref().map_or(given, |source| source.producer())
+        self.limit_source().map(LimitSource::producer).unwrap_or_default()
     }
 
     /// Returns the limits of a topic. With `current`, this may wait for a broker.
@@ -122,7 +117,6 @@ impl Topics {
 
     /// Returns whether the counts are consistent with the group having created this task: all its inputs exist, and one
     /// of them has its partition.
-    #[doc(hidden)]
     pub fn explain(&self, plan: &crate::topology::TopologyPlan, task: crate::TaskId) -> bool {
         let inputs = plan.subtopology(task.subtopology).into_iter();
         let inputs = inputs.flat_map(|plan| plan.source_topics.keys());
@@ -143,7 +137,6 @@ impl Topics {
 }
 
 /// Returns the command that changes settings of a topic, in backticks.
-#[doc(hidden)]
 #[must_use]
 pub fn alter_command(topic: &str, settings: &[(&str, &str)]) -> String {
     let each = settings.iter().map(|(name, value)| match value.contains(',') {

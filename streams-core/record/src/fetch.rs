@@ -27,7 +27,6 @@ pub struct PartitionBatch {
     /// The incarnation of the assignment. A batch of an older incarnation must not be processed.
     pub incarnation: u64,
     /// Whether a broker has set the timestamp of every record (`LogAppendTime`).
-    #[doc(hidden)]
     pub has_broker_times: bool,
     arena: Vec<u8>,
     entries: Vec<Entry>,
@@ -107,7 +106,6 @@ impl PartitionBatch {
 
     /// Like [`push`](Self::push), for header names that may be owned (a client repairs names that are not UTF-8).
     #[must_use]
-    #[doc(hidden)]
     pub fn push_named<'h, N: AsRef<str>>(
         &mut self,
         offset: i64,
@@ -151,7 +149,6 @@ impl PartitionBatch {
     }
 
     /// Removes the records at or after this offset, and returns whether there were any.
-    #[doc(hidden)]
     #[inline]
     pub fn cut_at(&mut self, offset: i64) -> bool {
         let keep = self.entries.partition_point(|entry| entry.offset < offset);

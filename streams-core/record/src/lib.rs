@@ -1,22 +1,20 @@
 //! Records, serdes, byte formats and hashes: the lowest layer of `streams-core`, which re-exports it. It does no I/O.
+//!
+//! **This crate is internal, and its API may change in any release.**
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
-#[doc(hidden)]
-pub mod __private;
 pub mod codec;
 pub mod fetch;
 pub mod headers;
 pub mod java_hash;
-mod log_record;
+pub mod log_record;
 pub mod murmur2;
 pub mod murmur3;
 pub mod output;
-#[doc(hidden)]
 pub mod packed_headers;
 pub mod record;
 pub mod serde;
-#[doc(hidden)]
 pub mod text;
 mod window_ends;
 pub mod windowed;

@@ -200,14 +200,12 @@ impl OutputBuffer {
     }
 
     /// Returns the last record pushed.
-    #[doc(hidden)]
     #[inline]
     pub fn last(&self) -> Option<OutRecord<'_>> {
         self.entries.last().map(|entry| self.view(entry))
     }
 
     /// Returns the number of bytes pushed since `mark`.
-    #[doc(hidden)]
     #[inline]
     pub fn bytes_since(&self, mark: OutboxMark) -> usize {
         self.arena.len().saturating_sub(mark.bytes)

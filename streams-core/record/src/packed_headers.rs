@@ -32,6 +32,7 @@ pub(crate) fn length(bytes: &[u8]) -> Option<u32> {
 pub struct HeaderIter<'a>(&'a [u8]);
 
 impl<'a> HeaderIter<'a> {
+    /// Creates an iterator over packed headers.
     #[inline]
     pub fn new(packed: &'a [u8]) -> Self {
         HeaderIter(packed)

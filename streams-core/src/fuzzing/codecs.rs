@@ -7,21 +7,20 @@ use crate::codec::offset_copy::{CopyReader, CopyWriter, SavedOffset};
 use crate::codec::pack::{self, PackWriter};
 use crate::codec::row_pack::{self, RowPack};
 use crate::codec::{
-    BufferedValue, CommitMetadata, Instruction, JoinSide, ListEncoding, Pending, Position, RecordContext, Subscription,
-    SubscriptionResponse, TaskProgress, TimestampedSideKey, combined_key, decode_change, decode_headers,
-    decode_headers_session, decode_headers_value, decode_list, decode_side_value, decode_timestamped, encode_change,
-    encode_headers, encode_headers_session, encode_headers_value, encode_list, encode_side_value, encode_timestamped,
-    split_combined_key,
+    BufferedValue, ChunkDecoder, ChunkEncoder, CommitMetadata, Instruction, JoinSide, ListEncoding, Manifest,
+    OutputRange, Pending, Position, RecordContext, Subscription, SubscriptionResponse, TaskProgress,
+    TimestampedSideKey, combined_key, decode_change, decode_headers, decode_headers_session, decode_headers_value,
+    decode_list, decode_side_value, decode_timestamped, encode_change, encode_headers, encode_headers_session,
+    encode_headers_value, encode_list, encode_side_value, encode_timestamped, split_combined_key,
 };
 use crate::config::StreamsConfig;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::output::OutRecord;
-use crate::savepoint::__private::rewrite_index;
+use crate::savepoint::rewrite_index;
 use crate::serde::Utf8;
 use crate::stores::{Layout, WindowLayout};
 use crate::upgrade::{GroupOffset, SavedGroup};
 use crate::{Headers, TaskId, Window, Windowed};
-use streams_core_record::__private::{ChunkDecoder, ChunkEncoder, Manifest, OutputRange};
 use streams_core_record::packed_headers::{HeaderIter, append};
 
 macro_rules! targets {
@@ -179,7 +178,7 @@ fn commit_metadata(bytes: &[u8]) -> Result<(), String> {
     let text = std::str::from_utf8(bytes).ok();
     for text in text.into_iter().chain([encoded.as_str()]) {
         // Metadata longer than a broker accepts can be decoded but not encoded.
-        let _ = streams_core_record::__private::MetadataKind::of(text);
+        let _ = crate::codec::MetadataKind::of(text);
         let Ok(metadata) = CommitMetadata::decode(text) else {
             continue;
         };

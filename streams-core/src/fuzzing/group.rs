@@ -1,9 +1,6 @@
 //! Responses from the group coordinator.
 
 use super::Target;
-use crate::__private::{
-    Advice, Report, StateCopy, read_assignment, read_subscription, write_assignment, write_subscription,
-};
 use crate::TaskId;
 use crate::membership::codec::api_versions::ApiVersionsRequest;
 use crate::membership::codec::classic::{
@@ -11,7 +8,10 @@ use crate::membership::codec::classic::{
     SyncGroupResponse,
 };
 use crate::membership::codec::consumer_heartbeat::{ConsumerHeartbeatRequest, ConsumerHeartbeatResponse, IdPartitions};
-use crate::membership::codec::consumer_protocol::{AssignedData, Assignment, MemberData, Subscription};
+use crate::membership::codec::consumer_protocol::{
+    AssignedData, Assignment, MemberData, Subscription, read_assignment, read_subscription, write_assignment,
+    write_subscription,
+};
 use crate::membership::codec::coordinator::{Coordinator, FindCoordinatorRequest};
 use crate::membership::codec::delete_groups::{DeleteGroupsRequest, DeletedGroup};
 use crate::membership::codec::describe::{DescribeRequest, DescribedGroup};
@@ -20,6 +20,7 @@ use crate::membership::codec::heartbeat::{HeartbeatRequest, HeartbeatResponse};
 use crate::membership::codec::offset_commit::{CommittedPartition, CommittedTopic, OffsetCommitRequest};
 use crate::membership::codec::offset_fetch::{FetchedGroup, FetchedPartition, FetchedTopic, OffsetFetchRequest};
 use crate::membership::codec::structs::{TaskIds, TaskLists, TopicPartitions};
+use crate::membership::codec::warm_up::{Advice, Report, StateCopy};
 use crate::membership::codec::wire::{Wire, WireError, Writer};
 use crate::membership::codec::{Request, decode_response};
 
@@ -79,13 +80,21 @@ pub(super) const TARGETS: &[Target] = &[
     },
     Target {
         name: "member_subscription",
-        check: |bytes| keeps(bytes, read_subscription, write_subscription),
-        seeds: || Vec::from([None, Some(report())].map(|report| write_subscription(&(subscription(), report)))),
+        check: |bytes| {
+            keeps(bytes, read_subscription, |(subscription, report)| {
+                write_subscription(subscription, report.as_ref())
+            })
+        },
+        seeds: || Vec::from([None, Some(report())].map(|report| write_subscription(&subscription(), report.as_ref()))),
     },
     Target {
         name: "member_assignment",
-        check: |bytes| keeps(bytes, read_assignment, write_assignment),
-        seeds: || Vec::from([None, Some(advice())].map(|advice| write_assignment(&(assignment(), advice)))),
+        check: |bytes| {
+            keeps(bytes, read_assignment, |(assignment, advice)| {
+                write_assignment(assignment, advice.as_ref())
+            })
+        },
+        seeds: || Vec::from([None, Some(advice())].map(|advice| write_assignment(&assignment(), advice.as_ref()))),
     },
     Target {
         name: "heartbeat_v0",

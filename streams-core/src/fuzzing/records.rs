@@ -1,17 +1,16 @@
 //! Records that tools read: dead-letter records, redrive notes, event ids, drain requests, end offsets and lockfiles.
 
-use streams_core_engine::__private::{GENERATION_HEADER, place_in_generation};
-use streams_core_group::__private::ShareClaim;
-
 use super::{Target, law, read_back, valid};
 use crate::Headers;
 use crate::codec::drain_request::Request;
 use crate::codec::end_offset;
-use crate::dead_letters::{DropDetails, FailedRecord, REDRIVEN_HEADER, Redriven};
+use crate::dead_letters::{
+    DETAIL_HEADERS, DropDetails, FailedRecord, GENERATION_HEADER, REDRIVEN_HEADER, Redriven, place_in_generation,
+};
 use crate::inspect::IdField;
+use crate::membership::classic::ShareClaim;
 use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER};
 use crate::topology::TopologyLock;
-use streams_core_engine::__private::DETAIL_HEADERS;
 
 pub(super) const TARGETS: &[Target] = &[
     Target {

@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use ::serde::{Deserialize, Serialize};
 
 use super::{Target, law};
-use crate::__private::JsonForm;
 use crate::serde::{
-    Boolean, Bytes, ChangeSerde, DefaultSerde, Double, Float, Integer, Json, List, Long, OptionSerde, Part, PartOfKey,
-    PartOfValue, Parts, PartsList, Serde, SessionWindowed, Short, TimeWindowed, Utf8, UuidText, Void,
+    Boolean, Bytes, ChangeSerde, DefaultSerde, Double, Float, Integer, Json, JsonForm, List, Long, OptionSerde, Part,
+    PartOfKey, PartOfValue, Parts, PartsList, Serde, SessionWindowed, Short, TimeWindowed, Utf8, UuidText, Void,
 };
 use crate::{Change, EventId, EventIdText, Window, Windowed};
 

@@ -18,3 +18,9 @@ pub fn prefer_rolling_deploys(streams: &KafkaStreams) -> ProcessResult {
         _ => Ok(()),
     }
 }
+
+/// Makes a classic group replace this instance [`APP_SESSION_TIMEOUT_MS`] after a crash, if the settings and the brokers allow
+/// that. Call it before the start.
+pub fn prefer_short_session(streams: &KafkaStreams) {
+    streams.prefer_session_timeout(APP_SESSION_TIMEOUT_MS);
+}

@@ -1,17 +1,21 @@
 //! Runs topologies on a Kafka cluster. Start with [`KafkaStreams`].
 
-pub(crate) mod app_defaults;
+pub mod app_defaults;
 mod applications;
 mod mapper;
 mod reprocess;
 mod shell;
 
 #[doc(inline)]
-pub use streams_core_client::{admin, consumer, errors, producer, properties, security};
-#[doc(hidden)]
-pub use streams_core_client::{defaults, group};
+pub use streams_core_client::{
+    INTERRUPTED, StopSignal, StopSignals, admin, client_set, consumer, defaults, errors, exit_now, group, producer,
+    properties, security, target,
+};
 #[doc(inline)]
-pub use streams_core_tools::kafka::{inspect, migrate, redrive, reset, reshard, restore_offsets, savepoint, upgrade};
+pub use streams_core_tools::kafka::{
+    appender, dropped_records, inspect, migrate, mirrored, newest_savepoint, redrive, repair, reset, reshard,
+    restore_offsets, savepoint, transaction_logs, upgrade, writer,
+};
 
 #[doc(inline)]
 pub use crate::restore::{StandbyUpdateListener, StateRestoreListener, StorePosition};

@@ -1,5 +1,7 @@
 //! Administration tools. Part of `streams-core`, which re-exports it.
 //!
+//! **This crate is internal, and its API may change in any release.**
+//!
 //! [`inspect`], [`upgrade`] and [`reshard`] compute reports and plans from values. The module `kafka` (feature `kafka`)
 //! reads those values from a cluster and executes the plans.
 #![forbid(unsafe_code)]
@@ -8,7 +10,7 @@
 pub mod inspect;
 #[cfg(feature = "kafka")]
 pub mod kafka;
-mod progress_bar;
+pub mod progress_bar;
 mod redrive_notes;
 pub mod reshard;
 pub mod savepoint;
@@ -16,12 +18,6 @@ pub mod savepoint;
 #[allow(dead_code, reason = "shared with the tests of the engine")]
 mod test_support;
 pub mod upgrade;
-
-/// Items that are public only for the other crates of this workspace. They may change in any release.
-#[doc(hidden)]
-pub mod __private {
-    pub use crate::progress_bar::{ProgressBar, progress_bars};
-}
 
 // The lower layers, under the paths that `streams-core` gives them.
 use streams_core_engine::*;

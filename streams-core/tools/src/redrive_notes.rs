@@ -5,10 +5,8 @@
 use std::fmt;
 use std::ops::{Range, RangeInclusive};
 
-use streams_core_engine::__private::RedrivenRuns;
-
 use crate::TopicPartition;
-use crate::dead_letters::REDRIVEN_HEADER;
+use crate::dead_letters::{REDRIVEN_HEADER, RedrivenRuns};
 use crate::fetch::FetchedRecord;
 
 /// How many runs of offsets a message names.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use streams_core::__private::{Refusal, Results, declare_unskippable};
 use streams_core::config::ProcessingOrder;
-use streams_core::topology::Topology;
+use streams_core::topology::timing::{Results, declare_unskippable};
+use streams_core::topology::{Refusal, Topology, attach};
 
 use super::{Graph, GraphNode, Kind, NodeId, Suppression, Timing};
 
@@ -37,14 +37,17 @@ impl Graph {
                     }
                 }
             } else if inputs.has_unknown_progress {
-                topology.attach(Arc::new(Refusal {
-                    message: format!(
-                        "in arrival order, {} cannot tell when a window is complete, because its updates pass a topic or a \
+                attach(
+                    topology,
+                    Arc::new(Refusal {
+                        message: format!(
+                            "in arrival order, {} cannot tell when a window is complete, because its updates pass a topic or a \
                          time limit; move it before that step, or set processing.order=event_time",
-                        self.name(id)
-                    ),
-                    only_in: Some(ProcessingOrder::Arrival),
-                }));
+                            self.name(id)
+                        ),
+                        only_in: Some(ProcessingOrder::Arrival),
+                    }),
+                );
             }
         }
     }

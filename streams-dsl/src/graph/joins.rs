@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use streams_core::serde::SharedSerde;
-use streams_core::topology::{KeyedJoin, Topology};
+use streams_core::topology::{KeyedJoin, Topology, attach, declare_partial_results, load_history_first};
 
 use super::{Graph, Kind, NodeId};
 
@@ -83,16 +83,16 @@ impl Graph {
             topology.require_history(topic);
         }
         for topic in &self.partial_results {
-            topology.declare_partial_results(topic);
+            declare_partial_results(topology, topic);
         }
         for node in self.key_changes.iter().filter_map(|id| self.node(*id)) {
-            streams_core::__private::declare_key_change(topology, &node.name);
+            streams_core::topology::declare_key_change(topology, &node.name);
         }
         for value in &self.attachments {
-            topology.attach(value.clone());
+            attach(topology, value.clone());
         }
         for topic in &self.history_first {
-            topology.load_history_first(topic);
+            load_history_first(topology, topic);
         }
     }
 }

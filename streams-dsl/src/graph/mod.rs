@@ -24,7 +24,7 @@ pub(crate) use node::{
     Repartition, RetryTier, Source, TableSource, WindowSizes,
 };
 pub(crate) use role::{Role, Suppression};
-pub(crate) use streams_core::__private::{Delay, Lookups, Timing};
+pub(crate) use streams_core::topology::timing::{Delay, Lookups, Timing};
 
 /// The recorded graph, shared by the builder and all handles.
 #[derive(Clone, Default)]

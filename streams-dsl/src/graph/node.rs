@@ -3,8 +3,8 @@
 use std::any::TypeId;
 use std::sync::Arc;
 
-use streams_core::__private::{Delay, Lookups, Timing};
 use streams_core::processor::{NodeFactory, SourceFactory};
+use streams_core::topology::timing::{Delay, Lookups, Timing};
 use streams_core::topology::{AutoOffsetReset, SinkTopic, StoreDefinition, TopicPattern};
 
 /// A node of the recorded graph.

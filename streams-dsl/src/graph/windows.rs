@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::{Buffer, ClosingRule};
 use streams_core::processor::NodeBuilder;
+use streams_core::topology::timing::{Buffer, ClosingRule};
 
 use super::{Graph, GraphNode, Kind, Lookups, NodeId, Processor, Suppression};
 use crate::windows::readers::Reader;

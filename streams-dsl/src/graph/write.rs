@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::{Refusal, Versions, add_operator};
-use streams_core::topology::StoreDefinition;
+use streams_core::topology::timing::{Versions, add_operator};
 use streams_core::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError};
+use streams_core::topology::{Refusal, StoreDefinition, attach};
 use streams_state::StoreKind;
 
 use super::optimize::Optimizer;
@@ -63,10 +63,13 @@ impl Graph {
     fn refuse_open_choices(&self, topology: &mut Topology) {
         for node in &self.nodes {
             if let Some(choice) = node.flags.open_choice {
-                topology.attach(Arc::new(Refusal {
-                    message: format!("{} {choice}", node.name),
-                    only_in: None,
-                }));
+                attach(
+                    topology,
+                    Arc::new(Refusal {
+                        message: format!("{} {choice}", node.name),
+                        only_in: None,
+                    }),
+                );
             }
         }
     }

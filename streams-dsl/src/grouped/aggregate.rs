@@ -3,12 +3,14 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, take_expired_updates, without_backup};
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, catch_user,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+    catch_user,
 };
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{KeyValueStore, TableStore, Update, ValueAndTimestamp};
+use streams_core::stores::{
+    KeyValueStore, TableStore, Update, ValueAndTimestamp, take_expired_updates, without_backup,
+};
 use streams_core::{Change, ProcessResult, Record};
 
 use super::KGroupedStream;

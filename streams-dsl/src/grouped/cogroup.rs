@@ -5,7 +5,7 @@ mod input;
 
 use std::sync::Arc;
 
-use streams_core::__private::MetadataKey;
+use streams_core::codec::MetadataKey;
 use streams_core::serde::SharedSerde;
 use streams_core::stores::WindowLayout;
 use streams_core::{BoxError, Windowed};
@@ -261,7 +261,7 @@ pub trait CogroupWindows<K, A>: sealed::Sealed {
     /// The resulting windowed stream type.
     type Windowed;
 
-    #[doc(hidden)]
+    /// Applies the windows. Call `windowed_by` instead.
     fn window(self, cogrouped: &CogroupedKStream<K, A>) -> Self::Windowed;
 }
 

@@ -7,8 +7,9 @@ mod sessions;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{RowBytes, forward_released};
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, catch_user};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, NodeBuilder, RowBytes, TaskContext, catch_user, forward_released,
+};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
 use streams_core::{BoxError, Change, ProcessResult, Record, Windowed};

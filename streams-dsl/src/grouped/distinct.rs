@@ -3,10 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::log_store_after;
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
 use streams_core::serde::{DefaultSerde, SharedSerde};
-use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore};
+use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore, log_store_after};
 use streams_core::topology::{StoreDefinition, TopologyError};
 use streams_core::{ProcessResult, Record, Windowed};
 

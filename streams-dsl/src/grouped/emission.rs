@@ -4,8 +4,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::{Buffer, ClosingRule, MetadataKey, Upstream, clock_lead_ms, keep_closed};
-use streams_core::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
+use streams_core::codec::MetadataKey;
+use streams_core::processor::{
+    EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext, clock_lead_ms, keep_closed,
+};
+use streams_core::topology::timing::{Buffer, ClosingRule, Upstream};
 use streams_core::{Headers, ProcessResult};
 
 use crate::graph::{Delay, Graph, Lookups, Timing, WindowSizes};

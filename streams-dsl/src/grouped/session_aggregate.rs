@@ -3,9 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{take_only_session, without_backup};
 use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
-use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update};
+use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update, take_only_session, without_backup};
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
 use super::adder::{Adder, NextRow};

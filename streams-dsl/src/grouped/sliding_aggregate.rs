@@ -3,8 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::Loss;
-use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{
+    Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
 use streams_core::stores::{Direction, PendingWindows, ValueAndTimestamp, WindowLayout};
 use streams_core::{Headers, ProcessResult, Record, Window};
 

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core::__private::Loss;
-use streams_core::processor::{Downstream, DropReason, TaskContext};
+use streams_core::processor::{Downstream, DropReason, Loss, TaskContext};
 use streams_core::serde::{Part, PartOfKey, PartOfValue, Parts, PartsList, SharedSerde};
 use streams_core::{ProcessResult, Record};
 

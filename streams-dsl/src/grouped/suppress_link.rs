@@ -4,9 +4,8 @@
 use std::cell::OnceCell;
 use std::rc::{Rc, Weak};
 
-use streams_core::__private::{DeferredRows, Suppressor, WindowEnd, defer};
 use streams_core::processor::NodeBuilder;
-use streams_core::stores::{Layout, TableStore, TypedStore};
+use streams_core::stores::{DeferredRows, Layout, Suppressor, TableStore, TypedStore, WindowEnd, defer};
 
 use crate::graph::{Role, Suppression};
 

@@ -3,14 +3,15 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, cache_values, forward_released, row_bytes, window_end_ms, without_backup};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming, catch_user,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming,
+    catch_user, forward_released,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
-    FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
+    FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout, cache_values,
+    row_bytes, window_end_ms, without_backup,
 };
 use streams_core::topology::TopologyError;
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};

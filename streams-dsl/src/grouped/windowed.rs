@@ -96,7 +96,7 @@ pub trait WindowsOf<K, V>: sealed::Sealed {
     /// The resulting windowed stream type.
     type Windowed;
 
-    #[doc(hidden)]
+    /// Applies the windows. Call `windowed_by` instead.
     fn window(self, grouped: &KGroupedStream<K, V>) -> Self::Windowed;
 }
 

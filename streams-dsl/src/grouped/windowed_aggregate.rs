@@ -3,9 +3,10 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use streams_core::__private::{ClosedWindows, Counter, Loss, expect_final_results, first_window_end_ms};
-use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
-use streams_core::stores::WindowLayout;
+use streams_core::processor::{
+    Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+};
+use streams_core::stores::{ClosedWindows, WindowLayout, expect_final_results, first_window_end_ms};
 use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
 
 use super::adder::{Adder, TryAdd};

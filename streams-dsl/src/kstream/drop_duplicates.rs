@@ -5,8 +5,8 @@ mod node;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::MetadataKey;
 use streams_core::BoxError;
+use streams_core::codec::MetadataKey;
 use streams_core::murmur2::partition_for_key;
 use streams_core::processor::Partitions;
 use streams_core::serde::{DefaultSerde, SharedSerde};

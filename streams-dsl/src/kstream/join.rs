@@ -4,8 +4,7 @@ use std::any::Any;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use streams_core::__private::MetadataKey;
-use streams_core::codec::JoinSide;
+use streams_core::codec::{JoinSide, MetadataKey};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 
 use super::join_node::{Combine, CombineBytes, JoinType, Side, Storing, Waiting};

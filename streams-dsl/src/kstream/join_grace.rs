@@ -7,10 +7,10 @@ mod buffer;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{MetadataKey, RowBytes, forward_released};
-use streams_core::codec::{BufferedValue, RecordContext as BufferedContext};
+use streams_core::codec::{BufferedValue, MetadataKey, RecordContext as BufferedContext};
 use streams_core::processor::{
-    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, TaskContext, catch_user,
+    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, RowBytes, TaskContext, catch_user,
+    forward_released,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
@@ -121,7 +121,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
         let context = BufferedContext {
             timestamp_ms: record.timestamp_ms,
             offset: context.offset,
-            topic: streams_core::__private::stored_topic(context),
+            topic: streams_core::processor::stored_topic(context),
             partition: context.partition,
             headers: record.headers.clone(),
         };

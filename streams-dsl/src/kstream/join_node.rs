@@ -6,14 +6,13 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Counter, Loss, RowBytes, first_unmatched_ms, forward_released, keep_closed};
 use streams_core::codec::JoinSide;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, NodeFactory, OperatorTime, ReadAhead,
-    TaskContext, Upcoming,
+    AnyNode, Children, Counter, Downstream, DropReason, EventTimer, Loss, NodeBuilder, NodeFactory, OperatorTime,
+    ReadAhead, RowBytes, TaskContext, Upcoming, forward_released, keep_closed,
 };
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore};
+use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore, first_unmatched_ms};
 use streams_core::{BoxError, Headers, ProcessResult, Record};
 
 use crate::node::lose_record;

@@ -4,10 +4,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Counter, Loss};
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, ReadAhead, TaskContext, Upcoming, catch_user,
+    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, catch_user,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::TopologyError;

@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, lose};
-use streams_core::processor::{Downstream, DropReason, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, DropReason, Loss, ReadAhead, TaskContext, Upcoming, lose};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use streams_core::__private::{Counter, Loss};
 use streams_core::processor::{
-    Downstream, DropReason, NodeFactory, SinkPartitioner, SinkTarget, TaskContext, Timestamps, TypedSink, TypedSource,
+    Counter, Downstream, DropReason, Loss, NodeFactory, SinkPartitioner, SinkTarget, TaskContext, Timestamps,
+    TypedSink, TypedSource,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::SourceTopic;

@@ -37,7 +37,6 @@ impl<K: 'static, N: 'static> KStream<K, N> {
 }
 
 /// A stream that can be converted to a table because its values are `Option`s.
-#[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "cannot convert `{Self}` to a table: its values cannot be null, so no row could ever be deleted",
     label = "expected a stream of `Option` values",

@@ -19,7 +19,7 @@ pub trait InGroups<K, V> {
 }
 
 impl<K: 'static, V: 'static> KStream<K, V> {
-    #[doc(hidden)]
+    /// Never compiles. The error explains that a stream must be [grouped](Self::group_by_key) before `count`.
     pub fn count<M>(&self, _materialized: M) -> KTable<K, i64>
     where
         Self: InGroups<K, V>,
@@ -27,7 +27,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         self.counted()
     }
 
-    #[doc(hidden)]
+    /// Never compiles. The error explains that a stream must be [grouped](Self::group_by_key) before `windowed_by`.
     pub fn windowed_by<W>(&self, _windows: W) -> TimeWindowedKStream<K, V>
     where
         Self: InGroups<K, V>,

@@ -8,8 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-use streams_core::__private::{RowBytes, forward_released, repeat_user_code};
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RowBytes, TaskContext, forward_released, repeat_user_code,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::topology::TopologyError;
 use streams_core::{Change, ProcessResult, Record};

@@ -3,8 +3,9 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use streams_core::__private::{Counter, Loss, lose};
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, TaskContext, lose,
+};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{BoxError, Change, ProcessResult, Record, SerdeError};
 

@@ -3,14 +3,13 @@
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-use streams_core::__private::{
-    ClosingRule, Loss, MetadataKey, RowBytes, Suppressor, first_suppressed_key, forward_released, lose,
-};
+use streams_core::codec::MetadataKey;
 use streams_core::metrics::meters::NodeMeter;
-use streams_core::processor::EventTimer;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
+use streams_core::processor::{EventTimer, Loss, RowBytes, forward_released, lose};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{Released, StoredBytes, SuppressBuffer};
+use streams_core::stores::{Released, StoredBytes, SuppressBuffer, Suppressor, first_suppressed_key};
+use streams_core::topology::timing::ClosingRule;
 use streams_core::{Change, ProcessResult, Record, Window};
 
 use super::view::{TableView, View};

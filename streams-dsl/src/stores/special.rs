@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use streams_core::query::StoreSerdes;
 use streams_core::serde::{DefaultSerde, SharedSerde};
-use streams_core::stores::{LruStore, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TimerStore};
+use streams_core::stores::{
+    LruStore, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TimerStore, timer_record_key,
+};
 use streams_core::topology::Placement;
 
 use super::{KeyValueShape, StateStore, Stores};
@@ -133,7 +135,7 @@ impl Stores {
     pub fn timers<K: DefaultSerde>(name: &str) -> StateStore<K, ()> {
         let make: Special<K, ()> = Arc::new(|builder, key, _| Rc::new(TimerStore::new(builder, key)));
         let store = StateStore {
-            placement: Placement::Key(Placement::key_part(&K::shared(), TimerStore::<K>::record_key)),
+            placement: Placement::Key(Placement::key_part(&K::shared(), timer_record_key)),
             ..StateStore::new(name, K::shared(), <()>::shared(), KeyValueShape)
         };
         store.without_times().made_by(make)

@@ -4,10 +4,10 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::Upstream;
 use streams_core::ProcessResult;
 use streams_core::config::ProcessingOrder;
 use streams_core::processor::{NodeBuilder, PunctuationType, TaskContext};
+use streams_core::topology::timing::Upstream;
 
 use super::finals::Finals;
 

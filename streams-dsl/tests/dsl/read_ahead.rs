@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use streams_core::__private::restart_on_slow_disk;
+use streams_core::test_driver::restart_on_slow_disk;
 use streams_dsl::prelude::*;
 use streams_dsl::{ReadAhead, Upcoming};
 

@@ -1,14 +1,15 @@
 //! Routes that a program has nested in its own router.
 
 use axum::Router;
+use streams_core::query::read_task;
 
 use super::*;
 
 /// Returns the routes for the stores, and a view of them.
 fn routes(stores: Arc<LocalStores>) -> StateServer {
-    StateServer::new().stores(stores).view("/sum/{key}", |stores, key, _| {
-        let read = stores.read_task("sums", key.as_bytes(), |_| json!("found"));
-        read.map_err(crate::ViewError::Query)
+    crate::internal::add_view(StateServer::new().stores(stores), "/sum/{key}", |stores, key, _| {
+        let read = read_task(stores, "sums", key.as_bytes(), |_| json!("found"));
+        read.map_err(crate::internal::ViewError::Query)
     })
 }
 

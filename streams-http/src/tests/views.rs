@@ -2,9 +2,11 @@
 
 use std::net::TcpListener;
 
+use streams_core::query::read_task;
+
 use super::*;
-use crate::__private::{routes_with_views, view_with_standbys};
-use crate::ViewError;
+use crate::internal::ViewError;
+use crate::internal::{routes_with_views, view_with_standbys};
 
 const STALE: &str = "/sum/7?max_staleness_ms=60000";
 
@@ -16,7 +18,7 @@ fn serve_view(stores: Arc<LocalStores>) -> RunningServer {
         ("/sum/{key}", &[crate::Scope::Read]),
         "sums",
         |stores, key, _, may_be_stale| {
-            let read = stores.read_task("sums", key.as_bytes(), |_| json!({ "stale": may_be_stale }));
+            let read = read_task(stores, "sums", key.as_bytes(), |_| json!({ "stale": may_be_stale }));
             read.map_err(ViewError::Query)
         },
     );

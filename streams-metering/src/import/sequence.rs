@@ -49,7 +49,7 @@ fn constrain(entries: &mut [Entry]) {
             }
             // It applies to a whole period, including the changes after the time that it names.
             Kind::Rerate if lowest_start <= entry.time => entry.sort_time = entry.time.max(highest),
-            Kind::Rerate => entry.sort_time = entry.time.max(entry.timestamp.unwrap_or_default()).plus(1),
+            Kind::Rerate => entry.sort_time = entry.time.max(entry.timestamp.unwrap_or_default()).just_after(),
             _ => {}
         }
         is_in_order &= !entry.is_orphan && (entry.is_barrier || previous <= entry.sort_time);

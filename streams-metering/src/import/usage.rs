@@ -118,7 +118,7 @@ impl<'a> UsageOrder<'a> {
         let place = self.place_message(record, &decoded.message);
         if let Some(timestamp) = place.timestamp {
             // Its times depend on that timestamp, and have not been checked yet.
-            if self.pipeline.reads_cloud_events && !place.is_correction {
+            if self.pipeline.reads_cloud_events() && !place.is_correction {
                 timestamp.check("the event's time")?;
             } else {
                 self.decode(record, timestamp)?;

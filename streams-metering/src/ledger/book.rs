@@ -145,7 +145,7 @@ impl<'a> Book<'a> {
         {
             let due = current.other_times().chain(current.timer).min();
             // A timer that is no longer needed fires without effect.
-            current.timer = due.map(|due| due.max(self.now().plus(1)));
+            current.timer = due.map(|due| due.max(self.now().just_after()));
             // One that is about to fire must not move, because the input can end before a later time.
             let overdue = stored.timer.filter(|due| *due <= self.now() && !self.has_timer_fired);
             current.timer = overdue.or(current.timer);

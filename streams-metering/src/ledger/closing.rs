@@ -47,7 +47,7 @@ impl Book<'_> {
 
     /// Moves a timer that was set for the end of a period before closing was spread. Returns whether that is all there is to do.
     pub(super) fn postpone_closing(&mut self) -> Fallible<bool> {
-        let (now, before) = (self.now(), self.now().plus(-1));
+        let (now, before) = (self.now(), self.now().just_before());
         if self.delay_ms(now) == 0 || self.head.headroom.accrues {
             return Ok(false);
         }

@@ -200,7 +200,7 @@ impl Book<'_> {
             progress.expires_at = progress.expires_at.max(Some(now.plus(horizon_ms)));
         }
         // The period that ends there can grow, and periods of the old contract may be gone.
-        let affected_from = self.contract()?.uncut_before(from.plus(-1), Time(0));
+        let affected_from = self.contract()?.uncut_before(from.just_before(), Time(0));
         self.set_contract(contract)?;
         self.align(from)?;
         self.note_change(affected_from);

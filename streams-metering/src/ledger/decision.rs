@@ -108,7 +108,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         AccountAction::Cancel { .. } => change.cancel(now, first_change)?,
         AccountAction::Withdraw { at: stated } => {
             notice = None;
-            change.withdraw(stated.unwrap_or(written.plus(1)))?
+            change.withdraw(stated.unwrap_or(written.just_after()))?
         }
         AccountAction::Grant(terms) => change.grant(terms, past_grant)?,
         AccountAction::Revoke { .. } if past_grant.is_some() => None,
@@ -174,7 +174,8 @@ impl Change<'_> {
     /// Returns the start of the first terms that a cancellation withdraws, unless it only takes back a subscription at its start.
     fn first_withdrawn(&self) -> Option<Time> {
         let timeline = self.contract.subscriptions.get(&self.subscription)?;
-        let from = self.at.plus(timeline.at(self.at.plus(-1)).is_none().into());
+        let starts_here = timeline.at(self.at.just_before()).is_none();
+        let from = if starts_here { self.at.just_after() } else { self.at };
         timeline
             .terms
             .range(from..)
@@ -272,7 +273,7 @@ impl Change<'_> {
             false => timeline.terms.get(&at) == Some(&terms),
         };
         let withdraws =
-            (terms.is_none() || self.replaces_scheduled) && timeline.terms.range(at.plus(1)..).next().is_some();
+            (terms.is_none() || self.replaces_scheduled) && timeline.terms.range(at.just_after()..).next().is_some();
         if is_retry && !withdraws {
             return Ok(None);
         }
@@ -283,7 +284,7 @@ impl Change<'_> {
         );
         timeline.change(at, terms);
         if withdraws {
-            timeline.withdraw(at.plus(1));
+            timeline.withdraw(at.just_after());
         }
         Ok(Some(at))
     }

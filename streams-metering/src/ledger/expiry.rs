@@ -6,7 +6,7 @@ use super::rows::Table;
 use super::slices::Slice;
 use super::window::period_key;
 use crate::meter::Aggregation;
-use crate::pipeline::counter;
+use crate::pipeline::{RunMode, counter};
 use crate::rating::{Contract, FactKind, Opening, without_voided};
 use crate::{RejectReason, Time};
 
@@ -86,7 +86,7 @@ impl Book<'_> {
                 .iter()
                 .map(|span| period_key(span.range.start, span.subscription)),
         );
-        let deletes = settings.readers.keeps_facts.get().is_none();
+        let deletes = settings.readers.mode() != RunMode::Explanation;
         for row in self.period_rows(Time(0))? {
             let key = row.key();
             if row.start >= kept_from || straddling.contains(&key) {

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core::__private::MetadataKey;
-use streams_core::__private::restore_marks;
+use streams_core::codec::MetadataKey;
+use streams_core::restore::restore_marks;
 use streams_dsl::{BoxError, TaskContext, partition_for_key};
 
 use super::adoption::Remembered;
@@ -57,7 +57,9 @@ impl Outstanding {
         let mut found = Outstanding::default();
         for (period, approved) in &customer.approved {
             if !approved.lacks_correction() && !account.has_adopted(&approved.approval) {
-                found.approved.insert(period.clone(), approved.approval.until.plus(1));
+                found
+                    .approved
+                    .insert(period.clone(), approved.approval.until.just_after());
             }
         }
         for (id, summary) in &customer.statements {

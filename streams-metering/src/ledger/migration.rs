@@ -327,7 +327,7 @@ impl Book<'_> {
                 let change = &level.last - &levels.get(&line).cloned().unwrap_or_default();
                 facts.push(opening(start, &line, &change - &level.moment, "", events));
                 facts.extend(
-                    (!level.moment.is_zero()).then(|| opening(start.plus(1), &line, level.moment.clone(), "", 0)),
+                    (!level.moment.is_zero()).then(|| opening(start.just_after(), &line, level.moment.clone(), "", 0)),
                 );
             }
             (_, Some(members)) => {

@@ -42,9 +42,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::__private::MetadataKey;
+use streams_core::codec::MetadataKey;
+use streams_core::processor::restamp_rejected_outputs;
+use streams_core::query::ComputedValues;
+use streams_dsl::internal::{set_computed_values, set_definitions};
 use streams_dsl::prelude::*;
-use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
 use streams_dsl::{ReadAhead, Upcoming};
 
@@ -74,7 +76,7 @@ use self::unbilled::{PENDING_PREFIX, Pending};
 pub use self::usage::CORRECTION_DELAY_MS;
 use crate::meter::Reading;
 use crate::pipeline::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Usage};
-use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now, revisions};
+use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, RunMode, counter, now, revisions};
 use crate::rating::{Fact, FactKind};
 use crate::{Account, Alert, CountedUsage, Counts, LinePage, Period, Reject, Statement, Time, problems};
 
@@ -135,9 +137,9 @@ pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Arc<Metering>) -> 
     let view = ComputedValues::new((String::shared(), Account::shared()), move |key, row, rows| {
         query::account(&shared, key, row, rows)
     });
-    let accounts = Stores::key_value_with::<String, _>(ACCOUNTS_STORE, Utf8, AccountRowSerde)
-        .computing(view)
-        .with_definitions(settings.definitions());
+    let mut accounts = Stores::key_value_with::<String, _>(ACCOUNTS_STORE, Utf8, AccountRowSerde);
+    set_computed_values(&mut accounts, view);
+    set_definitions(&mut accounts, settings.definitions());
     let ledger = Stores::key_value::<Vec<u8>, Vec<u8>>(LEDGER_STORE);
     builder
         .add_state_store(accounts.caching(true).partitioned_by_key())
@@ -198,7 +200,7 @@ pub(crate) struct Ledger {
 
 impl Processor<String, Entry, String, Statement> for Ledger {
     fn init(&mut self, cx: &mut Context<'_>) -> Fallible {
-        cx.restamp_rejected_outputs();
+        restamp_rejected_outputs(cx);
         usage_clock(cx, -1);
         self.settings.warn(cx.processing_order());
         let stores = Rc::new(Handles {
@@ -220,7 +222,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
         cx.watch_problem(&problems::OVERDUE, move |cx| {
             stores.overdue_accounts(cx, &timers, &settings)
         });
-        if self.settings.readers.generation.get().is_some() {
+        if matches!(self.settings.readers.mode(), RunMode::Service { .. }) {
             revisions::record(cx, &self.settings);
         }
         self.open_guard(cx)

@@ -5,7 +5,7 @@ use crate::{GrantScope, Time};
 
 /// Names the later entry that ends the terms which are in force at `at`.
 pub(super) fn ending_entry(timeline: &Timeline, at: Time) -> Option<String> {
-    let mut later = timeline.terms.range(at.plus(1)..);
+    let mut later = timeline.terms.range(at.just_after()..);
     let (time, terms) = later.find(|(_, terms)| !Terms::is_same(timeline.at(at), terms.as_ref()))?;
     let entry = describe(terms.as_ref());
     Some(format!(
@@ -18,9 +18,10 @@ pub(super) fn ending_entry(timeline: &Timeline, at: Time) -> Option<String> {
 pub(super) fn earlier_entry(timeline: &Timeline, at: Time, written: Time) -> Option<String> {
     let mut scheduled = timeline
         .terms
-        .range(written.plus(1)..)
+        .range(written.just_after()..)
         .take_while(|(time, _)| **time < at);
-    let (time, terms) = scheduled.find(|(time, terms)| !Terms::is_same(timeline.at(time.plus(-1)), terms.as_ref()))?;
+    let (time, terms) =
+        scheduled.find(|(time, terms)| !Terms::is_same(timeline.at(time.just_before()), terms.as_ref()))?;
     Some(format!(
         "the {} at {time} still applies, because only entries after {at} are replaced; to remove it, send `withdraw` with that \
          time as `at`, and then this command with a new `id`",

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use streams_dsl::queries::TaskRows;
+use streams_core::query::TaskRows;
 use streams_dsl::{Direction, Serde};
 
 use super::Fallible;
@@ -133,7 +133,8 @@ impl<'a> AccountReader<'a> {
         read(&mut book)
     }
 
-    pub(crate) fn last_time(&mut self) -> Fallible<Time> {
+    /// Returns the latest time that the account or its usage has reached.
+    pub fn last_time(&mut self) -> Fallible<Time> {
         let read = |book: &mut Book<'_>| {
             let now = book.now();
             Ok(book.slices().after(now)?.iter().map(Slice::start).fold(now, Time::max))

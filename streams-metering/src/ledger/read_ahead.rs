@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use streams_core::__private::{is_disk_slow, read_ahead_then};
+use streams_core::stores::{is_disk_slow, read_ahead_then};
 use streams_dsl::{ReadAhead, Upcoming};
 
 use super::{AccountRow, Entry, Handles};

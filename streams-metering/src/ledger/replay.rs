@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::stores::timers_reached_ms;
 use streams_dsl::prelude::*;
 
 use super::adoption::Remembered;
@@ -81,6 +82,6 @@ fn set_timer(cx: &mut Context<'_>, guard: &Guard, customer: &String) -> Fallible
     };
     let timers = cx.timers(TIMERS_STORE)?;
     // A later timer does no harm, because any change of the account adopts first.
-    let due = due.max(now(cx).max(Time(timers.reached_ms())).plus(1));
+    let due = due.max(now(cx).max(Time(timers_reached_ms(&timers))).just_after());
     timers.set(cx, customer, Timer::event_time(due.0).with_id(ADOPTION_TIMER))
 }

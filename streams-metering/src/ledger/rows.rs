@@ -4,9 +4,10 @@ use std::ops::RangeInclusive;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use streams_core::query::TaskRows;
+use streams_core::stores::put_uncached;
 use streams_dsl::TaskContext;
 use streams_dsl::prelude::*;
-use streams_dsl::queries::TaskRows;
 
 use super::Fallible;
 use crate::Time;
@@ -121,7 +122,7 @@ impl Rows for StoreRows<'_> {
     }
 
     fn put_uncached(&mut self, key: &Vec<u8>, value: Vec<u8>) -> Fallible {
-        Ok(self.store.put_uncached(self.cx, key, value, self.now.0)?)
+        Ok(put_uncached(self.store, self.cx, key, value, self.now.0)?)
     }
 }
 

@@ -108,7 +108,7 @@ impl Book<'_> {
     pub(super) fn series(&mut self, query: &SeriesQuery) -> Fallible<Series> {
         let (contract, interval) = (self.contract()?, |time| query.intervals.period_of(time));
         let from = query.after.as_ref().map_or(query.range.start, |after| after.0);
-        let range = interval(from).start..interval(query.range.end.plus(-1)).end;
+        let range = interval(from).start..interval(query.range.end.just_before()).end;
         let last = query.after.as_ref().and_then(|after| Some((after.0, after.1.clone()?)));
         let (mut sums, mut read, mut next) = (BTreeMap::<(Time, LineKey), Tally>::new(), 0, None);
         for slice in self.slices().after(range.start)? {

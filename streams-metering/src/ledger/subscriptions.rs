@@ -41,7 +41,7 @@ impl Book<'_> {
         };
         let mut plans = Vec::from_iter(timeline.rerated.get(&period.start).map(|(_, plan)| plan.clone()));
         plans.extend(timeline.at(period.start).map(|terms| terms.plan.clone()));
-        for (at, terms) in timeline.terms.range(period.start.plus(1)..) {
+        for (at, terms) in timeline.terms.range(period.start.just_after()..) {
             // The first terms that are kept may have begun in an expired period.
             if timeline.last_change(*at) < Some(period.end) {
                 plans.extend(terms.as_ref().map(|terms| terms.plan.clone()));

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use streams_core::stores::timers_before;
 use streams_dsl::prelude::*;
 use streams_dsl::{TaskContext, TimerStore};
 
@@ -77,7 +78,7 @@ impl Handles {
         settings: &Metering,
     ) -> Fallible<u64> {
         let (limit, mut overdue) = (Time(cx.now_ms() - OVERDUE_MS), std::collections::BTreeSet::new());
-        for (customer, timer) in timers.set_before(cx, limit.0, MAX_EXAMINED)? {
+        for (customer, timer) in timers_before(timers, cx, limit.0, MAX_EXAMINED)? {
             let is_overdue = match self.accounts.get(cx, &customer)?.map(|row| row.value) {
                 Some(AccountRow::Head(mut head)) if timer.id != CORRECTIONS_TIMER => {
                     let (store, now) = (&*self.ledger, head.as_of);

@@ -1,10 +1,12 @@
 //! Changes one account in its task's stores, and emits the result.
 
+use streams_core::stores::timers_reached_ms;
 use streams_dsl::prelude::*;
 
 use super::book::Book;
 use super::rows::StoreRows;
 use super::{ALERTS, AccountRow, CORRECTION_DELAY_MS, Context, Fallible, Ledger, Output, REJECTS, TIMERS_STORE, USAGE};
+use crate::pipeline::RunMode;
 use crate::{Reject, RejectReason, Time, problems};
 
 impl Ledger {
@@ -28,7 +30,7 @@ impl Ledger {
             return Ok(());
         }
         // Only log time passes without input. In the other orders, the first retry does not wait.
-        let reached = cx.log_time_ms().is_none().then(|| Time(timers.reached_ms()));
+        let reached = cx.log_time_ms().is_none().then(|| Time(timers_reached_ms(&timers)));
         let due = now.max(reached.unwrap_or(now)).plus(CORRECTION_DELAY_MS);
         timers.set(cx, customer, Timer::event_time(due.0).with_id(id))?;
         match reached {
@@ -109,12 +111,10 @@ impl Ledger {
                 }
                 Output::Counted(time) => self.note_counts(cx, customer, (*time, now))?,
                 Output::Page(key, page, until) => {
-                    let until = self
-                        .settings
-                        .readers
-                        .keeps_facts
-                        .get()
-                        .map_or(*until, |()| Time(i64::MAX / 2));
+                    let until = match self.settings.readers.mode() {
+                        RunMode::Explanation => Time(i64::MAX / 2),
+                        _ => *until,
+                    };
                     stores.lines.put_until(cx, key, Some(page), until.0, record)?;
                 }
             }

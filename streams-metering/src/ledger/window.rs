@@ -10,6 +10,7 @@ use super::Fallible;
 use super::book::Book;
 use super::rows::{Table, time_key};
 use super::slices::Slice;
+use crate::pipeline::RunMode;
 use crate::rating::{self, Balance, Contract, Facts, Opening, Rated, Span};
 use crate::{Counts, Decimal, Drawn, PeriodState, Rounding, Time};
 
@@ -149,13 +150,11 @@ impl Book<'_> {
         window: &Window,
         is_detailed: bool,
     ) -> Fallible<(Vec<Rated>, Vec<Balance>)> {
-        let last_start = self
-            .settings
-            .readers
-            .end
-            .get()
-            .map_or(self.now(), |end| self.now().min(*end));
-        let spans = contract.spans(window.first, last_start.min(window.range.end.plus(-1)));
+        let last_start = match self.settings.readers.mode() {
+            RunMode::Files { end: Some(end) } => self.now().min(end),
+            _ => self.now(),
+        };
+        let spans = contract.spans(window.first, last_start.min(window.range.end.just_before()));
         let rows = spans
             .iter()
             .map(|span| window.rows.get(&period_key(span.range.start, span.subscription)));

@@ -5,6 +5,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use streams_core::processor::restamp_rejected_outputs;
+use streams_core::stores::put_packed;
 use streams_dsl::prelude::*;
 use streams_dsl::{ReadAhead, Upcoming};
 
@@ -63,7 +65,7 @@ impl Seen {
             readings,
             delay_ms: written.0 - time.0,
         };
-        ids.put_packed(cx, key, &seen, (written.0, written.plus(settings.horizon_ms).0))?;
+        put_packed(ids, cx, key, &seen, (written.0, written.plus(settings.horizon_ms).0))?;
         Ok(())
     }
 
@@ -249,7 +251,7 @@ impl Dedupe {
 
 impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
     fn init(&mut self, cx: &mut Context<'_>) -> Result<(), BoxError> {
-        cx.restamp_rejected_outputs();
+        restamp_rejected_outputs(cx);
         Horizon::keep(cx);
         (self.ids, self.state) = (Some(cx.ttl_store(IDS_STORE)?), None);
         Ok(())

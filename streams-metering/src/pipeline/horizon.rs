@@ -1,6 +1,7 @@
 //! Remembers that the horizon was shorter, because the ids of that time still expire early.
 
-use streams_core::__private::MetadataKey;
+use streams_core::codec::MetadataKey;
+use streams_core::stores::first_lifetime_ms;
 use streams_dsl::{ProcessResult, TaskContext, TtlStore};
 
 use super::dedupe::Seen;
@@ -55,7 +56,7 @@ impl Horizon {
         let previous_ms = if recorded_ms > 0 {
             recorded_ms
         } else {
-            ids.first_lifetime_ms(cx)?.unwrap_or(current_ms)
+            first_lifetime_ms(ids, cx)?.unwrap_or(current_ms)
         };
         if previous_ms < current_ms {
             let is_recent = shorter_ms > 0 && grown_ms + AHEAD_MS + current_ms > now.0;
@@ -86,6 +87,6 @@ impl Horizon {
     pub(super) fn start(&self, now: Time) -> Time {
         let (until, shorter_ms) = self.shorter;
         now.plus(1 - self.current_ms)
-            .max(now.plus(1 - shorter_ms).min(until.plus(1)))
+            .max(now.plus(1 - shorter_ms).min(until.just_after()))
     }
 }

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::sync::{Arc, OnceLock};
 
+use streams_core::processor::report_own_bad_records;
 use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Bytes, OptionSerde};
 use streams_dsl::{SharedSerde, TaskContext};
@@ -199,8 +200,8 @@ where
 {
     fn init(&mut self, cx: &mut ProcessorContext<'_, K2, V2>) -> Result<(), BoxError> {
         // An unreadable line of a file also sets the exit code, as a dropped record.
-        if self.1.readers.files.get().is_none() {
-            cx.report_own_bad_records();
+        if !self.1.readers.reads_files() {
+            report_own_bad_records(cx);
         }
         Ok(())
     }

@@ -8,10 +8,12 @@ pub(crate) mod wire;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Once, OnceLock};
+use std::sync::{Arc, Once, OnceLock, PoisonError, RwLock};
 use std::time::Duration;
 
-use streams_core::__private::{MetadataKey, ReservedKey};
+use streams_core::codec::MetadataKey;
+use streams_core::topology::ReservedKey;
+use streams_dsl::internal::{attach, load_history_first};
 use streams_dsl::prelude::*;
 use streams_dsl::{Problem, TaskContext};
 
@@ -55,22 +57,49 @@ pub struct Metering {
     warning: Arc<Once>,
 }
 
-/// The optional readers of a pipeline. They are added after it was attached, and before it runs.
+/// How a pipeline is run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RunMode {
+    /// As a plain topology.
+    #[default]
+    Topology,
+    /// As a billing service.
+    Service {
+        /// The generation of the accounts topic's offsets.
+        generation: i64,
+    },
+    /// On files.
+    Files {
+        /// The time at which they end, once that is known. Periods that start later are not billed.
+        end: Option<Time>,
+    },
+    /// As a replay that explains a statement. Expired periods keep their rows.
+    Explanation,
+}
+
+/// The optional readers of a pipeline, and its mode. They are set after it was attached, and before it runs.
 #[derive(Default)]
 pub(crate) struct Readers {
     usage: AtomicBool,
     pub(crate) rejects: OnceLock<RejectObserver>,
     pub(crate) unpriced: OnceLock<crate::ledger::UnpricedObserver>,
-    /// Set if the input is read from files.
-    pub(crate) files: OnceLock<()>,
-    /// Set if expired periods keep their rows, so that a replay can explain them.
-    pub(crate) keeps_facts: OnceLock<()>,
-    /// The time at which those files end. Periods that start later are not billed.
-    pub(crate) end: OnceLock<Time>,
+    mode: RwLock<RunMode>,
     /// Set if the ledger may be behind the topic of statements.
     pub(crate) issued: OnceLock<Arc<Issued>>,
-    /// The generation of the accounts topic's offsets. It is set in a billing service.
-    pub(crate) generation: OnceLock<i64>,
+}
+
+impl Readers {
+    pub(crate) fn mode(&self) -> RunMode {
+        *self.mode.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn set_mode(&self, mode: RunMode) {
+        *self.mode.write().unwrap_or_else(PoisonError::into_inner) = mode;
+    }
+
+    pub(crate) fn reads_files(&self) -> bool {
+        matches!(self.mode(), RunMode::Files { .. })
+    }
 }
 
 /// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic.
@@ -169,7 +198,6 @@ impl Metering {
 
     /// Sets how many facts fill a slice of the ledger, so that a test can split slices with few events.
     #[must_use]
-    #[doc(hidden)]
     pub fn slice_facts(mut self, facts: u16) -> Self {
         self.slice_facts = facts.max(1).into();
         self
@@ -202,16 +230,15 @@ impl Metering {
         );
         let ids = Stores::ttl::<Vec<u8>, Seen>(IDS_STORE, Duration::from_millis(horizon_ms.unsigned_abs()));
         builder.add_state_store(ids.partitioned_by(dedupe::event_key));
-        builder
-            .require_history(accounts_topic)
-            .load_history_first(accounts_topic);
+        builder.require_history(accounts_topic);
+        load_history_first(builder, accounts_topic);
         usage_topic.clone_into(&mut self.usage_topic);
         accounts_topic.clone_into(&mut self.accounts_topic);
         // Levels and credits depend on all usage.
-        builder.attach(streams_core::__private::cumulative_input(usage_topic));
+        attach(builder, streams_core::topology::cumulative_input(usage_topic));
         self.readers = Arc::default();
         let (readers, settings) = (Arc::clone(&self.readers), Arc::new(self));
-        builder.attach(Arc::new(Pipeline::new::<E>(&settings)));
+        attach(builder, Arc::new(Pipeline::new::<E>(&settings)));
         reserve_keys(builder);
         for problem in problems::ALL {
             builder.add_problem(problem);
@@ -269,7 +296,7 @@ impl Metering {
 
     /// Returns whether the current record is history: from before the cut-over, or from a file that is not read in log time.
     pub(crate) fn is_history(&self, cx: &TaskContext) -> bool {
-        let has_history = cx.processing_order() == ProcessingOrder::LogTime || self.readers.files.get().is_some();
+        let has_history = cx.processing_order() == ProcessingOrder::LogTime || self.readers.reads_files();
         has_history && cx.log_time_ms().is_none()
     }
 
@@ -310,7 +337,7 @@ impl Metering {
 fn reserve_keys(builder: &StreamsBuilder) {
     let reserve = |step: &str, key: String, only_in: Option<ProcessingOrder>| {
         let node = format!("metering-{step}");
-        builder.attach(Arc::new(ReservedKey { node, key, only_in }));
+        attach(builder, Arc::new(ReservedKey { node, key, only_in }));
     };
     for name in horizon::NAMES {
         // No store's name has a `+`.

@@ -1,7 +1,6 @@
 //! Records when a setting last changed that a replay would apply to all input.
 
-use streams_core::__private::MetadataKey;
-use streams_core::codec::CommitMetadata;
+use streams_core::codec::{CommitMetadata, MetadataKey};
 use streams_dsl::TaskContext;
 
 use super::Metering;

@@ -106,7 +106,7 @@ impl Timeline {
     /// Returns whether the terms that would continue without the entry at `time` are still known.
     pub(crate) fn can_withdraw(&self, time: Time) -> bool {
         let has_schedule = |terms: &Terms| matches!(terms.cycle, Cycle::Schedule(_));
-        self.moved.is_none_or(|(key, _)| key < time) && self.at(time.plus(-1)).is_none_or(has_schedule)
+        self.moved.is_none_or(|(key, _)| key < time) && self.at(time.just_before()).is_none_or(has_schedule)
     }
 
     /// Sets the terms from `at` to the next change. Terms that change nothing are kept, because others may be put before them.
@@ -185,7 +185,7 @@ impl Timeline {
                 at += 1;
                 continue;
             };
-            let whole = terms.cycle.period_of(start.max(from.min(end_of(at).plus(-1))));
+            let whole = terms.cycle.period_of(start.max(from.min(end_of(at).just_before())));
             start = start.max(whole.start);
             let (first, mut span) = (start, Span::new(subscription, whole.clone(), start, terms));
             let began = self

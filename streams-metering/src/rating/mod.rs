@@ -135,7 +135,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
                 }),
             );
             if draws {
-                wallet.open(index, opening, opening.changed.unwrap_or(until.plus(-1)), &cost);
+                wallet.open(index, opening, opening.changed.unwrap_or(until.just_before()), &cost);
             }
         }
         let (has_ended, mut lines, mut last_cut) = (now >= span.range.end, None, from);

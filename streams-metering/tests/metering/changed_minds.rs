@@ -1,7 +1,7 @@
 //! Commands that replace or withdraw what is scheduled, and the notices for those that do not.
 
 use serde_json::{Value, json};
-use streams_metering::__private::command_records;
+use streams_metering::inspect::command_records;
 use streams_metering::*;
 
 use crate::cases::*;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
+use streams_core::test_driver::pass_time_to;
 use streams_dsl::lock::{LockVerdict, TopologyLock};
 use streams_dsl::prelude::*;
 use streams_metering::*;
@@ -24,7 +25,7 @@ fn live(metering: Metering) -> Service {
 }
 
 fn wait_until(service: &mut Service, time: Time) {
-    service.driver.pass_time_to(time.0).unwrap();
+    pass_time_to(&mut service.driver, time.0).unwrap();
 }
 
 /// Returns each statement's id, and how long after the end of its period it was issued.

@@ -1,6 +1,7 @@
 //! A metering pipeline on the test driver.
 
 use serde_json::{Value, json};
+use streams_core::test_driver::read_tasks;
 use streams_dsl::prelude::*;
 use streams_metering::inspect::{AccountReader, Pipeline};
 use streams_metering::*;
@@ -170,7 +171,7 @@ impl Service {
     /// Reads an account as `streams-billing` does.
     pub(crate) fn inspect<T>(&mut self, customer: &str, mut read: impl FnMut(&mut AccountReader<'_>) -> T) -> T {
         let mut found = None;
-        let visited = self.driver.read_tasks(ACCOUNTS_STORE, |task| {
+        let visited = read_tasks(&mut self.driver, ACCOUNTS_STORE, |task| {
             if let Some(row) = Pipeline::row(task, customer)? {
                 found = Some(read(&mut self.pipeline.read(customer, &row, task)?));
             }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use streams_dsl::prelude::*;
-use streams_metering::__private::{CommandRecord, Outcome, command_records};
+use streams_metering::inspect::{CommandRecord, Outcome, command_records};
 use streams_metering::*;
 
 use crate::harness::*;

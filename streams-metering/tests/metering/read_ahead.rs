@@ -1,7 +1,7 @@
 //! On a slow disk, neither a backlog of events nor a month's end waits for one read after another.
 
 use serde_json::json;
-use streams_core::__private::restart_on_slow_disk;
+use streams_core::test_driver::{pass_time_to, restart_on_slow_disk};
 use streams_dsl::prelude::*;
 use streams_metering::*;
 
@@ -31,7 +31,7 @@ fn send_to_all(service: &mut Service, day: &str) {
         Ok(())
     });
     backlog.unwrap();
-    service.driver.pass_time_to(time(day).0 + 60_000).unwrap();
+    pass_time_to(&mut service.driver, time(day).0 + 60_000).unwrap();
 }
 
 #[test]
@@ -42,7 +42,7 @@ fn ids_and_accounts_are_read_ahead() {
     let before = disk.direct_reads();
     send_to_all(&mut service, "01-03");
     let of_events = disk.direct_reads() - before;
-    service.driver.pass_time_to(time("02-02").0).unwrap();
+    pass_time_to(&mut service.driver, time("02-02").0).unwrap();
     let of_closing = disk.direct_reads() - before - of_events;
 
     assert_eq!(service.due(), number("1200"));
@@ -57,13 +57,13 @@ fn ids_and_accounts_are_read_ahead() {
 #[test]
 fn the_first_events_of_a_period_are_read_ahead() {
     let mut service = service();
-    service.driver.pass_time_to(time("02-02").0).unwrap();
+    pass_time_to(&mut service.driver, time("02-02").0).unwrap();
     let disk = restart_on_slow_disk(&mut service.driver).unwrap();
 
     let before = disk.direct_reads();
     send_to_all(&mut service, "02-03");
     let reads = disk.direct_reads() - before;
-    service.driver.pass_time_to(time("03-02").0).unwrap();
+    pass_time_to(&mut service.driver, time("03-02").0).unwrap();
 
     assert_eq!(service.due(), number("1200"));
     assert!(reads < CUSTOMERS / 4, "{reads} direct reads");

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use streams_dsl::prelude::*;
-use streams_metering::__private::{self as private, Approval, Issued, Remembered, number_of};
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{self, Approval, Issued, Pipeline, Remembered, number_of};
 use streams_metering::*;
 
 use crate::harness::*;
@@ -91,7 +90,7 @@ impl Cluster {
         for (statement, time) in &self.statements {
             issued.add(statement.clone(), *time);
         }
-        private::compare_with(&Pipeline::of(&topology).unwrap(), issued);
+        Pipeline::of(&topology).unwrap().compare_with(issued);
         service.driver.restart_with(topology).unwrap();
         // A restart in the middle must continue the comparison.
         let middle = Time(saved.0.max(self.now.0 - 20 * DAY_MS));
@@ -115,7 +114,7 @@ impl Cluster {
                 .driver
                 .key_value::<String, Account>(ACCOUNTS_STORE, &customer.to_owned());
             match row.unwrap() {
-                Some(_) => service.inspect(customer, |account| private::remembered(account).unwrap()),
+                Some(_) => service.inspect(customer, |account| inspect::remembered(account).unwrap()),
                 None => Remembered::default(),
             }
         });
@@ -125,7 +124,7 @@ impl Cluster {
             let is_own = |statement: &&Statement| statement.customer == customer;
             let issued = Vec::from_iter(self.statements.iter().map(|it| &it.0).filter(is_own).cloned());
             let replayed = Vec::from_iter(replayed.iter().filter(is_own).cloned());
-            for found in private::settle(&issued, &self.approvals, &before, &replayed, until) {
+            for found in inspect::settle(&issued, &self.approvals, &before, &replayed, until) {
                 let new = found.missing.into_iter().chain(found.corrections);
                 self.statements.extend(new.map(|statement| (statement, until)));
                 self.approvals.extend(found.approval.map(|it| (found.period, it)));
@@ -191,8 +190,8 @@ fn a_difference_stops_the_replay_and_becomes_a_correction() {
 
     let mut text = format!(
         "{} {}\n",
-        private::APPROVAL_HEADER,
-        private::APPROVAL_VERSION.escape_ascii()
+        inspect::APPROVAL_HEADER,
+        inspect::APPROVAL_VERSION.escape_ascii()
     );
     text += &serde_json::to_string(cluster.approvals.values().next().unwrap()).unwrap();
     let rows = service
@@ -254,7 +253,7 @@ fn unknown_customers_keep_a_ledger_behind_for_a_day() {
         );
         let (_, metadata) = service.driver.broker().committed(&at).unwrap();
         assert_eq!(
-            streams_core::codec::CommitMetadata::decode(metadata).unwrap().entries[private::COMPARED],
+            streams_core::codec::CommitMetadata::decode(metadata).unwrap().entries[inspect::COMPARED],
             mark
         );
     }

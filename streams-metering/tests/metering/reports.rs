@@ -289,7 +289,7 @@ fn a_level_at_any_time_is_the_sum_of_earlier_changes() {
             .map(|change| change.1)
             .sum();
         let levels = service.inspect("acme", |account| {
-            streams_metering::__private::levels_at(account, time(at), None).unwrap()
+            streams_metering::inspect::levels_at(account, time(at), None).unwrap()
         });
         assert_eq!(
             Vec::from_iter(levels.into_iter().map(|row| row.level)),

@@ -105,12 +105,12 @@ fn headers_keep_their_names() {
         .iter()
         .filter_map(|(_, record)| record.headers.last("metering-command")?.value.as_deref());
     assert_eq!(Vec::from_iter(ids), [b"first"]);
-    assert_eq!(streams_metering::__private::WRITTEN_HEADER, "metering-written");
+    assert_eq!(streams_metering::inspect::WRITTEN_HEADER, "metering-written");
 }
 
 #[test]
 fn import_markers_keep_their_format() {
-    use streams_metering::__private::ImportMarker;
+    use streams_metering::inspect::ImportMarker;
     let finished = r#"{"metering_import":"finished/1","last_written":"2026-01-01T00:00:00.000Z","cutover":"2026-01-01T00:00:01.000Z"}"#;
     let mut service = Service::summing();
     for (json, marker) in [
@@ -150,7 +150,7 @@ fn equal_offsets_of_two_generations_stay_apart() {
     }
     assert_eq!(service.totals(), ["01-01/preview-0-1 0.00", "01-01/preview-0-1-7 0.00"]);
     let records = service.inspect("acme", |account| {
-        streams_metering::__private::command_records(account, "first").unwrap()
+        streams_metering::inspect::command_records(account, "first").unwrap()
     });
     assert_eq!(
         Vec::from_iter(records.iter().map(|it| (it.generation, it.offset))),

@@ -3,8 +3,7 @@
 use serde_json::json;
 use streams_core::codec::CommitMetadata;
 use streams_dsl::prelude::*;
-use streams_metering::__private::{Setting, serve};
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{Pipeline, RunMode, Setting};
 use streams_metering::*;
 
 use crate::cases::*;
@@ -123,7 +122,9 @@ fn only_an_upgrade_records_a_changed_rule() {
     let release = |records_rule: bool| {
         let topology = topology(Metering::new().meter(sum())).with_time_settings(&config);
         if records_rule {
-            serve(&Pipeline::of(&topology).unwrap(), 0);
+            Pipeline::of(&topology)
+                .unwrap()
+                .run_as(RunMode::Service { generation: 0 });
         }
         topology
     };

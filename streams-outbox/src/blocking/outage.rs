@@ -76,7 +76,7 @@ impl OutageDetector {
         let (database, needs_writes) = (self.database.clone(), self.was_writable.load(Ordering::Relaxed));
         // Any other error, such as a rejected password, ends the wait, so that the next attempt reports it.
         let probe = move || {
-            let runtime = streams_core::__private::BlockingRuntime::new();
+            let runtime = streams_core::BlockingRuntime::new();
             let checked = runtime.map_err(|error| error.to_string())?.block_on(check(&database));
             unavailable(checked, needs_writes).map_or(Ok(()), Err)
         };

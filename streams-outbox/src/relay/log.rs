@@ -186,7 +186,7 @@ impl Log {
         };
         // "Already exists" is also a failure that restarts the relay: the queried broker is behind, and there may be
         // receipts to read.
-        streams_core::__private::create_short_log(&admin, &spec, &[], self.call_ms).map_err(kafka(MAKING))
+        admin.create_short_log(&spec, &[], self.call_ms).map_err(kafka(MAKING))
     }
 
     /// Sends the events and the receipt and waits for delivery, without committing.

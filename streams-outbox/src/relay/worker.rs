@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use streams_core::__private::BlockingRuntime;
+use streams_core::BlockingRuntime;
 use streams_core::processor::catch_user;
 
 use super::log::Log;

@@ -8,10 +8,9 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use streams_core::__private::RestoreMarks;
 use streams_core::TopicPartition;
-use streams_core::codec::CommitMetadata;
 use streams_core::codec::pack::Address;
+use streams_core::codec::{CommitMetadata, RestoreMarks};
 use streams_core::external::{self, SinkCluster, SinkMark};
 use streams_core::record::GroupOffset;
 use tokio::time::Instant;

@@ -1,8 +1,10 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use crate::__private::{BatchId, PendingRead, ReadRequests};
-use crate::{Direction, EpochMetadata, KeyValueStore, MemoryDisk, StoreId, StoreMetadata, StoreSpec, TaskState};
+use crate::{
+    BatchId, Direction, EpochMetadata, KeyValueStore, MemoryDisk, PendingRead, ReadRequests, StoreId, StoreMetadata,
+    StoreSpec, TaskState,
+};
 
 const ID: StoreId = StoreId(0);
 const POSITION: StoreMetadata = StoreMetadata {
@@ -196,7 +198,6 @@ fn unused_reads_pause_the_requests() {
 #[cfg(feature = "rocksdb")]
 mod on_rocksdb {
     use super::*;
-    use crate::__private::read_counts;
     use crate::read_ahead::pool::Speed;
     use crate::{StateDirectory, StateDirectoryConfig};
 
@@ -215,7 +216,7 @@ mod on_rocksdb {
             requests.submit();
             state.close().unwrap();
         }
-        assert!(crate::__private::reader_jobs() > 0);
+        assert!(crate::reader_jobs() > 0);
     }
 
     #[test]
@@ -253,7 +254,7 @@ mod on_rocksdb {
         assert_eq!(state.get_vec(ID, b"a").unwrap().unwrap(), b"1");
         assert_eq!(state.get_vec(ID, b"b").unwrap(), None);
         assert_eq!(state.session_find_ending(visits, b"a", 3..=20, 30).unwrap().count(), 1);
-        assert_eq!([ID, visits].map(|id| read_counts(&state, id).unwrap().reads), [2, 1]);
+        assert_eq!([ID, visits].map(|id| state.read_counts(id).unwrap().reads), [2, 1]);
     }
 
     #[test]
@@ -270,7 +271,7 @@ mod on_rocksdb {
         requests.submit();
         for (key, value) in [(b"c", Some(b"3".to_vec())), (b"b", None), (b"a", Some(b"1".to_vec()))] {
             assert_eq!(state.get_vec(ID, key).unwrap(), value);
-            assert_eq!(read_counts(&state, ID).unwrap().reads, 3);
+            assert_eq!(state.read_counts(ID).unwrap().reads, 3);
         }
     }
 

@@ -347,7 +347,7 @@ mod tests {
         db.flush_cf(db.cf_handle(&families[0]).as_ref().unwrap()).unwrap();
         drop(db);
 
-        crate::__private::stored_positions(&path).unwrap();
+        crate::stored_positions(&path).unwrap();
         let task = StoredTask::open(&path).unwrap();
         assert_eq!(["flushed", "logged"].map(|store| rows(&task, store).len()), [1, 1]);
     }

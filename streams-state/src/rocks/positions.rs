@@ -6,9 +6,9 @@ use std::path::Path;
 use rocksdb::{DB, DEFAULT_COLUMN_FAMILY_NAME, IteratorMode};
 
 use super::offline::{LogDirectory, read_only_options};
-use crate::__private::next_offset;
 use crate::codec::metadata::MetadataRow;
 use crate::error::BoxError;
+use crate::metadata::StoreMetadata;
 
 /// Returns the offset from which each store in a task's directory would resume. It locks and writes nothing.
 ///
@@ -22,10 +22,11 @@ pub fn stored_positions(path: &Path) -> Result<BTreeMap<String, i64>, BoxError> 
     for row in db.iterator(IteratorMode::Start) {
         let (key, value) = row?;
         match MetadataRow::decode(&key, &value) {
-            Some(MetadataRow::Store(store, metadata)) => positions.insert(store.to_owned(), next_offset(&metadata)),
-            Some(MetadataRow::FromZero(store, progress)) => {
-                restoring.insert(store.to_owned(), progress.as_ref().map_or(0, next_offset))
-            }
+            Some(MetadataRow::Store(store, metadata)) => positions.insert(store.to_owned(), metadata.next_offset()),
+            Some(MetadataRow::FromZero(store, progress)) => restoring.insert(
+                store.to_owned(),
+                progress.as_ref().map_or(0, StoreMetadata::next_offset),
+            ),
             _ => None,
         };
     }

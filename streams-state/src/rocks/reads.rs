@@ -12,7 +12,7 @@ use rocksdb::{PerfContext, PerfMetric};
 
 use super::iter::{RocksCursor, Source};
 use super::{Database, RocksFamily};
-use crate::__private::ReadCounts;
+use crate::ReadCounts;
 use crate::error::StateError;
 use crate::family::EachValue;
 use crate::range::{Cursor, Direction, KeyRange};

@@ -80,7 +80,6 @@ impl TaskState {
     }
 
     /// Like [`restore_expiring`](Self::restore_expiring), for a changelog that can have packs.
-    #[doc(hidden)]
     pub fn restore_expiring_changes(
         &mut self,
         id: StoreId,
@@ -151,7 +150,6 @@ impl TaskState {
 
     /// Lets compactions drop the packed rows that have expired by `time_ms`. That is not part of an epoch, so the time must be
     /// committed.
-    #[doc(hidden)]
     pub fn expire_packed_rows(&self, id: StoreId, time_ms: i64) {
         if let (Ok((_, Place::Durable(family))), Some(database)) = (self.shape.store(id), &self.database) {
             database.expire_packed_rows(*family, time_ms);

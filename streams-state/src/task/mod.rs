@@ -261,7 +261,6 @@ impl TaskState {
     }
 
     /// Returns the number of writes to a store since the task was opened, or 0 for an unknown store.
-    #[doc(hidden)]
     #[must_use]
     pub fn write_count(&self, id: StoreId) -> u64 {
         self.store(id).map_or(0, |store| store.overlay.writes())
@@ -352,7 +351,9 @@ impl TaskState {
         }
     }
 
-    pub(crate) fn read_counts(&self, id: StoreId) -> Option<crate::__private::ReadCounts> {
+    /// Returns a store's read counts, or `None` if it is in memory.
+    #[must_use]
+    pub fn read_counts(&self, id: StoreId) -> Option<crate::ReadCounts> {
         match (self.shape.store(id).ok()?.1, &self.database) {
             (Place::Durable(family), Some(database)) => database.read_counts(family),
             _ => None,

@@ -77,7 +77,6 @@ impl TaskState {
     ///
     /// # Errors
     /// As [`TaskState::session_fetch`].
-    #[doc(hidden)]
     pub fn session_find_ending(
         &mut self,
         id: StoreId,

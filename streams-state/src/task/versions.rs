@@ -1,7 +1,7 @@
 //! Versioned stores of a task. Times are milliseconds of event time.
 
 use super::{StoreView, TaskState};
-use crate::__private::RestoredVersion;
+use crate::RestoredVersion;
 use crate::error::StateError;
 use crate::metadata::StoreMetadata;
 use crate::range::Direction;
@@ -157,7 +157,11 @@ impl TaskState {
         self.restore_version_records(id, versions, metadata)
     }
 
-    pub(crate) fn restore_version_records<'r>(
+    /// Like [`restore_versions`](Self::restore_versions), for records of which some may be repaired.
+    ///
+    /// # Errors
+    /// As [`restore_versions`](Self::restore_versions).
+    pub fn restore_version_records<'r>(
         &mut self,
         id: StoreId,
         records: impl IntoIterator<Item = RestoredVersion<'r>>,

@@ -52,7 +52,6 @@ impl TaskState {
     ///
     /// # Errors
     /// Unknown store, or not a window store.
-    #[doc(hidden)]
     pub fn window_put_numbered(&mut self, id: StoreId, row: &WindowKey<'_>, value: &[u8]) -> Result<(), StateError> {
         let local_key = self.shape.window(id)?.local_key(row);
         self.view(id)?.put(&local_key, Some(value))
@@ -62,7 +61,6 @@ impl TaskState {
     ///
     /// # Errors
     /// As [`TaskState::window_fetch`].
-    #[doc(hidden)]
     pub fn next_window_sequence(&self, id: StoreId, key: &[u8], start_ms: i64) -> Result<u32, StateError> {
         let (layout, rows) = (self.shape.window(id)?, &self.store(id)?.overlay);
         // Doubles the number until it is free, and then bisects.
@@ -87,7 +85,6 @@ impl TaskState {
     ///
     /// # Errors
     /// Unknown store, neither a window nor a session store, or the storage could not be read.
-    #[doc(hidden)]
     pub fn latest_window_ms(&mut self, id: StoreId) -> Result<i64, StateError> {
         let width_ms = self.shape.bucket_ms(id)?;
         let start_ms = self.newest_bucket(id)?.map(|bucket| bucket.saturating_mul(width_ms));

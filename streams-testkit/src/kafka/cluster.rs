@@ -59,7 +59,6 @@ impl KafkaCluster {
     ///
     /// # Errors
     /// See [`Kafka::start`](super::Kafka::start).
-    #[doc(hidden)]
     pub fn start_in(folder: Option<&Path>, nodes: usize, options: KafkaOptions) -> Result<Self> {
         let java = Java::find()?;
         let jars = Distribution::locate(&options.version)?;
@@ -132,7 +131,6 @@ impl KafkaCluster {
     ///
     /// # Errors
     /// [`Error::Usage`] if the node is not in this cluster.
-    #[doc(hidden)]
     pub fn bootstrap_of(&mut self, node: i32) -> Result<String> {
         self.node(node).map(|broker| broker.bootstrap().to_owned())
     }

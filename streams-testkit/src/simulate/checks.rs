@@ -1,11 +1,11 @@
 //! Drives the shipped commit checks of one thread. A check can finish late, or fail.
 
-use streams_core::__private::{Check, CheckIo, CommitChecks, MemoryTransactions, ProducerEvent, TransactionLogs};
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy::topic_name;
 use streams_core::error::ProcessResult;
+use streams_core::runtime::commit_check::{Check, CheckIo, CommitChecks, ProducerEvent, TransactionLogs};
 use streams_core::runtime::{CallFailure, CommittedOffset, Outcome};
-use streams_core::test_driver::{MemoryBroker, TransactionError};
+use streams_core::test_driver::{MemoryBroker, MemoryTransactions, TransactionError};
 
 use super::calls::Request;
 use super::process::Thread;

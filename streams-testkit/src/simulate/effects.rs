@@ -1,8 +1,8 @@
 //! Executes the core's effects: immediately if they need no broker, otherwise as a request that may suffer a fault.
 
-use streams_core::__private::ProducerEvent;
 use streams_core::error::ProcessResult;
 use streams_core::membership::MembershipCommand;
+use streams_core::runtime::commit_check::ProducerEvent;
 use streams_core::runtime::{Effect, FailureClass, Outcome};
 
 use super::calls::{Call, Request, failed};

@@ -1,15 +1,13 @@
 //! Machines: how processes and their threads start, and how they die.
 
 use std::sync::Arc;
-use streams_core::__private::MemoryTransactions;
-use streams_core::runtime::ThreadLoop;
+use streams_core::runtime::{CopyTracker, ThreadLoop};
 
-use streams_core::__private::{CopyTracker, Inventory, WarmUps};
 use streams_core::error::ProcessResult;
-use streams_core::membership::classic::{ClassicConfig, ClassicMember};
+use streams_core::membership::classic::{ClassicConfig, ClassicMember, Inventory, WarmUps};
 use streams_core::membership::member::{Member, MemberConfig};
 use streams_core::runtime::{CoreParts, FailureLog, GlobalCore, GlobalState, RuntimeSettings, StreamThreadCore};
-use streams_core::test_driver::MemoryConsumer;
+use streams_core::test_driver::{MemoryConsumer, MemoryTransactions};
 use streams_core::{TaskId, TopicPartition};
 use streams_state::{MemoryDisk, StoreSpec, TaskState};
 

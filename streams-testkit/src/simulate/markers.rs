@@ -5,9 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use streams_core::__private::{Marker, MarkerFate, MemoryTransactions};
 use streams_core::TopicPartition;
-use streams_core::test_driver::MemoryBroker;
+use streams_core::test_driver::{Marker, MarkerFate, MemoryBroker, MemoryTransactions};
 
 use super::checks::Checks;
 use super::scenario::{APPLICATION_ID, Scenario};

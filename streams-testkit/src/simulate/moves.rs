@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::__private::{positions_of, replays};
 use streams_core::membership::MembershipEvent;
+use streams_core::restore::{positions_of, replays};
 use streams_core::runtime::TaskPhase;
 use streams_core::{TaskId, TopicPartition};
 use streams_state::MemoryDisk;

@@ -200,7 +200,7 @@ fn without_circumstances(record: &mut LogRecord) {
 
 /// Returns all committed records of a topic, including those that retention deleted.
 pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
-    let dropped_records = streams_core::__private::dropped_records_topic(APPLICATION_ID);
+    let dropped_records = streams_core::dead_letters::dropped_records_topic(APPLICATION_ID);
     let partitions = 0..world.broker.partitions(topic).unwrap_or(0);
     let each = partitions.filter_map(|partition| {
         let at = TopicPartition::new(topic, partition);
@@ -209,7 +209,7 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
         if world.scenario.outputs.contains(topic) {
             world.repairs.restore_order(&at, &mut records);
             for record in &mut records {
-                record.headers.remove(streams_core::__private::RESTORE_HEADER);
+                record.headers.remove(streams_core::dead_letters::RESTORE_HEADER);
                 if topic == dropped_records {
                     without_circumstances(record);
                 }

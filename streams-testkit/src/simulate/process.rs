@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
-use streams_core::runtime::ThreadLoop;
+use streams_core::runtime::{CopyTracker, ThreadLoop};
 
-use streams_core::__private::{CopyTracker, OutputRange, ProcessInventory};
 use streams_core::TopicPartition;
-use streams_core::codec::offset_copy;
+use streams_core::codec::{OutputRange, offset_copy};
+use streams_core::membership::classic::ProcessInventory;
 use streams_core::membership::{MembershipCommand, MembershipEvent};
 use streams_core::output::ANY_PARTITION;
 use streams_core::runtime::{FailureLog, GlobalCore, Reports, RetainedStores, StreamThreadCore, Undelivered};

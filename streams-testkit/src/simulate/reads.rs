@@ -1,7 +1,6 @@
 //! The readers of a slow disk. They finish the reads that tasks request ahead late, in any order, or never.
 
-use streams_state::__private::PendingRead;
-use streams_state::MemoryDisk;
+use streams_state::{MemoryDisk, PendingRead};
 
 use super::fault_profile::FaultProfile;
 use crate::Seeded;

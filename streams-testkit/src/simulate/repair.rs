@@ -5,10 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core::__private::{
-    IfUnknown, Marker, MemoryRepair, MemoryTransactions, RepairError, RepairOptions, RepairReport, repair,
-};
-use streams_core::test_driver::LogRecord;
+use streams_core::runtime::commit_check::repair::{IfUnknown, RepairError, RepairOptions, RepairReport, repair};
+use streams_core::test_driver::{LogRecord, Marker, MemoryRepair, MemoryTransactions};
 use streams_core::{Error, TopicPartition};
 
 use super::scenario::APPLICATION_ID;

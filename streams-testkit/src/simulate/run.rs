@@ -1,8 +1,8 @@
 //! Executes the fault-free run and the run of each seed, and compares them.
 
-use streams_core::__private::dropped_records_topic;
 use streams_core::Error;
 use streams_core::config::ProcessingGuarantee;
+use streams_core::dead_letters::dropped_records_topic;
 
 use super::Simulation;
 use super::failure::lateness;

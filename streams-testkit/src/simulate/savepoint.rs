@@ -8,13 +8,12 @@ mod cluster;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core::__private::{Manifest, MemoryTransactions, Reach, TransactionLogs as _, UNFINISHED_RESTORE};
-use streams_core::codec::{CommitMetadata, offset_copy};
-use streams_core::savepoint::__private::{
-    InputStart, Layout, MemoryStorage, Purpose, RestoreOptions, RestorePlan, save,
+use streams_core::codec::{CommitMetadata, Manifest, UNFINISHED_RESTORE, offset_copy};
+use streams_core::savepoint::{
+    InputStart, Layout, MemoryStorage, Purpose, RestoreOptions, RestorePlan, RestoreReport, SavepointError, Savepoints,
+    save,
 };
-use streams_core::savepoint::{RestoreReport, SavepointError, Savepoints};
-use streams_core::test_driver::{Log, LogRecord};
+use streams_core::test_driver::{Log, LogRecord, MemoryTransactions};
 use streams_core::topology::TopologyLock;
 use streams_core::{Headers, TopicPartition};
 
@@ -23,6 +22,7 @@ use super::scenario::APPLICATION_ID;
 use super::world::{Event, World};
 use changes::{Attempt, Operator};
 use cluster::{Application, SimulatedCluster, batches};
+use streams_core::runtime::commit_check::{Reach, TransactionLogs as _};
 
 /// A transaction number that no broker reaches.
 const COPY_TRANSACTION: u64 = u64::MAX / 4;

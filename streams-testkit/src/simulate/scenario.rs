@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core::__private::dropped_records_topic;
 use streams_core::config::{ProcessingGuarantee, ProcessingOrder};
+use streams_core::dead_letters::dropped_records_topic;
 use streams_core::membership::classic::TaskLayout;
 use streams_core::processor::ErrorHandlers;
 use streams_core::topics::Topics;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use rdkafka::ClientConfig;
 use rdkafka::producer::{BaseProducer, BaseRecord, Producer};
-use streams_dsl::inspect::{DoctorOptions, Inspector};
+use streams_core::kafka::inspect::{DoctorOptions, Inspector};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::upgrade::Upgrade;
 use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};

@@ -1,9 +1,10 @@
 //! `processing.order=event_time` on a real broker.
 
 use rdkafka::producer::{BaseProducer, BaseRecord};
+use streams_core::kafka::inspect;
+use streams_dsl::RunUntil;
 use streams_dsl::prelude::*;
 use streams_dsl::upgrade::{Upgrade, UpgradeBlocker, UpgradeError};
-use streams_dsl::{RunUntil, inspect};
 use streams_testkit::wait_until;
 use streams_tests::backlog::{BacklogCases, topology};
 use streams_tests::broker;

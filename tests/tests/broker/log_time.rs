@@ -1,8 +1,8 @@
 //! `processing.order=log_time` on a real broker.
 
-use streams_dsl::inspect::{DoctorOptions, Inspector};
+use streams_core::kafka::inspect::{DoctorOptions, Inspector};
+use streams_core::kafka::reset::Reset;
 use streams_dsl::prelude::*;
-use streams_dsl::reset::Reset;
 use streams_dsl::{RunUntil, TopicPartition};
 use streams_testkit::{NewRecord, Transaction, wait_until};
 use streams_tests::broker;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart};
+use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_dsl::prelude::*;
 use streams_testkit::wait_until;
 use streams_tests::broker;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use streams_core::kafka::group::{GroupTarget, delete_group};
+use streams_core::kafka::reset::Reset;
 use streams_dsl::prelude::*;
-use streams_dsl::reset::Reset;
 use streams_dsl::{Reprocess, RunUntil, State};
 use streams_testkit::{NewRecord, wait_until};
 use streams_tests::acls::try_exchange;

@@ -142,7 +142,7 @@ pub(crate) fn fed(kafka: &Kafka, name: &str) -> (String, Names, Feed) {
     feed.write_tables(kafka, &names).unwrap();
     feed.write_departures(kafka, &names).unwrap();
     // A savepoint is an hour old.
-    let savepoints = streams_core::__private::savepoints_topic(&names.application_id());
+    let savepoints = streams_core::topology::savepoints_topic(&names.application_id());
     let now_ms = i64::try_from(std::time::UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap();
     kafka.create_topic(&savepoints, 1, &[]).unwrap();
     kafka

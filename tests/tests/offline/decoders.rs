@@ -8,7 +8,7 @@ use streams_core::fuzzing::Target;
 
 fn targets() -> impl Iterator<Item = &'static Target> {
     let crates = [
-        streams_billing::__private::FUZZ_TARGETS,
+        streams_billing::fuzzing::FUZZ_TARGETS,
         streams_http::fuzzing::TARGETS,
         streams_metering::fuzzing::TARGETS,
         streams_serdes::fuzzing::TARGETS,

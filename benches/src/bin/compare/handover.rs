@@ -11,10 +11,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use benches::raw::{Input, LIMIT_MS, settings};
 use jiff::Timestamp;
+use streams_core::kafka::inspect::Inspector;
 use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::output::OutputBuffer;
 use streams_dsl::StreamsConfig;
-use streams_dsl::inspect::Inspector;
 
 use crate::alerts::{self, CUSTOMERS, LIVE, Received};
 use crate::bench::Bench;

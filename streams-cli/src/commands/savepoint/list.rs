@@ -1,7 +1,7 @@
 //! `streams savepoint list`.
 
 use serde_json::json;
-use streams_core::__private::expired_savepoints;
+use streams_core::kafka::savepoint::expired_savepoints;
 use streams_dsl::StreamsConfig;
 use streams_dsl::savepoint::{SavepointKind, Savepoints};
 

@@ -1,6 +1,6 @@
 //! `streams savepoint restore`.
 
-use streams_core::__private::repeated_drops_note;
+use streams_core::kafka::dropped_records::repeated_drops_note;
 use streams_dsl::TopicPartition;
 use streams_dsl::savepoint::{Progress, Restore, RestoreReport, RiskKind, SavepointKind, Savepoints};
 

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use streams_core::__private::{APP_SESSION_TIMEOUT_MS, NewTopics, create_topics, prefer_rolling_deploys, torn_commits};
 use streams_core::config::ClientIds;
 use streams_core::kafka::ConditionKind;
+use streams_core::kafka::app_defaults::{prefer_rolling_deploys, prefer_short_session};
+use streams_core::kafka::inspect::{DoctorOptions, Inspector, NewTopics, create_topics};
 use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::kafka::upgrade::Clients;
 use streams_core::output::OutputBuffer;
-use streams_dsl::inspect::{DoctorOptions, Inspector};
 use streams_dsl::savepoint::{Restore, Save, Savepoints};
 use streams_dsl::{BoxError, KafkaStreams};
 
@@ -107,7 +107,7 @@ impl<'t> Steps<'t> {
         };
         let (facts, _) = inspector.examine_with_skipped(&examination)?;
         let (mut torn, mut skipped) = (Vec::new(), Vec::new());
-        torn_commits(&inspector, &facts, &mut torn, &mut skipped);
+        inspector.torn_commits(&facts, &mut torn, &mut skipped);
         if let Some(finding) = torn.first() {
             return Err(finding.reason.clone().into());
         }
@@ -159,7 +159,7 @@ impl<'t> Steps<'t> {
             .streams
             .insert(KafkaStreams::new(topology.clone(), config.clone())?);
         prefer_rolling_deploys(streams)?;
-        streams.prefer_session_timeout(APP_SESSION_TIMEOUT_MS);
+        prefer_short_session(streams);
         Ok(streams.start()?)
     }
 

@@ -7,11 +7,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use streams_core::__private::{StopSignals, group_target, is_reserved, matches_pattern};
 use streams_core::config::ClientIds;
+use streams_core::kafka::StopSignals;
 use streams_core::kafka::admin::AdminClient;
 use streams_core::kafka::group::{EmptyGroupOutcome, delete_group};
 use streams_core::kafka::properties::ClientProperties;
+use streams_core::kafka::target::group_target;
+use streams_core::topology::{is_reserved, matches_pattern};
 use streams_dsl::ProcessingGuarantee;
 use streams_dsl::prelude::*;
 

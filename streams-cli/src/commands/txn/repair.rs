@@ -1,8 +1,9 @@
 //! `streams txn repair`: rolls torn commits forward.
 
 use serde_json::json;
-use streams_core::__private::{IfUnknown, RepairOptions, RepairReport, RepairedCommit, repair_cluster};
 use streams_core::config::StreamsConfig;
+use streams_core::kafka::repair::repair_cluster;
+use streams_core::runtime::commit_check::repair::{IfUnknown, RepairOptions, RepairReport, RepairedCommit};
 use streams_core::text::Printable;
 
 use crate::report::{Failure, Report};

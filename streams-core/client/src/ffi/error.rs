@@ -5,7 +5,7 @@ use std::ffi::{CStr, c_char, c_int};
 use super::sys::{self, b};
 
 /// The librdkafka error codes that this crate checks for. Negative codes come from the client, others from a broker.
-#[doc(hidden)]
+#[allow(missing_docs, reason = "librdkafka documents each code")]
 pub mod code {
     use rdkafka::bindings::rd_kafka_resp_err_t as E;
 
@@ -109,7 +109,6 @@ pub mod code {
 
 /// A librdkafka error: its code, its message and, for transactional calls, which calls may follow.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct NativeError {
     pub(crate) code: i32,
     pub(crate) message: String,
@@ -119,6 +118,7 @@ pub struct NativeError {
 }
 
 impl NativeError {
+    /// Creates an error from one of the [`code`]s.
     pub fn new(code: i32, message: impl Into<String>) -> Self {
         let fatal = code == code::FATAL || code == code::FENCED;
         NativeError {
@@ -145,7 +145,6 @@ pub(crate) fn check(code: c_int) -> Result<(), NativeError> {
 }
 
 /// Returns the symbolic name of a code, such as `_FENCED`.
-#[doc(hidden)]
 pub fn name(code: i32) -> String {
     // SAFETY: the string is static, or for an unknown number a thread-local buffer that is valid until this thread's
     // next call. It is copied first.

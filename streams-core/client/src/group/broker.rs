@@ -1,7 +1,5 @@
 //! Requests to individual brokers that librdkafka lacks: transactions, producers and batch headers.
 
-use streams_core_group::__private::Requirement;
-
 use super::GroupTarget;
 use super::connection::Connection;
 use super::coordinator::{address, connect};
@@ -17,6 +15,7 @@ use crate::membership::codec::api_versions::ApiVersionsResponse;
 use crate::membership::codec::classic::{ClassicHeartbeatRequest, HEARTBEAT_VERSION};
 use crate::membership::codec::fetch::{self, BatchHead, FetchRequest};
 use crate::membership::codec::metadata::{self, Broker, Metadata, MetadataRequest};
+use crate::membership::codec::requirements::Requirement;
 use crate::membership::codec::structs::TopicOf;
 use crate::membership::codec::transactions::{
     self, ActiveProducer, DescribeProducersRequest, DescribeTransactionsRequest, DescribedTransaction,
@@ -111,7 +110,6 @@ pub(super) fn metadata_of(target: &GroupTarget, topics: &[&str], operations: boo
 }
 
 /// Returns each broker's id and whether it knows the topic. Metadata reaches the brokers at different times.
-#[doc(hidden)]
 pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i32, bool)>, MembershipError> {
     let request = MetadataRequest {
         topics: vec![topic.to_owned()],
@@ -134,7 +132,6 @@ pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i3
 }
 
 /// Returns the API versions and features that a broker supports.
-#[doc(hidden)]
 pub fn offers_of(target: &GroupTarget, broker: &Broker) -> Result<ApiVersionsResponse, MembershipError> {
     repeat(target, || {
         Ok(Session::to(&address(&broker.host, broker.port), target)?.offers)
@@ -152,7 +149,6 @@ pub fn unmet_requirements(target: &GroupTarget, requirements: &[Requirement]) ->
 
 /// Returns whether this client has Read on the group. Listing ACLs needs a permission that applications lack, so this
 /// sends a heartbeat for a nonexistent member. That changes nothing, and every broker checks the permission first.
-#[doc(hidden)]
 pub fn may_read_group(target: &GroupTarget) -> Result<bool, MembershipError> {
     let request = ClassicHeartbeatRequest {
         group_id: target.group_id.clone(),
@@ -164,7 +160,6 @@ pub fn may_read_group(target: &GroupTarget) -> Result<bool, MembershipError> {
 }
 
 /// Returns whether this client has Write on a transactional id. A producer that uses the id is unaffected.
-#[doc(hidden)]
 pub fn may_write_transactions(target: &GroupTarget, transactional_id: &str) -> Result<bool, MembershipError> {
     let request = WriteProbeRequest {
         transactional_id: transactional_id.to_owned(),

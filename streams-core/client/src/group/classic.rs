@@ -5,16 +5,14 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core_group::__private::WarmUps;
-
-use streams_core_group::__private::{MatchedTopics, set_matched_topics};
-
 use super::GroupTarget;
 use super::mailbox::Mailbox;
 use super::member_connection::MemberConnection;
 use super::session::{SessionError, SessionProtocol};
 use super::thread::{Protocol, Turn};
-use crate::membership::classic::{ClassicConfig, ClassicMember, ClassicStep, Coordination, TopicsReport};
+use crate::membership::classic::{
+    ClassicConfig, ClassicMember, ClassicStep, Coordination, MatchedTopics, TopicsReport, WarmUps, set_matched_topics,
+};
 use crate::membership::codec::classic::{HEARTBEAT_VERSION, JOIN_VERSIONS, LEAVE_VERSIONS, SYNC_VERSIONS};
 use crate::membership::codec::describe_classic::{self, DescribeClassicRequest};
 use crate::membership::{MembershipCommand, MembershipError, MembershipEvent};
@@ -33,17 +31,14 @@ pub trait InternalTopicManager: fmt::Debug + Send + Sync {
     fn group_standbys(&self, timeout_ms: u64) -> Option<u32>;
 
     /// Returns a session timeout that is shorter than the configured one, to be used if the brokers allow it.
-    #[doc(hidden)]
     fn short_session_ms(&self) -> Option<i32> {
         None
     }
 
     /// Receives the process ids of all members when the leader is about to assign tasks. It must not block.
-    #[doc(hidden)]
     fn on_processes(&self, _processes: BTreeSet<String>) {}
 
     /// Returns the known topics of the pattern sources. It must not block.
-    #[doc(hidden)]
     fn matched_topics(&self) -> MatchedTopics {
         MatchedTopics::default()
     }

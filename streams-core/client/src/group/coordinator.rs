@@ -55,7 +55,7 @@ pub(super) fn version_of<R: Request>(
             group: target.group_id.clone(),
             reason: format!(
                 "they do not support {} at version {lowest}",
-                streams_core_group::__private::request_name(R::API_KEY)
+                crate::membership::codec::requirements::request_name(R::API_KEY)
             ),
         })
     })

@@ -111,7 +111,6 @@ pub fn committed_offsets(
 
 /// Returns all offsets of a group that may be running. Where a transaction is open, returns the offset before it. Use
 /// the result only for display, never to resume processing.
-#[doc(hidden)]
 pub fn offsets_so_far(target: &GroupTarget) -> Result<Vec<GroupOffset>, MembershipError> {
     let request = OffsetFetchRequest {
         group_id: target.group_id.clone(),

@@ -8,8 +8,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_group::__private::HighWatermarksRequest;
-
 use super::GroupTarget;
 use super::broker::metadata_of;
 use super::leader_sessions::LeaderSessions;
@@ -19,7 +17,7 @@ use crate::deadline::Deadline;
 use crate::ffi::error::name;
 use crate::membership::MembershipError;
 use crate::membership::codec::Request;
-use crate::membership::codec::list_offsets::{LogEnd, LogEndsRequest, VERSIONS};
+use crate::membership::codec::list_offsets::{HighWatermarksRequest, LogEnd, LogEndsRequest, VERSIONS};
 use crate::membership::codec::structs::TopicOf;
 
 /// The interval between two requests for the leaders, in milliseconds.
@@ -33,7 +31,6 @@ type Ends = BTreeMap<TopicPartition, i64>;
 /// The reason why log end offsets are unknown.
 #[derive(Clone, Debug, thiserror::Error)]
 #[error("listing the end offsets: {cause}")]
-#[doc(hidden)]
 pub struct LogEndsError {
     /// Whether the brokers do not support or allow the request.
     pub is_refused: bool,
@@ -41,7 +38,6 @@ pub struct LogEndsError {
 }
 
 /// A reader of log end offsets. Unlike high watermarks, they include the records that wait for replication.
-#[doc(hidden)]
 pub struct LogEnds(EndsReader);
 
 impl LogEnds {

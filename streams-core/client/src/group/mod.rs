@@ -35,15 +35,13 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::time::Duration;
 
-use streams_core_group::__private::WarmUps;
-
 use self::classic::Classic;
 use self::clock::Clock;
 use self::mailbox::Mailbox;
 use self::streams::Streams;
 use self::thread::Beginning;
 use crate::config::GroupProtocol;
-use crate::membership::classic::ClassicConfig;
+use crate::membership::classic::{ClassicConfig, WarmUps};
 use crate::membership::codec::offset_commit::{CommittedTopic, OffsetCommitRequest};
 use crate::membership::consumer::ConsumerGroup;
 use crate::membership::member::{Member, MemberConfig};
@@ -52,29 +50,26 @@ use crate::record::TaskId;
 use crate::security::Security;
 
 pub use self::broker::{
-    batch_heads, cluster_metadata, describe_transactions, list_transactions, producers_of, write_abort_marker,
+    batch_heads, cluster_metadata, describe_transactions, list_transactions, producers_of, unmet_requirements,
+    write_abort_marker,
 };
-#[doc(hidden)]
 pub use self::broker::{known_by_each_broker, may_read_group, may_write_transactions, offers_of};
 pub use self::classic::InternalTopicManager;
-#[doc(hidden)]
 pub use self::group_admin::offsets_so_far;
 pub use self::group_admin::{
     CommittedOffsets, EmptyGroupOutcome, committed_offsets, delete_group, describe_classic_group,
     describe_consumer_group, set_offsets,
 };
-#[doc(hidden)]
-pub use self::log_ends::{LogEnds, LogEndsError};
+pub use self::log_ends::{EndsReader, LogEnds, LogEndsError};
 pub use self::oneshot::{describe_group, leave_classic, leave_consumer, leave_surplus};
-#[doc(hidden)]
 pub use self::transaction::TransactionWatch;
+pub use self::transaction_client::TransactionClient;
 
 /// The capacity of a stream thread's event queue. A thread that falls this far behind has long since lost its tasks, so
 /// its membership ends.
 const EVENT_QUEUE_LIMIT: usize = 1024;
 
 /// After the application's id, this names the group that holds the end offsets of a bounded run.
-#[doc(hidden)]
 pub const BOUNDED_RUN_SUFFIX: &str = "-until";
 
 /// A group and the settings for connecting to it.
@@ -301,7 +296,11 @@ impl StreamsMembership {
         Self::start_with(config, None)
     }
 
-    pub(crate) fn start_with(
+    /// Like [`start`](Self::start). With `warm_ups`, the member takes part in the warm-ups of a classic group.
+    ///
+    /// # Errors
+    /// As [`start`](Self::start).
+    pub fn start_with(
         config: MembershipConfig,
         warm_ups: Option<WarmUps>,
     ) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
@@ -362,7 +361,6 @@ impl CommandSender {
 
     /// Returns a handle with which any thread can check whether the coordinator has responded within
     /// `session_timeout_ms`, or within the shorter timeout that the member has requested.
-    #[doc(hidden)]
     pub fn contact(&self, session_timeout_ms: i32) -> Box<dyn crate::query::GroupContact> {
         Box::new(mailbox::Contact {
             mailbox: Arc::clone(&self.mailbox),

@@ -11,8 +11,6 @@ use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, Sender, channel};
 
-use streams_core_engine::__private::{Missing, Reach};
-
 use super::*;
 use crate::membership::codec::api_versions::{ApiVersion, Feature};
 use crate::membership::codec::coordinator::Coordinator;
@@ -21,6 +19,7 @@ use crate::membership::codec::metadata::{Broker as Node, PartitionMetadata, Topi
 use crate::membership::codec::structs::{TaskIds, TaskLists};
 use crate::membership::codec::wire::{Reader, Writer};
 use crate::membership::{MembershipError, Subtopology};
+use crate::runtime::commit_check::{Missing, Reach};
 
 const LIMIT: Duration = Duration::from_secs(20);
 const API_VERSIONS: i16 = 18;

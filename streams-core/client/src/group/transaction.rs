@@ -8,7 +8,6 @@ use crate::membership::codec::coordinator::{self, FindTransactionCoordinatorRequ
 use crate::membership::codec::transactions::{self, DescribeTransactionsRequest, DescribedTransaction};
 
 /// A watcher of one transactional id. It needs only the producer's permission, because Write implies Describe.
-#[doc(hidden)]
 pub struct TransactionWatch {
     target: GroupTarget,
     transactional_id: String,

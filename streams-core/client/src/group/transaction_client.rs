@@ -2,11 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_engine::__private::{Missing, Reach};
-use streams_core_group::__private::{
-    AddOffsets, AddPartitions, EMPTY_TRANSACTION_VERSION, EndTransaction, HighWatermarksRequest, LogSlice, ProbeRequest,
-};
-
 use super::GroupTarget;
 use super::broker::{Session, metadata_of};
 use super::group_admin::by_topic;
@@ -17,11 +12,16 @@ use super::transaction::{coordinator_of, describe};
 use crate::TopicPartition;
 use crate::ffi::error::name;
 use crate::membership::MembershipError;
-use crate::membership::codec::list_offsets::{self, LogEndsRequest};
+use crate::membership::codec::empty_transaction::{
+    AddOffsets, AddPartitions, EndTransaction, VERSION as EMPTY_TRANSACTION_VERSION,
+};
+use crate::membership::codec::list_offsets::{self, HighWatermarksRequest, LogEndsRequest};
+use crate::membership::codec::probe::{LogSlice, ProbeRequest};
 use crate::membership::codec::structs::TopicOf;
 use crate::membership::codec::transactions::{self, ActiveProducer, DescribeProducersRequest, DescribedTransaction};
 use crate::membership::codec::wire::WireError;
 use crate::membership::codec::{Request, fetch};
+use crate::runtime::commit_check::{Missing, Reach};
 
 /// The bytes that are fetched per partition for [`Reach::Stable`] and [`Reach::All`].
 const PARTITION_BYTES: [i32; 2] = [2 << 10, 256 << 10];

@@ -242,7 +242,6 @@ impl TransactionalProducer {
 
     /// Finds the cause of a send's uninformative "wrong state" error by trying to begin another transaction. The client
     /// rejects that call with the real reason, and nothing can be committed by mistake.
-    #[doc(hidden)]
     pub fn why_not(&self) -> TxnError {
         match self.begin() {
             Err(error) => error,

@@ -205,17 +205,6 @@ impl StreamsConfig {
         self.own(Client::Main, "session.timeout.ms").unwrap_or(45_000)
     }
 
-    /// Returns whether a session timeout of `timeout_ms` may replace the default. A static member needs the time for its
-    /// restart, and without transactions only a session that outlasts `delivery.timeout.ms` fences a paused process.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn allows_short_session(&self, timeout_ms: i32) -> bool {
-        self.given(Client::Main, "session.timeout.ms").is_none()
-            && self.group_instance_id().is_none()
-            && self.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2
-            && self.heartbeat_interval_ms() <= i64::from(timeout_ms) * 2 / 5
-    }
-
     /// Returns `heartbeat.interval.ms`, the interval at which a member of a classic group checks for a rebalance.
     /// Default 1,000, because a rebalance starts only once every member has noticed it.
     #[must_use]
@@ -312,4 +301,14 @@ impl StreamsConfig {
         }
         fixed
     }
+}
+
+/// Returns whether a session timeout of `timeout_ms` may replace the default. A static member needs the time for its
+/// restart, and without transactions only a session that outlasts `delivery.timeout.ms` fences a paused process.
+#[must_use]
+pub fn allows_short_session(config: &StreamsConfig, timeout_ms: i32) -> bool {
+    config.given(Client::Main, "session.timeout.ms").is_none()
+        && config.group_instance_id().is_none()
+        && config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2
+        && config.heartbeat_interval_ms() <= i64::from(timeout_ms) * 2 / 5
 }

@@ -24,6 +24,7 @@ use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+pub use clients::allows_short_session;
 pub use docs::render_documentation;
 pub use ids::ClientIds;
 pub use oauthbearer::{OAuthBearerToken, OAuthBearerTokenCallback};
@@ -273,7 +274,6 @@ impl StreamsConfig {
 
     /// Returns `log.time.cutover` in milliseconds since the Unix epoch.
     #[must_use]
-    #[doc(hidden)]
     pub fn log_time_cutover_ms(&self) -> Option<i64> {
         let since = self.log_time_cutover?.duration_since(std::time::UNIX_EPOCH);
         Some(i64::try_from(since.unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
@@ -290,25 +290,6 @@ impl StreamsConfig {
         self
     }
 
-    /// Returns the tracer, bound to the current application id.
-    #[doc(hidden)]
-    pub fn tracing(&self) -> Option<Tracing> {
-        let group = self.application_id.as_str().into();
-        self.tracing.clone().map(|tracing| Tracing { group, ..tracing })
-    }
-
-    /// Sets the set that all clients of this configuration join.
-    #[doc(hidden)]
-    pub fn set_client_set(&mut self, set: Arc<dyn Any + Send + Sync>) {
-        self.client_set.0 = Some(set);
-    }
-
-    /// Returns the set that all clients of this configuration join.
-    #[doc(hidden)]
-    pub fn client_set(&self) -> Option<Arc<dyn Any + Send + Sync>> {
-        self.client_set.0.clone()
-    }
-
     /// Returns the configs that apply to all internal topics, without their `topic.` prefix.
     #[must_use]
     pub fn topic_configs(&self) -> &BTreeMap<String, String> {
@@ -320,6 +301,22 @@ impl StreamsConfig {
     pub fn client_tags(&self) -> &BTreeMap<String, String> {
         &self.client_tags
     }
+}
+
+/// Returns the set that all clients of this configuration join.
+pub fn client_set_of(config: &StreamsConfig) -> Option<Arc<dyn Any + Send + Sync>> {
+    config.client_set.0.clone()
+}
+
+/// Sets the set that all clients of this configuration join.
+pub fn set_client_set(config: &mut StreamsConfig, set: Arc<dyn Any + Send + Sync>) {
+    config.client_set.0 = Some(set);
+}
+
+/// Returns the tracer, bound to the current application id.
+pub fn tracing_of(config: &StreamsConfig) -> Option<Tracing> {
+    let group = config.application_id.as_str().into();
+    config.tracing.clone().map(|tracing| Tracing { group, ..tracing })
 }
 
 /// Secrets are not shown.

@@ -130,14 +130,12 @@ pub enum ProcessingOrder {
 impl ProcessingOrder {
     /// Returns whether tasks sort their records by source time.
     #[must_use]
-    #[doc(hidden)]
     pub fn is_ordered(self) -> bool {
         self != ProcessingOrder::Arrival
     }
 
     /// Returns its value in a settings file.
     #[must_use]
-    #[doc(hidden)]
     pub fn name(self) -> String {
         self.to_text()
     }

@@ -2,7 +2,6 @@
 //!
 //! For writing them, see [`DeadLetter`](crate::processor::DeadLetter) in [`processor`](crate::processor).
 
-#[doc(hidden)]
 pub mod deduplication;
 pub(crate) mod details;
 mod filter;
@@ -11,9 +10,10 @@ pub(crate) mod generation;
 pub(crate) mod redriven;
 mod sort;
 
-pub use details::DropDetails;
+pub use details::{DETAIL_HEADERS, DropDetails, dropped_records_topic};
 pub use filter::LetterFilter;
-pub use redriven::{REDRIVEN_HEADER, Redriven};
+pub use generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
+pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
 pub use sort::{RedriveDecision, RedrivePlanner};
 
 use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER, ErrorStage};

@@ -4,8 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use streams_state::__private::{ReadCounts, read_counts};
-use streams_state::{StoreId, TaskState};
+use streams_state::{ReadCounts, StoreId, TaskState};
 
 use super::float;
 use super::meters::{Direction, TaskMeters, TaskSight};
@@ -222,7 +221,7 @@ fn sizes(
 ) -> Vec<StoreSize> {
     let sizes = meters.stores().into_iter().filter_map(|meter| {
         let id = state.store_id(&meter.store)?;
-        let now = read_counts(state, id);
+        let now = state.read_counts(id);
         let before = reads.insert(id, now.unwrap_or_default()).unwrap_or_default();
         Some(StoreSize {
             store: Arc::clone(&meter.store),

@@ -43,6 +43,7 @@ impl<T> Default for Latest<T> {
 }
 
 impl<T> Latest<T> {
+    /// Adds an item, and drops the oldest one if the list is full.
     pub fn push(&mut self, item: T) {
         if self.0.len() == KEPT_FAILURES {
             self.0.pop_front();

@@ -64,10 +64,8 @@ pub struct TaskMeters {
     /// Input offsets that were deleted before they were read.
     pub(crate) skipped_input: Cell<u64>,
     /// The part of that count that the instance's overview does not include yet.
-    #[doc(hidden)]
     pub unreported_skipped_input: Cell<u64>,
     /// Records that failed since the shell last collected them.
-    #[doc(hidden)]
     pub failures: RefCell<Latest<RecordFailure>>,
     pub(super) reached: RefCell<BTreeMap<Arc<str>, Rc<Cell<u64>>>>,
     pub(crate) order: OrderMeter,

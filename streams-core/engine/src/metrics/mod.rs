@@ -6,19 +6,15 @@
 //! `kafka_streams_thread_commit_total`. Counters end in `_total`. A pair `x-avg`, `x-max` is one histogram `x`. Compute
 //! an `x-rate` from the counter `x_total`. Ratios are gauges from 0 to 1.
 
-#[doc(hidden)]
 pub mod activity;
 mod describe;
 mod docs;
-#[doc(hidden)]
 pub mod drops;
-#[doc(hidden)]
 pub mod failures;
 pub mod meters;
 mod problems;
 mod samples;
 mod severity;
-#[doc(hidden)]
 pub mod statistics;
 pub(crate) mod table;
 
@@ -32,7 +28,6 @@ pub use drops::DroppedRecords;
 pub use failures::RecordFailure;
 pub use problems::{Problem, ProblemCount};
 pub use samples::Samples;
-#[doc(hidden)]
 pub use severity::Severity;
 pub use table::*;
 

@@ -1,6 +1,7 @@
 //! Problems that an application defines, and its tasks' counts of them.
 
 use super::DroppedRecords;
+use crate::topology::attachments;
 
 /// Something in an application's data that needs an operator, such as an order that cannot be delivered.
 ///
@@ -55,7 +56,6 @@ pub struct ProblemCount {
 
 impl ProblemCount {
     /// Returns a task's count, which is 0 if its last case is too old.
-    #[doc(hidden)]
     #[must_use]
     pub fn new(name: &str, count: i64, last_ms: Option<i64>, now_ms: i64) -> Self {
         ProblemCount {
@@ -71,7 +71,6 @@ impl ProblemCount {
     }
 
     /// Adds up the counts of tasks by name, and leaves out the problems without cases.
-    #[doc(hidden)]
     pub fn sum(counts: impl IntoIterator<Item = Self>) -> Vec<Self> {
         let mut sums = Vec::<Self>::new();
         for one in counts.into_iter().filter(|one| one.count > 0) {
@@ -84,12 +83,11 @@ impl ProblemCount {
     }
 
     /// Returns its declaration in a topology. Without one, a problem is shown by its name.
-    #[doc(hidden)]
     #[must_use]
     pub fn describe(&self, topology: Option<&crate::topology::Topology>, now_ms: i64) -> (String, Problem) {
         let mut declared = topology
             .into_iter()
-            .flat_map(|topology| topology.attachments::<Problem>());
+            .flat_map(|topology| attachments::<Problem>(topology));
         let problem = declared.find(|problem| problem.name == self.name).copied();
         let what = problem.map_or_else(|| format!("Cases of `{}`", self.name), |it| it.description.to_owned());
         let last = self

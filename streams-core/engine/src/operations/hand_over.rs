@@ -1,8 +1,7 @@
 //! The progress of tasks that move between instances.
 
-use streams_core_group::__private::Advice;
-
 use crate::TaskId;
+use crate::membership::codec::warm_up::Advice;
 
 /// A standby task that has not caught up with its changelogs. Its active task cannot move to it before it has.
 #[derive(Clone, Debug, PartialEq, Eq)]

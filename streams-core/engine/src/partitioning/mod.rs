@@ -23,8 +23,11 @@ const FULL_CHECKS: usize = 256;
 
 /// A record's key and where it was found.
 pub struct Placed<'a> {
+    /// The serialized key.
     pub key: &'a [u8],
+    /// The serialized value.
     pub value: Option<&'a [u8]>,
+    /// The partition that has the record.
     pub partition: i32,
 }
 
@@ -33,7 +36,9 @@ pub struct Placed<'a> {
 pub struct Conflict {
     /// The topic to repartition.
     pub topic: Arc<str>,
+    /// The evidence, as a message.
     pub reason: String,
+    /// The advice that follows it.
     pub remedy: String,
 }
 
@@ -54,6 +59,7 @@ struct JoinCheck {
 }
 
 impl JoinChecks {
+    /// Creates the checks of a topology's joins.
     pub fn new(topology: &Topology, plan: &TopologyPlan) -> Self {
         let joins = topology.joins.keyed.iter().map(|(name, join, operands)| {
             let mut changelogs = plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
@@ -107,6 +113,7 @@ impl JoinChecks {
         }
     }
 
+    /// Returns the first conflict that was found.
     pub fn conflict(&self) -> Option<&Conflict> {
         self.conflict.get()
     }

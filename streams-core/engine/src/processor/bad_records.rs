@@ -44,12 +44,6 @@ impl TaskContext {
         });
     }
 
-    /// Declares that the task reports its bad records itself, so that they count neither as failures nor as dropped.
-    #[doc(hidden)]
-    pub fn report_own_bad_records(&mut self) {
-        self.bad_records.are_reported = true;
-    }
-
     /// Passes the current record to the streams of bad records, and returns whether there are any. The failure is counted,
     /// unless the topology reports its bad records itself.
     pub(crate) fn route_failure(
@@ -122,4 +116,9 @@ impl TaskContext {
         }
         Ok(())
     }
+}
+
+/// Declares that the task reports its bad records itself, so that they count neither as failures nor as dropped.
+pub fn report_own_bad_records(cx: &mut TaskContext) {
+    cx.bad_records.are_reported = true;
 }

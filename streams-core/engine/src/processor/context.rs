@@ -9,7 +9,6 @@ pub(crate) mod source_time;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core_record::__private::RestoreMarks;
 use streams_state::TaskState;
 
 use super::bad_records::BadRecords;
@@ -18,6 +17,7 @@ use super::punctuation::Callback;
 use super::{
     ErrorContext, ErrorHandlers, PunctuationQueue, PunctuationType, PunctuatorId, RecordContext, TaskCounters,
 };
+use crate::codec::RestoreMarks;
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::metrics::meters::TaskMeters;
 use crate::output::OutputBuffer;
@@ -65,7 +65,6 @@ pub struct TaskContext {
     pub(crate) postponed: PostponedRows,
     pub(crate) punctuations: PunctuationQueue,
     pub(crate) commit_requested: bool,
-    pub(crate) input_waits: bool,
     /// The limits of each topic, by its number in the outbox.
     output_limits: Vec<output::OutputLimits>,
     /// Whether a changelog has rejected timestamps, so that input records are checked before they are processed.
@@ -112,7 +111,6 @@ impl TaskContext {
             postponed: PostponedRows::default(),
             punctuations: PunctuationQueue::default(),
             commit_requested: false,
-            input_waits: false,
             output_limits: Vec::new(),
             screens_input: false,
             has_invalid_row: false,
@@ -185,13 +183,6 @@ impl TaskContext {
     #[must_use]
     pub fn now_ms(&self) -> i64 {
         self.now_ms
-    }
-
-    /// Returns, in a wall-clock punctuation, whether the task's last fetches left records to process. `false` does not prove
-    /// that the input is idle; [`input_drained_at_ms`](Self::input_drained_at_ms) does.
-    #[must_use]
-    pub fn has_waiting_input(&self) -> bool {
-        self.input_waits
     }
 
     /// Requests a commit after the current record. Java: `ProcessorContext.commit`.
@@ -288,7 +279,7 @@ impl TaskContext {
 
     /// Returns the context that error handlers receive for a failure at this point.
     #[must_use]
-    pub fn error_context(&self, node: Option<&str>) -> ErrorContext {
+    pub(crate) fn error_context(&self, node: Option<&str>) -> ErrorContext {
         let raw = self.current.raw.as_ref();
         let mut context = ErrorContext {
             topic: Arc::clone(&self.current.topic),

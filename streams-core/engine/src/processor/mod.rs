@@ -21,11 +21,16 @@ mod too_large;
 mod user;
 
 pub use api::{ForwardFailed, Processor, ProcessorContext, ProcessorNode, ProcessorSupplier, SideOutput};
-pub use bad_records::RawBytes;
+pub use bad_records::{RawBytes, report_own_bad_records};
+pub use context::clocks::{expiry_time_ms, keep_closed};
+pub use context::progress::clock_lead_ms;
+pub use context::source_time::restamp_rejected_outputs;
 pub use context::{EventTimer, OperatorTime, OutputTopic, TaskContext};
 pub use counters::{ErrorStage, TaskCounters};
 pub use delayed::{DUE_HEADER, DelayedSource};
 pub use dropped::DropReason;
+pub use dropped::loss::{Counter, Loss, lose};
+pub use dropped::released::{RowBytes, forward_released, repeat_user_code};
 pub use fixed_key::{FixedKey, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord};
 pub use handlers::{
     DEAD_LETTER_HEADERS, DeadLetter, Decision, DeserializationHandler, EVENT_ID_HEADER, ErrorContext, ErrorHandlers,
@@ -37,19 +42,14 @@ pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
 pub(crate) use read_ahead::{Lookahead, SOON_MS};
 pub use read_ahead::{ReadAhead, Upcoming};
-pub use record_context::RecordContext;
-#[doc(hidden)]
+pub use record_context::{RecordContext, stored_topic};
 pub use rejected::cause_of;
 pub use rows::{RowReader, SourceRow};
 pub use sink::{Partitions, SinkPartitioner, SinkTarget, TypedSink};
-#[doc(hidden)]
 pub use source::{ExtractingSource, TryExtractor};
 pub use source::{RecordTimes, Timestamps, TypedSource};
-#[doc(hidden)]
 pub use too_large::TOO_LARGE;
-#[doc(hidden)]
 pub use too_large::{Bound, TooLarge};
 pub(crate) use user::GuardedSerde;
 pub use user::catch_user;
-#[doc(hidden)]
 pub use user::{ask_handler, panic_message};

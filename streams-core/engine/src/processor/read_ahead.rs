@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::ops::{Deref, Range};
 
-use streams_state::__private::{BatchId, ReadRequests};
+use streams_state::{BatchId, ReadRequests};
 
 use super::TaskContext;
 

@@ -126,7 +126,6 @@ impl fmt::Display for Rejected {
 }
 
 /// Returns the settings that can cause a broker's error. The broker's own message is not available.
-#[doc(hidden)]
 pub fn cause_of(code: &str) -> &'static str {
     match code {
         TOO_LARGE => "it is larger than the topic's max.message.bytes",

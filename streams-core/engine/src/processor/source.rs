@@ -30,7 +30,6 @@ pub struct RecordTimes {
 
 type Extractor<K, V> = dyn Fn(&K, &V, RecordTimes) -> i64 + Send + Sync;
 /// An extractor that can fail.
-#[doc(hidden)]
 pub type TryExtractor<K, V> = Arc<dyn Fn(&K, &V, &Headers, RecordTimes) -> Result<i64, BoxError> + Send + Sync>;
 
 /// How a source obtains event times. Java: `TimestampExtractor` and its built-in classes.
@@ -118,8 +117,8 @@ impl<K: 'static, V: 'static> SourceFactory for TypedSource<K, V> {
 }
 
 /// A [`TypedSource`] with further options for [`Timestamps::Extracted`].
-#[doc(hidden)]
 pub struct ExtractingSource<K, V> {
+    /// The source.
     pub source: TypedSource<K, V>,
     /// Replaces the extractor.
     pub try_extractor: Option<TryExtractor<K, V>>,

@@ -6,12 +6,10 @@ use crate::TopicPartition;
 use crate::murmur2::murmur2;
 
 /// librdkafka's name for the error.
-#[doc(hidden)]
 pub const TOO_LARGE: &str = "MSG_SIZE_TOO_LARGE";
 
 /// Whose bound a record is above.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Bound {
     /// The topic's limit.
     Topic,
@@ -21,8 +19,8 @@ pub enum Bound {
 
 /// A record that was not written.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct TooLarge {
+    /// The record's destination.
     pub topic_partition: TopicPartition,
     /// The size in bytes of a batch with only this record; `None` if a field exceeds Kafka's maximum length.
     pub bytes: Option<usize>,

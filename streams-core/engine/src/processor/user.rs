@@ -167,7 +167,6 @@ impl<T: 'static> GuardedSerde<T> for dyn Serde<T> {
 
 /// Calls an error handler, and returns `fail` if it panics. Skipping the record instead would lose it without an
 /// explicit decision.
-#[doc(hidden)]
 pub fn ask_handler<R>(ask: impl FnOnce() -> R, fail: R) -> R {
     catch_unwind(AssertUnwindSafe(ask)).unwrap_or_else(|panic| {
         let message = panic_message(&*panic);
@@ -177,7 +176,6 @@ pub fn ask_handler<R>(ask: impl FnOnce() -> R, fail: R) -> R {
 }
 
 /// Returns a panic's message.
-#[doc(hidden)]
 pub fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());

@@ -18,10 +18,12 @@ pub struct TopicReplicas {
 pub struct ReplicaMetrics(Labels);
 
 impl ReplicaMetrics {
+    /// Creates the metrics of an instance.
     pub fn new(level: RecordingLevel, client_id: &str, application_id: &str) -> Self {
         ReplicaMetrics(labels(level, client_id, application_id))
     }
 
+    /// Publishes the state of a topic's replicas.
     pub fn publish(&self, topic: &str, replicas: TopicReplicas) {
         let labels = self.0.and("topic", topic);
         let under = labels.gauge(&table::UNDER_REPLICATED_PARTITIONS);
@@ -52,6 +54,7 @@ pub struct ClientMetrics {
 }
 
 impl ClientMetrics {
+    /// Registers the metrics of an instance.
     pub fn new(level: RecordingLevel, client_id: &str, application_id: &str) -> Self {
         let labels = labels(level, client_id, application_id);
         labels.and("transaction", "").gauge(&table::TORN_COMMIT).set(0.0);
@@ -69,6 +72,7 @@ impl ClientMetrics {
         }
     }
 
+    /// Publishes the instance's state and counts.
     pub fn publish(&mut self, state: u8, alive_threads: usize, failed_threads: u64, set_aside: u64) {
         self.state.set(f64::from(state));
         self.alive.set(float_of(alive_threads));

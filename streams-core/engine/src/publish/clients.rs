@@ -60,11 +60,14 @@ impl RequestMetrics {
 /// nothing while it waits.
 #[derive(Clone, Debug)]
 pub struct BufferMetrics {
+    /// Whether the producer is waiting.
     pub waiting: Gauge,
+    /// The total time of its waits, in nanoseconds.
     pub waited_ns: Counter,
 }
 
 impl BufferMetrics {
+    /// Registers the metrics of a thread's producer.
     pub fn new(thread_id: &str) -> Self {
         let labels = Labels::new(RecordingLevel::Info, &[("thread_id", thread_id)]);
         BufferMetrics {

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use ::metrics::{Counter, Gauge};
-use streams_state::__private::read_counts;
 use streams_state::{Statistic, StoreId, TaskState};
 
 use super::stores::property_metric;
@@ -42,7 +41,7 @@ impl DatabaseMetrics {
 
     /// Publishes a store's reads and block cache misses, unless it is in memory.
     pub(super) fn publish_reads(&mut self, labels: &Labels, state: &TaskState, id: StoreId) {
-        let Some(counts) = read_counts(state, id) else { return };
+        let Some(counts) = state.read_counts(id) else { return };
         let totals = vec![
             (table::STORAGE_READS_TOTAL.name, Statistic::Total(counts.reads)),
             (table::BLOCK_CACHE_MISSES_TOTAL.name, Statistic::Total(counts.misses)),

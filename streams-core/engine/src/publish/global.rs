@@ -23,6 +23,7 @@ pub struct GlobalMetrics {
 }
 
 impl GlobalMetrics {
+    /// Registers the metrics of the global thread.
     pub fn new(thread: &str) -> Self {
         let labels = Labels::new(RecordingLevel::Info, &[("thread_id", thread)]);
         let labels = labels.and("task_id", &TaskId::GLOBAL.to_string());
@@ -46,6 +47,7 @@ impl GlobalMetrics {
         }
     }
 
+    /// Publishes the counts of processed and dropped records.
     pub fn publish(&mut self, counters: &TaskCounters) {
         self.processed.reach(counters.processed_records);
         for (total, dropped) in self.dropped.iter_mut().zip(counters.dropped_by) {

@@ -115,6 +115,7 @@ pub struct ThreadMetrics {
     started: (Gauge, f64),
     times: LoopTimes,
     start_up: StartUp,
+    /// The drops that were already reported.
     pub reported_drops: crate::metrics::drops::ReportedDrops,
 }
 

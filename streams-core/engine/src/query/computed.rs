@@ -13,7 +13,6 @@ type ReadStore<'a> = dyn FnMut(&str, &StoreQuery, &PageOf) -> Result<StorePage, 
 type Compute = dyn Fn(&[u8], &[u8], &mut TaskRows<'_>) -> Result<Vec<u8>, BoxError> + Send + Sync;
 
 /// The stores of the task that answers a query, as of the same commit as the row that was found.
-#[doc(hidden)]
 pub struct TaskRows<'a>(pub(crate) &'a mut ReadStore<'a>);
 
 impl TaskRows<'_> {
@@ -47,7 +46,6 @@ impl TaskRows<'_> {
 
 /// What queries return instead of the stored values of a timestamped key-value store.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct ComputedValues {
     pub(crate) serdes: StoreSerdes,
     pub(crate) format: Format,

@@ -30,7 +30,6 @@ pub trait QueryEnvironment: Send + Sync {
     }
 
     /// Reserves memory for one cache of query results, and returns its size in bytes.
-    #[doc(hidden)]
     fn reserve_query_cache(&self) -> Option<usize> {
         None
     }
@@ -253,20 +252,6 @@ impl LocalStores {
             let page = snapshot.query(store, query, page);
             page.map_err(|error| self.unreadable(store, Some(partition), error))
         })
-    }
-
-    /// Passes the committed state of the active task that has a key of `store` to `read`.
-    ///
-    /// # Errors
-    /// As [`ask`](Self::ask).
-    #[doc(hidden)]
-    pub fn read_task<R>(
-        &self,
-        store: &str,
-        key: &[u8],
-        read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
-    ) -> Result<R, QueryError> {
-        read_task_or_standby(self, store, key, None, read).map(|(result, _)| result)
     }
 
     /// Snapshots of one partition, or of all that are here.
@@ -533,4 +518,17 @@ impl LocalStores {
             source,
         })
     }
+}
+
+/// Passes the committed state of the active task that has a key of `store` to `read`.
+///
+/// # Errors
+/// As [`ask`](LocalStores::ask).
+pub fn read_task<R>(
+    stores: &LocalStores,
+    store: &str,
+    key: &[u8],
+    read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
+) -> Result<R, QueryError> {
+    read_task_or_standby(stores, store, key, None, read).map(|(result, _)| result)
 }

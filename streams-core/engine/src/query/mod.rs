@@ -58,11 +58,10 @@ pub use streams_state::{Direction, PageOf, StorePage, StoreQuery, StoreRow};
 pub use crate::codec::Position;
 pub use about::StoreInfo;
 pub use age::StandbyFreshness;
-#[doc(hidden)]
 pub use computed::{ComputedValues, TaskRows};
 pub use error::{QueryDecision, QueryError};
 pub use hosts::{HostInfo, HostMap, KeyQueryMetadata, StreamsMetadata};
-pub use local::{LocalStores, QueryEnvironment};
+pub use local::{LocalStores, QueryEnvironment, read_partition, read_task, read_task_or_standby, reserve_query_cache};
 pub use partitions::KeyRoute;
 pub use registry::{AssignedTasks, GroupContact, QueryRegistry, ServedTask};
 pub use rows::QueryRows;
@@ -72,12 +71,6 @@ pub use timed::{
     ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore, SessionKind, VersionedKind, WindowKind,
 };
 pub use times::first_and_last_ms;
-
-/// Public only for other crates of this workspace.
-#[doc(hidden)]
-pub mod __private {
-    pub use super::local::{read_partition, read_task_or_standby, reserve_query_cache};
-}
 
 /// A query's requirements for freshness and isolation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

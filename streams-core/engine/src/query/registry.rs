@@ -201,7 +201,6 @@ impl QueryRegistry {
     }
 
     /// Returns `false` if a changelog is known to lack this partition.
-    #[doc(hidden)]
     pub fn has_changelog(&self, at: &crate::TopicPartition) -> bool {
         let count = self.read().changelogs.get(&at.topic).copied();
         count.is_none_or(|count| at.partition < count)

@@ -12,7 +12,7 @@ use crate::{Window, Windowed};
 #[derive(Clone)]
 pub struct StoreSerdes {
     typed: Arc<dyn Erased>,
-    #[doc(hidden)]
+    /// How the end of a window follows from its start, in a window store.
     pub windows: Option<WindowEnds>,
 }
 

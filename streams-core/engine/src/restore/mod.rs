@@ -10,8 +10,7 @@ mod log_check;
 mod rows;
 mod stall;
 
-use streams_state::__private::{RestoredVersion, restore_versions};
-use streams_state::{ExpiringChange, RestoredRow, StateError, StoreMetadata, TaskState};
+use streams_state::{ExpiringChange, RestoredRow, RestoredVersion, StateError, StoreMetadata, TaskState};
 
 use crate::codec::CodecError;
 use crate::codec::row_pack::{self, PackedRow};
@@ -19,9 +18,10 @@ use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchedRecord, PartitionBatch};
 use crate::restore::job::ChangelogRestore;
 
-#[doc(hidden)]
+pub use crate::task::lineage::restore_marks;
 pub use crate::task::scope_of;
 pub use buffered::BufferedRows;
+pub use catch_up::{Replay, positions_of, replays, set_acceptable_lag};
 pub(crate) use changelog_reader::catch_up;
 pub use changelog_reader::{ChangelogReader, EndedRestore, RestoreEvent, StandbyEvent, StorePosition};
 pub use listener::{
@@ -104,7 +104,6 @@ fn apply_from(
 }
 
 /// Returns whether each changelog record maps directly to a row: key, timestamp and value, regardless of headers.
-#[doc(hidden)]
 pub fn is_plain(state: &TaskState, changelog: &ChangelogRestore) -> bool {
     let is_timed = state.is_versioned(changelog.store) || state.default_ttl_ms(changelog.store).is_some();
     !is_timed && changelog.rows.is_none() && changelog.buffered.is_none()
@@ -170,7 +169,7 @@ fn apply_versions<'r>(
     }
     let metadata = mid_replay(changelog, position);
     let rows = versions.len() as u64;
-    let applied = restore_versions(state, changelog.store, versions, metadata);
+    let applied = state.restore_version_records(changelog.store, versions, metadata);
     applied.map_err(|error| failed(state, error))?;
     Ok(rows)
 }

@@ -14,21 +14,19 @@ mod tests;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_record::__private::MetadataKind;
 use streams_state::InputHistory;
 
 use super::effect::CallFailure;
 use super::guards::{GuardSettings, retired_reason};
 use crate::GroupOffset;
-use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::SavedOffsets;
+use crate::codec::{CommitMetadata, MetadataKind};
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, INPUTS};
 use crate::topology::{SubtopologyPlan, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 /// The facts about logs that an audit requests when the offsets leave a doubt.
-#[doc(hidden)]
 pub trait Logs {
     /// Returns the start and the last stable offset of each partition.
     fn ranges(&mut self, partitions: &[TopicPartition]) -> Result<Ranges, CallFailure>;
@@ -47,20 +45,19 @@ pub trait Logs {
 }
 
 /// Offset ranges by partition.
-#[doc(hidden)]
 pub type Ranges = BTreeMap<TopicPartition, Range<i64>>;
 
 /// A topic that exists.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct TopicFacts {
+    /// The topic's id.
     pub id: [u8; 16],
+    /// Its partition count.
     pub partitions: i32,
 }
 
 /// Where the evidence for a finding is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Evidence {
     /// In the group's offsets and the topics' descriptions.
     Group,
@@ -72,9 +69,10 @@ pub enum Evidence {
 
 /// A reason not to start.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Finding {
+    /// What the audit found.
     pub evidence: Evidence,
+    /// The error that stops the start.
     pub error: Box<Error>,
 }
 
@@ -98,10 +96,10 @@ struct Committed {
 }
 
 /// The offsets of a group.
-#[doc(hidden)]
 pub struct GroupOffsets(BTreeMap<TopicPartition, Committed>);
 
 impl GroupOffsets {
+    /// Parses the metadata of the committed offsets.
     pub fn new(offsets: &[GroupOffset]) -> Self {
         let entry = |found: &GroupOffset| {
             let kind = MetadataKind::of(&found.metadata);
@@ -154,15 +152,18 @@ fn changelog_of(plan: &TopologyPlan, store: &str) -> String {
 }
 
 /// One audit, with all facts that are known in advance.
-#[doc(hidden)]
 pub struct Audit<'a> {
+    /// The application's topics and sub-topologies.
     pub plan: &'a TopologyPlan,
+    /// The settings of the checks.
     pub settings: &'a GuardSettings,
     /// `allow.input.replay`.
     pub allows_replay: bool,
+    /// `processing.guarantee`.
     pub guarantee: ProcessingGuarantee,
     /// The existing topics of the plan and of [`GroupOffsets::topics`].
     pub topics: &'a BTreeMap<String, TopicFacts>,
+    /// The group's committed offsets.
     pub offsets: &'a GroupOffsets,
     /// `None` if an earlier run has left a state directory without a history.
     pub history: Option<&'a InputHistory>,

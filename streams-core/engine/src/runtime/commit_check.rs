@@ -2,7 +2,7 @@
 //!
 //! [`CommitChecks`] owns the checks of one stream thread, and [`repair`] completes a torn commit. Both rely on these invariants:
 //!
-//! 1. A transaction's [`Manifest`](streams_core_record::__private::Manifest) is acknowledged after all its records, and before
+//! 1. A transaction's [`Manifest`](crate::codec::Manifest) is acknowledged after all its records, and before
 //!    its offsets are sent. A transaction with a manifest can therefore always be completed.
 //! 2. An outcome is committed, aborted, or [unknown with a reason](End). Unknown counts as neither of the others. It raises no
 //!    alarm, writes no marker, gives up no record, and is never called exact.
@@ -21,7 +21,7 @@ mod open_records;
 mod pending_offsets;
 mod probe;
 mod refusals;
-pub(crate) mod repair;
+pub mod repair;
 mod survey;
 #[cfg(test)]
 mod tests;
@@ -30,21 +30,19 @@ mod unchecked;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 
-use streams_core_record::__private::LogRecord;
-
 pub use background::Check;
 pub use commit::{Commit, End};
 pub use logs::{Decision, GroupState, LogCopy, Missing, Reach, TopicIds, TransactionLogs, walk};
-use streams_core_record::__private::{CommitMarks, OutputRange};
 pub use survey::Survey;
 
 use super::core::StreamThreadCore;
 use super::slot::Slot;
 use super::{CallFailure, FailureClass};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::topic_name;
+use crate::codec::{CommitMarks, CommitMetadata, OutputRange};
 use crate::error::{Error, ProcessResult};
+use crate::log_record::LogRecord;
 use crate::task::CommittedOffset;
 use crate::topology::TopologyPlan;
 use lost_markers::{Blocked, LostMarkers};

@@ -200,7 +200,6 @@ impl GlobalCore {
     }
 
     /// Replaces the error handlers.
-    #[doc(hidden)]
     pub fn set_handlers(&mut self, handlers: &Arc<crate::processor::ErrorHandlers>) {
         self.task.parts().1.set_handlers(handlers);
     }
@@ -295,7 +294,6 @@ impl GlobalCore {
     }
 
     /// Returns the global task's counters.
-    #[doc(hidden)]
     pub fn counters(&self) -> crate::processor::TaskCounters {
         self.task.counters()
     }

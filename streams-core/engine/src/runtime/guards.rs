@@ -2,15 +2,13 @@
 
 use std::fmt::Write as _;
 
-use streams_core_record::__private::{MOVED, UNFINISHED_RESTORE};
-
+use crate::codec::{MOVED, UNFINISHED_RESTORE};
 use crate::error::{Error, INPUTS};
 use crate::topology::TopologyPlan;
 use crate::{TaskId, TopicPartition};
 
 /// The deployment settings that the start-up guards need.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct GuardSettings {
     /// `bootstrap.servers`; empty without real brokers.
     pub bootstrap: String,

@@ -112,7 +112,6 @@ fn copy(record: &OutRecord<'_>, out: &mut OutputBuffer) -> ProcessResult {
 
 impl StreamThreadCore {
     /// Packs the records of all ordered topics, in packs of at most `max_bytes`. The simulator makes them small.
-    #[doc(hidden)]
     pub fn pack_all(&mut self, max_bytes: usize) {
         self.packer.topics = self
             .order

@@ -9,7 +9,7 @@ mod log_time;
 pub(super) mod progress;
 mod steps;
 pub(super) mod waiting;
-mod watermarks;
+pub(super) mod watermarks;
 
 use std::collections::BTreeSet;
 

@@ -154,14 +154,12 @@ impl StartUps {
 
 impl StreamThreadCore {
     /// Sets the checks of task start-ups, which the threads of an instance share.
-    #[doc(hidden)]
     pub fn set_guards(&mut self, guards: GuardSettings, join_checks: Arc<JoinChecks>) {
         (self.start_ups.guards, self.start_ups.join_checks) = (guards, join_checks);
     }
 
     /// Sets whether the tasks that start from now on [copy their offsets](crate::codec::offset_copy), by the id of the topic.
     /// Only transactions can keep a copy exact, so other guarantees write none.
-    #[doc(hidden)]
     pub fn set_offset_copy(&mut self, topic_id: Option<[u8; 16]>, inputs: &BTreeMap<String, super::TopicFacts>) {
         let input_ids = inputs
             .iter()
@@ -176,7 +174,6 @@ impl StreamThreadCore {
 
     /// Returns whether a check has failed on evidence that only this instance has. All instances must stop then, because another
     /// one would take the task and compute wrong results.
-    #[doc(hidden)]
     pub fn stops_application(&self) -> bool {
         self.start_ups.stops_application
     }
@@ -192,7 +189,6 @@ impl StreamThreadCore {
     }
 
     /// Returns one of the tasks whose start-up waits for the offsets that are being fetched, if any does.
-    #[doc(hidden)]
     pub fn starting_task(&self) -> Option<TaskId> {
         let mut tasks = self.tasks.iter();
         let waiting = tasks.find(|(_, slot)| matches!(slot, Slot::Waiting { .. }));

@@ -107,7 +107,6 @@ impl FailureLog {
 
     /// Like [`react`](Self::react), with the core of the stream thread, which knows whether a punctuation was the
     /// cause.
-    #[doc(hidden)]
     pub fn react_to(
         &mut self,
         thread: usize,
@@ -137,7 +136,6 @@ impl FailureLog {
     }
 
     /// Forgets the failures of punctuators that have since succeeded in the tasks of this core.
-    #[doc(hidden)]
     pub fn note_punctuations(&mut self, core: &StreamThreadCore) {
         self.punctuations.retain(|place, (id, failed)| {
             let has_passed = |task: &Task| task.id() == *id && task.punctuations().has_passed(failed);

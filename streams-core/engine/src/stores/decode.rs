@@ -36,7 +36,6 @@ impl<V: 'static> Decoder<V> {
 }
 
 /// Decodes a stored value: `ts8 ++ value` in a timestamped store. A value without a timestamp gets the context's time.
-#[doc(hidden)]
 pub fn read_stored_value<V: 'static>(
     serde: &dyn Serde<V>,
     topic: &str,

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_state::__private::sorted_by_key;
+use streams_state::sorted_by_key;
 
 use super::cache::Held;
 use super::layout::{Layout, WindowLayout};

@@ -6,7 +6,6 @@ mod shapes;
 use std::any::type_name;
 use std::cell::{Cell, RefCell};
 
-use streams_core_record::__private::{reorder_hash_maps, trace_collections};
 use streams_state::StateError;
 
 use super::layout::Layout;
@@ -14,6 +13,7 @@ use super::managed::StoreBuilder;
 use super::typed::TypedStore;
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::processor::{GuardedSerde, TaskContext};
+use crate::serde::round_trip::{reorder_hash_maps, trace_collections};
 use crate::serde::{SerdeError, SharedSerde};
 use shapes::{Shapes, may_have_hash_map};
 

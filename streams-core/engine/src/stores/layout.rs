@@ -59,7 +59,6 @@ pub trait Layout: 'static {
     }
 
     /// Returns whether identities are session keys.
-    #[doc(hidden)]
     fn has_sessions(&self) -> bool {
         false
     }

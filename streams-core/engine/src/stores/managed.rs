@@ -53,7 +53,6 @@ pub trait ManagedStore {
     }
 
     /// Returns `true` if `flush` will forward changes.
-    #[doc(hidden)]
     fn forwards_at_flush(&self) -> bool {
         false
     }
@@ -78,7 +77,6 @@ pub trait ManagedStore {
     fn trim(&self, _bytes: usize) {}
 
     /// Returns the number of recent lookups in the cache, if they are counted. Each call lets them count for less.
-    #[doc(hidden)]
     fn age_lookups(&self) -> Option<usize> {
         None
     }
@@ -228,14 +226,12 @@ pub trait StoreFactory: Send + Sync {
     }
 
     /// Returns what queries get instead of the stored values, if anything.
-    #[doc(hidden)]
     fn computed_values(&self) -> Option<&crate::query::ComputedValues> {
         None
     }
 
     /// Returns named definitions that give the stored rows their meaning. A lockfile records them: one may be added, but
     /// neither changed nor removed.
-    #[doc(hidden)]
     fn definitions(&self) -> &[(String, String)] {
         &[]
     }

@@ -45,10 +45,9 @@ pub(crate) mod window_rows;
 
 pub use budget::CacheBudget;
 pub use changelog::Changelog;
-#[doc(hidden)]
 pub use decode::read_stored_value;
 pub use global::{GlobalStore, GlobalStores};
-pub use join_unmatched::{CloseTimes, Unmatched, UnmatchedStore};
+pub use join_unmatched::{CloseTimes, Unmatched, UnmatchedStore, first_unmatched_ms};
 pub use join_window::{JoinRows, JoinWindowOptions, JoinWindowStore};
 pub use layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 pub use lru::LruStore;
@@ -58,17 +57,24 @@ pub use managed::{
 pub use pending::{InWindows, PendingWindows};
 pub use read::{Rows, StoredBytes};
 pub use streams_core_record::{WindowEnds, WindowRule};
-pub use suppress::{Released, SuppressBuffer};
+pub use suppress::{Released, SuppressBuffer, first_suppressed_key};
 pub use table::TableStore;
-pub use timers::{Timer, TimerStore};
+pub use timers::{Timer, TimerStore, timer_record_key, timers_before, timers_reached_ms};
 pub(crate) use ttl::dies_at;
-pub use ttl::{DIES_AT_HEADER, TtlIter, TtlStore};
-pub use typed::{StoreOptions, TypedStore, Update};
+pub use ttl::{DIES_AT_HEADER, TtlIter, TtlStore, first_lifetime_ms, put_packed};
+pub use typed::{StoreOptions, TypedStore, Update, put_uncached};
 pub(crate) use versioned::valid_from;
-pub use versioned::{VersionedStore, VersionedValue};
-pub use window_rows::{StoredWindow, WindowRows};
+pub use versioned::{VersionedStore, VersionedValue, take_expired_updates};
+pub use window_rows::{StoredWindow, WindowRows, values_between};
 
+pub use deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
+pub use final_windows::{ClosedWindows, expect_final_results, first_window_end_ms};
+pub use flush::row_bytes;
+pub use postponed::log_store_after;
+pub use read_ahead::{is_disk_slow, read_ahead_then};
+pub use session::take_only_session;
 pub use streams_state::{Direction, VersionPut};
+pub use undo::without_backup;
 
 /// A key-value store of typed keys and values. Java: `TimestampedKeyValueStore` (and `KeyValueStore` without times).
 pub type KeyValueStore<K, V> = TypedStore<KeyValueLayout<K>, V>;

@@ -50,7 +50,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     ///
     /// # Errors
     /// Fails if the key cannot be serialized.
-    #[doc(hidden)]
     pub fn is_pending(&self, cx: &TaskContext, key: &L::Key) -> ProcessResult<bool> {
         if !self.forwards_later() {
             return Ok(false);

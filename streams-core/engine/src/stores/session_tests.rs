@@ -1,7 +1,6 @@
 //! The reads and writes that session lookups cause after a restart, when the index does not have the stored sessions.
 #![allow(clippy::unwrap_used)]
 
-use streams_state::__private::read_counts;
 use streams_state::{EpochMetadata, StateDirectory, StateDirectoryConfig, StoreSpec, TaskState};
 
 use super::shortcut_tests::{STEP_MS, sessions};
@@ -49,7 +48,7 @@ fn after_restart(test: impl Fn(&Store, &mut TaskContext)) {
 #[test]
 fn a_busy_key_is_read_once() {
     after_restart(|store, cx| {
-        let reads = |cx: &TaskContext| read_counts(&cx.state, store.base.id).unwrap().reads;
+        let reads = |cx: &TaskContext| cx.state.read_counts(store.base.id).unwrap().reads;
         let before = reads(cx);
         for end_ms in 1..=20 {
             extend(store, cx, 1, end_ms);

@@ -113,7 +113,6 @@ struct Alarm {
 
 impl<K: 'static> TimerStore<K> {
     /// Creates the store of a task. `base` must name a key-value store without timestamps.
-    #[doc(hidden)]
     pub fn new(base: StoreBuilder, key: SharedSerde<K>) -> Self {
         TimerStore {
             key,
@@ -123,13 +122,6 @@ impl<K: 'static> TimerStore<K> {
             firing: Cell::default(),
             reached_ms: Cell::new(0),
         }
-    }
-
-    /// Returns the record key within the key of a row.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn record_key(row: &[u8]) -> Option<&[u8]> {
-        row.get(if row.first() == Some(&0) { PREFIX } else { PREFIX + 8 }..)
     }
 
     /// Sets a timer for `key`, replacing the one with the same id. A timer whose time has passed fires after the current record.
@@ -184,38 +176,6 @@ impl<K: 'static> TimerStore<K> {
     pub fn get(&self, cx: &mut TaskContext, key: &K, id: i64) -> Result<Option<Timer>, BoxError> {
         let due = self.rows.get(cx, &self.row_key(cx, key, id)?)?;
         Ok(due.map(|due| self.decode(cx, &due, id)).transpose()?)
-    }
-
-    /// Returns the event time up to which timers last fired. It can be ahead of a late record's watermark.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn reached_ms(&self) -> i64 {
-        self.reached_ms.get()
-    }
-
-    /// Returns the first `limit` event-time timers that are set for a time before `time_ms`.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
-    #[doc(hidden)]
-    pub fn set_before(&self, cx: &mut TaskContext, time_ms: i64, limit: usize) -> Result<Vec<(K, Timer)>, BoxError> {
-        let (alarms, end) = (self.alarms.borrow(), Timer::event_time(time_ms).due());
-        let is_earlier = |alarm: &&Alarm| alarm.clock == PunctuationType::StreamTime && alarm.from < end;
-        let Some(alarm) = alarms.iter().find(is_earlier) else {
-            return Ok(Vec::new());
-        };
-        let (lower, upper) = (Bound::Included(&*alarm.from), Bound::Excluded(&*end));
-        let rows = self.rows.range(cx, lower, upper, Direction::Forward)?.take(limit);
-        let keys: Result<Vec<_>, _> = rows.map(|row| row.map(|(sorted, _)| sorted.to_vec())).collect();
-        let mut timers = Vec::new();
-        for sorted in self.rows.state(cx, keys)? {
-            let (due, id, key) = self.split(cx, &sorted)?;
-            timers.push((
-                self.rows.decode(cx, &*self.key, key)?,
-                self.decode(cx, due, i64::from_be_bytes(*id))?,
-            ));
-        }
-        Ok(timers)
     }
 
     /// Returns the due time, the id and the record key in a sorted key.
@@ -408,6 +368,47 @@ impl<K: 'static> TimerStore<K> {
         // Brokers reject the timer's own time if it is far ahead.
         self.rows.log(cx, key, value, cx.now_ms(), Headers::empty())
     }
+}
+
+/// Returns the record key within the key of a row.
+#[must_use]
+pub fn timer_record_key(row: &[u8]) -> Option<&[u8]> {
+    row.get(if row.first() == Some(&0) { PREFIX } else { PREFIX + 8 }..)
+}
+
+/// Returns the event time up to which timers last fired. It can be ahead of a late record's watermark.
+#[must_use]
+pub fn timers_reached_ms<K: 'static>(timers: &TimerStore<K>) -> i64 {
+    timers.reached_ms.get()
+}
+
+/// Returns the first `limit` event-time timers that are set for a time before `time_ms`.
+///
+/// # Errors
+/// When the store cannot be read.
+pub fn timers_before<K: 'static>(
+    timers: &TimerStore<K>,
+    cx: &mut TaskContext,
+    time_ms: i64,
+    limit: usize,
+) -> Result<Vec<(K, Timer)>, BoxError> {
+    let (alarms, end) = (timers.alarms.borrow(), Timer::event_time(time_ms).due());
+    let is_earlier = |alarm: &&Alarm| alarm.clock == PunctuationType::StreamTime && alarm.from < end;
+    let Some(alarm) = alarms.iter().find(is_earlier) else {
+        return Ok(Vec::new());
+    };
+    let (lower, upper) = (Bound::Included(&*alarm.from), Bound::Excluded(&*end));
+    let rows = timers.rows.range(cx, lower, upper, Direction::Forward)?.take(limit);
+    let keys: Result<Vec<_>, _> = rows.map(|row| row.map(|(sorted, _)| sorted.to_vec())).collect();
+    let mut found = Vec::new();
+    for sorted in timers.rows.state(cx, keys)? {
+        let (due, id, key) = timers.split(cx, &sorted)?;
+        found.push((
+            timers.rows.decode(cx, &*timers.key, key)?,
+            timers.decode(cx, due, i64::from_be_bytes(*id))?,
+        ));
+    }
+    Ok(found)
 }
 
 fn sorted_key(due: &[u8], row: &[u8]) -> Vec<u8> {

@@ -124,14 +124,6 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         self.put_row(cx, (key, value), (record.timestamp_ms, dies_at_ms), false)
     }
 
-    /// Like [`put_until`](Self::put_until), but cheaper for a key that [`get`](Self::get) has just not found: the row shares its
-    /// changelog record and its tombstone with others. Such a row must not be deleted, because a restore could bring it back
-    /// until it expires. No key of the store may be 8 bytes longer than another.
-    #[doc(hidden)]
-    pub fn put_packed(&self, cx: &mut TaskContext, key: &K, value: &V, times_ms: (i64, i64)) -> ProcessResult<bool> {
-        self.put_row(cx, (key, Some(value)), times_ms, self.base.changelog.is_some())
-    }
-
     fn put_row(
         &self,
         cx: &mut TaskContext,
@@ -269,20 +261,35 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         })
     }
 
-    /// Returns how long after its timestamp the first row expires, which reveals the TTL of the release that wrote it.
-    ///
-    /// # Errors
-    /// Fails if rows cannot be read.
-    #[doc(hidden)]
-    pub fn first_lifetime_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>> {
-        let first = self.range(cx, None, None, Direction::Forward)?.rows.next().transpose();
-        let first = first.map_err(|source| Error::state(cx.task(), source))?;
-        Ok(first.and_then(|(_, row, dies_at_ms)| dies_at_ms.checked_sub(i64::from_be_bytes(*row.first_chunk()?))))
-    }
-
     fn bound(&self, cx: &TaskContext, key: Option<&K>) -> ProcessResult<Option<Vec<u8>>> {
         key.map_or(Ok(None), |key| self.base.encode_key(cx, &self.key, key))
     }
+}
+
+/// Returns how long after its timestamp the first row expires, which reveals the TTL of the release that wrote it.
+///
+/// # Errors
+/// Fails if rows cannot be read.
+pub fn first_lifetime_ms<K: 'static, V: 'static>(
+    store: &TtlStore<K, V>,
+    cx: &mut TaskContext,
+) -> ProcessResult<Option<i64>> {
+    let first = store.range(cx, None, None, Direction::Forward)?.rows.next().transpose();
+    let first = first.map_err(|source| Error::state(cx.task(), source))?;
+    Ok(first.and_then(|(_, row, dies_at_ms)| dies_at_ms.checked_sub(i64::from_be_bytes(*row.first_chunk()?))))
+}
+
+/// Like [`put_until`](TtlStore::put_until), but cheaper for a key that [`get`](TtlStore::get) has just not found: the row shares its
+/// changelog record and its tombstone with others. Such a row must not be deleted, because a restore could bring it back
+/// until it expires. No key of the store may be 8 bytes longer than another.
+pub fn put_packed<K: 'static, V: 'static>(
+    store: &TtlStore<K, V>,
+    cx: &mut TaskContext,
+    key: &K,
+    value: &V,
+    times_ms: (i64, i64),
+) -> ProcessResult<bool> {
+    store.put_row(cx, (key, Some(value)), times_ms, store.base.changelog.is_some())
 }
 
 impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {

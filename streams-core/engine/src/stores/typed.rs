@@ -114,7 +114,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 
     /// Returns whether updates are cached, in which case they reach the listener at the flush.
     #[must_use]
-    #[doc(hidden)]
     pub fn is_cached(&self) -> bool {
         self.options.caching && !self.caches_bytes.get()
     }
@@ -131,8 +130,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     }
 
     /// Includes old values in changes.
-    #[doc(hidden)]
-    pub fn enable_send_old(&self) {
+    #[cfg(test)]
+    pub(crate) fn enable_send_old(&self) {
         self.send_old.set(true);
     }
 
@@ -309,34 +308,37 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     }
 }
 
-impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
-    /// Writes a row without reading or caching it, for rows that are rarely read. The store must have no listener.
-    ///
-    /// # Errors
-    /// Fails if the row cannot be written.
-    #[doc(hidden)]
-    pub fn put_uncached(&self, cx: &mut TaskContext, key: &K, value: V, timestamp_ms: i64) -> ProcessResult {
-        let Some(bytes) = self.encode(cx, key)? else {
-            return Ok(());
-        };
-        let is_cached = self.cache.borrow_mut().find(&bytes).is_some();
-        let written = match is_cached {
-            true => self
-                .put(cx, key, Some(value), Record::new(&(), &(), timestamp_ms))
-                .map(drop),
-            false => self
-                .store_and_log(
-                    cx,
-                    &bytes,
-                    Row::Value(&value, timestamp_ms),
-                    timestamp_ms,
-                    Headers::empty(),
-                )
-                .map(drop),
-        };
-        *self.key_buffer.borrow_mut() = bytes;
-        written
-    }
+/// Writes a row without reading or caching it, for rows that are rarely read. The store must have no listener.
+///
+/// # Errors
+/// Fails if the row cannot be written.
+pub fn put_uncached<K: 'static, V: 'static>(
+    store: &TypedStore<KeyValueLayout<K>, V>,
+    cx: &mut TaskContext,
+    key: &K,
+    value: V,
+    timestamp_ms: i64,
+) -> ProcessResult {
+    let Some(bytes) = store.encode(cx, key)? else {
+        return Ok(());
+    };
+    let is_cached = store.cache.borrow_mut().find(&bytes).is_some();
+    let written = match is_cached {
+        true => store
+            .put(cx, key, Some(value), Record::new(&(), &(), timestamp_ms))
+            .map(drop),
+        false => store
+            .store_and_log(
+                cx,
+                &bytes,
+                Row::Value(&value, timestamp_ms),
+                timestamp_ms,
+                Headers::empty(),
+            )
+            .map(drop),
+    };
+    *store.key_buffer.borrow_mut() = bytes;
+    written
 }
 
 impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {

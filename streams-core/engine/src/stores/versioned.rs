@@ -86,7 +86,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     }
 
     /// Sets whether changes include the previous latest value.
-    pub fn set_send_old(&self, send_old: bool) {
+    pub(crate) fn set_send_old(&self, send_old: bool) {
         self.send_old.set(send_old);
     }
 

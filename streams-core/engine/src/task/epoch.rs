@@ -2,14 +2,12 @@
 
 use streams_state::{EpochMetadata, StoreMetadata, TaskState};
 
-use streams_core_record::__private::MetadataKey;
-
 use super::Task;
 use super::order::Reported;
 use super::purge::WindowTimes;
 use super::queue::PartitionQueue;
 use crate::TopicPartition;
-use crate::codec::{CodecError, CommitMetadata};
+use crate::codec::{CodecError, CommitMetadata, MetadataKey};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::processor::Schedules;

@@ -340,7 +340,6 @@ pub(super) fn make_stores(
 }
 
 /// Returns a store's metrics scope, as in Java (`…BytesStoreSupplier.metricsScope`).
-#[doc(hidden)]
 pub fn scope_of(state: &TaskState, id: StoreId) -> &'static str {
     let kind = state.specs().find_map(|(of, spec)| (of == id).then_some(spec.kind));
     match (state.is_persistent(id), kind) {

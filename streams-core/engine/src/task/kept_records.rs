@@ -4,11 +4,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use streams_core_record::__private::KeptMarks;
-
 use super::TaskInput;
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, KeptMarks};
 
 /// For how many whole purge intervals the records are kept.
 const KEPT_INTERVALS: i64 = 10;

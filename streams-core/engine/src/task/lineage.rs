@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_record::__private::{HistoryMark, RestoreMarks};
-
 use super::TaskInput;
 use crate::TopicPartition;
+use crate::codec::{HistoryMark, RestoreMarks};
 use crate::processor::TaskContext;
 use crate::topology::Topology;
 use crate::topology::old_records::inputs_of_state;

@@ -40,7 +40,6 @@ pub use epoch::CommittedOffset;
 pub(crate) use epoch::{Applied, TaskEpoch};
 pub(crate) use fences::{Awaited, Fence, Snapshot};
 pub(crate) use horizon::Horizon;
-#[doc(hidden)]
 pub use instantiate::scope_of;
 pub(crate) use instantiate::{TaskInput, TaskSeed, committed_stream_time};
 pub(crate) use kept_records::KeptRecords;
@@ -304,7 +303,6 @@ impl Task {
         }
         let span = self.span.clone();
         let _task = span.enter();
-        self.cx.input_waits = self.has_waiting_input();
         self.advance_drained_time()?;
         self.punctuate(Timeline::Task, PunctuationType::WallClockTime, now_ms)
     }

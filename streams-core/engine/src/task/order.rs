@@ -9,13 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core_record::__private::task_progress;
-
 use super::TaskInput;
 use super::alignment::Alignment;
 use super::queue::PartitionQueue;
 use super::reorder::{Polled, ReorderBuffer};
-use crate::codec::{CommitMetadata, TaskProgress, Written};
+use crate::codec::{CommitMetadata, TaskProgress, Written, task_progress};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::processor::TaskContext;
 use crate::topology::{MaxLeads, OrderPlan, Timeline, Topology, TopologyPlan};

@@ -3,11 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use streams_core_record::__private::MetadataKey;
-
 use super::{Task, TaskInput};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, MetadataKey};
 use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
 

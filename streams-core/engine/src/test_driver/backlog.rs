@@ -12,7 +12,6 @@ use crate::runtime::TaskPhase;
 pub(super) const FETCH_RECORDS: usize = 100;
 
 /// Input records that are kept outside the driver until it needs them.
-#[doc(hidden)]
 pub trait Backlog {
     /// Returns each partition with its number of records.
     fn partitions(&self) -> Vec<(TopicPartition, i64)>;
@@ -37,40 +36,6 @@ fn failed(error: BoxError) -> Box<Error> {
 }
 
 impl TopologyTestDriver {
-    /// Like [`with_backlog`](Self::with_backlog), for a driver that has had no input yet.
-    ///
-    /// # Errors
-    /// Fails if the topology or the backlog fails.
-    #[doc(hidden)]
-    pub fn process_backlog(&mut self, backlog: &mut dyn Backlog) -> ProcessResult {
-        for (at, count) in backlog.partitions() {
-            if self.can_defer(&at.topic) {
-                let missing = self.no_topic(&at.topic);
-                self.broker.log_mut(&at).ok_or(missing)?.announce(count);
-                continue;
-            }
-            let mut offset = 0;
-            while offset < count {
-                for record in backlog.read(&at, offset).map_err(failed)? {
-                    let (key, value) = (record.key.as_deref(), record.value.as_deref());
-                    self.append(&at.topic, key, value, record.timestamp_ms, &record.headers)?;
-                    offset += 1;
-                }
-            }
-        }
-        if self.process.topology.time.order == ProcessingOrder::EventTime {
-            // As in a bounded run, no table update waits for a window that only further input would close.
-            self.process.settings.ends.get_or_insert_default();
-            self.core.settings.ends.get_or_insert_default();
-        }
-        self.run(Some(backlog))?;
-        let is_unread = |(at, _): &(TopicPartition, i64)| self.broker.log(at).is_some_and(|log| log.is_incomplete());
-        match backlog.partitions().into_iter().find(is_unread) {
-            Some((at, _)) => Err(failed(format!("the topology has stopped reading {at}").into())),
-            None => Ok(()),
-        }
-    }
-
     /// Returns whether only the backlog writes a topic, and only tasks read it.
     fn can_defer(&self, topic: &str) -> bool {
         let (plan, handlers) = (self.plan(), &self.process.handlers);
@@ -120,5 +85,38 @@ impl TopologyTestDriver {
             }
         }
         Ok(())
+    }
+}
+
+/// Like [`with_backlog`](TopologyTestDriver::with_backlog), for a driver that has had no input yet.
+///
+/// # Errors
+/// Fails if the topology or the backlog fails.
+pub fn process_backlog(driver: &mut TopologyTestDriver, backlog: &mut dyn Backlog) -> ProcessResult {
+    for (at, count) in backlog.partitions() {
+        if driver.can_defer(&at.topic) {
+            let missing = driver.no_topic(&at.topic);
+            driver.broker.log_mut(&at).ok_or(missing)?.announce(count);
+            continue;
+        }
+        let mut offset = 0;
+        while offset < count {
+            for record in backlog.read(&at, offset).map_err(failed)? {
+                let (key, value) = (record.key.as_deref(), record.value.as_deref());
+                driver.append(&at.topic, key, value, record.timestamp_ms, &record.headers)?;
+                offset += 1;
+            }
+        }
+    }
+    if driver.process.topology.time.order == ProcessingOrder::EventTime {
+        // As in a bounded run, no table update waits for a window that only further input would close.
+        driver.process.settings.ends.get_or_insert_default();
+        driver.core.settings.ends.get_or_insert_default();
+    }
+    driver.run(Some(backlog))?;
+    let is_unread = |(at, _): &(TopicPartition, i64)| driver.broker.log(at).is_some_and(|log| log.is_incomplete());
+    match backlog.partitions().into_iter().find(is_unread) {
+        Some((at, _)) => Err(failed(format!("the topology has stopped reading {at}").into())),
+        None => Ok(()),
     }
 }

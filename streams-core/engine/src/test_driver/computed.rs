@@ -24,29 +24,6 @@ impl TopologyTestDriver {
         Some(RowSerdes::new(store, store, key, value))
     }
 
-    /// Passes the uncommitted state of each task that has `store` to `read`.
-    ///
-    /// # Errors
-    /// Returns the error of `read`.
-    #[doc(hidden)]
-    pub fn read_tasks(
-        &mut self,
-        store: &str,
-        mut read: impl FnMut(&mut TaskRows<'_>) -> Result<(), BoxError>,
-    ) -> Result<(), BoxError> {
-        let mut tasks: Vec<TaskId> = self.core.status().tasks.iter().map(|task| task.id).collect();
-        let subs = self.plan().subtopologies.iter();
-        let owners = subs.filter(|sub| sub.stores.iter().any(|name| **name == *store));
-        tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
-        tasks.into_iter().try_for_each(|task| {
-            read(&mut TaskRows(&mut |store, query, page| {
-                let mut request = StoreRequest::new(store, query.clone());
-                request.page = page.clone();
-                Ok(self.core.query(task, &request).ok_or("the task is not running")??)
-            }))
-        })
-    }
-
     /// Returns the row of one key, or all rows, from the uncommitted state of each task.
     pub(super) fn computed_rows<K: 'static, V: 'static>(
         &mut self,
@@ -59,7 +36,7 @@ impl TopologyTestDriver {
         };
         let (from, to, direction) = (key.clone(), key, Direction::Forward);
         let query = StoreQuery::Range { from, to, direction };
-        let read = self.read_tasks(store, |task| {
+        let read = read_tasks(self, store, |task| {
             let mut position = Some(PageOf::default());
             while let Some(mut at) = position.take() {
                 let mut page = task.0(store, &query, &at)?;
@@ -82,4 +59,26 @@ impl TopologyTestDriver {
         });
         read.map(|()| rows).map_err(query_failed)
     }
+}
+
+/// Passes the uncommitted state of each task that has `store` to `read`.
+///
+/// # Errors
+/// Returns the error of `read`.
+pub fn read_tasks(
+    driver: &mut TopologyTestDriver,
+    store: &str,
+    mut read: impl FnMut(&mut TaskRows<'_>) -> Result<(), BoxError>,
+) -> Result<(), BoxError> {
+    let mut tasks: Vec<TaskId> = driver.core.status().tasks.iter().map(|task| task.id).collect();
+    let subs = driver.plan().subtopologies.iter();
+    let owners = subs.filter(|sub| sub.stores.iter().any(|name| **name == *store));
+    tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
+    tasks.into_iter().try_for_each(|task| {
+        read(&mut TaskRows(&mut |store, query, page| {
+            let mut request = StoreRequest::new(store, query.clone());
+            request.page = page.clone();
+            Ok(driver.core.query(task, &request).ok_or("the task is not running")??)
+        }))
+    })
 }

@@ -9,7 +9,7 @@ use super::backlog::{Backlog, FETCH_RECORDS};
 use super::broker::MemoryBroker;
 use super::restart::{Crashes, ProcessSeed};
 use super::shell::MemoryShell;
-use crate::config::{ProcessingOrder, StreamsConfig};
+use crate::config::{ProcessingOrder, StreamsConfig, tracing_of};
 use crate::dead_letters::details::dropped_records_topic;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{Fetched, PartitionBatch};
@@ -80,7 +80,7 @@ impl DriverOptions {
             handlers: Arc::new(ErrorHandlers::of(config)),
             settings: RuntimeSettings {
                 guarantee: config.processing_guarantee,
-                tracing: config.tracing(),
+                tracing: tracing_of(config),
                 max_task_idle_ms: config.max_task_idle_ms,
                 cache_bytes: usize::try_from(cache_bytes).unwrap_or(0),
                 ..defaults.settings
@@ -328,16 +328,6 @@ impl TopologyTestDriver {
         self.run_until_idle()
     }
 
-    /// Fires the event-time timers up to `time_ms`, as a record of that time would. It has no effect in arrival order.
-    ///
-    /// # Errors
-    /// Fails if the topology fails.
-    #[doc(hidden)]
-    pub fn pass_time_to(&mut self, time_ms: i64) -> ProcessResult {
-        self.passed_ms = self.passed_ms.max(Some(time_ms));
-        self.advance_wall_clock_ms(time_ms.saturating_sub(self.now_ms).max(0))
-    }
-
     /// Returns the wall-clock time, in milliseconds since the Unix epoch.
     #[must_use]
     pub fn now_ms(&self) -> i64 {
@@ -525,6 +515,15 @@ impl TopologyTestDriver {
         }
         Ok(())
     }
+}
+
+/// Fires the event-time timers up to `time_ms`, as a record of that time would. It has no effect in arrival order.
+///
+/// # Errors
+/// Fails if the topology fails.
+pub fn pass_time_to(driver: &mut TopologyTestDriver, time_ms: i64) -> ProcessResult {
+    driver.passed_ms = driver.passed_ms.max(Some(time_ms));
+    driver.advance_wall_clock_ms(time_ms.saturating_sub(driver.now_ms).max(0))
 }
 
 fn make_topics(plan: &TopologyPlan, options: &DriverOptions, broker: &mut MemoryBroker) -> ProcessResult<Topics> {

@@ -63,7 +63,6 @@ impl Log {
     }
 
     /// Frees the memory of committed entries that will not be read again. The log's offsets do not change.
-    #[doc(hidden)]
     pub fn discard_before(&mut self, offset: i64) {
         let end = offset
             .min(self.loaded_end())
@@ -115,7 +114,6 @@ impl Log {
 
     /// Like [`truncate`](Self::truncate), but a transaction that loses its marker is open again, as on a broker. Returns
     /// each of those, with whether it was committed.
-    #[doc(hidden)]
     pub fn truncate_and_reopen(&mut self, end: i64) -> Vec<(u64, bool)> {
         let mut reopened = Vec::new();
         for entry in self.entries.iter().skip(usize::try_from(end - self.first).unwrap_or(0)) {

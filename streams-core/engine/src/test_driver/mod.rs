@@ -11,19 +11,16 @@ mod shell;
 mod stores;
 mod typed;
 
-#[doc(hidden)]
-pub use backlog::Backlog;
-#[doc(hidden)]
+pub use crate::log_record::{LogRecord, batch_of};
+pub use backlog::{Backlog, process_backlog};
+pub use broker::markers::{Marker, MarkerFate, MemoryTransactions};
+pub use broker::repair::MemoryRepair;
 pub use broker::{MemoryBroker, ProducerSession, TransactionError};
-#[doc(hidden)]
+pub use computed::read_tasks;
 pub use consumer::MemoryConsumer;
-pub use driver::{DriverOptions, TopologyTestDriver};
-#[doc(hidden)]
+pub use driver::{DriverOptions, TopologyTestDriver, pass_time_to};
 pub use log::Log;
-#[doc(hidden)]
+pub use restart::{compact_changelogs, restart_on_slow_disk};
 pub use shell::{MemoryShell, any_partition, facts, log_record, start_of};
-#[doc(hidden)]
 pub use streams_core_group::test_coordinator::{ClassicCoordinator, HeldAnswer};
-#[doc(hidden)]
-pub use streams_core_record::__private::{LogRecord, batch_of};
 pub use typed::{TestInput, TestOutput, TestRecord};

@@ -158,7 +158,6 @@ impl TopologyTestDriver {
     ///
     /// # Errors
     /// As [`restart`](Self::restart).
-    #[doc(hidden)]
     pub fn restart_with(&mut self, mut topology: Topology) -> ProcessResult {
         topology.time = self.process.topology.time;
         self.process.topology = Arc::new(topology);

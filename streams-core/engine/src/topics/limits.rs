@@ -65,7 +65,9 @@ impl Default for ProducerLimits {
 /// The limits of one topic. The default has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TopicLimits {
+    /// The limits in the topic's configuration.
     pub settings: TopicSettings,
+    /// The records that a broker has rejected.
     pub rejected: RejectedRecords,
 }
 

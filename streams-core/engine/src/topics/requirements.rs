@@ -25,6 +25,7 @@ const CLOCK_SKEW_MS: i64 = 60_000;
 /// The value of a setting on the broker.
 #[derive(Clone, Copy, Debug)]
 pub struct Actual<'c> {
+    /// The value, as text.
     pub value: &'c str,
     /// Whether it comes from the brokers' defaults.
     pub inherited: bool,

@@ -214,7 +214,7 @@ impl Topology {
 
     /// Returns the global stores in insertion order.
     #[must_use]
-    pub fn global_stores(&self) -> &[GlobalStoreDefinition] {
+    pub(crate) fn global_stores(&self) -> &[GlobalStoreDefinition] {
         &self.global_stores
     }
 

@@ -3,7 +3,7 @@
 //! Source: `TopicPartitionMetadata` and `ProcessorMetadata` for the bytes; `offset.metadata.max.bytes` of the broker
 //! for the limit.
 
-use streams_core_record::__private::MetadataKey;
+use crate::codec::MetadataKey;
 
 /// The most characters of base64 that a broker accepts with one offset by default.
 pub(crate) const MAX_METADATA_CHARACTERS: usize = 4096;

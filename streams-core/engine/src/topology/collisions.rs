@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_record::__private::MetadataKey;
-
 use super::{NodeDefinition, STANDING, SubtopologyPlan, Topology, TopologyPlan};
+use crate::codec::MetadataKey;
 use crate::config::ProcessingOrder;
+use crate::topology::attachments;
 
 /// The second half of the remedy for a store that needs another name.
 pub(super) const KEEP_ROWS: &str =
     "To keep a renamed store's rows, stop all instances and run `streams upgrade --apply` with the new version";
 
-/// An [attachment](Topology::attach) that declares an entry which a node opens by itself.
+/// An [attachment](super::attach) that declares an entry which a node opens by itself.
 #[derive(Clone, Debug)]
 pub struct ReservedKey {
     /// The node's name.
@@ -56,7 +56,7 @@ fn reserved_keys<'t>(topology: &'t Topology, sub: &SubtopologyPlan) -> BTreeMap<
         (STANDING, "the count of commits"),
         (MetadataKey::Claim.text(), "the claims of at-most-once"),
     ]);
-    for reserved in topology.attachments::<ReservedKey>() {
+    for reserved in attachments::<ReservedKey>(topology) {
         let mut nodes = sub.nodes.iter().filter_map(|at| topology.nodes.get(*at));
         if nodes.any(|node| *node.name == reserved.node)
             && reserved.only_in.is_none_or(|order| order == topology.time.order)

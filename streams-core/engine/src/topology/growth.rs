@@ -8,63 +8,66 @@ use std::sync::Arc;
 
 use super::{ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 
-impl Topology {
-    /// Like [`TopologyPlan::resolve`] followed by [`ResolvedTopics::check_existing`], but existing internal topics keep
-    /// their counts where no key changes its task.
-    #[doc(hidden)]
-    pub fn resolve_existing(
-        &self,
-        plan: &TopologyPlan,
-        partitions_of: impl Fn(&str) -> Option<i32>,
-    ) -> Result<ResolvedTopics, TopologyError> {
-        let derived = plan.resolve(&partitions_of)?;
-        let Err(mismatch) = derived.check_existing(&partitions_of) else {
-            return Ok(derived);
-        };
-        // Without a changelog, only the repartition topics downstream reveal that a store's input has grown.
-        let is_unchecked = |sub: &SubtopologyPlan| {
-            sub.changelogs.iter().all(|log| log.source_topic)
-                && self.store_inputs(sub).iter().any(|topic| !sub.reads_repartition(topic))
-        };
-        // Inputs never shrink, so a count above the derived one is wrong, unless a pattern has lost its largest topic.
-        let may_shrink = self.source_patterns().next().is_some();
-        let may_keep = |topic: &str, actual: i32| {
-            let writes = |sub: &SubtopologyPlan| sub.repartition_sinks.contains(topic);
-            let upstream = plan.feeding(writes);
-            let mut subs = plan.subtopologies.iter();
-            (may_shrink || derived.repartition.get(topic) >= Some(&actual))
-                && !subs.any(|sub| (writes(sub) || upstream.contains(&sub.id)) && is_unchecked(sub))
-        };
-        let mut resolved = plan.resolve_keeping(&partitions_of, may_keep).ok_or(mismatch)?;
-        // Tasks that read only inputs which bypass the stores need no changelog partition.
-        for sub in &plan.subtopologies {
-            let count = |topic: &Arc<str>| resolved.repartition.get(topic).copied().or(partitions_of(topic));
-            let Some(needed) = self.store_inputs(sub).into_iter().filter_map(count).max() else {
-                continue;
-            };
-            for topic in sub.changelogs.iter().map(|log| &log.topic.name) {
-                if let (Some(tasks), Some(actual)) = (resolved.changelogs.get_mut(topic), partitions_of(topic)) {
-                    *tasks = actual.max(needed).min(*tasks);
-                }
-            }
+/// Returns the inputs of a sub-topology whose records reach a node with one of its stores.
+#[must_use]
+pub fn store_inputs<'s>(topology: &Topology, sub: &'s SubtopologyPlan) -> BTreeSet<&'s Arc<str>> {
+    let mut upstream = BTreeSet::new();
+    for node in sub.nodes.iter().rev().filter_map(|at| topology.nodes.get(*at)) {
+        if upstream.contains(&node.name) || node.stores.iter().any(|store| sub.stores.contains(store)) {
+            upstream.extend(node.parents.iter().chain([&node.name]));
         }
-        resolved.check_existing(&partitions_of).map(|()| resolved)
     }
+    let reaches = |source: usize| {
+        topology
+            .nodes
+            .get(source)
+            .is_some_and(|node| upstream.contains(&node.name))
+    };
+    let inputs = sub.source_topics.iter().filter(|(_, source)| reaches(**source));
+    inputs.map(|(topic, _)| topic).collect()
+}
 
-    /// Returns the inputs of a sub-topology whose records reach a node with one of its stores.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn store_inputs<'s>(&self, sub: &'s SubtopologyPlan) -> BTreeSet<&'s Arc<str>> {
-        let mut upstream = BTreeSet::new();
-        for node in sub.nodes.iter().rev().filter_map(|at| self.nodes.get(*at)) {
-            if upstream.contains(&node.name) || node.stores.iter().any(|store| sub.stores.contains(store)) {
-                upstream.extend(node.parents.iter().chain([&node.name]));
+/// Like [`TopologyPlan::resolve`] followed by [`ResolvedTopics::check_existing`], but existing internal topics keep
+/// their counts where no key changes its task.
+pub fn resolve_existing(
+    topology: &Topology,
+    plan: &TopologyPlan,
+    partitions_of: impl Fn(&str) -> Option<i32>,
+) -> Result<ResolvedTopics, TopologyError> {
+    let derived = plan.resolve(&partitions_of)?;
+    let Err(mismatch) = derived.check_existing(&partitions_of) else {
+        return Ok(derived);
+    };
+    // Without a changelog, only the repartition topics downstream reveal that a store's input has grown.
+    let is_unchecked = |sub: &SubtopologyPlan| {
+        sub.changelogs.iter().all(|log| log.source_topic)
+            && store_inputs(topology, sub)
+                .iter()
+                .any(|topic| !sub.reads_repartition(topic))
+    };
+    // Inputs never shrink, so a count above the derived one is wrong, unless a pattern has lost its largest topic.
+    let may_shrink = topology.source_patterns().next().is_some();
+    let may_keep = |topic: &str, actual: i32| {
+        let writes = |sub: &SubtopologyPlan| sub.repartition_sinks.contains(topic);
+        let upstream = plan.feeding(writes);
+        let mut subs = plan.subtopologies.iter();
+        (may_shrink || derived.repartition.get(topic) >= Some(&actual))
+            && !subs.any(|sub| (writes(sub) || upstream.contains(&sub.id)) && is_unchecked(sub))
+    };
+    let mut resolved = plan.resolve_keeping(&partitions_of, may_keep).ok_or(mismatch)?;
+    // Tasks that read only inputs which bypass the stores need no changelog partition.
+    for sub in &plan.subtopologies {
+        let count = |topic: &Arc<str>| resolved.repartition.get(topic).copied().or(partitions_of(topic));
+        let Some(needed) = store_inputs(topology, sub).into_iter().filter_map(count).max() else {
+            continue;
+        };
+        for topic in sub.changelogs.iter().map(|log| &log.topic.name) {
+            if let (Some(tasks), Some(actual)) = (resolved.changelogs.get_mut(topic), partitions_of(topic)) {
+                *tasks = actual.max(needed).min(*tasks);
             }
         }
-        let reaches = |source: usize| self.nodes.get(source).is_some_and(|node| upstream.contains(&node.name));
-        let inputs = sub.source_topics.iter().filter(|(_, source)| reaches(**source));
-        inputs.map(|(topic, _)| topic).collect()
     }
+    resolved.check_existing(&partitions_of).map(|()| resolved)
 }
 
 impl TopologyPlan {
@@ -106,7 +109,7 @@ mod tests {
     fn tasks(topology: &Topology, grown: &[(&str, i32)]) -> Result<Vec<i32>, String> {
         let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
         let count = |topic: &str| Some(grown.iter().find(|(name, _)| *name == topic).map_or(2, |it| it.1));
-        let resolved = topology.resolve_existing(&plan, count);
+        let resolved = resolve_existing(topology, &plan, count);
         let resolved = resolved.map_err(|error| error.to_string())?;
         Ok(resolved.tasks.into_values().collect())
     }

@@ -11,7 +11,7 @@ mod families;
 mod file;
 mod pairs;
 mod report;
-mod rolling;
+pub(super) mod rolling;
 mod rules;
 mod stored;
 

@@ -4,6 +4,7 @@ use super::{NodeKind, Topology, TopologyError, TopologyPlan, is_repartition_name
 use crate::codec::offset_copy;
 use crate::config::StreamsConfig;
 use crate::dead_letters::details::dropped_records_topic;
+use crate::topology::store_inputs;
 
 /// Returns the patterns that have no topics.
 pub fn unmatched_patterns(topology: &Topology) -> Vec<&str> {
@@ -67,7 +68,7 @@ pub fn check_pattern_counts(
 ) -> Result<(), TopologyError> {
     let mut findings = Vec::new();
     for sub in &plan.subtopologies {
-        let store_inputs = topology.store_inputs(sub);
+        let store_inputs = store_inputs(topology, sub);
         for node in sub.nodes.iter().filter_map(|at| topology.nodes.get(*at)) {
             let NodeKind::Source {
                 topics,
@@ -100,6 +101,8 @@ mod tests {
     use super::super::test_support::{source, topology};
     use super::super::{AutoOffsetReset, InternalTopicDefaults, TopicPattern, TopologyLock};
     use super::*;
+    use crate::topology::resolve_existing;
+    use crate::topology::rolling_hazards;
 
     /// Returns a topology in which the source `all` reads `pattern`.
     fn reading(pattern: &str, rest: &[&str]) -> Topology {
@@ -165,7 +168,7 @@ mod tests {
     fn internal_topics_keep_their_counts_after_the_largest_topic_is_deleted() {
         let topology = reading("in-.*", &REPARTITIONED).with_topics(["in-a"]);
         let count = |topic: &str| Some(if topic == "in-a" { 2 } else { 4 });
-        let resolved = topology.resolve_existing(&plan(&topology), count).unwrap();
+        let resolved = resolve_existing(&topology, &plan(&topology), count).unwrap();
         assert_eq!(Vec::from_iter(resolved.tasks.into_values()), [2, 4]);
     }
 
@@ -176,6 +179,6 @@ mod tests {
         assert_eq!(TopologyLock::parse(&old.to_text()).unwrap(), old);
         assert!(lock("other-.*", &REPARTITIONED).compare(&old).verdict().is_some());
         let extended = lock("in-.{1,9}", &[&REPARTITIONED[..], &["proc more < b [t]"]].concat());
-        assert_eq!(extended.rolling_hazards(&old), [""; 0]);
+        assert_eq!(rolling_hazards(&extended, &old), [""; 0]);
     }
 }

@@ -29,7 +29,7 @@ mod plan;
 mod render;
 mod resolve;
 pub(crate) mod start_checks;
-pub(crate) mod timing;
+pub mod timing;
 mod topic_config;
 mod validate;
 mod wire;
@@ -40,26 +40,33 @@ pub(crate) mod test_support;
 #[cfg(test)]
 mod golden_tests;
 
-#[doc(hidden)]
-pub use attachments::Attachment;
+pub use attachments::{Attachment, attach, attachments};
 pub(crate) use clock_size::STANDING;
+pub use collisions::ReservedKey;
 pub use error::TopologyError;
+pub use growth::{resolve_existing, store_inputs};
 pub use joins::KeyedJoin;
+pub use lock::rolling::rolling_hazards;
 pub use lock::{Fate, LockedChangelog, LockedRepartition, LockedStore, LockedTopic};
 pub use lock::{LockError, LockFinding, LockReport, LockVerdict, TopologyLock};
+pub use matching::{
+    check_pattern_counts, is_reserved, matches_pattern, savepoints_topic, unmatched_patterns, with_cluster_topics,
+};
 pub use model::{
     AutoOffsetReset, ChangelogDefinition, ChangelogKind, GlobalStoreDefinition, NodeDefinition, NodeKind, SinkTopic,
     SourceTopic, StoreDefinition, Topology,
 };
+pub use old_records::{cumulative_input, cumulative_inputs, inputs_of_state, load_history_first, required_history};
 pub use options::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
-#[doc(hidden)]
-pub use order::TimeSettings;
+pub use order::outputs::{declare_key_change, unordered_output_warning};
+pub use order::stores::declare_partial_results;
 pub(crate) use order::timelines::{MaxLeads, Timeline};
 pub(crate) use order::{OrderPlan, UNBOUNDED};
+pub use order::{TimeSettings, describe_order, order_warning};
 pub use pattern::TopicPattern;
 pub use placement::{KeyPart, Placement};
 pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, TopologyPlan};
 pub use resolve::ResolvedTopics;
+pub use start_checks::Refusal;
 pub use topic_config::InternalTopicDefaults;
-#[doc(hidden)]
 pub use validate::{check_name, is_generated, is_repartition_name};

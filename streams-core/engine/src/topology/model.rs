@@ -264,7 +264,6 @@ pub struct Topology {
     /// The nodes in the order in which they were written.
     pub(crate) nodes: Vec<NodeDefinition>,
     /// The stores by name, global ones among them.
-    #[doc(hidden)]
     pub stores: BTreeMap<Arc<str>, StoreDefinition>,
     /// The global stores in the order in which they were added.
     pub(crate) global_stores: Vec<GlobalStoreDefinition>,
@@ -275,10 +274,10 @@ pub struct Topology {
     /// By node name.
     pub(crate) timings: BTreeMap<Arc<str>, super::timing::Timing>,
     pub(crate) joins: super::joins::Joins,
-    #[doc(hidden)]
+    /// The settings that determine the order of processing.
     pub time: super::TimeSettings,
     pub(crate) history: super::old_records::History,
-    /// See [`declare_partial_results`](Self::declare_partial_results).
+    /// See [`declare_partial_results`](super::declare_partial_results).
     pub(crate) partial_results: std::collections::BTreeSet<String>,
     /// The nodes that give their records new keys.
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,

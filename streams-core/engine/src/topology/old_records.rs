@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{Attachment, Topology};
+use crate::topology::attachments;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
@@ -22,7 +23,7 @@ pub fn cumulative_input(topic: &str) -> Attachment {
 
 /// Returns the topics that were declared with [`cumulative_input`].
 pub fn cumulative_inputs(topology: &Topology) -> impl Iterator<Item = &str> {
-    topology.attachments::<CumulativeInput>().map(|input| &*input.0)
+    attachments::<CumulativeInput>(topology).map(|input| &*input.0)
 }
 
 /// Returns the input topics that must be complete for the state to be computed again.
@@ -31,7 +32,7 @@ pub fn inputs_of_state(topology: &Topology) -> BTreeSet<&str> {
     if topology.stores.is_empty() {
         return BTreeSet::new();
     }
-    cumulative_inputs(topology).chain(topology.required_history()).collect()
+    cumulative_inputs(topology).chain(required_history(topology)).collect()
 }
 
 impl Topology {
@@ -42,19 +43,16 @@ impl Topology {
         self.history.required.insert(topic.into());
         self
     }
+}
 
-    /// Returns the topics that were passed to [`require_history`](Self::require_history).
-    #[doc(hidden)]
-    pub fn required_history(&self) -> impl Iterator<Item = &str> {
-        self.history.required.iter().map(|topic| &**topic)
-    }
+/// Under `processing.order=log_time`, makes a new application process the records that were written to `topic` before the
+/// cut-over ahead of all other input, whatever their times. In arrival order, its records do not advance the stream time of the
+/// tasks that read it.
+pub fn load_history_first(topology: &mut Topology, topic: &str) {
+    topology.history.loaded_first.insert(topic.into());
+}
 
-    /// Under `processing.order=log_time`, makes a new application process the records that were written to `topic` before the
-    /// cut-over ahead of all other input, whatever their times. In arrival order, its records do not advance the stream time of the
-    /// tasks that read it.
-    #[doc(hidden)]
-    pub fn load_history_first(&mut self, topic: &str) -> &mut Self {
-        self.history.loaded_first.insert(topic.into());
-        self
-    }
+/// Returns the topics that were passed to [`require_history`](Topology::require_history).
+pub fn required_history(topology: &Topology) -> impl Iterator<Item = &str> {
+    topology.history.required.iter().map(|topic| &**topic)
 }

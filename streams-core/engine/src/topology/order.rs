@@ -3,15 +3,13 @@
 
 mod checks;
 pub(crate) mod outputs;
-mod stores;
+pub(super) mod stores;
 #[cfg(test)]
 mod tests;
 pub(crate) mod timelines;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-
-use streams_core_record::__private::MetadataKey;
 
 use self::timelines::Timelines;
 use super::timing::Results;
@@ -21,6 +19,7 @@ use super::{
     TopologyPlan,
 };
 use crate::TaskId;
+use crate::codec::MetadataKey;
 use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::membership::ORDER_MARK;
 use crate::topics::Topics;
@@ -183,45 +182,6 @@ impl Topology {
         self
     }
 
-    /// Returns a warning if results can depend on the speed of the application's tasks.
-    #[must_use]
-    #[doc(hidden)]
-    pub fn order_warning(&self, plan: &TopologyPlan) -> Option<String> {
-        let Some(order) = self.order_plan(plan) else {
-            let compares_times = |sub: &&SubtopologyPlan| {
-                !sub.operator_clocks.is_empty() || sub.copartition_groups.iter().any(|group| group.len() > 1)
-            };
-            let cyclic = cyclic_topics(plan);
-            let readers = plan.subtopologies.iter().filter(compares_times);
-            let mut topics = readers.flat_map(|sub| &sub.repartition_sources);
-            let topic = &topics.find(|topic| !cyclic.contains(&topic.name))?.name;
-            return Some(format!(
-                "a window, join or deduplication reads the repartition topic {topic}, so a backlog can make records late or \
-                 join them with the wrong row; set processing.order=event_time to make results independent of processing speed"
-            ));
-        };
-        let topics = Vec::from_iter(order.cyclic_topics.iter().map(|topic| &**topic)).join(", ");
-        let of_cycles = (!topics.is_empty()).then(|| {
-            format!(
-                "records of {topics} are processed in arrival order, because they return to the tasks that caused them"
-            )
-        });
-        let unrelieved = self
-            .partial_result_topics(plan)
-            .into_iter()
-            .filter(|(_, only_merges)| !only_merges);
-        let of_spreads = unrelieved.map(|(topic, _)| {
-            format!(
-                "spread_over sends every update through {topic} and so relieves no hot key, because a store, processor or \
-                 repartition downstream depends on their order; write its result to a topic and read that"
-            )
-        });
-        of_cycles
-            .into_iter()
-            .chain(of_spreads)
-            .reduce(|all, next| format!("{all}. Also, {next}"))
-    }
-
     /// Returns `None` in arrival order.
     pub(crate) fn order_plan(&self, plan: &TopologyPlan) -> Option<OrderPlan> {
         self.time.order.is_ordered().then_some(())?;
@@ -307,6 +267,42 @@ impl Topology {
         }
         Ok(())
     }
+}
+
+/// Returns a warning if results can depend on the speed of the application's tasks.
+#[must_use]
+pub fn order_warning(topology: &Topology, plan: &TopologyPlan) -> Option<String> {
+    let Some(order) = topology.order_plan(plan) else {
+        let compares_times = |sub: &&SubtopologyPlan| {
+            !sub.operator_clocks.is_empty() || sub.copartition_groups.iter().any(|group| group.len() > 1)
+        };
+        let cyclic = cyclic_topics(plan);
+        let readers = plan.subtopologies.iter().filter(compares_times);
+        let mut topics = readers.flat_map(|sub| &sub.repartition_sources);
+        let topic = &topics.find(|topic| !cyclic.contains(&topic.name))?.name;
+        return Some(format!(
+            "a window, join or deduplication reads the repartition topic {topic}, so a backlog can make records late or \
+             join them with the wrong row; set processing.order=event_time to make results independent of processing speed"
+        ));
+    };
+    let topics = Vec::from_iter(order.cyclic_topics.iter().map(|topic| &**topic)).join(", ");
+    let of_cycles = (!topics.is_empty()).then(|| {
+        format!("records of {topics} are processed in arrival order, because they return to the tasks that caused them")
+    });
+    let unrelieved = topology
+        .partial_result_topics(plan)
+        .into_iter()
+        .filter(|(_, only_merges)| !only_merges);
+    let of_spreads = unrelieved.map(|(topic, _)| {
+        format!(
+            "spread_over sends every update through {topic} and so relieves no hot key, because a store, processor or \
+             repartition downstream depends on their order; write its result to a topic and read that"
+        )
+    });
+    of_cycles
+        .into_iter()
+        .chain(of_spreads)
+        .reduce(|all, next| format!("{all}. Also, {next}"))
 }
 
 /// Returns the order plan as text, with which tests detect a change of it. It is empty in arrival order.

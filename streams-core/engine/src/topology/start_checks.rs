@@ -8,8 +8,9 @@ use super::timing::delays::{Delays, Reference};
 use super::timing::{ClosingRule, Delay, Lookups, Results};
 use super::{Topology, TopologyError, TopologyPlan, UNBOUNDED};
 use crate::config::ProcessingOrder;
+use crate::topology::attachments;
 
-/// An [attachment](Topology::attach) with which an operator stops the start.
+/// An [attachment](super::attach) with which an operator stops the start.
 #[derive(Clone, Debug)]
 pub struct Refusal {
     /// The cause and the remedy.
@@ -22,7 +23,7 @@ impl Topology {
     /// Returns every reason why the topology must not start in its order of processing.
     pub(super) fn start_problems(&self, plan: &TopologyPlan) -> Vec<TopologyError> {
         let mut messages = key_collisions(self, plan);
-        for refusal in self.attachments::<Refusal>() {
+        for refusal in attachments::<Refusal>(self) {
             if refusal.only_in.is_none_or(|order| order == self.time.order) {
                 messages.push(refusal.message.clone());
             }

@@ -9,6 +9,8 @@ use streams_state::StoreKind;
 use super::{NodeDefinition, Topology, UNBOUNDED};
 use crate::processor::NodeFactory;
 
+pub use delays::Upstream;
+
 /// How a node treats time. It has no default, so that a new operator cannot be added without one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timing {

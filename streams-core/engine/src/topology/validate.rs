@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::clock_size::{MAX_METADATA_CHARACTERS, STANDING, metadata_characters};
 use super::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyError};
+use crate::topology::required_history;
 
 /// The longest name of a node, store or topic.
 const MAX_NAME_CHARACTERS: usize = 249;
@@ -176,7 +177,7 @@ impl Topology {
         let has_pattern =
             (self.nodes.iter()).any(|node| matches!(node.kind, NodeKind::Source { pattern: Some(_), .. }));
         let is_read = |name: &str| has_pattern || readers.keys().any(|topic| !topic.internal && *topic.name == *name);
-        findings.extend(self.required_history().filter(|name| !is_read(name)).map(|name| {
+        findings.extend(required_history(self).filter(|name| !is_read(name)).map(|name| {
             TopologyError::Invalid(format!(
                 "the history of `{name}` is required, but no source reads that topic"
             ))
@@ -309,7 +310,6 @@ fn unknown(node: &str, what: &'static str, name: &str) -> TopologyError {
 mod tests;
 
 /// Returns whether `topic` is named like a repartition topic of the application. Foreign-key joins have their own names.
-#[doc(hidden)]
 pub fn is_repartition_name(application_id: &str, topic: &str) -> bool {
     let name = topic.strip_prefix(application_id).filter(|name| name.starts_with('-'));
     name.is_some_and(|name| {
@@ -318,7 +318,6 @@ pub fn is_repartition_name(application_id: &str, topic: &str) -> bool {
 }
 
 /// Returns whether the DSL has generated this name of a store or an internal topic, given without the application id.
-#[doc(hidden)]
 pub fn is_generated(name: &str) -> bool {
     let prefixes = ["KSTREAM-", "KTABLE-", "COGROUPKSTREAM-"];
     prefixes.iter().any(|prefix| name.starts_with(prefix))

@@ -220,7 +220,6 @@ fn describe_differences(differences: &[String]) -> String {
 }
 
 /// Returns a message suffix, `; grant …`, with a permission and the command that grants it.
-#[doc(hidden)]
 pub fn grant_text(permission: &str, operations: &[&str], resource: &str) -> String {
     let operations: String = operations
         .iter()

@@ -17,13 +17,11 @@ pub mod events;
 mod gate;
 pub mod member;
 mod notices;
-#[doc(hidden)]
 pub mod outline;
 pub mod topology_diff;
 pub mod topology_wire;
 
 pub use error::MembershipError;
-#[doc(hidden)]
 pub use error::grant_text;
 pub use events::{LostReason, MemberEpoch, MembershipCommand, MembershipEvent, Status, StatusCode, overtaken_by_loss};
 pub use gate::{GivenTasks, TaskGate};
@@ -33,7 +31,6 @@ pub use topology_wire::{CopartitionGroup, GroupTopology, Subtopology, TopicInfo}
 /// group's topology differ from that of members which would process those topics twice: Java, older builds, and arrival
 /// order. With an empty value, the mark is not sent to the coordinator of a streams group. A classic group never needs it
 /// on a topic.
-#[doc(hidden)]
 pub const ORDER_MARK: (&str, &str) = ("segment.jitter.ms", "1");
 
 /// The remedy for a start that finds a group or topics which were created in another order of processing.

@@ -58,7 +58,6 @@ impl CommitMetadata {
     }
 
     /// Sets all of these entries, or none if the metadata would become too long for a broker.
-    #[doc(hidden)]
     pub fn set_if_they_fit(&mut self, entries: &[(&str, i64)]) {
         if self.has_room_for(entries.iter().map(|(name, _)| *name)) {
             self.entries

@@ -7,9 +7,7 @@
 mod buffer;
 mod change;
 pub(crate) mod commit_metadata;
-#[doc(hidden)]
 pub mod drain_request;
-#[doc(hidden)]
 pub mod end_offset;
 mod foreign_key;
 #[cfg(test)]
@@ -19,16 +17,12 @@ mod io;
 mod join;
 mod list;
 pub(crate) mod manifest;
-#[doc(hidden)]
 pub mod offset_copy;
-#[doc(hidden)]
 pub mod pack;
 mod position;
 #[cfg(test)]
 mod property_tests;
-#[doc(hidden)]
 pub mod record_size;
-#[doc(hidden)]
 pub mod row_pack;
 pub(crate) mod savepoint;
 pub(crate) mod source_time;
@@ -37,8 +31,12 @@ mod value;
 pub use buffer::{BufferedValue, RecordContext, SUPPRESS_VERSION_HEADER, SUPPRESS_VERSION_VALUE};
 pub use change::{ChangeBytes, decode_change, encode_change};
 pub use commit_metadata::CommitMetadata;
-#[doc(hidden)]
+pub use commit_metadata::history_mark::HistoryMark;
+pub use commit_metadata::keys::MetadataKey;
+pub use commit_metadata::kind::MetadataKind;
+pub use commit_metadata::marks::KeptMarks;
 pub use commit_metadata::reports;
+pub use commit_metadata::restored::{MOVED, RestoreMarks, UNFINISHED_RESTORE};
 pub use foreign_key::{
     Instruction, Subscription, SubscriptionResponse, combined_key, combined_key_prefix, split_combined_key,
 };
@@ -46,9 +44,10 @@ pub use headers::{decode_headers, encode_headers};
 pub use io::CodecError;
 pub use join::{JoinSide, TimestampedSideKey, decode_side_value, encode_side_value};
 pub use list::{ListEncoding, decode_list, encode_list};
+pub use manifest::{CommitMarks, InputRange, Manifest, OutputRange};
 pub use position::Position;
-pub use source_time::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress};
-#[doc(hidden)]
+pub use savepoint::{ChunkDecoder, ChunkEncoder, SavedRecord};
+pub use source_time::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress, set_task_progress, task_progress};
 pub use source_time::{Pending, Processed, Written};
 pub use streams_state::codec::{session_key::SessionKey, window_key::WindowKey};
 pub use value::{

@@ -42,19 +42,16 @@ pub fn topic_name(application_id: &str) -> String {
 
 impl CommitMetadata {
     /// Records that the topic with this id has a copy of the offset.
-    #[doc(hidden)]
     pub fn mark_copied(&mut self, topic_id: i64) {
         self.set_if_they_fit(&[(COPIED, topic_id)]);
     }
 
     /// Removes that record.
-    #[doc(hidden)]
     pub fn forget_copy(&mut self) {
         self.entries.remove(COPIED);
     }
 
     /// Returns whether the topic with this id has a copy of the offset.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_copied_to(&self, topic_id: i64) -> bool {
         self.entries.get(COPIED) == Some(&topic_id)
@@ -185,7 +182,6 @@ impl CopyWriter {
 }
 
 /// The latest copy of each partition's offset.
-#[doc(hidden)]
 pub type SavedOffsets = BTreeMap<TopicPartition, SavedOffset>;
 
 /// Decodes the topic's committed records, in log order.

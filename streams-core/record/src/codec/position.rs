@@ -109,7 +109,6 @@ impl Position {
 
     /// Returns the first record of `bound` that this position does not include, among the partitions that `counts`
     /// accepts.
-    #[doc(hidden)]
     pub fn missing<'b>(&self, bound: &'b Position, counts: impl Fn(&str, i32) -> bool) -> Option<(&'b str, i32, i64)> {
         let wanted = bound.0.iter().flat_map(|(topic, partitions)| {
             let partitions = partitions.iter();

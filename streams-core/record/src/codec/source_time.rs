@@ -85,7 +85,6 @@ pub struct Cursor {
 
 /// A [`Cursor`] that can point into a [pack](super::pack).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Processed {
     /// The highest processed address.
     pub last: Address,
@@ -95,7 +94,6 @@ pub struct Processed {
 
 /// The records of a partition that a task has read but not processed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Pending {
     /// The next offset to read.
     pub read_to: i64,
@@ -105,7 +103,6 @@ pub struct Pending {
 
 /// When the processed records of an input partition had been written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Written {
     /// A wall-clock time by which all of them were in the log.
     pub by_ms: i64,
@@ -186,7 +183,6 @@ impl CommitMetadata {
     }
 
     /// Like [`set_cursor`](Self::set_cursor), with the indexes of packed records.
-    #[doc(hidden)]
     pub fn set_processed(&mut self, Processed { last, key: (time, at) }: Processed, offset: i64) {
         let (read_to, key) = (last.offset + 1, (time, at.offset));
         self.set_cursor(Cursor { read_to, key }, offset);
@@ -197,7 +193,6 @@ impl CommitMetadata {
     }
 
     /// Like [`cursor`](Self::cursor), with the indexes of packed records.
-    #[doc(hidden)]
     #[must_use]
     pub fn processed(&self, offset: i64) -> Option<Processed> {
         let Cursor {
@@ -212,7 +207,6 @@ impl CommitMetadata {
     }
 
     /// Adds the pending records of the partition whose committed offset is `offset`.
-    #[doc(hidden)]
     pub fn set_pending(&mut self, pending: Pending, offset: i64) {
         self.set_if_they_fit(&[
             (MetadataKey::ReadAhead.text(), pending.read_to - offset),
@@ -221,7 +215,6 @@ impl CommitMetadata {
     }
 
     /// Returns the pending records of the partition whose committed offset is `offset`.
-    #[doc(hidden)]
     #[must_use]
     pub fn pending(&self, offset: i64) -> Option<Pending> {
         Some(Pending {
@@ -231,7 +224,6 @@ impl CommitMetadata {
     }
 
     /// Adds when the records below the committed offset had been written.
-    #[doc(hidden)]
     pub fn set_written(&mut self, written: Written) {
         self.set_if_they_fit(&[(
             if written.is_history {
@@ -244,7 +236,6 @@ impl CommitMetadata {
     }
 
     /// Returns when the records below the committed offset had been written.
-    #[doc(hidden)]
     #[must_use]
     pub fn written(&self) -> Option<Written> {
         let of = |name, is_history| self.entry(name).map(|by_ms| Written { by_ms, is_history });
@@ -252,13 +243,11 @@ impl CommitMetadata {
     }
 
     /// Marks the offset as committed in log-time order, with the instant from which that order applies.
-    #[doc(hidden)]
     pub fn set_cutover_ms(&mut self, cutover_ms: i64) {
         self.entries.insert(CUTOVER.into(), cutover_ms);
     }
 
     /// Returns that instant, or `None` if the offset was committed in another order.
-    #[doc(hidden)]
     #[must_use]
     pub fn cutover_ms(&self) -> Option<i64> {
         self.entry(CUTOVER)

@@ -10,10 +10,8 @@ mod list;
 mod option;
 mod parts;
 mod primitives;
-#[doc(hidden)]
 pub mod round_trip;
 mod shared;
-#[doc(hidden)]
 pub mod store_read;
 #[cfg(test)]
 mod tests;
@@ -22,8 +20,8 @@ mod windowed;
 use std::sync::Arc;
 
 pub use change::ChangeSerde;
+pub use defaults::as_json::JsonForm;
 pub use format::{Format, short_type_name};
-#[doc(hidden)]
 pub use heap_size::heap_size;
 pub use json::Json;
 pub use list::List;

@@ -18,10 +18,11 @@ use crate::kafka::inspect::Inspector;
 use crate::kafka::savepoint::{Progress, Savepoints};
 use crate::kafka::shell::{KafkaStreams, RunReport, RunUntil, admin, ranges};
 use crate::runtime::{EndingInputs, feeding_windows};
-use crate::topology::{InternalTopicDefaults, Topology};
+use crate::topology::{
+    InternalTopicDefaults, Topology, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
+};
 use streams_core_client::clock::Clock;
 use streams_core_client::target::with_tokens;
-use streams_core_engine::__private::{is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics};
 
 pub use report::{InputPart, ReprocessPreview, ReprocessWarning};
 pub(in crate::kafka) use warnings::{configs_of, is_compacted};
@@ -208,7 +209,6 @@ impl Reprocess {
     }
 
     /// Starts the run, and returns its instance, which can be closed early.
-    #[doc(hidden)]
     pub fn start(&self) -> ProcessResult<KafkaStreams> {
         let streams = self.instance()?;
         streams.start_until(self.until.clone()).map(|()| streams)

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use streams_core_client::target::group_target;
-use streams_core_record::__private::RestoreMarks;
 
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, RestoreMarks};
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::offsets_so_far;

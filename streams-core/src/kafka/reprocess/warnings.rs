@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{InputPart, Reprocess, ReprocessWarning};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, HistoryMark, RestoreMarks};
 use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
+use crate::kafka::mirrored::Mirrored;
+use crate::kafka::redrive::redriven_in;
 use crate::kafka::upgrade::Clients;
 use crate::topics::retention::retention_ms;
+use crate::topology::inputs_of_state;
 use streams_core_client::clock::Clock;
-use streams_core_engine::__private::inputs_of_state;
-use streams_core_record::__private::{HistoryMark, RestoreMarks};
-use streams_core_tools::kafka::__private::{Mirrored, redriven_in};
 
 /// The timeout of each request, in milliseconds.
 const REQUEST_TIMEOUT_MS: u64 = 30_000;

@@ -21,12 +21,11 @@ use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::membership::grant_text;
 use crate::runtime::{CallFailure, FailureClass, StartAt};
-use crate::topics::Topics;
+use crate::topics::{Topics, versioned_changelogs};
 use crate::topology::{Topology, TopologyPlan};
 use dropped_records::DroppedRecordsTopic;
 use internal_topics::check_settings;
 use streams_core_client::at_time::offsets_at;
-use streams_core_engine::__private::versioned_changelogs;
 use topic_creation::TopicCreation;
 use topic_limits::LimitCache;
 

@@ -4,15 +4,16 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use streams_core_engine::__private::{CopyTracker, Replay, WarmUpMetrics, hand_over_of};
-use streams_core_group::__private::{Advice, Inventory, ProcessInventory};
-
 use super::conditions::{ConditionKind, Conditions};
 use super::sync::lock;
 use crate::TaskId;
+use crate::membership::classic::{Inventory, ProcessInventory};
+use crate::membership::codec::warm_up::Advice;
 use crate::metrics::RecordingLevel;
-use crate::operations::{HandOver, WarmUp};
-use crate::runtime::StreamThreadCore;
+use crate::operations::{HandOver, WarmUp, hand_over_of};
+use crate::publish::WarmUpMetrics;
+use crate::restore::Replay;
+use crate::runtime::{CopyTracker, StreamThreadCore};
 
 /// The moves of an instance.
 #[derive(Debug, Default)]

@@ -41,7 +41,7 @@ use super::thread::ThreadEvent;
 use super::thread::client_queues::ClientQueues;
 use super::thread::committed::{InputCheck, SharedHistory};
 use super::thread::joined_tables::JoinedTables;
-use crate::config::{ClientIds, OffsetReset};
+use crate::config::{ClientIds, OffsetReset, tracing_of};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::describe;
 use crate::metrics::meters::Recording;
@@ -173,8 +173,8 @@ impl Inner {
         }
         let mut target = group_target(&self.config, ids, 1)?;
         target.request_timeout_ms = START_WAIT_MS;
-        let requirements = &streams_core_group::__private::TRANSACTION_REQUESTS;
-        let missing = streams_core_client::__private::unmet_requirements(&target, requirements);
+        let requirements = &crate::membership::codec::requirements::TRANSACTION_REQUESTS;
+        let missing = crate::kafka::group::unmet_requirements(&target, requirements);
         if missing.is_empty() {
             return Ok(());
         }
@@ -272,7 +272,7 @@ impl Inner {
         let share = self.shares.of(directory.memory());
         RuntimeSettings {
             guarantee: self.config.processing_guarantee,
-            tracing: self.config.tracing(),
+            tracing: tracing_of(&self.config),
             commit_interval_ms: self.config.effective_commit_interval_ms(),
             commit_adaptive: self.config.commit_adaptive,
             commit_pipelined: self.config.commit_pipelined,

@@ -92,7 +92,7 @@ fn next_sample() -> Option<Sample> {
     Some(Sample {
         resident_kib: streams_state::process_memory()? / 1024,
         limit_kib: LIMIT_KIB.load(Ordering::Relaxed),
-        reader_jobs: streams_state::__private::reader_jobs(),
+        reader_jobs: streams_state::reader_jobs(),
     })
 }
 

@@ -24,7 +24,7 @@ pub enum State {
 impl State {
     /// Returns `true` if the transition to `next` is valid.
     #[must_use]
-    pub fn can_become(self, next: State) -> bool {
+    pub(crate) fn can_become(self, next: State) -> bool {
         use State::{Created, Error, NotRunning, PendingError, PendingShutdown, Rebalancing, Running};
         matches!(
             (self, next),

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use streams_core_engine::__private::{matches_pattern, versioned_changelogs};
 
 use super::doctor::InputNeeds;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
-use crate::topology::{InternalTopicDefaults, Topology, TopologyError};
+use crate::topics::versioned_changelogs;
+use crate::topology::{InternalTopicDefaults, Topology, TopologyError, matches_pattern};
 
 /// The resource type of a permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -146,9 +146,8 @@ impl Permission {
 
     /// Returns the permission on an application's internal topics. These include its progress and the history of rolling
     /// deploys, so a topology without stores needs it too.
-    #[doc(hidden)]
     #[must_use]
-    pub fn on_internal_topics(application_id: &str) -> Self {
+    pub(crate) fn on_internal_topics(application_id: &str) -> Self {
         let operations = ["Create", "Delete", "DescribeConfigs", "Read", "Write"];
         Self::new(Resource::Topic, &format!("{application_id}-"), true, &operations)
     }

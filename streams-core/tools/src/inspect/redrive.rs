@@ -4,15 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
-use streams_core_engine::__private::{DETAIL_HEADERS, GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
-use streams_core_record::__private::RestoreMarks;
-
-use streams_core_record::__private::MetadataKey;
-
-use crate::codec::CommitMetadata;
 use crate::codec::reports::{DEDUPLICATES_FROM, LATE_BEFORE};
-use crate::dead_letters::FailedRecord;
+use crate::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use crate::dead_letters::deduplication::{BYPASS_HEADER, DEDUPLICATED_HEADER, listed};
+use crate::dead_letters::{DETAIL_HEADERS, FailedRecord, GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 use crate::processor::ErrorStage;
 use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology};
 use crate::{Headers, TopicPartition};

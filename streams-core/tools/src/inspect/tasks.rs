@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use streams_core_group::__private::read_assignment;
-
+use crate::membership::codec::consumer_protocol::read_assignment;
 use crate::membership::codec::describe::{DescribedGroup, DescribedMember, DescribedTopology};
 use crate::membership::codec::describe_classic::{ClassicGroup, ClassicMember};
 use crate::membership::codec::describe_consumer::{ConsumerGroupState, ConsumerMember};

@@ -1,10 +1,8 @@
 //! Writes records in transactions, for tools that must not write one twice.
 
-use streams_core_client::__private::outputs_of;
-use streams_core_record::__private::OutputRange;
-
 use super::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use super::upgrade::Clients;
+use crate::codec::OutputRange;
 use crate::output::OutputBuffer;
 use crate::{BoxError, TopicPartition};
 
@@ -78,7 +76,7 @@ impl Appender {
 
     /// Returns the offsets of what was sent.
     pub(super) fn outputs(&self) -> Vec<OutputRange> {
-        outputs_of(&self.producer.reports(self.producer.epoch())).to_vec()
+        self.producer.reports(self.producer.epoch()).outputs
     }
 
     /// Adds the offsets of a group without members to the transaction.

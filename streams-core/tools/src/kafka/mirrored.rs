@@ -2,16 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use streams_core_record::__private::RestoreMarks;
 use streams_core_record::murmur2::murmur2;
 
 use super::group::cluster_metadata;
 use super::upgrade::{Clients, UpgradeError};
-use streams_core_record::__private::MetadataKey;
 
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{short_id, topic_name};
+use crate::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use crate::config::StreamsConfig;
 use crate::topology::is_repartition_name;
 use crate::upgrade::GroupOffset;

@@ -1,12 +1,11 @@
 //! Reads the time of an application's newest savepoint from `<application.id>-savepoints`.
 
-use streams_core_engine::__private::savepoints_topic;
-
 use super::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
 use super::errors::ClientErrorKind;
 use super::upgrade::{Clients, UpgradeError};
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
+use crate::topology::savepoints_topic;
 
 /// The number of offsets before the end that are read. The last ones can be transaction markers or aborted records.
 const TAIL: i64 = 16;

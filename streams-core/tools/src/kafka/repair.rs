@@ -1,17 +1,15 @@
 //! Runs the engine's repair of torn commits on a cluster, and keeps other tools from destroying its evidence.
 
-use streams_core_engine::__private::{
-    Commit, LogCopy, Missing, RepairClient, RepairOptions, RepairReport, Survey, TransactionLogs, repair,
-};
-use streams_core_record::__private::OutputRange;
-
 use super::appender::Appender;
 use super::deadline::Deadline;
 use super::group::list_transactions;
 use super::producer::OffsetCommit;
 use super::transaction_logs::ClusterTransactions;
 use super::upgrade::{Clients, UpgradeError};
+use crate::codec::OutputRange;
 use crate::config::StreamsConfig;
+use crate::runtime::commit_check::repair::{RepairClient, RepairOptions, RepairReport, repair};
+use crate::runtime::commit_check::{Commit, LogCopy, Missing, Survey, TransactionLogs};
 use crate::test_driver::LogRecord;
 use crate::{BoxError, GroupOffset, TopicPartition};
 

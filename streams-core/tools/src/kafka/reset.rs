@@ -5,7 +5,6 @@ mod retained_input;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use streams_core_engine::__private::inputs_of_state;
 use streams_state::{InputHistory, StateDirectory, StateDirectoryConfig};
 
 use self::retained_input::Past;
@@ -16,7 +15,7 @@ use super::redrive::replay::redriven_after_reset;
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
-use crate::topology::{Topology, TopologyLock};
+use crate::topology::{Topology, TopologyLock, inputs_of_state};
 use crate::upgrade::{GroupOffset, GroupType};
 
 pub use crate::inspect::{MovedOffset, OwnTopics, ResetPlan};
@@ -222,7 +221,6 @@ impl Reset {
     ///
     /// # Errors
     /// As [`apply`](Self::apply).
-    #[doc(hidden)]
     pub fn delete(&self) -> Result<(), ResetError> {
         let clients = Clients::new(&self.config, "reset")?;
         let (plan, _) = self.plan_with(&clients)?;

@@ -2,14 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::MetadataKind;
-
 use super::admin::OffsetSpec;
 use super::errors::ClientErrorKind;
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::TopicPartition;
-use crate::codec::CodecError;
 use crate::codec::offset_copy::{CopyReader, SavedOffsets, topic_name};
+use crate::codec::{CodecError, MetadataKind};
 use crate::config::StreamsConfig;
 use crate::inspect::{MovedOffset, ResetPlan};
 use crate::topology::is_repartition_name;
@@ -155,7 +153,6 @@ impl Clients {
     }
 
     /// Reads this range of the copy.
-    #[doc(hidden)]
     pub fn read_saved_offsets(&self, range: std::ops::Range<i64>) -> Result<SavedOffsets, RestoreError> {
         let at = TopicPartition::new(topic_name(&self.config.application_id), 0);
         let (mut reader, mut result) = (CopyReader::default(), Ok(()));

@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_client::__private::TransactionClient;
-use streams_core_engine::__private::{Decision, GroupState, Missing, Reach, TopicIds, TransactionLogs};
-use streams_core_group::__private::LogSlice;
+use streams_core_client::group::TransactionClient;
 
 use super::admin::{AdminClient, Isolation, OffsetSpec};
 use super::clock::Clock;
@@ -16,7 +14,9 @@ use crate::TopicPartition;
 use crate::codec::offset_copy::short_id;
 use crate::config::StreamsConfig;
 use crate::fetch::FetchedRecord;
+use crate::membership::codec::probe::LogSlice;
 use crate::membership::codec::transactions::{ActiveProducer, DescribedTransaction};
+use crate::runtime::commit_check::{Decision, GroupState, Missing, Reach, TopicIds, TransactionLogs};
 
 /// The transactions of one application on its cluster.
 pub struct ClusterTransactions {

@@ -2,8 +2,6 @@
 
 use std::sync::mpsc::{Receiver, Sender, channel};
 
-use streams_core_client::__private::position_of;
-
 use super::producer::TransactionalProducer;
 use super::properties::ClientProperties;
 use super::target::with_tokens;
@@ -150,9 +148,6 @@ fn send(
         }
         Some(failure) => Err(unconfirmed(failure)),
         None if reports.acked < buffer.len() as u64 => Err(unconfirmed("the client has discarded records")),
-        None => Ok((1..)
-            .zip(batches)
-            .map(|(slot, _)| position_of(&reports, slot))
-            .collect()),
+        None => Ok((1..).zip(batches).map(|(slot, _)| reports.position(slot)).collect()),
     }
 }

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core_engine::__private::{awaited_clocks, inputs_of_state};
-use streams_core_record::__private::{HistoryMark, MetadataKey, MetadataKind, RestoreMarks};
-
 use super::{Counts, Move, ReshardBlocker};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
-use crate::topology::{Placement, ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
+use crate::codec::{CommitMetadata, HistoryMark, MetadataKey, MetadataKind, RestoreMarks};
+use crate::topology::timing::awaited_clocks;
+use crate::topology::{
+    Placement, ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan, inputs_of_state, store_inputs,
+};
 use crate::upgrade::GroupOffset;
 
 /// The facts about the old application.
@@ -157,7 +157,7 @@ impl Planner<'_> {
 
     fn subtopology(&mut self, sub: &SubtopologyPlan) {
         // An input that bypasses the stores can have any partition count.
-        let feeding = self.topology.store_inputs(sub);
+        let feeding = store_inputs(self.topology, sub);
         let feeds = |input: &&Input| feeding.iter().any(|topic| ***topic == input.topic);
         let counts = self.row_counts(sub, &feeding);
         let input = |(topic, source): (&Arc<str>, &usize)| {

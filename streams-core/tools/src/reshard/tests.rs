@@ -3,7 +3,6 @@
 use proptest::prelude::*;
 use streams_state::StoreSpec;
 
-use streams_core_engine::__private::{Lookups, Timing, add_operator};
 use streams_core_engine::topology::NodeKind;
 
 use super::*;
@@ -11,6 +10,7 @@ use crate::codec::{CommitMetadata, SessionKey};
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::murmur2::partition_for_key;
 use crate::test_support::topology;
+use crate::topology::timing::{Lookups, Timing, add_operator};
 use crate::topology::{InternalTopicDefaults, Placement, Topology};
 use crate::upgrade::GroupOffset;
 use crate::{DefaultSerde, TopicPartition};

@@ -7,7 +7,6 @@ use std::ops::Range;
 
 pub(super) use search::{Miss, Search, Target};
 use serde::{Deserialize, Serialize};
-use streams_core_engine::__private::Reach;
 
 use super::Result;
 use super::cluster::{Edge, Offsets, SaveCluster, offset_in};
@@ -15,6 +14,7 @@ use crate::TopicPartition;
 use crate::fetch::FetchedRecord;
 use crate::murmur3::hash128;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 
 /// An anchor has this many records, if they exist.
 const MIN_RECORDS: usize = 16;

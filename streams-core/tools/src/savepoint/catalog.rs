@@ -15,11 +15,11 @@ use std::sync::Arc;
 use jiff::Timestamp;
 pub use prune::Keep;
 use serde::{Deserialize, Serialize};
-use streams_core_record::__private::MOVED;
 
 use super::index::Index;
 use super::layout::Layout;
 use super::{Progress, Result, SavepointError, SavepointStorage, chunks};
+use crate::codec::MOVED;
 
 const INDEX: &str = "index";
 const SUPERSEDED: &str = "superseded";

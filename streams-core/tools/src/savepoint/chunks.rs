@@ -1,9 +1,8 @@
 //! Writes and reads the records of a savepoint, one chunk at a time. The records of a partition keep their order.
 
-use streams_core_record::__private::{ChunkDecoder, ChunkEncoder, SavedRecord};
-
 use super::index::{Chunk, Index};
 use super::{OnProgress, Progress, Result, SavepointError, Savepoints};
+use crate::codec::{ChunkDecoder, ChunkEncoder, SavedRecord};
 use crate::fetch::FetchedRecord;
 
 /// The size at which a chunk is complete, before compression.

@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_engine::__private::{Missing, Reach, Survey};
-use streams_core_record::__private::SavedRecord;
-
 use super::Result;
 use super::index::TopicSettings;
+use crate::codec::SavedRecord;
 use crate::fetch::FetchedRecord;
 use crate::membership::codec::fetch::BatchHead;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::{Missing, Reach, Survey};
 use crate::topology::TopologyLock;
 use crate::{GroupOffset, TopicPartition};
 

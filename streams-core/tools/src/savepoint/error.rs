@@ -1,9 +1,8 @@
 //! The errors of savepoints.
 
-use streams_core_engine::__private::Missing;
-
 use crate::BoxError;
 use crate::codec::CodecError;
+use crate::runtime::commit_check::Missing;
 
 /// The reason why a savepoint cannot be created, read or restored.
 #[derive(Debug, thiserror::Error)]

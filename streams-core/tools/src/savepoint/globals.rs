@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use streams_core_engine::__private::Reach;
 
 use super::cluster::{ClusterTopic, Edge, SaveCluster, offset_in, partitions_of};
 use super::index::Index;
@@ -11,6 +10,7 @@ use super::table::Table;
 use super::{Result, SavepointError};
 use crate::fetch::FetchedRecord;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 
 /// A global table's topic, shortly before the savepoint.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -20,22 +20,15 @@ mod table;
 mod tests;
 
 pub use catalog::{Keep, SavepointInfo, SavepointKind, Savepoints};
+pub use cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
 pub use error::SavepointError;
-pub use restore::{OutputOffset, RestoreReport};
+pub use expiry::expired;
+pub use index::{TopicSettings, rewrite_index};
+pub use layout::Layout;
+pub use restore::{InputStart, OutputOffset, RestoreOptions, RestorePlan, RestoreReport};
 pub use risk::{Risk, RiskKind};
-pub use storage::SavepointStorage;
-
-/// Items that are public only for the other crates of this workspace. They may change in any release.
-#[doc(hidden)]
-pub mod __private {
-    pub use super::cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
-    pub use super::expiry::expired;
-    pub use super::index::{TopicSettings, rewrite_index};
-    pub use super::layout::Layout;
-    pub use super::restore::{InputStart, RestoreOptions, RestorePlan};
-    pub use super::save::{Purpose, save};
-    pub use super::storage::MemoryStorage;
-}
+pub use save::{Purpose, save};
+pub use storage::{MemoryStorage, SavepointStorage};
 
 /// How far a step of a long operation has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,7 +12,6 @@ mod write;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use report::{OutputOffset, RestoreReport};
-use streams_core_record::__private::UNFINISHED_RESTORE;
 
 use super::cluster::{ClusterGroup, ClusterTopic, Edge, RestoreCluster, SaveCluster, partitions_of};
 use super::globals::{self, GlobalState};
@@ -21,7 +20,7 @@ use super::layout::Layout;
 use super::save::require_stopped;
 use super::{OnProgress, Result, Risk, RiskKind, SavepointError, Savepoints};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, UNFINISHED_RESTORE};
 use crate::config::ProcessingOrder;
 use crate::topology::{InternalTopicDefaults, LockVerdict, TopologyLock};
 use inputs::Start;

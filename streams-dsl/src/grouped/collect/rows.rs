@@ -3,9 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::values_between;
 use streams_core::processor::{NodeBuilder, TaskContext};
-use streams_core::stores::{Layout, TypedStore, WindowEnds, WindowStore};
+use streams_core::stores::{Layout, TypedStore, WindowEnds, WindowStore, values_between};
 use streams_core::topology::TopologyError;
 use streams_core::{ProcessResult, Record, Window, Windowed};
 

@@ -6,9 +6,8 @@
 
 use std::rc::Rc;
 
-use streams_core::__private::MetadataKey;
-use streams_core::__private::expiry_time_ms;
-use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext};
+use streams_core::codec::MetadataKey;
+use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext, expiry_time_ms};
 use streams_core::stores::{Direction, KeyValueStore, PendingWindows, Rows, SessionLayout, SessionStore};
 use streams_core::topology::TopologyError;
 use streams_core::{ProcessResult, Record, Window, Windowed};

@@ -4,10 +4,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, keep_closed};
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, ReadAhead, TaskContext,
-    Upcoming, catch_user,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, OperatorTime, ReadAhead, TaskContext,
+    Upcoming, catch_user, keep_closed,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowStore};

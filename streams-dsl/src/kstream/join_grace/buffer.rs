@@ -3,9 +3,8 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use streams_core::__private::{RowBytes, forward_released};
 use streams_core::codec::BufferedValue;
-use streams_core::processor::{NodeBuilder, TaskContext};
+use streams_core::processor::{NodeBuilder, RowBytes, TaskContext, forward_released};
 use streams_core::stores::KeyValueStore;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
 use streams_core::{BoxError, ProcessResult, Record};

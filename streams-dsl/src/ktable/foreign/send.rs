@@ -5,10 +5,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Loss, lose};
 use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
-use streams_core::processor::{AnyNode, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{AnyNode, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, TaskContext, lose};
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::__private::{Lookups, Timing, add_operator};
 use streams_core::processor::{
     AnyNode, Children, Downstream, EventTimer, NodeBuilder, OperatorTime, SinkTarget, TaskContext, TypedSink,
 };
 use streams_core::stores::{Direction, KeyValueStore};
+use streams_core::topology::timing::{Lookups, Timing, add_operator};
 use streams_core::topology::{SinkTopic, SourceTopic};
 use streams_dsl::ProcessResult;
 use streams_dsl::prelude::*;

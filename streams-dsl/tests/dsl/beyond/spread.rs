@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use streams_core::topology::order_warning;
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run};
 
@@ -101,7 +102,7 @@ fn in_order_parts_are_cached_unless_the_result_is_regrouped() {
         build(&builder);
         let config = config.processing_order(ProcessingOrder::EventTime);
         let topology = builder.build().unwrap().with_time_settings(&config);
-        let warning = topology.order_warning(&topology.plan("app", &Default::default()).unwrap());
+        let warning = order_warning(&topology, &topology.plan("app", &Default::default()).unwrap());
         let mut driver = TopologyTestDriver::new(&topology, options(1 << 20)).unwrap();
         let records = (0..1_000).map(|n| ("hot", 1_i64, n));
         let input = TestInput::<String, i64>::of("in");

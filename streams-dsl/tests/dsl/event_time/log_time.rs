@@ -322,7 +322,7 @@ fn history_does_not_reach_past_the_cutover() {
 #[test]
 fn history_that_is_loaded_first_advances_no_clock() {
     let mut driver = start(Some(T + 1), |b| {
-        b.load_history_first("first");
+        streams_dsl::internal::load_history_first(b, "first");
         let merged = events(b, "in").merge(&events(b, "first")).repartition();
         merged.map_values(|_, _| 0_i64).to("order");
         firsts(b, &merged);
@@ -341,7 +341,7 @@ fn only_an_output_with_new_keys_gets_a_warning() {
     let warning = |order, write: Operator| {
         let config = StreamsConfig::new("app", "").processing_order(order);
         let topology = crate::common::built(|b| write(&events(b, "in"))).with_time_settings(&config);
-        streams_core::__private::unordered_output_warning(&topology)
+        streams_core::topology::unordered_output_warning(&topology)
     };
     fn rekeyed(stream: &Stream) -> Stream {
         stream.select_key(|_, value| value.to_string())

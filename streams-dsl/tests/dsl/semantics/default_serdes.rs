@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::fmt::Debug;
 
 use serde_json::{Value, json};
-use streams_core::__private::JsonForm;
+use streams_core::serde::JsonForm;
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run};
 

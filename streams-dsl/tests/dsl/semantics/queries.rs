@@ -1,6 +1,7 @@
 //! Tests store queries as an application makes them: read-only, committed and typed.
 
-use streams_dsl::queries::{Isolation, Position, QueryRows, StoreRequest, StoreRole};
+use streams_core::query::StoreRequest;
+use streams_dsl::queries::{Isolation, Position, QueryRows, StoreRole};
 use streams_dsl::{BoxError, Direction, Processor, ProcessorContext};
 use streams_state::StoreQuery;
 

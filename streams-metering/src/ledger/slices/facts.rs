@@ -86,7 +86,7 @@ impl Slices<'_, '_> {
 
     /// Late facts can double a full slice before it is split.
     fn is_too_large(&self, slice: &Slice) -> bool {
-        let can_split = !slice.is_indivisible && slice.times.end > slice.times.start.plus(1);
+        let can_split = !slice.is_indivisible && slice.times.end > slice.times.start.just_after();
         can_split && slice.facts >= 2 * self.settings.slice_facts
     }
 
@@ -100,7 +100,7 @@ impl Slices<'_, '_> {
         }
         let facts = self.facts_by_time(&slice)?;
         let median = facts.get(facts.len() / 2).map_or(slice.times.start, |fact| fact.time);
-        let cut = median.max(slice.times.start.plus(1));
+        let cut = median.max(slice.times.start.just_after());
         let half = |time| if time < cut { Time(0)..cut } else { cut..Time::MAX };
         self.repack(&slice, &facts, half, contract).map(drop)
     }

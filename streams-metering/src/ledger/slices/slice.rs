@@ -92,7 +92,7 @@ impl Slice {
 
     /// Returns when its pending events are rejected. By then their ids are forgotten, so they can be sent again.
     pub(crate) fn pending_until(&self, horizon_ms: i64) -> Option<Time> {
-        let since = self.waits_since.max(self.times.end.plus(-1));
+        let since = self.waits_since.max(self.times.end.just_before());
         (!self.is_covered() && self.counts.billed > 0).then(|| since.plus(horizon_ms))
     }
 
@@ -111,7 +111,7 @@ impl Slice {
         } else {
             self.times.start.min(time)
         };
-        (self.times, self.facts) = (first..self.times.end.max(time.plus(1)), self.facts + 1);
+        (self.times, self.facts) = (first..self.times.end.max(time.just_after()), self.facts + 1);
         let counts = &mut self.counts;
         match kind {
             FactKind::Added => (counts.received, counts.billed) = (counts.received + 1, counts.billed + 1),

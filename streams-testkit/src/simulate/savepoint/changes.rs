@@ -4,8 +4,7 @@
 use std::sync::Arc;
 
 use streams_core::TopicPartition;
-use streams_core::savepoint::__private::{RestoreOptions, rewrite_index};
-use streams_core::savepoint::{RestoreReport, RiskKind, SavepointError};
+use streams_core::savepoint::{RestoreOptions, RestoreReport, RiskKind, SavepointError, rewrite_index};
 use streams_core::test_driver::LogRecord;
 
 use super::{Recovery, Saved};

@@ -3,18 +3,16 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core::__private::{
-    LogCopy, MemoryTransactions, Missing, Reach, SavedRecord, Survey, TransactionLogs as _, walk,
-};
 use streams_core::TopicPartition;
+use streams_core::codec::SavedRecord;
 use streams_core::membership::codec::fetch::BatchHead;
 use streams_core::record::GroupOffset;
 use streams_core::runtime::Ranges;
-use streams_core::savepoint::__private::{
-    ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster, TopicSettings,
+use streams_core::runtime::commit_check::{LogCopy, Missing, Reach, Survey, TransactionLogs as _, walk};
+use streams_core::savepoint::{
+    ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster, SavepointError, TopicSettings,
 };
-use streams_core::savepoint::SavepointError;
-use streams_core::test_driver::{Log, LogRecord, MemoryBroker};
+use streams_core::test_driver::{Log, LogRecord, MemoryBroker, MemoryTransactions};
 use streams_core::topology::TopologyLock;
 
 use super::{Recovery, copy_partition};

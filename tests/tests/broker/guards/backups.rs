@@ -17,7 +17,7 @@ fn remove_cluster_id(app: &Service, name: &str) {
     let text = std::fs::read_to_string(&path)
         .unwrap()
         .replace("\"cluster\":", "\"unknown\":");
-    let index = streams_core::savepoint::__private::rewrite_index(text.lines().nth(1).unwrap().as_bytes());
+    let index = streams_core::savepoint::rewrite_index(text.lines().nth(1).unwrap().as_bytes());
     std::fs::write(path, index.unwrap()).unwrap();
 }
 

@@ -1,7 +1,7 @@
 //! A changelog is deleted.
 
+use streams_core::kafka::reset::Reset;
 use streams_dsl::StreamsConfig;
-use streams_dsl::reset::Reset;
 use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
 use tempfile::TempDir;
 

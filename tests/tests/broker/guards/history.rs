@@ -1,10 +1,11 @@
 //! Retention has cut an input from which the state was computed.
 
-use streams_core::__private::{cumulative_input, is_reserved, savepoints_topic};
 use streams_core::TopicPartition;
 use streams_core::codec::CommitMetadata;
 use streams_core::kafka::admin::AdminClient;
+use streams_core::topology::{cumulative_input, is_reserved, savepoints_topic};
 use streams_dsl::StreamsBuilder;
+use streams_dsl::internal::attach;
 use streams_testkit::NewRecord;
 use streams_tests::local::wait_error;
 
@@ -14,7 +15,8 @@ use super::{finish, lose_offsets, offsets_of, printed, run, send, totals};
 const CUT: &str = "below offset 1 were deleted";
 
 pub(super) fn cumulative(builder: &StreamsBuilder, id: &str) {
-    count(builder.attach(cumulative_input(&format!("{id}.in"))), id);
+    attach(builder, cumulative_input(&format!("{id}.in")));
+    count(builder, id);
 }
 
 /// Counts a=2.

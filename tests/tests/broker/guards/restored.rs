@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use streams_core::__private::{MOVED, RestoreMarks, UNFINISHED_RESTORE};
+use streams_core::codec::{MOVED, RestoreMarks, UNFINISHED_RESTORE};
 use streams_dsl::prelude::*;
 use streams_dsl::redrive::{Redrive, RedriveRisk};
 use streams_dsl::savepoint::{Restore, Save, Savepoints};

@@ -4,8 +4,8 @@
 use std::process::Command;
 use std::time::Duration;
 
-use streams_core::__private::ClientSet;
 use streams_core::config::ProcessingOrder;
+use streams_core::kafka::client_set::ClientSet;
 use streams_core::kafka::upgrade::RollingDeploy;
 use streams_core::topology::TopologyLock;
 use streams_dsl::{KafkaStreams, StreamsBuilder, StreamsConfig, Topology};

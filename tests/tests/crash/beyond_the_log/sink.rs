@@ -6,8 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use streams_core::__private::RestoreMarks;
-use streams_core::codec::CommitMetadata;
+use streams_core::codec::{CommitMetadata, RestoreMarks};
 use streams_core::config::{GroupProtocol, ProcessingGuarantee};
 use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group, set_offsets};
 use streams_core::kafka::restore_offsets::RestoreOffsets;

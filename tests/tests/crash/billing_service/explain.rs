@@ -1,7 +1,7 @@
 //! The commands `explain` and `verify`.
 
+use streams_core::kafka::reset::Reset;
 use streams_dsl::StreamsConfig;
-use streams_dsl::reset::Reset;
 
 use super::*;
 

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use serde_json::{Value, json};
-use streams_metering::__private::CORRECTION_DELAY_MS;
 use streams_metering::Time;
+use streams_metering::inspect::CORRECTION_DELAY_MS;
 use streams_testkit::{ChildApp, Kafka, NewRecord};
 use streams_tests::log_time::now_ms;
 use tempfile::TempDir;

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core_record::__private::MetadataKey;
-
 use super::TaskContext;
+use crate::codec::MetadataKey;
 use crate::codec::reports::{LATE_BEFORE, is_drop_key, problem_keys};
 use crate::topology::Timeline;
 

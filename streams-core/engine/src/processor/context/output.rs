@@ -160,7 +160,7 @@ impl TaskContext {
     ///
     /// # Errors
     /// As [`emit`](Self::emit).
-    pub fn emit_to<'h>(
+    pub(crate) fn emit_to<'h>(
         &mut self,
         topic: &str,
         partition: i32,
@@ -184,7 +184,7 @@ impl TaskContext {
         OutputTopic(number)
     }
 
-    /// Writes a record like [`emit_to`](Self::emit_to), using a topic handle.
+    /// Writes a record of bytes to a topic, given its [handle](Self::output_topic).
     ///
     /// # Errors
     /// As [`emit`](Self::emit).

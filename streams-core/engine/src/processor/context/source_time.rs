@@ -43,7 +43,6 @@ pub trait EventTimer {
     ///
     /// # Errors
     /// Fails if a downstream node fails.
-    #[doc(hidden)]
     fn fire_some(&self, cx: &mut TaskContext) -> ProcessResult<bool> {
         self.fire(cx).map(|()| false)
     }
@@ -71,7 +70,7 @@ pub(crate) struct SourceClock {
     pub(crate) written_bytes: u64,
     /// The open epoch has output for a topic that is not ordered.
     pub(crate) has_results: bool,
-    /// See [`TaskContext::restamp_rejected_outputs`].
+    /// See [`restamp_rejected_outputs`].
     restamps_outputs: bool,
     followers: Vec<Follower>,
     extra_holds: Vec<ExtraHold>,
@@ -150,7 +149,6 @@ impl TaskContext {
 
     /// Returns `processing.order`.
     #[must_use]
-    #[doc(hidden)]
     pub fn processing_order(&self) -> ProcessingOrder {
         match (&self.source.plan, self.source.cutover_ms) {
             (None, _) => ProcessingOrder::Arrival,
@@ -163,13 +161,6 @@ impl TaskContext {
     /// because their windows would overflow.
     pub fn limit_stream_time(&mut self, latest_ms: i64) {
         self.source.latest_ms = self.source.latest_ms.min(latest_ms);
-    }
-
-    /// Makes the task write an output with the current time if its topic does not accept its event time. This suits
-    /// processors whose outputs state their times in their values. Internal topics are not affected.
-    #[doc(hidden)]
-    pub fn restamp_rejected_outputs(&mut self) {
-        self.source.restamps_outputs = true;
     }
 
     /// Returns the timestamp with which a record is written to an output topic.
@@ -206,4 +197,10 @@ impl TaskContext {
         }
         .encode()
     }
+}
+
+/// Makes the task write an output with the current time if its topic does not accept its event time. This suits
+/// processors whose outputs state their times in their values. Internal topics are not affected.
+pub fn restamp_rejected_outputs(cx: &mut TaskContext) {
+    cx.source.restamps_outputs = true;
 }

@@ -77,7 +77,7 @@ impl TaskContext {
 
     /// Returns the headers of the current input record as error handlers and dead-letter records get them.
     #[must_use]
-    pub fn headers_of_failed_record(&self) -> Headers {
+    pub(crate) fn headers_of_failed_record(&self) -> Headers {
         let mut headers = self.current.headers.clone();
         let Deduplication { has_steps, passing, .. } = &self.drops.deduplication;
         if *has_steps {

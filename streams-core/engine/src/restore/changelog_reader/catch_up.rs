@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_group::__private::Positions;
 use streams_state::TaskState;
 
 use super::{ChangelogReader, Part, Running};
 use crate::TaskId;
 use crate::fetch::PartitionId;
+use crate::membership::classic::Positions;
 use crate::restore::{LogStatus, LogsNow};
 
 /// How soon a standby must reach the listed ends, in milliseconds. It is also the interval between two attempts.
@@ -152,7 +152,11 @@ pub fn positions_of(state: &TaskState) -> Positions {
 fn sum_positions(state: &TaskState, replayed: impl Fn(streams_state::StoreId) -> Option<i64>) -> Positions {
     let mut sum = Positions::default();
     for (store, spec) in state.specs() {
-        let stored = || state.store_metadata(store).map(streams_state::__private::next_offset);
+        let stored = || {
+            state
+                .store_metadata(store)
+                .map(streams_state::StoreMetadata::next_offset)
+        };
         let position = replayed(store).or_else(stored).unwrap_or(0);
         sum.all += position;
         sum.on_disk += if spec.persistent { position } else { 0 };

@@ -9,7 +9,6 @@ pub(super) const BUSY_MARKERS_MS: i64 = 6;
 /// The minimum time that markers take on an idle broker.
 const QUIET_MARKERS_MS: i64 = 3;
 /// How long to wait for a report on the markers.
-#[doc(hidden)]
 pub const WATCHED_MARKERS_MS: i64 = 50;
 /// Never more than a hundred commits a second.
 const APART_MS: i64 = 10;

@@ -2,10 +2,9 @@
 
 use std::fmt;
 
-use streams_core_record::__private::{Manifest, OutputRange};
-
 use super::logs::Decision;
 use crate::TopicPartition;
+use crate::codec::{Manifest, OutputRange};
 use crate::membership::codec::fetch::{BatchHead, BatchKind};
 
 /// The most partitions that a message lists for one outcome.

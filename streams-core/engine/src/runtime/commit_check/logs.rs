@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_group::__private::LogSlice;
-
 use crate::codec::offset_copy::{short_id, topic_name};
 use crate::fetch::FetchedRecord;
 use crate::membership::codec::fetch::BatchHead;
+use crate::membership::codec::probe::LogSlice;
 use crate::membership::codec::transactions::{ActiveProducer, DescribedTransaction};
 use crate::{GroupOffset, TopicPartition};
 

@@ -2,12 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::{CommitMarks, InputRange, Manifest};
-
 use super::commit::{Commit, End, Unknown};
 use super::logs::{LogCopy, Missing, TransactionLogs};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMarks, CommitMetadata, InputRange, Manifest};
 
 /// A partition with its committed offset and metadata, if it has any.
 pub(super) type Committed = (TopicPartition, Option<(i64, String)>);

@@ -3,8 +3,6 @@
 //! Records that a manifest lists have the outcome of that transaction's other parts. Other records are aborted only if a commit
 //! of theirs would have had a manifest, and the copy of the offsets would still have it.
 
-use streams_core_record::__private::Manifest;
-
 use super::commit::{Commit, End, Producer, Unknown};
 use super::logs::{Decision, LogCopy, Missing, Reach, TransactionLogs, walk};
 use super::offsets::Offsets;
@@ -13,6 +11,7 @@ use super::refusals::Refusals;
 use super::survey::{Manifests, UNMARKED_OFFSETS};
 use super::unchecked::Unchecked;
 use crate::TopicPartition;
+use crate::codec::Manifest;
 use crate::membership::codec::fetch::{BatchHead, BatchKind};
 
 /// A producer's open transaction in one partition.

@@ -6,13 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core_group::__private::LogSlice;
-
 use super::commit::{Commit, End, Part, Producer, Search, Unknown};
 use super::logs::{Missing, Reach, TransactionLogs, fetch_one};
 use super::refusals::{Refusals, Request};
 use crate::TopicPartition;
 use crate::membership::codec::fetch::{BatchHead, BatchKind};
+use crate::membership::codec::probe::LogSlice;
 
 /// One output of one commit, by their indexes, with the offset to fetch.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,6 +1,6 @@
 //! Completes torn commits. That is valid because all their records were acknowledged and the commit was requested.
 //!
-//! The repair ends what is open, reads the [`evidence`], and derives a [`plan`] from it without any request. One transaction then
+//! The repair ends what is open, reads the `evidence`, and derives a `plan` from it without any request. One transaction then
 //! writes the aborted records again, commits the offsets, and has a manifest that names what it repairs. An interrupted repair
 //! therefore changes nothing, and a torn one is repaired like any other commit.
 
@@ -12,10 +12,7 @@ mod rewrite;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::LogRecord;
-
 pub use report::{RepairError, RepairReport, RepairedCommit};
-use streams_core_record::__private::{CommitMarks, Manifest, OutputRange};
 
 use super::commit::End;
 use super::logs::{LogCopy, Missing, TransactionLogs};
@@ -23,6 +20,8 @@ use super::lost_markers::Blocked;
 use super::survey::{Survey, record_of};
 use super::{CommitChecks, ProducerEvent, offsets};
 use crate::codec::offset_copy::CopyWriter;
+use crate::codec::{CommitMarks, Manifest, OutputRange};
+use crate::log_record::LogRecord;
 use crate::{BoxError, GroupOffset, Headers, TopicPartition};
 use evidence::Evidence;
 use plan::Plan;

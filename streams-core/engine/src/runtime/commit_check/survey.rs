@@ -4,15 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use streams_core_record::__private::Manifest;
-
-use streams_core_record::__private::LogRecord;
-
 use super::commit::{Commit, End, Search, Unknown};
 use super::logs::{Decision, LogCopy, Missing, Reach, TransactionLogs};
 use super::offsets::Offsets;
 use super::probe::probe;
 use super::refusals::{Refusals, Request};
+use crate::codec::Manifest;
+use crate::log_record::LogRecord;
 use crate::{Headers, TopicPartition};
 
 /// How far back from the end of the copy the last manifest of an input without marks is searched for, in offsets.

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::{CommitMarks, InputRange, Manifest, OutputRange};
-
 use super::ProducerEvent;
 use super::commit::{Commit, End, Search};
 use super::logs::{Decision, LogCopy, TopicIds};
 use super::offsets::{Committed, Head, edit};
 use super::survey::Survey;
 use crate::TopicPartition;
+use crate::codec::{CommitMarks, InputRange, Manifest, OutputRange};
 use crate::task::CommittedOffset;
 
 /// The age below which a commit is not probed, in milliseconds. Its markers are usually not written yet.

@@ -50,7 +50,6 @@ impl StreamThreadCore {
     }
 
     /// Returns `max.time.ahead.ms`.
-    #[doc(hidden)]
     pub fn max_time_ahead_ms(&self) -> i64 {
         self.topology.time.max_time_ahead_ms
     }

@@ -65,7 +65,6 @@ impl StreamThreadCore {
 
     /// In event-time order, makes the running tasks' records and timers from a source time on wait, so that the
     /// repartition topics drain. `None` ends the hold.
-    #[doc(hidden)]
     pub fn hold_from(&mut self, time_ms: Option<i64>) {
         for slot in self.tasks.values_mut() {
             if let Slot::Running(task) = slot {
@@ -76,14 +75,12 @@ impl StreamThreadCore {
 
     /// Discards all uncommitted work after user code failed in an [outage](crate::external::Outage), and pauses the
     /// sub-topology until [`resume`](Self::resume). The other sub-topologies continue from the last commit.
-    #[doc(hidden)]
     pub fn roll_back_and_suspend(&mut self, subtopology: u32) {
         self.processing.suspended.insert(subtopology);
         self.abort_and_rebuild(AbortReason::Refused);
     }
 
     /// Ends the pause of [`roll_back_and_suspend`](Self::roll_back_and_suspend).
-    #[doc(hidden)]
     pub fn resume(&mut self, subtopology: u32) {
         self.processing.suspended.remove(&subtopology);
     }

@@ -17,7 +17,6 @@ use crate::topology::TopologyPlan;
 
 /// Returns the sub-topologies whose records reach an operator with its own clock (windows, `suppress`, stream-stream
 /// joins) through repartition topics.
-#[doc(hidden)]
 pub fn feeding_windows(plan: &TopologyPlan) -> BTreeSet<u32> {
     plan.feeding(|sub| !sub.operator_clocks.is_empty())
 }

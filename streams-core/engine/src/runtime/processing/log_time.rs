@@ -45,20 +45,17 @@ impl Offset {
 impl StreamThreadCore {
     /// Sets the cut-over that the application has stored, for the tasks that start from now on. `log.time.cutover` takes
     /// precedence.
-    #[doc(hidden)]
     pub fn set_stored_cutover(&mut self, cutover_ms: Option<i64>) {
         self.processing.log_clock.stored_cutover_ms = cutover_ms;
     }
 
     /// Sets the log time up to which a bounded run has all records. Its timers fire up to that time.
-    #[doc(hidden)]
     pub fn set_end_time(&mut self, end_ms: Option<i64>) {
         self.processing.log_clock.end_ms = end_ms;
     }
 
     /// Reports the `LogAppendTime` that a broker gave to a [copy of the offsets](crate::codec::offset_copy) of the last closed
     /// epoch. `now_ms` is the wall clock after the delivery report arrived.
-    #[doc(hidden)]
     pub fn on_broker_time(&mut self, broker_ms: i64, now_ms: i64) {
         let clock = &mut self.processing.log_clock;
         let measured = Offset {

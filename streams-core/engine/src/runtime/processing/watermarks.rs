@@ -61,47 +61,45 @@ impl PollHistory {
     }
 }
 
-impl Topology {
-    /// Returns the number of inputs whose tasks have yet to fire a timer that the input has passed, given the metadata of the
-    /// committed offsets by topic. A bounded run must not end before they have. `end_ms` is its
-    /// [end in log time](StreamThreadCore::set_end_time).
-    #[doc(hidden)]
-    pub fn timers_due_by<'m>(
-        &self,
-        plan: &TopologyPlan,
-        committed: impl Iterator<Item = (&'m str, &'m str)>,
-        end_ms: Option<i64>,
-    ) -> usize {
-        let Some(order) = self.order_plan(plan) else { return 0 };
-        let mut highest: BTreeMap<(u32, Timeline), i64> = BTreeMap::new();
-        let mut timers = Vec::new();
-        for (topic, metadata) in committed {
-            let reads = |id| {
-                plan.subtopology(id)
-                    .is_some_and(|sub| sub.source_topics.contains_key(topic))
-            };
-            let reader = order.subtopologies.iter().find(|(id, _)| reads(*id));
-            // The timers of a task without ordered input follow its own records.
-            let reader = reader.filter(|_| !order.cyclic_topics.contains(topic));
-            let (Some((_, group)), Ok(metadata)) = (reader, CommitMetadata::decode(metadata)) else {
+/// Returns the number of inputs whose tasks have yet to fire a timer that the input has passed, given the metadata of the
+/// committed offsets by topic. A bounded run must not end before they have. `end_ms` is its
+/// [end in log time](StreamThreadCore::set_end_time).
+pub fn timers_due_by<'m>(
+    topology: &Topology,
+    plan: &TopologyPlan,
+    committed: impl Iterator<Item = (&'m str, &'m str)>,
+    end_ms: Option<i64>,
+) -> usize {
+    let Some(order) = topology.order_plan(plan) else {
+        return 0;
+    };
+    let mut highest: BTreeMap<(u32, Timeline), i64> = BTreeMap::new();
+    let mut timers = Vec::new();
+    for (topic, metadata) in committed {
+        let reads = |id| {
+            plan.subtopology(id)
+                .is_some_and(|sub| sub.source_topics.contains_key(topic))
+        };
+        let reader = order.subtopologies.iter().find(|(id, _)| reads(*id));
+        // The timers of a task without ordered input follow its own records.
+        let reader = reader.filter(|_| !order.cyclic_topics.contains(topic));
+        let (Some((_, group)), Ok(metadata)) = (reader, CommitMetadata::decode(metadata)) else {
+            continue;
+        };
+        let elapsed_ms = end_ms.filter(|end_ms| metadata.cutover_ms().is_some_and(|cutover_ms| *end_ms >= cutover_ms));
+        for timeline in BTreeSet::from([Timeline::Task, order.timelines.of_topic(topic)]) {
+            let Some(progress) = order.timelines.polled_progress(timeline, topic, &metadata) else {
                 continue;
             };
-            let elapsed_ms =
-                end_ms.filter(|end_ms| metadata.cutover_ms().is_some_and(|cutover_ms| *end_ms >= cutover_ms));
-            for timeline in BTreeSet::from([Timeline::Task, order.timelines.of_topic(topic)]) {
-                let Some(progress) = order.timelines.polled_progress(timeline, topic, &metadata) else {
-                    continue;
-                };
-                let known_ms = highest.entry((*group, timeline)).or_insert(-1);
-                *known_ms = progress.highest_ms.max(elapsed_ms.unwrap_or(-1)).max(*known_ms);
-                timers.push(((*group, timeline), progress.timer_ms));
-            }
+            let known_ms = highest.entry((*group, timeline)).or_insert(-1);
+            *known_ms = progress.highest_ms.max(elapsed_ms.unwrap_or(-1)).max(*known_ms);
+            timers.push(((*group, timeline), progress.timer_ms));
         }
-        timers
-            .iter()
-            .filter(|(key, timer_ms)| highest.get(key) >= Some(timer_ms))
-            .count()
     }
+    timers
+        .iter()
+        .filter(|(key, timer_ms)| highest.get(key) >= Some(timer_ms))
+        .count()
 }
 
 /// A progress poll, and the [tasks](StreamThreadCore::connected_tasks) that it covers.

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use streams_core_group::__private::{Inventory, OpenCopy};
-
 use crate::TaskId;
+use crate::membership::classic::{Inventory, OpenCopy};
 use crate::operations::WarmUp;
 use crate::restore::catch_up::{Replay, positions_of};
 use crate::runtime::core::StreamThreadCore;
@@ -143,7 +142,7 @@ impl Trend {
 
 #[cfg(test)]
 mod tests {
-    use streams_core_group::__private::Positions;
+    use crate::membership::classic::Positions;
 
     use super::*;
 

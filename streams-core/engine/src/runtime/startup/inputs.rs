@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_record::__private::MetadataKind;
-
 use super::{LatestStart, UNRESOLVED};
+use crate::codec::MetadataKind;
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, ResetTo};

@@ -103,7 +103,6 @@ impl StreamThreadCore {
     }
 
     /// Returns the running tasks' input positions.
-    #[doc(hidden)]
     pub fn positions(&self) -> impl Iterator<Item = (TaskId, &TopicPartition, i64)> {
         self.running()
             .flat_map(|task| task.positions().map(|(at, position)| (task.id(), at, position)))
@@ -132,7 +131,6 @@ impl StreamThreadCore {
 
     /// Returns the meters of every task that has run on this thread, with the state and cached bytes of those still
     /// running.
-    #[doc(hidden)]
     pub fn meters(&self) -> impl Iterator<Item = (TaskId, &TaskMeters, Option<TaskSight<'_>>)> {
         self.reports.meters.iter().map(|(id, meters)| {
             let running = match self.tasks.get(id) {
@@ -147,7 +145,6 @@ impl StreamThreadCore {
     }
 
     /// Returns a task's counters from its ended incarnations on this thread.
-    #[doc(hidden)]
     pub fn counters_of_gone(&self, task: TaskId) -> TaskCounters {
         self.counters_of(task, TaskCounters::default())
     }

@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::rc::Rc;
 
-use streams_state::__private::sorted_by_key;
+use streams_state::sorted_by_key;
 
 use super::{SuppressBuffer, hash};
 use crate::Headers;

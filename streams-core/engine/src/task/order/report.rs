@@ -1,10 +1,8 @@
 //! What an ordered task commits for the tasks downstream: its progress, and the state of each input.
 
-use streams_core_record::__private::set_task_progress;
-
 use super::{Input, Order, TimelineState};
 use crate::TopicPartition;
-use crate::codec::{CommitMetadata, Pending, TaskProgress, Written};
+use crate::codec::{CommitMetadata, Pending, TaskProgress, Written, set_task_progress};
 use crate::processor::TaskContext;
 use crate::task::queue::PartitionQueue;
 use crate::task::{CommittedOffset, TaskInput};

@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use streams_core_group::__private::LogSlice;
-
 use super::{MemoryBroker, PendingOffsets, producer_of};
 use crate::codec::offset_copy::short_id;
 use crate::fetch::{FetchedRecord, PartitionId};
+use crate::membership::codec::probe::LogSlice;
 use crate::membership::codec::transactions::{ActiveProducer, DescribedTransaction};
 use crate::runtime::commit_check::{Decision, GroupState, Missing, Reach, TopicIds, TransactionLogs};
 use crate::test_driver::{Log, batch_of};

@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::OutputRange;
-
 use super::markers::MemoryTransactions;
 use super::{MemoryBroker, ProducerSession};
+use crate::codec::OutputRange;
 use crate::runtime::commit_check::repair::RepairClient;
 use crate::runtime::commit_check::{Missing, TransactionLogs};
 use crate::test_driver::LogRecord;

@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
-use streams_core_group::__private::LogSlice;
-
 use super::{Entry, Log, LogRecord};
 use crate::membership::codec::fetch::{BatchHead, BatchKind, FetchedLog};
+use crate::membership::codec::probe::LogSlice;
 use crate::runtime::commit_check::Reach;
 
 impl Log {

@@ -3,12 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core_record::__private::{MetadataKey, set_task_progress};
-
 use super::{OrderPlan, read_topics, written_topic};
 use crate::TaskId;
 use crate::codec::pack::Address;
-use crate::codec::{CommitMetadata, Processed, SourceTime, TaskProgress};
+use crate::codec::{CommitMetadata, MetadataKey, Processed, SourceTime, TaskProgress, set_task_progress};
 use crate::config::ProcessingOrder;
 use crate::topology::collisions::KEEP_ROWS;
 use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};

@@ -53,14 +53,6 @@ impl Topology {
             .collect()
     }
 
-    /// Declares that a repartition topic carries partial results, each of which replaces the last one of its part. A cache can
-    /// then merge them in any order of processing. `topic` lacks the application id.
-    #[doc(hidden)]
-    pub fn declare_partial_results(&mut self, topic: &str) -> &mut Self {
-        self.partial_results.insert(topic.to_owned());
-        self
-    }
-
     /// Returns the topics of partial results, each with whether its reader does nothing but merge them and write the result.
     pub(super) fn partial_result_topics<'p>(&self, plan: &'p TopologyPlan) -> Vec<(&'p Arc<str>, bool)> {
         let only_merges = |sub: &SubtopologyPlan| {
@@ -119,6 +111,12 @@ impl Topology {
         let purged = self.stores.iter().filter(|(_, store)| is_purged(store));
         purged.map(|(name, _)| Arc::clone(name)).collect()
     }
+}
+
+/// Declares that a repartition topic carries partial results, each of which replaces the last one of its part. A cache can
+/// then merge them in any order of processing. `topic` lacks the application id.
+pub fn declare_partial_results(topology: &mut Topology, topic: &str) {
+    topology.partial_results.insert(topic.to_owned());
 }
 
 fn makes_table(node: &NodeDefinition) -> bool {

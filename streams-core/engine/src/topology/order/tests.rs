@@ -53,8 +53,7 @@ fn only_event_time_order_marks_topics_and_disables_retention() {
 fn cycle_warns_and_only_stores_feeding_ordered_input_forward_immediately() {
     let (topology, plan) = planned(ProcessingOrder::EventTime);
     assert!(
-        topology
-            .order_warning(&plan)
+        order_warning(&topology, &plan)
             .unwrap()
             .starts_with("records of app-back are processed in arrival order")
     );

@@ -7,10 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{OrderPlan, read_topics, written_topic};
-use crate::codec::{CommitMetadata, TaskProgress};
+use crate::codec::{CommitMetadata, TaskProgress, task_progress};
 use crate::topology::timing::{Buffer, Lookups};
 use crate::topology::{NodeDefinition, Topology, TopologyPlan};
-use streams_core_record::__private::task_progress;
 
 /// Selects one of a task's source times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core_record::__private::MetadataKey;
-
 use super::{Buffer, ClosingRule, Delay, Results};
+use crate::codec::MetadataKey;
 use crate::config::ProcessingOrder;
 use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, UNBOUNDED};
 

@@ -73,7 +73,6 @@ struct ForAll<'a> {
 
 impl ClassicMember {
     /// Returns the process ids of all members while this member computes their assignments.
-    #[doc(hidden)]
     #[must_use]
     pub fn processes(&self) -> Option<BTreeSet<String>> {
         let Phase::Leading { members } = &self.phase else {
@@ -89,14 +88,12 @@ impl ClassicMember {
 
     /// Returns whether this member leads a group whose assignment an earlier process computed. Partitions may have been
     /// added since, so the caller passes the assignments to [`on_inherited`](Self::on_inherited).
-    #[doc(hidden)]
     #[must_use]
     pub fn inherits_assignment(&self) -> bool {
         self.phase == Phase::Stable && self.leads && self.topics.is_none()
     }
 
     /// Starts a rebalance unless the members' assignments cover exactly the existing partitions.
-    #[doc(hidden)]
     pub fn on_inherited<'a>(&mut self, layout: &TaskLayout, assignments: impl Iterator<Item = &'a [u8]>, now_ms: i64) {
         let assigned = assignments.filter_map(|bytes| Assignment::read(bytes).ok());
         let assigned = assigned.flat_map(|assignment| assignment.partitions);

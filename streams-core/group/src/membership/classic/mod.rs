@@ -45,6 +45,11 @@ use crate::record::TaskId;
 pub use self::assignor::{Candidate, Share, assign};
 pub use self::layout::{SubtopologyLayout, TaskLayout, TaskPlan, fingerprint};
 pub use super::member::Coordination;
+pub use deploy::claim::ShareClaim;
+pub use deploy::{GroupRecovery, ShareClaims, SharePlan, ShareStep};
+pub use inventory::{Inventory, OpenCopy, Positions, ProcessInventory};
+pub use matched::{MatchedTopics, set_matched_topics};
+pub use warm_ups::WarmUps;
 
 /// The name of the assignment strategy. Members with another one, such as Java's `stream`, cannot join the same group.
 pub const PROTOCOL: &str = "streams-rust";
@@ -261,7 +266,6 @@ impl ClassicMember {
     }
 
     /// Requests this session timeout, and the configured one if the brokers do not allow it.
-    #[doc(hidden)]
     pub fn prefer_session_timeout(&mut self, timeout_ms: i32) {
         self.short_session_ms = Some(timeout_ms);
     }

@@ -104,7 +104,9 @@ impl Assignment {
     }
 }
 
-pub(crate) fn write_subscription(subscription: &Subscription, report: Option<&Report>) -> Vec<u8> {
+/// Encodes a subscription with its report.
+#[must_use]
+pub fn write_subscription(subscription: &Subscription, report: Option<&Report>) -> Vec<u8> {
     let mut out = Writer::new();
     out.i16(VERSION);
     old_list(&subscription.topics, &mut out, |topic, out| out.short_string(topic));
@@ -117,7 +119,11 @@ pub(crate) fn write_subscription(subscription: &Subscription, report: Option<&Re
     out.into_bytes()
 }
 
-pub(crate) fn read_subscription(bytes: &[u8]) -> Result<(Subscription, Option<Report>), WireError> {
+/// Decodes a subscription with its report.
+///
+/// # Errors
+/// Fails if the bytes are malformed.
+pub fn read_subscription(bytes: &[u8]) -> Result<(Subscription, Option<Report>), WireError> {
     let mut bytes = Reader::new(bytes);
     let version = bytes.i16()?;
     let topics = read_list(&mut bytes, |bytes| Ok(bytes.short_string()?.unwrap_or_default()))?;
@@ -137,7 +143,9 @@ pub(crate) fn read_subscription(bytes: &[u8]) -> Result<(Subscription, Option<Re
     Ok((subscription, report))
 }
 
-pub(crate) fn write_assignment(assignment: &Assignment, advice: Option<&Advice>) -> Vec<u8> {
+/// Encodes an assignment with its advice.
+#[must_use]
+pub fn write_assignment(assignment: &Assignment, advice: Option<&Advice>) -> Vec<u8> {
     let mut out = Writer::new();
     out.i16(VERSION);
     old_list(&assignment.partitions, &mut out, |of, out| {
@@ -148,7 +156,11 @@ pub(crate) fn write_assignment(assignment: &Assignment, advice: Option<&Advice>)
     out.into_bytes()
 }
 
-pub(crate) fn read_assignment(bytes: &[u8]) -> Result<(Assignment, Option<Advice>), WireError> {
+/// Decodes an assignment with its advice.
+///
+/// # Errors
+/// Fails if the bytes are malformed.
+pub fn read_assignment(bytes: &[u8]) -> Result<(Assignment, Option<Advice>), WireError> {
     if bytes.is_empty() {
         return Ok(Default::default());
     }

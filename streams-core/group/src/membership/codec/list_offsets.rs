@@ -6,6 +6,8 @@ use super::Request;
 use super::structs::{TopicOf, wire_struct};
 use super::wire::{Reader, Wire, WireError, Writer};
 
+pub use high_watermarks::HighWatermarksRequest;
+
 /// The lowest and highest supported versions, which have the same layout.
 pub const VERSIONS: (i16, i16) = (4, 5);
 

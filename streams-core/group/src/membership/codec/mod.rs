@@ -43,23 +43,21 @@ pub mod delete_groups;
 pub mod describe;
 pub mod describe_classic;
 pub mod describe_consumer;
-pub(crate) mod empty_transaction;
+pub mod empty_transaction;
 pub mod fetch;
 pub mod heartbeat;
-#[doc(hidden)]
 pub mod list_offsets;
 pub mod metadata;
 pub mod offset_commit;
 pub mod offset_fetch;
-pub(crate) mod probe;
+pub mod probe;
 mod reader;
-pub(crate) mod requirements;
+pub mod requirements;
 pub mod sasl;
-#[doc(hidden)]
 pub mod scram;
 pub mod structs;
 pub mod transactions;
-pub(crate) mod warm_up;
+pub mod warm_up;
 pub mod wire;
 mod writer;
 

@@ -12,8 +12,11 @@ const MAX_ITERATIONS: u32 = 1_000_000;
 pub struct ServerFirst<'m> {
     /// The entire message, which both proofs sign.
     pub text: &'m str,
+    /// The client's nonce, followed by the server's.
     pub nonce: &'m str,
+    /// The salt of the password.
     pub salt: Vec<u8>,
+    /// The number of hash iterations.
     pub iterations: u32,
 }
 

@@ -18,7 +18,6 @@ pub const MARKERS_VERSION: i16 = 1;
 /// The only version of [`WriteProbeRequest`], known to all brokers since 2.8.
 pub const PROBE_VERSION: i16 = 3;
 /// The lowest and highest supported versions of [`WriteProbeRequest`].
-#[doc(hidden)]
 pub const PROBE_VERSIONS: (i16, i16) = (1, PROBE_VERSION);
 
 /// An `AddOffsetsToTxn` request for a nonexistent producer. It changes nothing and is always rejected. The error code

@@ -53,8 +53,8 @@ impl KeptMarks {
 
 /// The state of one store's changelog, as recorded by a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ChangelogMark<'m> {
+    /// The store's name.
     pub store: &'m str,
     id: u64,
     /// A lower bound of the end offset of the changelog partition.
@@ -84,7 +84,6 @@ fn parse(name: &str, end: i64) -> Option<ChangelogMark<'_>> {
 
 impl CommitMetadata {
     /// Records the changelog of `store`, unless the entry would make the metadata too long for a broker.
-    #[doc(hidden)]
     pub fn mark_changelog(&mut self, store: &str, topic_id: [u8; 16], end: i64) {
         let Some(id) = folded(topic_id) else { return };
         self.raise_if_it_fits(&format!("{LOG}{id:016x}:{store}"), end);
@@ -97,20 +96,17 @@ impl CommitMetadata {
     }
 
     /// Returns the changelogs that the commit recorded.
-    #[doc(hidden)]
     pub fn changelog_marks(&self) -> impl Iterator<Item = ChangelogMark<'_>> {
         self.entries.iter().filter_map(|(name, end)| parse(name, *end))
     }
 
     /// Records an offset of the store's changelog, with a time that no window below it starts after.
-    #[doc(hidden)]
     pub fn mark_purge(&mut self, store: &str, (offset, time_ms): (i64, i64)) {
         let [of_offset, of_time] = PURGE.map(|prefix| format!("{prefix}{store}"));
         self.set_if_they_fit(&[(&of_offset, offset), (&of_time, time_ms)]);
     }
 
     /// Returns that offset and time, if they belong to the changelog with this topic id.
-    #[doc(hidden)]
     pub fn purge_mark(&self, store: &str, topic_id: [u8; 16]) -> Option<(i64, i64)> {
         let id = folded(topic_id)?;
         self.changelog_marks()
@@ -120,13 +116,11 @@ impl CommitMetadata {
     }
 
     /// Records how far an external sink has written, unless the entry would make the metadata too long for a broker.
-    #[doc(hidden)]
     pub fn mark_sink(&mut self, id: u32, next_offset: i64) {
         self.raise_if_it_fits(&format!("{SINK}{id:08x}"), next_offset);
     }
 
     /// Returns the id and the next offset of each recorded sink.
-    #[doc(hidden)]
     pub fn sink_marks(&self) -> impl Iterator<Item = (u32, i64)> {
         let id = |name: &str| u32::from_str_radix(name.strip_prefix(SINK)?, 16).ok();
         self.entries
@@ -135,13 +129,11 @@ impl CommitMetadata {
     }
 
     /// Returns whether the writer knew of changelog marks. Otherwise a missing mark means nothing.
-    #[doc(hidden)]
     pub fn accounts_for_stores(&self) -> bool {
         self.entries.keys().any(|name| name.starts_with(LOG))
     }
 
     /// Returns the metadata without the entries of this module: the clocks only.
-    #[doc(hidden)]
     pub fn without_marks(mut self) -> Self {
         let prefixes = [LOG, RETIRED, SINK, TOPIC, super::super::offset_copy::COPIED]
             .into_iter()
@@ -156,20 +148,17 @@ impl CommitMetadata {
 /// The entries that only the commands write.
 impl CommitMetadata {
     /// Records that every store is accounted for, even if none has a mark.
-    #[doc(hidden)]
     pub fn account_for_stores(&mut self) {
         self.raise_if_it_fits(LOG, 0);
     }
 
     /// Removes the marks of the stores for which `is_gone` returns `true`.
-    #[doc(hidden)]
     pub fn forget_changelogs(&mut self, is_gone: impl Fn(&str) -> bool) {
         self.entries
             .retain(|name, end| !parse(name, *end).is_some_and(|mark| is_gone(mark.store)));
     }
 
     /// Records that the application continues under the id `successor`.
-    #[doc(hidden)]
     pub fn retire(&mut self, successor: &str) {
         self.entries.retain(|name, _| !name.starts_with(RETIRED));
         self.raise(&format!("{RETIRED}{successor}"), 0);
@@ -179,7 +168,6 @@ impl CommitMetadata {
     }
 
     /// Returns the id under which a retired application continues.
-    #[doc(hidden)]
     pub fn successor(&self) -> Option<&str> {
         self.entries.keys().find_map(|name| name.strip_prefix(RETIRED))
     }

@@ -19,6 +19,7 @@ pub(super) use hazards::Observer;
 use hazards::{Finding, Findings};
 pub(super) use reader::NamedFloats;
 pub use reader::{Unreserved, read_limited};
+pub use trace::{reorder_hash_maps, trace_collections};
 pub use writer::Observed;
 
 /// The depth at which writing stops, so that a value that no format can read does not overflow the stack either.

@@ -2,9 +2,8 @@
 
 use std::sync::Mutex;
 
-use streams_core_engine::__private::dropped_records_topic;
-
 use crate::config::StreamsConfig;
+use crate::dead_letters::dropped_records_topic;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicOperation, TopicSpec, actual_setting};
 use crate::kafka::errors::{ClientError, ClientErrorKind};

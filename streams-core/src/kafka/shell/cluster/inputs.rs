@@ -11,9 +11,6 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use streams_core_engine::__private::{check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns};
-use streams_core_group::__private::MatchedTopics;
-
 use super::REQUEST_TIMEOUT_MS;
 use crate::config::StreamsConfig;
 use crate::error::{Error, ProcessResult};
@@ -21,7 +18,11 @@ use crate::kafka::admin::AdminClient;
 use crate::kafka::errors::ClientError;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::sync::lock;
-use crate::topology::{InternalTopicDefaults, Topology, TopologyError, TopologyPlan};
+use crate::membership::classic::MatchedTopics;
+use crate::topology::{
+    InternalTopicDefaults, Topology, TopologyError, TopologyPlan, check_pattern_counts, is_reserved, matches_pattern,
+    unmatched_patterns,
+};
 
 /// The most of `max.input.delay.ms` that is granted to a new topic's first record, in milliseconds. A very long delay keeps
 /// partitions from becoming idle, but must not stop all tasks.

@@ -19,13 +19,11 @@ use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::InternalTopicManager;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
-use crate::membership::classic::{TaskLayout, TopicsReport};
+use crate::membership::classic::{MatchedTopics, TaskLayout, TopicsReport};
 use crate::membership::{ORDER_MARK, Status, StatusCode};
-use crate::topics::requirements;
-use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan};
+use crate::topics::{requirements, versioned_changelogs};
+use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan, resolve_existing};
 use streams_core_client::deadline::Deadline;
-use streams_core_engine::__private::versioned_changelogs;
-use streams_core_group::__private::MatchedTopics;
 
 /// The pause between checks for newly created topics, in milliseconds.
 const PAUSE_MS: u64 = 50;
@@ -155,7 +153,7 @@ impl InternalTopics {
         let (topology, plan) = (&inputs.topology, &inputs.plan);
         let mut known = describe_own(&admin, plan, deadline)?;
         let count = |topic: &str| known.get(topic).map(|topic| topic.partitions);
-        let resolved = topology.resolve_existing(plan, count)?;
+        let resolved = resolve_existing(topology, plan, count)?;
         let mut missing = specs_of_missing(plan, &resolved, &known);
         if !missing.is_empty() {
             let lifted = time_limits::of_brokers(&admin, plan, topology.time.max_time_ahead_ms, deadline);

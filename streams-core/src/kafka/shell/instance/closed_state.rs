@@ -41,7 +41,7 @@ pub(super) fn task_of(path: &Path) -> Option<TaskId> {
 
 #[cfg(feature = "rocksdb")]
 fn stored_positions(path: &Path) -> Result<BTreeMap<String, i64>, BoxError> {
-    streams_state::__private::stored_positions(path)
+    streams_state::stored_positions(path)
 }
 
 #[cfg(not(feature = "rocksdb"))]

@@ -3,10 +3,6 @@
 use std::sync::Arc;
 use std::sync::mpsc::Sender;
 
-use streams_core_client::__private::start_membership;
-use streams_core_engine::__private::CommitChecks;
-use streams_core_group::__private::{Inventory, WarmUps};
-use streams_core_tools::kafka::__private::ClusterTransactions;
 use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
@@ -15,7 +11,8 @@ use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::group::{
-    ClassicMembership, InternalTopicManager, MembershipConfig, TransactionWatch, leave_consumer, leave_surplus,
+    ClassicMembership, InternalTopicManager, MembershipConfig, StreamsMembership, TransactionWatch, leave_consumer,
+    leave_surplus,
 };
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
@@ -37,9 +34,12 @@ use crate::kafka::shell::thread::progress::ProgressPoller;
 use crate::kafka::shell::thread::purger::Purger;
 use crate::kafka::shell::thread::size_limits::Sizes;
 use crate::kafka::shell::thread::{Shared, StreamThread, ThreadEvent};
+use crate::kafka::transaction_logs::ClusterTransactions;
 use crate::membership::MembershipError;
+use crate::membership::classic::{Inventory, WarmUps};
 use crate::metrics::activity::ActivitySampler;
 use crate::query::QueryRegistry;
+use crate::runtime::commit_check::CommitChecks;
 use crate::runtime::{RetainedStores, StreamThreadCore};
 use crate::stores::GlobalStores;
 use streams_core_engine::publish::{BufferMetrics, ThreadMetrics};
@@ -222,9 +222,10 @@ impl Launcher {
             rack: membership.rack_id.clone(),
             max_replicas: usize::try_from(config.max_warmup_replicas).unwrap_or(0),
         };
-        let (events, commands) = start_membership(membership, warm_ups).map_err(|error| Error::Membership {
-            message: error.to_string(),
-        })?;
+        let (events, commands) =
+            StreamsMembership::start_with(membership, Some(warm_ups)).map_err(|error| Error::Membership {
+                message: error.to_string(),
+            })?;
         let committer = Committer::start(
             &ids.stream_thread(number),
             consumer.wake_handle(),

@@ -10,12 +10,12 @@ use std::time::Duration;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::kafka::admin::{AdminClient, PartitionReplicas};
 use crate::kafka::errors::ClientError;
+use crate::kafka::newest_savepoint::NewestSavepoint;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
+use crate::publish::SavepointMetrics;
 use streams_core_client::deadline::Deadline;
-use streams_core_engine::__private::SavepointMetrics;
 use streams_core_engine::publish::{ReplicaMetrics, TopicReplicas};
-use streams_core_tools::kafka::__private::NewestSavepoint;
 
 /// The delay before the first check, in milliseconds. By then the internal topics exist, and startup is not slowed down.
 const FIRST_CHECK_MS: u64 = 5_000;

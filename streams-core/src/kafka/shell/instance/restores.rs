@@ -5,16 +5,14 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use streams_core_record::__private::{MetadataKind, RestoreMarks};
-use streams_core_tools::kafka::__private::copied_offsets;
-use streams_state::__private::LastRestore;
-use streams_state::StateDirectory;
+use streams_state::{LastRestore, StateDirectory};
 
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, MetadataKind, RestoreMarks};
 use crate::config::StreamsConfig;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::{GroupTarget, offsets_so_far};
+use crate::kafka::mirrored::copied_offsets;
 use crate::kafka::shell::sync::lock;
 use crate::membership::MembershipError;
 use crate::record::GroupOffset;

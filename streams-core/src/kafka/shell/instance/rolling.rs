@@ -38,11 +38,10 @@ use crate::kafka::shell::controls::Hold;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::group_target;
 use crate::kafka::upgrade::{Admission, RollingDeploy, UpgradeError};
-use crate::membership::classic::TopicsReport;
+use crate::membership::classic::{MatchedTopics, TopicsReport};
 use crate::membership::{Status, StatusCode, TopicInfo};
 use crate::topology::TopologyLock;
 use streams_core_client::deadline::Deadline;
-use streams_core_group::__private::MatchedTopics;
 pub(super) use warm_up::WarmUp;
 
 /// The interval between checks of the history.
@@ -177,7 +176,7 @@ impl Rollout {
             inner.rolling_deploys.store(false, Ordering::Relaxed);
             return Ok(None);
         }
-        let file = directory.folder().join(streams_state::__private::DEPLOYED_TOPOLOGY);
+        let file = directory.folder().join(streams_state::DEPLOYED_TOPOLOGY);
         let last_run = match std::fs::read_to_string(&file) {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
             text => Some(text.map_err(|error| inaccessible(&file, &error))?),

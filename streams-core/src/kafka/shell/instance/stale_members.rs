@@ -4,7 +4,7 @@
 use streams_state::StateDirectory;
 
 use super::streams::KafkaStreams;
-use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee, StreamsConfig};
+use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee, StreamsConfig, allows_short_session};
 use crate::kafka::group::{leave_classic, leave_consumer, leave_surplus};
 use crate::kafka::producer::TransactionalProducer;
 use crate::kafka::shell::sync::lock;
@@ -17,9 +17,8 @@ const FENCE_MS: u64 = 10_000;
 impl KafkaStreams {
     /// Makes a classic group replace this instance sooner after a crash. Call it before the start. The default session
     /// timeout stays if the settings or the brokers do not allow `timeout_ms`.
-    #[doc(hidden)]
-    pub fn prefer_session_timeout(&self, timeout_ms: i32) {
-        let is_allowed = self.config().allows_short_session(timeout_ms);
+    pub(crate) fn prefer_session_timeout(&self, timeout_ms: i32) {
+        let is_allowed = allows_short_session(self.config(), timeout_ms);
         lock(&self.inner.running).short_session_ms = is_allowed.then_some(timeout_ms);
     }
 }

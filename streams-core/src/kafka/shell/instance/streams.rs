@@ -1,6 +1,5 @@
 //! The handle that starts, monitors and closes an instance. Java: `KafkaStreams`.
 
-use crate::__private::unordered_output_warning;
 use crate::snapshots::SnapshotStore;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -23,7 +22,7 @@ use crate::processor::ErrorHandlers;
 use crate::query::HostInfo;
 use crate::restore::StorePosition;
 use crate::runtime::{CoreStatus, RestoreProgress, StreamThreadExceptionResponse};
-use crate::topology::{InternalTopicDefaults, Topology};
+use crate::topology::{InternalTopicDefaults, Topology, order_warning, unordered_output_warning};
 
 /// The status of one stream thread.
 #[derive(Clone, Debug)]
@@ -153,7 +152,7 @@ impl KafkaStreams {
             (Err(error), _) => return Err(Error::from(error).into()),
         };
         let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
-        let warnings = [topology.order_warning(&plan), unordered_output_warning(&topology)];
+        let warnings = [order_warning(&topology, &plan), unordered_output_warning(&topology)];
         for warning in warnings.into_iter().flatten() {
             tracing::warn!("{warning}");
         }

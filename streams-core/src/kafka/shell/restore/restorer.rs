@@ -9,7 +9,6 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
-use streams_core_engine::__private::Replay;
 use tracing::Span;
 
 use crate::TaskId;
@@ -17,7 +16,7 @@ use crate::kafka::consumer::WakeHandle;
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::sync::lock;
 use crate::query::QueryRegistry;
-use crate::restore::{RestoreListeners, StorePosition, tell_suspended};
+use crate::restore::{Replay, RestoreListeners, StorePosition, tell_suspended};
 use crate::runtime::{CallFailure, FailureClass, RestoreJob, RestoreProgress, Restored, SuspendedStandby};
 use work::Worker;
 

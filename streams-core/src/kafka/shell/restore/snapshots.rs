@@ -9,8 +9,7 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use streams_state::__private::LastRestore;
-use streams_state::{ChangelogFacts, IncomingState, StateDirectory, StateError, StoreSpec, TaskState};
+use streams_state::{ChangelogFacts, IncomingState, LastRestore, StateDirectory, StateError, StoreSpec, TaskState};
 
 use crate::TaskId;
 use crate::kafka::shell::clock::Clock;

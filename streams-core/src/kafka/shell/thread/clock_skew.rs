@@ -1,10 +1,9 @@
 //! Compares a stream thread's clock, which never jumps, with the system clock, and reports a wrong one.
 
-use streams_core_engine::__private::{clock_skew_ms, on_system_clock};
-
 use super::StreamThread;
 use crate::kafka::shell::conditions::ConditionKind;
 use crate::kafka::shell::hooks::wall_clock;
+use crate::runtime::{clock_skew_ms, on_system_clock};
 
 impl StreamThread {
     pub(super) fn compare_clocks(&mut self) {

@@ -28,9 +28,9 @@ use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::hooks;
 use crate::kafka::shell::restore::restorer::Restorer;
 use crate::membership::MembershipCommand;
+use crate::runtime::commit_check::ProducerEvent;
 use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, StreamThreadCore};
 use streams_core_client::logins::Logins;
-use streams_core_engine::__private::ProducerEvent;
 use streams_core_engine::publish::BufferMetrics;
 
 /// The clients of one stream thread.

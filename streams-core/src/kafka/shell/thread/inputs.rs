@@ -3,8 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use streams_core_engine::__private::set_plan;
-
 use super::StreamThread;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::errors::ClientError;
@@ -13,7 +11,7 @@ use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 use crate::kafka::shell::cluster::inputs::Inputs;
 use crate::membership::codec::structs::EndpointPartitions;
 use crate::query::HostMap;
-use crate::runtime::CommittedOffset;
+use crate::runtime::{CommittedOffset, set_plan};
 use crate::topics::Topics;
 
 impl StreamThread {

@@ -4,7 +4,6 @@ use std::sync::atomic::Ordering;
 use std::sync::mpsc::TryRecvError;
 use std::time::Duration;
 
-use streams_core_client::__private::metadata_responses;
 use streams_core_engine::publish::Phase;
 
 use super::StreamThread;
@@ -129,7 +128,7 @@ impl ThreadIo for StreamThread {
             code: error.name.clone(),
             message: error.to_string(),
         })?;
-        let responses = (!fetched.is_empty()).then(|| metadata_responses(&self.clients.consumer));
+        let responses = (!fetched.is_empty()).then(|| self.clients.consumer.metadata_responses());
         (self.clients.auditor).watch_inputs(self.clients.cluster.admin(), responses, &mut self.core);
         self.polled_ns = Clock::now_ns();
         self.shared.polled(self.polled_ns);

@@ -4,11 +4,10 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use streams_core_client::__private::EndsReader;
-
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
+use crate::kafka::group::EndsReader;
 use crate::kafka::producer::DEFAULT_SEND_WAIT_MS;
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::clock::Clock;

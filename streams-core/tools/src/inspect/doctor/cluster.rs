@@ -7,7 +7,6 @@ use crate::inspect::Permission;
 
 impl Finding {
     /// Creates the note about a check whose facts could not be read.
-    #[doc(hidden)]
     #[must_use]
     pub fn of_skipped_check(application_id: &str, check: &str) -> Self {
         let remedy = "run the command as a principal that may read these";

@@ -26,7 +26,6 @@ impl Finding {
     }
 
     /// Creates a finding for a problem that the application has reported.
-    #[doc(hidden)]
     #[must_use]
     pub fn of_problem(count: &ProblemCount, topology: Option<&Topology>, now_ms: i64) -> Self {
         let (text, problem) = count.describe(topology, now_ms);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::rules::finding;
 use super::{Finding, Severity};
 use crate::topics::alter_command;
-use crate::topology::{Topology, TopologyPlan};
+use crate::topology::{Topology, TopologyPlan, required_history};
 
 const TYPE: &str = "message.timestamp.type";
 /// The settings with which a topic keeps all records.
@@ -17,9 +17,9 @@ const KEEPING: [(&str, &str); 3] = [
 
 /// What an application needs of an input topic.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct InputNeeds {
+    /// The input topic's name.
     pub topic: String,
     append_time: bool,
     history: bool,
@@ -34,7 +34,7 @@ impl InputNeeds {
             .filter(|_| is_log_time)
             .map(|topic| (&**topic, Self::in_log_time(topic)));
         let mut all: BTreeMap<&str, Self> = ordered.collect();
-        for topic in topology.required_history() {
+        for topic in required_history(topology) {
             let needs = all.entry(topic).or_default();
             (needs.topic, needs.history) = (topic.to_owned(), true);
         }

@@ -17,7 +17,6 @@ use super::{BlockingProducer, GroupReport, Permission, TransactionReport};
 use crate::config::GroupProtocol;
 #[doc(inline)]
 pub use crate::metrics::Severity;
-#[doc(hidden)]
 pub use inputs::InputNeeds;
 
 /// A problem or observation for an operator to review.

@@ -270,7 +270,7 @@ fn retention(facts: &Facts) -> Vec<Finding> {
         return Vec::new();
     };
     // Dropped records have the time of their drop.
-    let dropped = streams_core_engine::__private::dropped_records_topic(&facts.application_id);
+    let dropped = crate::dead_letters::dropped_records_topic(&facts.application_id);
     let written = (facts.topics.iter()).filter(|topic| topic.role != Role::Input && topic.name != dropped);
     let found = written.filter_map(|topic| {
         let kept_ms = retention_ms(|key| topic.configs.get(key).map(String::as_str))?;
@@ -300,7 +300,6 @@ impl Finding {
     }
 
     /// Creates the finding for a topic that deletes records as soon as they are written.
-    #[doc(hidden)]
     #[must_use]
     pub fn of_expired_output(topic: &str, reason: &str) -> Self {
         let remedy = format!(

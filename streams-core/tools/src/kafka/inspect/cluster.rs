@@ -1,7 +1,5 @@
 //! Collects cluster facts for the doctor: broker features, this client's permissions and partition counts.
 
-use streams_core_group::__private::{BASIC_REQUESTS, TRANSACTION_REQUESTS};
-
 use super::Inspector;
 use crate::config::ClientIds;
 use crate::inspect::Permission;
@@ -9,7 +7,8 @@ use crate::inspect::doctor::{BrokerFacts, Facts, Role};
 use crate::kafka::group::{may_read_group, may_write_transactions, offers_of};
 use crate::membership::codec::api_versions::ApiVersionsResponse;
 use crate::membership::codec::metadata::{Metadata, NOT_ASKED, TopicMetadata};
-use crate::topology::{Topology, TopologyError, TopologyPlan};
+use crate::membership::codec::requirements::{BASIC_REQUESTS, TRANSACTION_REQUESTS};
+use crate::topology::{Topology, TopologyError, TopologyPlan, resolve_existing};
 
 pub(super) const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
 
@@ -71,7 +70,7 @@ pub(super) fn partition_mismatch(topology: &Topology, plan: &TopologyPlan, metad
         let topic = metadata.topics.iter().find(|topic| topic.name == name)?;
         i32::try_from(topic.partitions.len()).ok().filter(|count| *count > 0)
     };
-    match topology.resolve_existing(plan, count) {
+    match resolve_existing(topology, plan, count) {
         Ok(_) | Err(TopologyError::MissingTopics { .. }) => None,
         Err(error) => Some(error.to_string()),
     }

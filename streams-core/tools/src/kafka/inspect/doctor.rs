@@ -12,7 +12,7 @@ use crate::kafka::clock::Clock;
 use crate::kafka::group::{batch_heads, cluster_metadata, offsets_so_far};
 use crate::membership::codec::fetch::BatchKind;
 use crate::membership::codec::metadata::{Metadata, TopicMetadata};
-use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan};
+use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan, order_warning};
 use crate::upgrade::topics;
 
 /// How many offsets before the end of each partition the batch headers are inspected.
@@ -62,7 +62,6 @@ impl Inspector {
     }
 
     /// Like [`examine`](Self::examine), but also describes each check that was skipped because its facts could not be read.
-    #[doc(hidden)]
     pub fn examine_with_skipped(&self, examination: &DoctorOptions) -> Result<(Facts, Vec<String>), InspectError> {
         let (config, mut skipped) = (&self.clients.config, Skipped::new());
         let mut settings: Vec<_> = match config.validate() {
@@ -86,7 +85,7 @@ impl Inspector {
         let warning = topology
             .as_ref()
             .zip(plan.as_ref())
-            .and_then(|(topology, plan)| topology.order_warning(plan));
+            .and_then(|(topology, plan)| order_warning(topology, plan));
         settings.extend(warning.map(|warning| ("processing.order".to_owned(), warning)));
         let roles = self.roles(examination, plan.as_ref())?;
         let names: Vec<&str> = roles.keys().map(String::as_str).collect();

@@ -25,7 +25,6 @@ impl Inspector {
     ///
     /// # Errors
     /// Fails if the group's offsets cannot be read.
-    #[doc(hidden)]
     pub fn problems(&self, now_ms: i64) -> Result<Vec<ProblemCount>, InspectError> {
         let mut all = CommitMetadata::default();
         for offset in offsets_so_far(&self.clients.target)? {

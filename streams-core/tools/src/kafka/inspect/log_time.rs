@@ -11,7 +11,6 @@ use crate::topology::InternalTopicDefaults;
 
 impl Inspector {
     /// Returns the cut-over that the application has stored, or `None` if it has not run in log-time order.
-    #[doc(hidden)]
     pub fn stored_cutover(&self) -> Result<Option<SystemTime>, InspectError> {
         let cutover_ms = GroupOffsets::new(&offsets_so_far(&self.clients.target)?).cutover_ms();
         Ok(cutover_ms.and_then(|ms| UNIX_EPOCH.checked_add(Duration::from_millis(ms.max(0).unsigned_abs()))))
@@ -19,7 +18,6 @@ impl Inspector {
 
     /// Returns the findings about the cut-over, and about inputs that lack `LogAppendTime` or lose their history. The inputs
     /// whose settings are unknown are described in `skipped`.
-    #[doc(hidden)]
     pub fn examine_inputs(&self, options: &DoctorOptions, facts: &Facts, skipped: &mut Vec<String>) -> Vec<Finding> {
         let config = &self.clients.config;
         // Other rules report offsets that cannot be read.

@@ -34,7 +34,9 @@ pub use crate::metrics::DroppedRecords;
 pub use crate::test_driver::LogRecord;
 pub use doctor::DoctorOptions;
 pub use error::InspectError;
+pub use new_topics::{NewTopics, create_topics};
 pub use read::{AuditedTopics, PartitionPart, ReadFrom, ReadPart, ReadRecord};
+pub use recovery::examine_recovery;
 pub use transactions::{AbortTarget, Aborted};
 pub use watermarks::InputWatermark;
 
@@ -144,7 +146,6 @@ impl Inspector {
     }
 
     /// Counts the committed records of a topic by reading it.
-    #[doc(hidden)]
     pub fn count_records(&self, topic: &str) -> Result<u64, InspectError> {
         Ok(self.clients.unread(&[topic], &[])?.into_values().sum())
     }

@@ -46,7 +46,6 @@ impl Inspector {
 
     /// Adds the last committed records of each partition of `topic` to `checks`. In a table only a key's newest row
     /// counts.
-    #[doc(hidden)]
     pub fn sample_keys(&self, checks: &JoinChecks, topic: &str, is_table: bool) -> Result<(), InspectError> {
         let partitions = self.existing(topic)?;
         let count = i32::try_from(partitions.len()).unwrap_or(i32::MAX);

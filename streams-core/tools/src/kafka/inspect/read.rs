@@ -191,7 +191,6 @@ impl Inspector {
     ///
     /// # Errors
     /// The same as for [`read`](Self::read).
-    #[doc(hidden)]
     pub fn partitions(&self, topic: &str) -> Result<i32, InspectError> {
         Ok(self.existing(topic)?.len() as i32)
     }
@@ -201,7 +200,6 @@ impl Inspector {
     ///
     /// # Errors
     /// The same as for [`read`](Self::read).
-    #[doc(hidden)]
     pub fn scan(
         &self,
         topic: &str,

@@ -2,17 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use streams_core_engine::__private::{cumulative_inputs, retired_reason};
-use streams_core_record::__private::{HistoryMark, MetadataKind, UNFINISHED_RESTORE};
-
 use super::{DoctorOptions, Facts, Finding, Inspector, Severity};
+use crate::codec::{HistoryMark, MetadataKind, UNFINISHED_RESTORE};
 use crate::inspect::doctor::{Role, TopicFacts};
 use crate::kafka::group::offsets_so_far;
 use crate::kafka::mirrored::{Mirrored, metadata_of};
 use crate::kafka::newest_savepoint::NewestSavepoint;
 use crate::kafka::savepoint::inspect::restore_risks;
+use crate::runtime::retired_reason;
 use crate::savepoint::Savepoints;
-use crate::topology::{InternalTopicDefaults, is_repartition_name};
+use crate::topology::{InternalTopicDefaults, cumulative_inputs, is_repartition_name};
 use crate::upgrade::GroupOffset;
 
 const HOUR_MS: i64 = 3_600_000;

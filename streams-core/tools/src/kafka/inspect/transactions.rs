@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_engine::__private::{Commit, End, Survey};
-
 use super::cluster::{READ, may};
 use super::{InspectError, Inspector};
 use crate::TopicPartition;
@@ -17,6 +15,7 @@ use crate::kafka::producer::TransactionalProducer;
 use crate::membership::codec::Request as _;
 use crate::membership::codec::metadata::Broker;
 use crate::membership::codec::transactions::DescribeTransactionsRequest;
+use crate::runtime::commit_check::{Commit, End, Survey};
 
 /// The states in which a transaction blocks its partitions.
 const OPEN: [&str; 4] = ["Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"];
@@ -89,7 +88,7 @@ impl Inspector {
     }
 
     /// Adds a finding for each commit that needs a repair, and adds what cannot be checked to `skipped`.
-    pub(in crate::kafka) fn torn_commits(&self, facts: &Facts, findings: &mut Vec<Finding>, skipped: &mut Vec<String>) {
+    pub fn torn_commits(&self, facts: &Facts, findings: &mut Vec<Finding>, skipped: &mut Vec<String>) {
         const CHECK: &str = "torn commits and lost markers";
         let survey = match self.clients.survey() {
             Ok(None) if !facts.is_exactly_once => return,

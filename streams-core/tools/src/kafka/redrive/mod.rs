@@ -6,8 +6,6 @@ mod report;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_engine::__private::place_in_generation;
-
 use super::admin::OffsetSpec;
 use super::appender::Appender;
 use super::clock::Clock;
@@ -15,7 +13,9 @@ use super::group::offsets_so_far;
 use super::upgrade::{Clients, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
-use crate::dead_letters::{FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven};
+use crate::dead_letters::{
+    FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven, place_in_generation,
+};
 use crate::fetch::FetchedRecord;
 use crate::inspect::RedriveCheck;
 use crate::redrive_notes::Note;
@@ -24,6 +24,7 @@ use crate::{BoxError, Headers, TopicPartition};
 
 pub use crate::inspect::RedriveRisk;
 pub use outcome::RedriveOutcome;
+pub use replay::{redriven_after_reset, redriven_in};
 pub use report::{RedriveError, RedriveReport};
 
 /// The maximum size of one transaction, in bytes.

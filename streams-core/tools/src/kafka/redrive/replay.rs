@@ -1,8 +1,7 @@
 //! Finds the redriven records that a reset or a reprocessing run would process twice.
 
-use streams_core_record::__private::RestoreMarks;
-
 use crate::TopicPartition;
+use crate::codec::RestoreMarks;
 use crate::config::StreamsConfig;
 use crate::inspect::ResetPlan;
 use crate::kafka::group::offsets_so_far;

@@ -2,10 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::{HistoryMark, MetadataKey, RestoreMarks};
-
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, HistoryMark, MetadataKey, RestoreMarks};
 use crate::inspect::ResetPlan;
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::errors::ClientErrorKind;

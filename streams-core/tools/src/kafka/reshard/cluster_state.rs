@@ -1,7 +1,5 @@
 //! The cluster's state for the old and the new application.
 
-use streams_core_engine::__private::{is_reserved, with_cluster_topics};
-
 use super::{Reshard, ReshardBlocker, ReshardError};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -11,7 +9,7 @@ use crate::kafka::redrive::Redrive;
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::murmur2::partition_for_key;
 use crate::reshard::{Facts, Input, Plan};
-use crate::topology::{InternalTopicDefaults, NodeKind, SubtopologyPlan};
+use crate::topology::{InternalTopicDefaults, NodeKind, SubtopologyPlan, is_reserved, with_cluster_topics};
 use crate::upgrade::GroupOffset;
 
 /// The current state of both applications, and the resulting plan.

@@ -3,11 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_engine::__private::{
-    Missing, Reach, Survey, TransactionLogs as _, savepoints_topic, walk, with_cluster_topics,
-};
-use streams_core_record::__private::SavedRecord;
-
+use crate::codec::SavedRecord;
 use crate::kafka::admin::{Isolation, OffsetSpec, TopicSpec, own_settings};
 use crate::kafka::at_time::offsets_at;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -17,11 +13,12 @@ use crate::kafka::transaction_logs::ClusterTransactions;
 use crate::kafka::upgrade::{Clients, Copier, Topics as _, UpgradeError};
 use crate::membership::codec::fetch::BatchHead;
 use crate::runtime::Ranges;
-use crate::savepoint::__private::{
-    ClusterGroup, ClusterTopic, Edge, Layout, RecordVisitor, RestoreCluster, SaveCluster, TopicSettings,
+use crate::runtime::commit_check::{Missing, Reach, Survey, TransactionLogs as _, walk};
+use crate::savepoint::{
+    ClusterGroup, ClusterTopic, Edge, Layout, RecordVisitor, RestoreCluster, SaveCluster, SavepointError,
+    SavepointInfo, TopicSettings,
 };
-use crate::savepoint::{SavepointError, SavepointInfo};
-use crate::topology::{Topology, TopologyLock};
+use crate::topology::{Topology, TopologyLock, savepoints_topic, with_cluster_topics};
 use crate::{GroupOffset, TopicPartition};
 
 type Result<T> = std::result::Result<T, SavepointError>;

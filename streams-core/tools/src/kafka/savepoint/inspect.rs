@@ -11,7 +11,7 @@ use crate::inspect::doctor::{Finding, Severity};
 use crate::kafka::clock::Clock;
 use crate::kafka::group::cluster_metadata;
 use crate::kafka::upgrade::Clients;
-use crate::savepoint::__private::{RestorePlan, expired};
+use crate::savepoint::{RestorePlan, expired};
 use crate::topology::Topology;
 
 type Result<T> = std::result::Result<T, SavepointError>;

@@ -20,20 +20,19 @@
 mod cluster;
 pub(super) mod inspect;
 
-use streams_core_record::__private::MOVED;
-
 use super::upgrade::Clients;
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, MOVED};
 use crate::config::{ProcessingGuarantee, StreamsConfig};
-use crate::savepoint::__private::{InputStart, Purpose, RestoreOptions, RestorePlan, save};
 use crate::topology::Topology;
 use cluster::KafkaCluster;
 
+use crate::savepoint::{InputStart, Purpose, RestoreOptions, RestorePlan, save};
 pub use crate::savepoint::{
     Keep, OutputOffset, Progress, RestoreReport, Risk, RiskKind, SavepointError, SavepointInfo, SavepointKind,
     SavepointStorage, Savepoints,
 };
+pub use inspect::expired_savepoints;
 
 /// Creates a savepoint. Under exactly-once, the application can keep running.
 #[derive(Clone)]

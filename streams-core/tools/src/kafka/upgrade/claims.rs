@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use streams_core_group::__private::{ShareClaim, ShareClaims, SharePlan};
-
 use super::topology_history::History;
 use super::{RollingDeploy, UpgradeError};
 use crate::TaskId;
 use crate::kafka::group::describe_classic_group;
+use crate::membership::classic::{ShareClaim, ShareClaims, SharePlan};
 
 /// The maximum number of attempts to claim a share. One fails only if another instance has written first.
 const MAX_ATTEMPTS: usize = 100;

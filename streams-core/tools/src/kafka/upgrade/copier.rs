@@ -21,7 +21,7 @@ impl<'a> Copier<'a> {
         let mut properties = clients.producer.clone();
         properties.retain(|(name, _)| name != "transactional.id");
         let producer = TransactionalProducer::new(clients.with_tokens(properties))?;
-        streams_core_client::__private::request_producer_id(&producer);
+        producer.request_id();
         Ok(Copier {
             from,
             to,

@@ -6,13 +6,11 @@
 
 use std::time::Duration;
 
-use streams_core_record::__private::task_progress;
-
 use super::topology_history::History;
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::codec::drain_request::Request;
+use crate::codec::{CommitMetadata, task_progress};
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::clock::Clock;
 use crate::kafka::deadline::Deadline;
@@ -34,7 +32,6 @@ pub(super) fn lasts(request: &Request, ms: i64) -> bool {
 }
 
 /// Detects that topics are fully processed and get no more records.
-#[doc(hidden)]
 pub struct DrainWatch<'a> {
     clients: &'a Clients,
     topics: &'a [String],

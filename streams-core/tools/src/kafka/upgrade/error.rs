@@ -2,11 +2,10 @@
 
 use std::path::PathBuf;
 
-use streams_core_engine::__private::retired_reason;
-use streams_core_record::__private::{MOVED, MetadataKind, UNFINISHED_RESTORE};
-
+use crate::codec::{MOVED, MetadataKind, UNFINISHED_RESTORE};
 use crate::kafka::errors::{ClientError, TxnError};
 use crate::membership::MembershipError;
+use crate::runtime::retired_reason;
 use crate::upgrade::{Disagreement, Plan, SavedError};
 
 /// An upgrade error. In every case, the committed offsets are in the group or in the file, and a rerun resumes from

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use streams_core_record::__private::{MOVED, UNFINISHED_RESTORE};
-
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
+use crate::codec::{MOVED, UNFINISHED_RESTORE};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{

@@ -26,17 +26,16 @@ use crate::upgrade::{
     ChangelogCopy, ClusterFacts, GroupNow, GroupOffset, GroupType, Pending, Plan, SavedGroup, Step, Versions,
     marked_changelogs, next_step, repartitions_of, topics,
 };
-use streams_core_engine::__private::locked_versioned_changelogs;
 
+use crate::topics::locked_versioned_changelogs;
 pub use crate::topology::Fate;
 pub use crate::upgrade::{Disagreement, Outcome, TopicAction, UpgradeBlocker};
+pub use claims::ClaimLog;
 pub(super) use copier::Copier;
-#[doc(hidden)]
 pub use drain::DrainWatch;
 pub use error::UpgradeError;
 pub(super) use recreate_topics::Topics;
 pub use report::{Event, Preview};
-#[doc(hidden)]
 pub use rolling::{Admission, RollingDeploy};
 
 /// The maximum number of steps in one run. An upgrade takes five, or more if the application is started concurrently.
@@ -76,7 +75,6 @@ pub struct Upgrade {
 }
 
 /// The Kafka clients, configured with the application's settings.
-#[doc(hidden)]
 pub struct Clients {
     pub(super) target: GroupTarget,
     pub(super) admin: AdminClient,

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use streams_core_client::client_set::ClientSet;
+
 use super::{Clients, Copier, Topics, UpgradeError, WRITE_LIMIT_MS, admin_of};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -252,7 +254,7 @@ impl Clients {
         };
         while !open.is_empty() {
             // An instance that closes waits for this consumer.
-            if streams_core_client::__private::is_closing(&self.config) {
+            if ClientSet::of(&self.config).is_some_and(|clients| clients.is_closing()) {
                 return Err(stopped(open.keys().next(), "the instance is closed".to_owned()));
             }
             if deadline.has_passed() {

@@ -12,12 +12,11 @@ use crate::config::StreamsConfig;
 use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
 use crate::runtime::GroupOffsets;
-use crate::topology::{LockVerdict, TopologyLock};
+use crate::topology::{LockVerdict, TopologyLock, rolling_hazards};
 use crate::upgrade::{GroupOffset, marked_changelogs};
 
 /// The relation of an instance's topology to the active one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Admission {
     /// It is the active topology.
     Active,
@@ -57,7 +56,6 @@ struct Rollback {
 }
 
 /// One instance's view of the topology history.
-#[doc(hidden)]
 pub struct RollingDeploy {
     pub(super) clients: Clients,
     lock: TopologyLock,
@@ -68,6 +66,7 @@ pub struct RollingDeploy {
 }
 
 impl RollingDeploy {
+    /// Creates the view of an instance whose topology has this lock.
     pub fn new(config: &StreamsConfig, lock: TopologyLock) -> Result<Self, UpgradeError> {
         Ok(RollingDeploy {
             clients: Clients::new(config, "deploy")?,
@@ -252,7 +251,7 @@ impl RollingDeploy {
             problems.push(format!("{}, previously {}", self.version.order(), active.order()));
         }
         if problems.is_empty() {
-            problems.extend(self.lock.rolling_hazards(&old));
+            problems.extend(rolling_hazards(&self.lock, &old));
             problems.extend(self.store_problems(&old, &offsets)?);
             // For a rollback, running instances drain the topics.
             if !(is_earlier && has_members) {

@@ -5,14 +5,13 @@
 //! value clears the history. A record with the key `drain` and that offset holds a [`Request`]; versions that do not know
 //! it take it for the loser of a race. The same holds for a [`ShareClaim`], whose key starts with `share`.
 
-use streams_core_group::__private::ShareClaim;
-
 use super::{Clients, Copier, Topics, UpgradeError};
 use crate::TopicPartition;
 use crate::codec::drain_request::Request;
 use crate::config::StreamsConfig;
 use crate::kafka::admin::{Isolation, OffsetSpec, TopicSpec};
 use crate::kafka::errors::ClientErrorKind;
+use crate::membership::classic::ShareClaim;
 use crate::topology::{LockError, TopologyLock};
 
 /// The last line of a version that a restore has recorded for an application which may not use rolling deploys. Without them,

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use streams_core_engine::__private::Reach;
-
 use super::RestorePlan;
 use super::inputs::Start;
 use crate::TopicPartition;
 use crate::membership::codec::fetch::BatchKind;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 use crate::savepoint::anchor::{Anchor, Digest};
 use crate::savepoint::cluster::{ClusterTopic, SaveCluster, count};
 use crate::savepoint::{Result, SavepointError};

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_engine::__private::{Reach, matches_pattern};
-
 use super::write::metadata_of;
 use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 use crate::savepoint::anchor::{Digest, Miss, Search, Target};
 use crate::savepoint::cluster::{ClusterTopic, Edge, SaveCluster, count, list_one, offset_in, partitions_of};
 use crate::savepoint::index::SavedTopic;
 use crate::savepoint::{OnProgress, Progress, Result};
 use crate::topics::alter_command;
+use crate::topology::matches_pattern;
 
 /// The number of records between two reports of progress.
 const REPORT_EVERY: u64 = 16_384;

@@ -3,14 +3,13 @@
 use std::cmp::Ordering;
 use std::ops::Range;
 
-use streams_core_engine::__private::Reach;
-use streams_core_record::__private::RestoreMarks;
-
 use super::write::metadata_of;
 use super::{InputStart, RestorePlan};
 use crate::TopicPartition;
+use crate::codec::RestoreMarks;
 use crate::redrive_notes::{ALL_OFFSETS, Note, Originals};
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 use crate::savepoint::Result;
 use crate::savepoint::cluster::{Edge, SaveCluster, list_one};
 

@@ -3,14 +3,13 @@
 //! A replay equals the live run if the state, the code, the partition counts and the input are the same, and if nothing depends on
 //! timing. Each function checks one of those conditions.
 
-use streams_core_record::__private::MetadataKey;
-
 use super::write::metadata_of;
 use super::{InputStart, RestorePlan};
+use crate::codec::MetadataKey;
 use crate::config::ProcessingOrder;
 use crate::savepoint::globals::GlobalState;
 use crate::savepoint::{Risk, RiskKind};
-use crate::topology::{InternalTopicDefaults, TopologyError};
+use crate::topology::{InternalTopicDefaults, TopologyError, resolve_existing};
 
 const HOUR_MS: i64 = 3_600_000;
 
@@ -279,6 +278,6 @@ fn can_start(plan: &RestorePlan<'_>) -> bool {
     else {
         return true;
     };
-    let resolved = target.topology.resolve_existing(&planned, partitions_of);
+    let resolved = resolve_existing(&target.topology, &planned, partitions_of);
     matches!(resolved, Ok(_) | Err(TopologyError::MissingTopics { .. }))
 }

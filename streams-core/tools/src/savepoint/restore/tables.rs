@@ -4,13 +4,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use streams_core_engine::__private::Reach;
-use streams_core_record::__private::SavedRecord;
-
 use super::RestorePlan;
+use crate::codec::SavedRecord;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::processor::{ErrorHandlers, LogAndContinue, RowReader, SourceRow};
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 use crate::savepoint::cluster::{SaveCluster, count};
 use crate::savepoint::layout::Layout;
 use crate::savepoint::table::Table;

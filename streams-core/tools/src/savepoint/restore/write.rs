@@ -7,15 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_engine::__private::cumulative_inputs;
-use streams_core_record::__private::{MOVED, MetadataKey, RestoreMarks, UNFINISHED_RESTORE};
-
 use super::{RestorePlan, RestoreReport};
-use crate::codec::{CommitMetadata, Processed};
+use crate::codec::{CommitMetadata, MOVED, MetadataKey, Processed, RestoreMarks, UNFINISHED_RESTORE};
 use crate::savepoint::cluster::{ClusterTopic, Edge, Offsets, RestoreCluster, offset_in, partitions_of};
 use crate::savepoint::index::{Position, SavedTopic};
 use crate::savepoint::save::{Purpose, save};
 use crate::savepoint::{OnProgress, Result, SavepointError, chunks};
+use crate::topology::cumulative_inputs;
 use crate::{GroupOffset, TopicPartition};
 
 const UNRECONCILED: &str = MetadataKey::Unreconciled.text();

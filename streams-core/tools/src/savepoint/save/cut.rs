@@ -14,15 +14,13 @@ mod tails;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_engine::__private::{LogCopy, Reach};
-use streams_core_record::__private::{CommitMarks, Manifest, OutputRange};
-
 use super::follower::{Follower, overtaken};
 use super::{Point, health};
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{CopyReader, SavedOffsets, topic_name};
+use crate::codec::{CommitMarks, CommitMetadata, Manifest, OutputRange};
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::{LogCopy, Reach};
 use crate::savepoint::cluster::{ClusterGroup, Edge, SaveCluster, list_one};
 use crate::savepoint::index::Position;
 use crate::savepoint::layout::Layout;

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use streams_core_engine::__private::Reach;
-
 use crate::TopicPartition;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::Reach;
 use crate::savepoint::chunks::ChunkWriter;
 use crate::savepoint::cluster::{ClusterGroup, ClusterTopic, Edge, SaveCluster, count, offset_in};
 use crate::savepoint::index::{Chunk, Role, SavedTopic};

@@ -2,13 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_engine::__private::{Missing, Survey};
-use streams_core_record::__private::{MOVED, MetadataKind, UNFINISHED_RESTORE};
-
 use super::cut::read_copies;
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::topic_name;
+use crate::codec::{CommitMetadata, MOVED, MetadataKind, UNFINISHED_RESTORE};
+use crate::runtime::commit_check::{Missing, Survey};
 use crate::savepoint::cluster::{
     ClusterGroup, ClusterTopic, Edge, Offsets, SaveCluster, list_one, offset_in, partitions_of,
 };

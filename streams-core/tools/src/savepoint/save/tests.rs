@@ -3,19 +3,19 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use streams_core_engine::__private::{LogCopy, MemoryTransactions, Missing, Reach, Survey, TransactionLogs as _};
 use streams_core_engine::test_driver::{LogRecord, MemoryBroker};
-use streams_core_record::__private::{CommitMarks, InputRange, Manifest};
 use streams_core_record::Headers;
 
 use super::*;
 use crate::GroupOffset;
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMarks, CommitMetadata, InputRange, Manifest};
 use crate::membership::codec::fetch::BatchHead;
 use crate::runtime::Ranges;
+use crate::runtime::commit_check::{LogCopy, Missing, Reach, Survey, TransactionLogs as _};
 use crate::savepoint::cluster::RecordVisitor;
 use crate::savepoint::index::Role;
 use crate::savepoint::storage::MemoryStorage;
+use crate::test_driver::MemoryTransactions;
 
 #[derive(Default)]
 struct Cluster {

@@ -1,9 +1,7 @@
 //! What an upgrade can know about stores without lockfiles, and what it records about them in the offsets.
 
-use streams_core_record::__private::{MetadataKey, MetadataKind};
-
 use super::{CHANGELOG, ClusterFacts, Kind, Plan, TopicAction, UpgradeBlocker, Versions};
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, MetadataKey, MetadataKind};
 use crate::topology::{Fate, LockFinding, LockVerdict, is_generated};
 use crate::upgrade::GroupOffset;
 

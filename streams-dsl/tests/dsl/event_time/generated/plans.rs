@@ -1,9 +1,8 @@
 //! The order plans and lockfiles of the generated topologies, as 0.1.5 derives them under its edition. Instances of different
 //! releases share a group during a rolling deploy, so they must agree on both.
 
-use streams_core::__private::describe_order;
 use streams_core::murmur3::hash128;
-use streams_core::topology::{InternalTopicDefaults, TopologyLock};
+use streams_core::topology::{InternalTopicDefaults, TopologyLock, describe_order};
 use streams_dsl::prelude::*;
 
 use super::build;

@@ -232,7 +232,7 @@ fn a_corrected_system_clock_counts_without_the_brokers_clock() {
     let mut instance = Instance::in_order(ProcessingOrder::EventTime, -600_000, |b| tumbling(&events(b, "in")));
     instance.has_copy = false;
     instance.run_until(T + 1_000);
-    streams_core::__private::on_system_clock(&mut instance.core, 600_000);
+    streams_core::runtime::on_system_clock(&mut instance.core, 600_000);
     instance.write(T + 1_000);
     instance.write(T + 70_000);
     instance.run_until(T + 75_000);

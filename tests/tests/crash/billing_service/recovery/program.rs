@@ -10,7 +10,7 @@ use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_core::kafka::upgrade::Clients;
 use streams_dsl::{BoxError, HOUR, OnError, ProcessingOrder, StreamsBuilder, StreamsConfig, partition_for_key};
-use streams_metering::__private::number_of;
+use streams_metering::inspect::number_of;
 use streams_metering::{CloudEvent, Meter, Metering};
 use streams_outbox::{BlockingDatabase, Database};
 use streams_testkit::is_child_of_test;
@@ -222,7 +222,7 @@ impl<'a> Bill<'a> {
             event(&name, "tokens", Time(time.0 + i64::from(task)), 0)
         });
         self.kafka.produce(&self.topic(self.usage), events).unwrap();
-        let inspector = streams_dsl::inspect::Inspector::new(&self.config()).unwrap();
+        let inspector = streams_core::kafka::inspect::Inspector::new(&self.config()).unwrap();
         let passed = wait_until("the ledger's watermark", LIMIT, || {
             assert_eq!(running.exit()?, None, "{:#?}", running.lines());
             let mut inputs = inspector.watermarks().unwrap_or_default();

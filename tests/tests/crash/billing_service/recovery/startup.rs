@@ -1,9 +1,9 @@
 //! When a start reads the issued statements, and which permissions that needs.
 
-use streams_core::__private::group_target;
 use streams_core::codec::CommitMetadata;
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::offsets_so_far;
+use streams_core::kafka::target::group_target;
 use streams_core::kafka::upgrade::Clients;
 use streams_testkit::Transaction;
 use streams_tests::acls::{Operation, Resource, deny};

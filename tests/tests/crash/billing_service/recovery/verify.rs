@@ -1,6 +1,6 @@
 //! `verify` after changes that a replay from the first day does not repeat, and its cost after a year.
 
-use streams_metering::__private::CORRECTION_DELAY_MS;
+use streams_metering::inspect::CORRECTION_DELAY_MS;
 use streams_testkit::Transaction;
 
 use super::program::{plan, word_after};

@@ -7,9 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core_record::__private::MetadataKey;
-
-use crate::codec::CommitMetadata;
+use crate::codec::{CommitMetadata, MetadataKey};
 use crate::error::ProcessResult;
 use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
 use crate::topology::timing::delays::{Holder, Upstream};

@@ -4,9 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_record::__private::MetadataKey;
-
 use super::SourceClock;
+use crate::codec::MetadataKey;
 use crate::processor::{OperatorTime, TaskContext};
 use crate::topology::Timeline;
 

@@ -80,7 +80,6 @@ impl StreamThreadCore {
     }
 
     /// Returns whether records are claimed before they are processed.
-    #[doc(hidden)]
     pub fn claims(&self) -> bool {
         self.settings.guarantee == ProcessingGuarantee::AtMostOnce
     }

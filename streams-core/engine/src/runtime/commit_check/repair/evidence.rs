@@ -3,10 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use streams_core_record::__private::{Manifest, OutputRange};
-
-use streams_core_record::__private::LogRecord;
-
 use super::super::commit::{Commit, End, Unknown};
 use super::super::logs::{LogCopy, Missing, Reach, fetch_one, walk};
 use super::super::probe::{is_aborted, is_emptied, marker_end};
@@ -14,7 +10,9 @@ use super::super::survey::Survey;
 use super::rewrite::Rows;
 use super::{PAUSE_MS, RepairClient, RepairError};
 use crate::TopicPartition;
+use crate::codec::{Manifest, OutputRange};
 use crate::fetch::FetchedRecord;
+use crate::log_record::LogRecord;
 use crate::membership::codec::fetch::BatchKind;
 use crate::topology::is_repartition_name;
 

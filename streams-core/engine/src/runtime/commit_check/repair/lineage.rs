@@ -3,11 +3,10 @@
 //! Each manifest names the commit that it builds on. From the offset's last commit, that chain either reaches the torn commit, or
 //! skips it, or ends at work without a manifest, such as a run under at-least-once.
 
-use streams_core_record::__private::InputRange;
-
 use super::super::commit::Commit;
 use super::super::offsets::Head;
 use super::super::survey::Survey;
+use crate::codec::InputRange;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Lineage {

@@ -2,10 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::{CommitMarks, InputRange};
-
-use streams_core_record::__private::LogRecord;
-
 use super::super::commit::Unknown;
 use super::super::offsets::Head;
 use super::evidence::{Aborted, Evidence, Role, TornCommit};
@@ -14,6 +10,8 @@ use super::report::{RepairError, RepairedCommit};
 use super::{IfUnknown, rewrite};
 use crate::TopicPartition;
 use crate::codec::offset_copy::{CopyReader, SavedOffset};
+use crate::codec::{CommitMarks, InputRange};
+use crate::log_record::LogRecord;
 
 /// The contents of the repairing transaction.
 #[derive(Default)]

@@ -2,15 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_record::__private::{Manifest, task_progress};
-
-use streams_core_record::__private::{LogRecord, batch_of};
-
 use super::super::offsets::{Offset, Offsets};
 use super::evidence::Tail;
 use crate::TopicPartition;
-use crate::codec::{SOURCE_TIME_HEADER, SourceTime, pack, row_pack};
+use crate::codec::{Manifest, SOURCE_TIME_HEADER, SourceTime, pack, row_pack, task_progress};
 use crate::fetch::{PartitionBatch, PartitionId};
+use crate::log_record::{LogRecord, batch_of};
 use crate::restore::REPAIRED_HEADER;
 
 /// The keys of some records, and of the rows in those that are row packs.

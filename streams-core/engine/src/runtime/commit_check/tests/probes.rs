@@ -1,8 +1,7 @@
 //! Finding torn commits, and nothing else.
 
-use streams_core_group::__private::LogSlice;
-
 use super::*;
+use crate::membership::codec::probe::LogSlice;
 use crate::runtime::commit_check::commit::Unknown;
 
 #[test]

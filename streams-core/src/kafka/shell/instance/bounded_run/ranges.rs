@@ -11,7 +11,7 @@ use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::errors::ClientError;
 use crate::kafka::reprocess::{configs_of, is_compacted};
 use crate::runtime::EndingInputs;
-use crate::topology::Topology;
+use crate::topology::{Topology, required_history};
 use streams_core_client::at_time::offsets_at;
 use streams_core_client::deadline::Deadline;
 
@@ -63,7 +63,7 @@ pub(crate) fn ranges(
     until: &RunUntil,
 ) -> ProcessResult<BTreeMap<TopicPartition, InputRange>> {
     // Reading only that topic from its beginning is not enough: the state also depends on the other inputs.
-    if let (Some(topic), Some(_)) = (topology.required_history().next(), until.oldest_ms()) {
+    if let (Some(topic), Some(_)) = (required_history(topology).next(), until.oldest_ms()) {
         return Err(Box::new(Error::Config {
             message: format!(
                 "cannot start the run at a time, because the results depend on the whole history of `{topic}`; remove \

@@ -15,7 +15,7 @@ use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
 use crate::processor::TaskCounters;
-use crate::runtime::{EndingInputs, offsets_left};
+use crate::runtime::{EndingInputs, offsets_left, timers_due_by};
 use streams_core_client::deadline::Deadline;
 
 /// The pause between checks.
@@ -168,7 +168,7 @@ impl Watch {
             .filter_map(|(partition, committed)| Some((&*partition.topic, &*committed.as_ref()?.metadata)));
         let end_ms = self.inner.end_time_ms.get().copied();
         let inputs = self.inner.inputs.current();
-        let timers = inputs.topology.timers_due_by(&inputs.plan, metadata, end_ms) as u64;
+        let timers = timers_due_by(&inputs.topology, &inputs.plan, metadata, end_ms) as u64;
         let committed = committed
             .into_iter()
             .filter_map(|(partition, committed)| Some((partition, committed?.offset)))

@@ -3,8 +3,6 @@
 use std::collections::BTreeSet;
 
 use streams_core_client::deadline::Deadline;
-use streams_core_group::__private::{GroupRecovery, ShareClaims, SharePlan, ShareStep};
-use streams_core_tools::kafka::__private::ClaimLog;
 
 use super::{Rollout, failed};
 use crate::TaskId;
@@ -12,7 +10,8 @@ use crate::error::ProcessResult;
 use crate::kafka::group::{GroupTarget, describe_classic_group};
 use crate::kafka::shell::handover::Moves;
 use crate::kafka::shell::sync::lock;
-use crate::kafka::upgrade::UpgradeError;
+use crate::kafka::upgrade::{ClaimLog, UpgradeError};
+use crate::membership::classic::{GroupRecovery, ShareClaims, SharePlan, ShareStep};
 
 /// How long to wait for the other warm instances to confirm their claims, or to join the group, in milliseconds.
 const PEERS_MS: u64 = 10_000;

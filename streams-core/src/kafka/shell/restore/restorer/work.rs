@@ -18,11 +18,11 @@ use crate::kafka::shell::restore::logs;
 use crate::kafka::shell::sync::lock;
 use crate::query::QueryRegistry;
 use crate::restore::{
-    ChangelogReader, EndedRestore, RestoreListeners, is_plain, tell_restore_event, tell_standby_event,
+    ChangelogReader, EndedRestore, RestoreListeners, is_plain, replays, set_acceptable_lag, tell_restore_event,
+    tell_standby_event,
 };
 use crate::runtime::{Assignment, CallFailure, FailureClass, Restored};
 use crate::{TaskId, TopicPartition};
-use streams_core_engine::__private::{replays, set_acceptable_lag};
 use streams_core_engine::publish::store_restored;
 
 /// The maximum number of records fetched per iteration.

@@ -13,8 +13,8 @@ use super::topic_ids::TopicIds;
 use super::{Committed, OWN_MS};
 use crate::TaskId;
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::SavedOffsets;
+use crate::codec::{CommitMetadata, MetadataKind};
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::errors::ClientErrorKind;
@@ -28,7 +28,6 @@ use crate::runtime::{
 };
 use crate::topology::TopologyPlan;
 use streams_core_client::deadline::Deadline;
-use streams_core_record::__private::MetadataKind;
 
 /// How long other at-least-once members get for their first commit, milliseconds. Java's default interval is 30 s.
 const FIRST_COMMIT_MS: u64 = 35_000;

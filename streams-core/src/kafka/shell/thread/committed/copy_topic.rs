@@ -1,7 +1,5 @@
 //! Creates the topic for the [copy of the offsets](crate::codec::offset_copy).
 
-use streams_core_client::__private::create_short_log;
-
 use super::logs::retry;
 use crate::codec::offset_copy::topic_name;
 use crate::config::StreamsConfig;
@@ -57,7 +55,7 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
     };
     // Compaction removes aborted manifests, which the next owner of their tasks must still find.
     let lag = [("min.compaction.lag.ms", "600000")];
-    match create_short_log(admin, &spec, &lag, REQUEST_TIMEOUT_MS) {
+    match admin.create_short_log(&spec, &lag, REQUEST_TIMEOUT_MS) {
         Err(error) if error.kind != ClientErrorKind::TopicExists => Err(error),
         _ => find(),
     }

@@ -9,12 +9,12 @@
 use std::collections::BTreeMap;
 
 use streams_core_client::deadline::Deadline;
-use streams_core_tools::kafka::__private::{TOPIC_MARK, topic_mark_prefix};
 
 use super::logs::retry;
 use crate::codec::CommitMetadata;
 use crate::kafka::admin::AdminClient;
 use crate::kafka::group::{GroupTarget, cluster_metadata};
+use crate::kafka::mirrored::{TOPIC_MARK, topic_mark_prefix};
 use crate::membership::MembershipError;
 use crate::runtime::{CallFailure, CommittedOffset};
 

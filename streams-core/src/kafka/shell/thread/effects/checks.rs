@@ -2,19 +2,17 @@
 
 use std::sync::mpsc::{self, Receiver, Sender};
 
-use streams_core_engine::__private::{
-    Check, CheckIo, CheckMetrics, CheckStatus, CommitChecks, ProducerEvent, TransactionLogs,
-};
-use streams_core_tools::kafka::__private::ClusterTransactions;
-
 use super::{Clients, no_producer};
 use crate::TopicPartition;
 use crate::codec::offset_copy::topic_name;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::conditions::{ConditionKind, Conditions};
+use crate::kafka::transaction_logs::ClusterTransactions;
 use crate::metrics::RecordingLevel;
 use crate::output::OutputBuffer;
+use crate::publish::CheckMetrics;
+use crate::runtime::commit_check::{Check, CheckIo, CheckStatus, CommitChecks, ProducerEvent, TransactionLogs};
 use crate::runtime::{CallFailure, CommittedOffset, FailureClass, StreamThreadCore};
 
 /// The age of an unchecked commit at which the checks count as stalled, in milliseconds.

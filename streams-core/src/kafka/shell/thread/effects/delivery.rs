@@ -1,9 +1,6 @@
 //! Passes output buffers to the producer and interprets its rejections and delivery reports.
 
-use streams_core_client::__private::outputs_of;
-
 use super::{Clients, hooked, no_producer};
-use crate::__private::is_last_flush;
 use crate::TopicPartition;
 use crate::codec::offset_copy;
 use crate::error::{Error, ProcessResult};
@@ -11,7 +8,7 @@ use crate::kafka::errors::{RecoveryAction, TxnErrorClass};
 use crate::kafka::producer::{DeliveryFailure, Reports as DeliveryReports};
 use crate::kafka::shell::thread::committer::SLICE_MS;
 use crate::kafka::shell::thread::offsets;
-use crate::runtime::{CallFailure, FailureClass, Outcome, StreamThreadCore};
+use crate::runtime::{CallFailure, FailureClass, Outcome, StreamThreadCore, is_last_flush};
 
 /// librdkafka's error for a record sent in a transaction that must be aborted.
 const WRONG_STATE: &str = "_STATE";
@@ -131,7 +128,7 @@ impl Clients {
             core.on_broker_time(*broker_ms, now_ms);
         }
         if let Some(checks) = &mut self.checks {
-            checks.commits.on_flushed(outputs_of(&reports));
+            checks.commits.on_flushed(&reports.outputs);
         }
         let flushed = Outcome::Flushed(offsets::reports_of(&reports));
         Ok(Some(hooked("after-flush-before-offsets", flushed)))

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use streams_core_engine::__private::{CommitChecks, LogCopy, set_known_restores};
-
 use super::{Auditor, Clients, SLICE_MS, failed, offsets};
 use crate::TopicPartition;
 use crate::error::ProcessResult;
-use crate::runtime::{FailureClass, Outcome, StartAt, StreamThreadCore};
+use crate::runtime::commit_check::{CommitChecks, LogCopy};
+use crate::runtime::{FailureClass, Outcome, StartAt, StreamThreadCore, set_known_restores};
 
 impl Clients {
     pub(super) fn committed(

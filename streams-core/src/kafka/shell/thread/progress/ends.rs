@@ -6,10 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_core_client::__private::EndsReader;
-
 use crate::TopicPartition;
-use crate::kafka::group::{GroupTarget, LogEndsError};
+use crate::kafka::group::{EndsReader, GroupTarget, LogEndsError};
 
 /// The timeout of each request, in milliseconds.
 const REQUEST_MS: u64 = 2_500;

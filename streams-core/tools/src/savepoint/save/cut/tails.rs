@@ -6,10 +6,9 @@ mod tests;
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use streams_core_record::__private::{Manifest, OutputRange};
-
 use crate::TopicPartition;
 use crate::codec::offset_copy::{SavedOffset, SavedOffsets};
+use crate::codec::{Manifest, OutputRange};
 use crate::membership::codec::fetch::{BatchHead, BatchKind};
 use crate::runtime::Ranges;
 use crate::savepoint::cluster::SaveCluster;

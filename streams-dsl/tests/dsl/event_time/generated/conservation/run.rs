@@ -65,7 +65,7 @@ impl Outcome {
         let topology = build::topology(case, 0)?.with_time_settings(&config);
         let mut driver = TopologyTestDriver::new(&topology, options)?;
         if case.has_slow_disk {
-            streams_core::__private::restart_on_slow_disk(&mut driver)?;
+            streams_core::test_driver::restart_on_slow_disk(&mut driver)?;
         }
         for (step, (action, now_ms)) in case.steps.iter().enumerate() {
             match *action {
@@ -78,7 +78,7 @@ impl Outcome {
                 })?,
                 Action::Restart { compacts } => {
                     self.compacted += if compacts {
-                        streams_core::__private::compact_changelogs(&mut driver)
+                        streams_core::test_driver::compact_changelogs(&mut driver)
                     } else {
                         0
                     };

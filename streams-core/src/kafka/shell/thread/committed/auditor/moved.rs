@@ -1,15 +1,13 @@
 //! The part of the audit that concerns an application which was mirrored or restored.
 
-use streams_core_engine::__private::mirror_error;
-use streams_core_tools::kafka::__private::Mirrored;
-
 use super::Auditor;
 use crate::TaskId;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::offsets_so_far;
+use crate::kafka::mirrored::Mirrored;
 use crate::kafka::upgrade::Clients;
 use crate::record::GroupOffset;
-use crate::runtime::CallFailure;
+use crate::runtime::{CallFailure, mirror_error};
 
 impl Auditor {
     /// Moves the local state aside if it is older than a restore. Call it before any state is opened.

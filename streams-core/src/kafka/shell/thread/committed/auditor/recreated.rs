@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use streams_core_engine::__private::{blame_recreated_input, restart_for_recreated_input};
 use streams_state::InputHistory;
 
 use super::Auditor;
@@ -12,7 +11,7 @@ use crate::kafka::admin::AdminClient;
 use crate::kafka::shell::thread::committed::Committed;
 use crate::kafka::shell::thread::committed::topic_ids::remove_marks;
 use crate::record::GroupOffset;
-use crate::runtime::{CommittedOffset, StreamThreadCore};
+use crate::runtime::{CommittedOffset, StreamThreadCore, blame_recreated_input, restart_for_recreated_input};
 use crate::topology::TopologyPlan;
 
 /// Returns whether the application reads a topic that is not one of its repartition topics.

@@ -1,4 +1,6 @@
-//! Items that are public only for the other crates of this workspace. They may change in any release.
+//! The hooks that `streams-billing` needs.
+//!
+//! **This module is internal, and may change in any release.**
 
 use streams_dsl::{BoxError, StreamsConfig};
 

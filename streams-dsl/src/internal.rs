@@ -1,0 +1,28 @@
+//! The declarations that `streams-metering` needs.
+//!
+//! **This module is internal, and may change in any release.**
+
+use streams_core::query::ComputedValues;
+use streams_core::topology::Attachment;
+
+use crate::{StateStore, StreamsBuilder};
+
+/// Adds a value to the topology; see [`streams_core::topology::attach`].
+pub fn attach(builder: &StreamsBuilder, value: Attachment) {
+    builder.shared.with(|graph| graph.attachments.push(value));
+}
+
+/// See [`streams_core::topology::load_history_first`].
+pub fn load_history_first(builder: &StreamsBuilder, topic: &str) {
+    builder.shared.with(|graph| graph.history_first.push(topic.to_owned()));
+}
+
+/// Makes queries of a key-value store return computed values instead of the stored ones.
+pub fn set_computed_values<K, V>(store: &mut StateStore<K, V>, values: ComputedValues) {
+    store.computed = Some(values);
+}
+
+/// Sets the store's [definitions](streams_core::stores::StoreFactory::definitions), which the lockfile records.
+pub fn set_definitions<K, V>(store: &mut StateStore<K, V>, definitions: Vec<(String, String)>) {
+    store.definitions = definitions;
+}
