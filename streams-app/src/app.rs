@@ -45,7 +45,7 @@ use crate::topology::{IntoTopology, Program};
 /// - Keys and values are converted for the topic's serde: text, JSON or a number. Write other formats as
 ///   `{"hex": "00ff"}`.
 /// - Files can be UTF-8 or UTF-16, with any line ends and blank lines, up to 4 GiB. A bad line is reported with its
-///   file and number. The replacement character counts as invalid text, unless it is escaped as `\ufffd`.
+///   file and number.
 /// - The stores are in memory. Large input and output are kept in a temporary file in `TMPDIR`, and show a progress
 ///   bar.
 /// - An input topic stays in memory if the topology also writes it, reads it as a global table, or uses `to_dynamic`.

@@ -6,7 +6,7 @@ use std::path::Path;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use streams_core::progress_bar::ProgressBar;
-use streams_core::text::{INVALID_TEXT, valid_text, without_byte_order_mark};
+use streams_core::text::{INVALID_TEXT, without_byte_order_mark};
 use streams_dsl::{BoxError, Headers, Topology};
 
 use super::files::Files;
@@ -66,7 +66,7 @@ impl Reader<'_> {
             number += 1;
             let origin = format!("{name}, line {number}");
             // Concatenated files have a byte order mark on later lines too.
-            let event = match valid_text(without_byte_order_mark(&line)) {
+            let event = match lines.encoding.valid_text(without_byte_order_mark(&line)) {
                 Some(line) if line.trim().is_empty() => continue,
                 Some(line) => topic.map_or_else(|| self.record(line), |topic| self.value(topic, line)),
                 None => Err(format!("{INVALID_TEXT}, or unpack the file")),

@@ -3,7 +3,7 @@
 use std::io::{BufRead as _, BufReader, Read};
 use std::path::Path;
 
-use streams_core::text::{INVALID_TEXT, decoder, valid_text};
+use streams_core::text::{Encoding, INVALID_TEXT, decoder};
 use streams_dsl::BoxError;
 
 const MAX_BYTES: u64 = 4 << 30;
@@ -18,7 +18,8 @@ const TOO_LONG: &str = "a line is longer than 1 GiB; write one record on each li
 pub fn read_text(path: &Path) -> Result<String, BoxError> {
     let (mut lines, mut text) = (Lines::open(path)?, String::new());
     while let Some(line) = lines.next()? {
-        text.push_str(valid_text(&line).ok_or_else(|| format!("it is {INVALID_TEXT}"))?);
+        let line = lines.encoding.valid_text(&line);
+        text.push_str(line.ok_or_else(|| format!("it is {INVALID_TEXT}"))?);
         text.push('\n');
     }
     Ok(text)
@@ -26,6 +27,7 @@ pub fn read_text(path: &Path) -> Result<String, BoxError> {
 
 pub(super) struct Lines {
     input: BufReader<Box<dyn Read>>,
+    pub(super) encoding: Encoding,
     follows_cr: bool,
     /// The bytes of UTF-8 that were read, and the file's size if it is known.
     pub(super) progress: (u64, u64),
@@ -41,14 +43,16 @@ impl Lines {
         if size > MAX_BYTES {
             return Err(TOO_LARGE.into());
         }
+        let mut input = BufReader::new(input);
         Ok(Lines {
+            encoding: Encoding::of(input.fill_buf()?),
             input: BufReader::with_capacity(64 << 10, Box::new(decoder(input))),
             follows_cr: false,
             progress: (0, size),
         })
     }
 
-    /// Returns the next line, which the caller must check with [`valid_text`]. LF, CRLF and CR end one.
+    /// Returns the next line, which the caller must check with [`Encoding::valid_text`]. LF, CRLF and CR end one.
     pub(super) fn next(&mut self) -> Result<Option<Vec<u8>>, BoxError> {
         loop {
             let (line, end) = self.read_line()?;

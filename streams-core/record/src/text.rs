@@ -1,13 +1,13 @@
 //! Decodes text files, and escapes untrusted text for terminals and logs.
 
 use std::fmt::{self, Display, Write};
-use std::io::{self, Read};
+use std::io::{self, BufRead as _, BufReader, Read};
 
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 /// Returns a reader of a file's text as UTF-8, without a byte order mark. The file is UTF-8, or UTF-16 with such a mark.
 ///
-/// The reader passes invalid UTF-8 through, and turns invalid UTF-16 into U+FFFD. [`valid_text`] rejects both.
+/// The reader passes invalid UTF-8 through, and turns invalid UTF-16 into U+FFFD. [`Encoding::valid_text`] rejects both.
 pub fn decoder(file: impl Read) -> impl Read {
     DecodeReaderBytesBuilder::new()
         .utf8_passthru(true)
@@ -15,30 +15,55 @@ pub fn decoder(file: impl Read) -> impl Read {
         .build(file)
 }
 
-/// Returns the output of a [`decoder`] as a string, or `None` if it is not UTF-8 or has the replacement character U+FFFD.
-#[must_use]
-pub fn valid_text(decoded: &[u8]) -> Option<&str> {
-    let text = str::from_utf8(decoded).ok()?;
-    (!text.contains(char::REPLACEMENT_CHARACTER)).then_some(text)
+/// The encoding from which a [`decoder`] converts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Encoding {
+    /// U+FFFD is an ordinary character, which real data has.
+    Utf8,
+    /// U+FFFD is how the decoder reports invalid text.
+    Utf16,
 }
 
-/// The message for a line that [`valid_text`] rejects.
-pub const INVALID_TEXT: &str = "not valid UTF-8 or UTF-16, or has the replacement character U+FFFD; save it as UTF-8";
+impl Encoding {
+    /// Returns the encoding of a file that starts with these bytes.
+    #[must_use]
+    pub fn of(start: &[u8]) -> Self {
+        match start {
+            [0xfe | 0xff, ..] => Encoding::Utf16,
+            _ => Encoding::Utf8,
+        }
+    }
+
+    /// Returns the output of a [`decoder`] as a string, or `None` if the file had invalid text there.
+    #[must_use]
+    pub fn valid_text(self, decoded: &[u8]) -> Option<&str> {
+        let text = str::from_utf8(decoded).ok()?;
+        let is_invalid = self == Encoding::Utf16 && text.contains(char::REPLACEMENT_CHARACTER);
+        (!is_invalid).then_some(text)
+    }
+}
+
+/// The message for a line that [`Encoding::valid_text`] rejects.
+pub const INVALID_TEXT: &str = "not valid UTF-8 or UTF-16; save it as UTF-8";
 
 /// Reads a whole file through a [`decoder`].
 ///
 /// # Errors
-/// Fails if the file cannot be read, or if [`valid_text`] rejects a line. The error states the line.
+/// Fails if the file cannot be read, or if it has invalid text. The error states the line.
 pub fn read_text(file: impl Read) -> io::Result<String> {
+    let mut file = BufReader::new(file);
+    let encoding = Encoding::of(file.fill_buf()?);
     let mut decoded = Vec::new();
     decoder(file).read_to_end(&mut decoded)?;
-    let text = String::from_utf8_lossy(&decoded);
-    if let Some((before, _)) = text.split_once(char::REPLACEMENT_CHARACTER) {
-        let line = before.split('\n').count().max(before.split('\r').count());
-        let message = format!("line {line} is {INVALID_TEXT}");
-        return Err(io::Error::new(io::ErrorKind::InvalidData, message));
+    if let Some(text) = encoding.valid_text(&decoded) {
+        return Ok(text.to_owned());
     }
-    Ok(text.into_owned())
+    // Lines end with LF, CRLF or only CR.
+    let line_end = if decoded.contains(&b'\n') { b'\n' } else { b'\r' };
+    let lines = decoded.split(|byte| *byte == line_end);
+    let valid_lines = lines.take_while(|line| encoding.valid_text(line).is_some()).count();
+    let message = format!("line {} is {INVALID_TEXT}", valid_lines + 1);
+    Err(io::Error::new(io::ErrorKind::InvalidData, message))
 }
 
 /// Returns a record or a request body without its leading UTF-8 byte order mark. Files go through a [`decoder`].
@@ -90,6 +115,12 @@ mod tests {
     }
 
     #[test]
+    fn utf_8_may_have_the_replacement_character() {
+        let text = "caf\u{fffd}";
+        assert_eq!(read_text(text.as_bytes()).unwrap(), text);
+    }
+
+    #[test]
     fn invalid_text_is_an_error_with_its_line() {
         let start = utf16("a\r\nb", u16::to_le_bytes);
         let (half_a_unit, lone_surrogate) = ([0x61].as_slice(), [0x00, 0xd8, 0x61, 0x00].as_slice());
@@ -103,7 +134,7 @@ mod tests {
             assert!(error.starts_with("line 2 is not valid"), "{error}");
             let mut decoded = Vec::new();
             decoder(file.as_slice()).read_to_end(&mut decoded).unwrap();
-            assert_eq!(valid_text(&decoded), None);
+            assert_eq!(Encoding::of(&file).valid_text(&decoded), None);
         }
     }
 }
