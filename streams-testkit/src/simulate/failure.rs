@@ -147,7 +147,11 @@ mod tests {
         let windows = stream.group_by_key().windowed_by(TimeWindows::of(MINUTE));
         windows.count("counts").to_stream().to("out");
         let inputs = (0..50).map(|at| InputRecord::new("in", format!("key-{}", at % 7), "value", 10_000 * at));
-        let failure = simulate(&builder.build().unwrap(), inputs.collect(), 0..30).unwrap_err();
+        let (topology, inputs) = (builder.build().unwrap(), Vec::from_iter(inputs));
+        simulate(&topology, inputs.clone(), 0..3).unwrap();
+        let arrival =
+            streams_dsl::StreamsConfig::new("app", "").processing_order(streams_dsl::ProcessingOrder::Arrival);
+        let failure = simulate(&topology.with_time_settings(&arrival), inputs, 0..30).unwrap_err();
         assert!(failure.what.contains("dropped as late"), "{failure}");
     }
 }

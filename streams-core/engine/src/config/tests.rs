@@ -273,11 +273,11 @@ fn with_env_overrides_programmatic_settings() {
 }
 
 #[test]
-fn invalid_warm_up_settings_only_warn() {
-    let found = warnings(&[("max.warmup.replicas", "many"), ("acceptable.recovery.lag", "-5")]);
+fn an_invalid_warm_up_setting_is_an_error() {
+    let error = parsed(&[("max.warmup.replicas", "many")]).unwrap_err().to_string();
     assert!(
-        matches!(&found[..], [only] if only.starts_with("max.warmup.replicas: ignored")),
-        "{found:?}"
+        error.contains("max.warmup.replicas") && error.contains("`many`"),
+        "{error}"
     );
 }
 

@@ -68,9 +68,12 @@ fn rule_2_7_isolation_defaults_to_javas_except_for_changelogs() {
     assert_eq!(of(&[alos], Client::Global), "read_uncommitted");
     assert_eq!(of(&[alos, given], Client::Main), "read_committed");
     assert_eq!(of(&[alos], Client::Restore), "read_committed");
-    let amos = ("processing.guarantee", "at_most_once");
+    let amos = [
+        ("processing.guarantee", "at_most_once"),
+        ("processing.order", "arrival"),
+    ];
     for client in [Client::Main, Client::Restore, Client::Global] {
-        assert_eq!(of(&[amos], client), "read_committed");
+        assert_eq!(of(&amos, client), "read_committed");
     }
 }
 
@@ -79,6 +82,7 @@ fn non_transactional_guarantees_omit_transactional_id_and_commit_every_30s() {
     for guarantee in ["at_least_once", "at_most_once"] {
         let pairs = [
             ("processing.guarantee", guarantee),
+            ("processing.order", "arrival"),
             ("producer.transactional.id", "mine"),
         ];
         let producer = with(&pairs, Client::Producer);

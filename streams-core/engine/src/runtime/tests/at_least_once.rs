@@ -446,24 +446,16 @@ fn production_handler_decides_the_outcome_of_undelivered_output() {
             ..ErrorHandlers::default()
         })
     };
-    // Resume: left out and counted, which no transaction could do.
-    let mut world = started(true);
-    world.handlers = lenient();
-    world.kill();
-    world.start();
-    world.respond_at(is_flush, undelivered(false, false)).unwrap();
-    run_to_end(&mut world);
-    assert_eq!((totals(&world).dropped_at_send, totals(&world).tasks_created), (1, 2));
-    assert_eq!(counted(&world), [8; 5]);
     // Retry: processed again from the last commit.
     let mut world = started(true);
     world.respond_at(is_flush, undelivered(false, true)).unwrap();
     run_to_end(&mut world);
     assert_eq!(totals(&world).tasks_created, 4);
     assert!(counted(&world).iter().all(|count| *count >= 8));
-    // Fail, and a changelog record that is to be left out.
+    // Fail. A record cannot be left out either, because it is too late to keep it as a dropped record.
     for (handlers, outcome) in [
         (Arc::default(), undelivered(false, false)),
+        (lenient(), undelivered(false, false)),
         (lenient(), undelivered(true, false)),
     ] {
         let mut world = started(true);

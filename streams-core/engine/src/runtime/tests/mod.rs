@@ -111,6 +111,7 @@ impl World {
             broker.create_topic(topic, 2);
         }
         broker.create_topic("app-counts-changelog", 2);
+        broker.create_topic("app-dropped-records", 1);
         let settings = RuntimeSettings {
             cache_bytes,
             send_bytes: 5,
