@@ -13,7 +13,7 @@ use crate::memory::MemoryStore;
 use crate::metadata::StateMark;
 use crate::query::{self, PageOf, StorePage, StoreQuery};
 use crate::range::{Direction, KeyRange, RangeIter};
-use crate::session::{SessionIter, SessionLayout, SessionSlice};
+use crate::session::SessionLayout;
 use crate::spec::{StoreId, StoreKind, StoreSpec};
 use crate::store::KeyValueStore;
 use crate::versioned::{VersionLayout, VersionRow, Versioned};
@@ -370,24 +370,6 @@ impl StateSnapshot {
     fn version_rows(&self, id: StoreId) -> Result<Versioned<ReadOnly<'_>>, StateError> {
         let layout = self.shape.versions(id)?;
         Ok(Versioned::new(ReadOnly { snapshot: self, id }, layout))
-    }
-
-    /// Returns a key's committed sessions with end ≥ `from_end_ms` and start ≤ `to_start_ms`, ordered by end.
-    ///
-    /// # Errors
-    /// Unknown store, not a session store, or the storage could not be read.
-    pub fn session_find(
-        &self,
-        id: StoreId,
-        key: &[u8],
-        from_end_ms: i64,
-        to_start_ms: i64,
-    ) -> Result<SessionIter, StateError> {
-        let layout = self.shape.session(id)?;
-        let slice = SessionSlice::of_key(key, from_end_ms, to_start_ms);
-        let (lower, upper) = slice.bounds(&layout);
-        let range = KeyRange::new(Bound::Included(&lower), Bound::Excluded(&upper));
-        Ok(SessionIter::new(self.raw_range(id, &range, Direction::Forward)?, slice))
     }
 
     fn raw_get(&self, id: StoreId, key: &[u8], read: &mut dyn FnMut(Option<&[u8]>)) -> Result<(), StateError> {

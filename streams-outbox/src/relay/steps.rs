@@ -1,5 +1,7 @@
 //! The relay's state machine, without a clock, a database or Kafka.
 //!
+//! **This module is internal, and may change in any release.** It is public for the tests that inject faults.
+//!
 //! Every failure recovers through the startup path: open a new producer with the slot's transactional id, which fences
 //! older ones, read the last receipt and resolve the rows from it. A lost connection, a commit without a response,
 //! fencing and a crash are therefore one case and share their tests.
