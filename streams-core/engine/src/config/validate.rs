@@ -314,12 +314,12 @@ impl StreamsConfig {
         findings.problem_if(
             is_ordered && self.processing_guarantee == ProcessingGuarantee::AtMostOnce,
             "processing.order",
-            format!("`{order}` cannot be combined with `at_most_once`, which commits before it processes; use another guarantee or `arrival`"),
+            format!("`{order}` cannot be combined with `at_most_once`, which commits before it processes; use another guarantee, or set `processing.order=arrival`"),
         );
         findings.problem_if(
             is_ordered && self.group_protocol == GroupProtocol::Consumer,
             "processing.order",
-            format!("`{order}` cannot be combined with `group.protocol=consumer`, which admits members of any order; use `auto`"),
+            format!("`{order}` cannot be combined with `group.protocol=consumer`, which admits members of any order; use `group.protocol=auto`, or set `processing.order=arrival`"),
         );
     }
 
