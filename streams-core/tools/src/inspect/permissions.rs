@@ -92,13 +92,15 @@ impl Permission {
             may(&changelog, "AlterConfigs");
         }
         plan.global.iter().for_each(|global| may(&global.topic, "Read"));
-        let letters = config.effective_dead_letter_topic();
-        // The topic is created if it is missing.
-        for operation in ["Create", "DescribeConfigs", "Write"] {
-            may(&letters, operation);
-        }
-        if checks_commits {
-            may(&letters, "Read");
+        // The application's prefix covers the default topic of dropped records.
+        if let Some(letters) = &config.errors_dead_letter_queue_topic_name {
+            // The topic is created if it is missing.
+            for operation in ["Create", "DescribeConfigs", "Write"] {
+                may(letters, operation);
+            }
+            if checks_commits {
+                may(letters, "Read");
+            }
         }
         let mut all: Vec<Permission> = topics
             .into_iter()

@@ -98,7 +98,8 @@ fn drops_are_listed_and_only_redriven_on_request() {
     let app = Service::new(hourly);
     send_late(&app, "late");
     run_until(&app, 2);
-    assert_exits(app.own("describe --acls"), 0, &format!("--topic {}", topic_of(&app)));
+    let prefix = format!("--topic {}- --resource-pattern-type prefixed", app.id);
+    assert_exits(app.own("describe --acls"), 0, &prefix);
 
     let text = "reason late, window 2020-01-01T00:00:00Z to 2020-01-01T01:00:00Z]";
     assert_exits(app.own("dlq list"), 0, text);
