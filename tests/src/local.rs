@@ -127,6 +127,26 @@ impl Local {
         self
     }
 
+    /// Sets `processing.guarantee`. At-most-once also gets arrival order, which it requires.
+    #[must_use]
+    pub fn with_guarantee(self, guarantee: &str) -> Self {
+        let local = self.with("processing.guarantee", guarantee);
+        match guarantee {
+            "at_most_once" => local.with("processing.order", "arrival"),
+            _ => local,
+        }
+    }
+
+    /// Sets `group.protocol`. `consumer` also gets arrival order, which it requires.
+    #[must_use]
+    pub fn with_protocol(self, protocol: &str) -> Self {
+        let local = self.with("group.protocol", protocol);
+        match protocol {
+            "consumer" => local.with("processing.order", "arrival"),
+            _ => local,
+        }
+    }
+
     /// Applies settings in code.
     #[must_use]
     pub fn configured(mut self, configure: impl Fn(StreamsConfig) -> StreamsConfig + Send + Sync + 'static) -> Self {

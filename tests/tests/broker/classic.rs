@@ -75,7 +75,7 @@ fn counts_stay_exact_as_members_join_and_leave() {
 #[test]
 fn every_guarantee_resumes_at_committed_offsets_after_a_restart() {
     for guarantee in ["exactly_once_v2", "at_least_once", "at_most_once"] {
-        let app = classic("classic-guarantee", 1).with("processing.guarantee", guarantee);
+        let app = classic("classic-guarantee", 1).with_guarantee(guarantee);
         for round in 0..3 {
             let streams = app.start_running();
             app.produce("in", &cases::THREE);
@@ -118,7 +118,7 @@ fn auto_picks_a_supported_protocol_and_empty_groups_can_switch() {
 /// KIP-848: the broker assigns partitions, and a task follows one of its topics.
 #[test]
 fn consumer_protocol_shares_tasks_or_reports_an_unsupported_broker() {
-    let app = cases::counting("consumer-group", 4).with("group.protocol", "consumer");
+    let app = cases::counting("consumer-group", 4).with_protocol("consumer");
     if std::env::var("KAFKA_VERSION").is_ok_and(|version| version.as_str() < "4") {
         let error = wait_error(&app.start());
         return assert!(error.contains("Kafka 4.0 or later"), "{error}");

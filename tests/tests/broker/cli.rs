@@ -258,7 +258,7 @@ fn tasks_command_supports_classic_and_consumer_groups() {
     let app = Local::new("consumer-tasks", &[("in", 2)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).for_each(|_, _| {});
     });
-    let app = app.with("group.protocol", "consumer");
+    let app = app.with_protocol("consumer");
     let streams = app.start_running();
     let seen = tasks(&app);
     assert_eq!(
@@ -323,7 +323,9 @@ fn the_doctor_finds_joined_topics_of_different_partition_counts() {
             .join_table(&table, |_, _, row: &String| row.clone());
         joined.for_each(|_, _| ());
         let config = streams_dsl::StreamsConfig::new(unique("joined"), broker().bootstrap());
-        let config = config.group_protocol(streams_dsl::GroupProtocol::Consumer);
+        let config = config
+            .group_protocol(streams_dsl::GroupProtocol::Consumer)
+            .processing_order(streams_dsl::ProcessingOrder::Arrival);
         let printed = streams_cli::ask(["doctor", "--sample", "0"], Some((&config, &builder.build().unwrap())));
         let found = (printed.out.contains("(partition-counts)"), printed.exit_code);
         assert_eq!(found, (is_found, u8::from(is_found)), "{}{}", printed.out, printed.err);

@@ -90,7 +90,7 @@ fn refusal(app: &Local, state: &std::path::Path) -> String {
 }
 
 fn switch_on_and_off(protocol: &str) {
-    let app = concatenating("switch", protocol);
+    let app = concatenating("switch", protocol).with("processing.order", "arrival");
     app.produce_to("in", 0, &[("", Some("a"), 1)]);
     let streams = app.start_running();
     wait_for_result(&app, "a");

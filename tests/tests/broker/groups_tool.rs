@@ -103,6 +103,7 @@ fn kafka_tool_describes_rust_and_java_groups_alike() {
     });
     ours.topic("in", 2, &[]);
     ours.topic("out", 2, &[]);
+    let ours = ours.with("processing.order", "arrival");
     let streams = ours.start_running();
     java.wait_for_line(LIMIT, |line| line.starts_with("STATE RUNNING"))
         .unwrap();

@@ -48,7 +48,7 @@ fn restarted_static_member_keeps_its_tasks_and_exact_counts() {
     for guarantee in ["exactly_once_v2", "at_least_once", "at_most_once"] {
         let local = application()
             .with("group.instance.id", "shop")
-            .with("processing.guarantee", guarantee);
+            .with_guarantee(guarantee);
         local.produce("in", &ROWS);
         let streams = local.start_running();
         local.wait_lag_0(&streams, "in");

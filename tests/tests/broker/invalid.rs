@@ -18,6 +18,8 @@ use crate::topics::follow_remedies;
 pub(crate) const HOUR_MS: i64 = 3_600_000;
 pub(crate) const AFTER_MAX: &str = "message.timestamp.after.max.ms";
 const BEFORE_MAX: &str = "message.timestamp.before.max.ms";
+/// Lets the source accept the tests' future timestamps, so that they reach a topic.
+pub(crate) const ONE_DAY_AHEAD: (&str, &str) = ("max.time.ahead.ms", "86400000");
 const ANY_TIME: (&str, &str) = (AFTER_MAX, "9223372036854775807");
 const ONE_HOUR_AHEAD: (&str, &str) = (AFTER_MAX, "3600000");
 
@@ -104,9 +106,11 @@ pub(crate) fn skip_bad_record(app: &Local, results: usize, words: &[&str]) -> Fa
     letters.pop().unwrap()
 }
 
+/// Only arrival order passes such a record to a repartition topic without delaying its successors.
 #[test]
 fn future_timestamp_stops_the_application_with_a_working_remedy() {
     let app = with_topics(Local::without_topics("ahead", repartition_and_count), &[ANY_TIME]);
+    let app = app.with("processing.order", "arrival");
     let changelog = [("cleanup.policy", "compact"), ANY_TIME];
     app.kafka().create_topic(&app.changelog("c"), 1, &changelog).unwrap();
     produce_around(&app, NewRecord::new("a", "x").at(now_ms() + 2 * HOUR_MS));
@@ -127,6 +131,7 @@ fn future_timestamp_stops_the_application_with_a_working_remedy() {
 #[test]
 fn future_timestamp_for_repartition_becomes_dead_letter_with_that_timestamp() {
     let app = with_topics(Local::without_topics("ahead-skip", repartition_and_count), &[]);
+    let app = app.with("processing.order", "arrival");
     let future = now_ms() + 2 * HOUR_MS;
     produce_around(&app, NewRecord::new("a", "bad").at(future));
     let letter = skip_bad_record(&app, 4, &["INVALID_TIMESTAMP", AFTER_MAX]);
@@ -140,7 +145,9 @@ fn future_timestamp_for_repartition_becomes_dead_letter_with_that_timestamp() {
 fn future_timestamp_for_changelog_skips_only_its_input_record() {
     for (cache_bytes, out) in [("0", ANY_TIME), ("1000000", ONE_HOUR_AHEAD)] {
         let app = with_topics(Local::without_topics("ahead-row", count), &[out]);
-        let app = app.with("statestore.cache.max.bytes", cache_bytes);
+        let app = app
+            .with("statestore.cache.max.bytes", cache_bytes)
+            .with(ONE_DAY_AHEAD.0, ONE_DAY_AHEAD.1);
         produce_around(&app, NewRecord::new("a", "bad").at(now_ms() + 2 * HOUR_MS));
         let letter = skip_bad_record(&app, 1, &["INVALID_TIMESTAMP", AFTER_MAX, &app.changelog("c")]);
         assert_eq!(letter.value, Some(b"bad".to_vec()));
@@ -192,9 +199,14 @@ fn replays_for_a_rejected_row_are_limited() {
     assert_eq!(ATTEMPTS.load(Ordering::Relaxed), 1 + MAX_REPLAYS);
 }
 
-/// A cache writes only the highest timestamp of a key, so each abort reveals one.
+/// A cache writes only the highest timestamp of a key, so each abort reveals one. In event-time order, the source drops them.
 #[test]
 fn future_timestamps_in_cached_windows_make_no_valid_record_late() {
+    count_between_future_timestamps("event_time");
+    count_between_future_timestamps("arrival");
+}
+
+fn count_between_future_timestamps(order: &str) {
     const MANY: i64 = 100;
     let app = Local::without_topics("ahead-windows", |builder, names| {
         let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
@@ -202,6 +214,7 @@ fn future_timestamps_in_cached_windows_make_no_valid_record_late() {
         counts.map(|key, count| (key.key.clone(), *count)).to(names.of("out"));
     });
     let app = with_topics(app, &[ONE_HOUR_AHEAD])
+        .with("processing.order", order)
         .with("statestore.cache.max.bytes", "1000000")
         .with("production.exception.handler", "LogAndContinueExceptionHandler");
     let now_ms = now_ms();

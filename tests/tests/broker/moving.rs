@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use streams_dsl::lock::TopologyLock;
-use streams_dsl::{KafkaStreams, StreamsConfig};
+use streams_dsl::{KafkaStreams, ProcessingOrder, StreamsConfig};
 use streams_testkit::{ChildApp, NewRecord, RunningApp, latest_by_key, wait_until};
 use streams_tests::local::{LIMIT, count_text, stop, wait_error, wait_running};
 use streams_tests::{broker, commands, peers, project_file, topic, unique};
@@ -132,6 +132,7 @@ impl Moving {
     fn rust(&self) -> KafkaStreams {
         let topology = benches::peer::topology("sum", &self.input, &self.output, "").unwrap();
         let config = StreamsConfig::new(&self.app, broker().bootstrap())
+            .processing_order(ProcessingOrder::Arrival)
             .state_dir(self.folder.path().join("state"))
             .property("main.consumer.session.timeout.ms", "6000")
             .unwrap();

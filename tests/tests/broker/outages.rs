@@ -130,6 +130,8 @@ fn rule_1_7_survives_broker_stall_during_commit() {
         let proxy = Proxy::start(kafka.bootstrap());
         let app = counting(kafka, "in-a-commit").with("bootstrap.servers", &proxy.address());
         let streams = app.start_running();
+        // A task's first commit needs no input. It must not freeze the broker before the input is written.
+        wait_committed(&app, &streams, 0);
         let mut rows = Vec::new();
         // Durations around the commit timeout, and beyond the controller's broker timeout.
         for (round, away_ms) in (1..).zip([2_000, 3_000, 3_300, 7_000]) {
@@ -262,6 +264,9 @@ fn expired_records_halve_the_next_transaction() {
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = crate::refusals::counting(&proxy, "expired-records").with("transaction.timeout.ms", "3000");
     let streams = app.start_running();
+    // A task's first commit needs no input, so it must not be the one that times out.
+    app.produce("in", &[("b", Some("x"), 1)]);
+    app.wait_committed(&streams, "in", 1);
     proxy.block(PRODUCE);
     app.produce("in", &[("a", Some("x"), 1); 100]);
     let limit = || streams.threads().remove(0).status.unwrap().most_records;
@@ -270,7 +275,7 @@ fn expired_records_halve_the_next_transaction() {
     assert!(streams.close(Duration::from_secs(20)), "{}", streams.state());
 
     let streams = app.start_running_with("bootstrap.servers", streams_tests::broker().bootstrap());
-    app.wait_committed(&streams, "in", 100);
+    app.wait_committed(&streams, "in", 101);
     stop(&streams);
     assert_eq!(app.counts("out").pop(), expected(&[("a", "100", 1)]).pop());
 }

@@ -13,8 +13,9 @@ use rdkafka::admin::{AdminOptions, NewPartitions};
 use streams_core::murmur2::partition_for_key;
 use streams_dsl::reshard::{Reshard, ReshardBlocker, ReshardError};
 use streams_dsl::{
-    Connect, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized, RunUntil, SECOND,
-    SessionWindows, SlidingWindows, Stores, StreamsBuilder, StreamsConfig, Suppressed, TimeWindows, Topology,
+    Connect, DuplicatesWithin, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized,
+    RunUntil, SECOND, SessionWindows, SlidingWindows, Stores, StreamsBuilder, StreamsConfig, Suppressed, TimeWindows,
+    Topology,
 };
 use streams_testkit::{NewRecord, latest_by_key, wait_until};
 use streams_tests::local::{LIMIT, count_text, stop, wait_running};
@@ -134,7 +135,11 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
     write_debug("first", &left.drop_duplicates(HOUR, "first"), events);
     write_debug(
         "ids",
-        &left.drop_duplicates_by(HOUR, |key, value| format!("{value} of {key}"), "ids"),
+        &left.drop_duplicates_by(
+            DuplicatesWithin::of(HOUR).per_partition(),
+            |key, value| format!("{value} of {key}"),
+            "ids",
+        ),
         events,
     );
     builder.add_state_store(

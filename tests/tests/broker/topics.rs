@@ -133,7 +133,7 @@ fn missing_output_error_has_a_remedy_under_every_guarantee() {
         let mut app = Local::without_topics("no-output-text", |builder, names| {
             builder.stream::<String, String>(names.of("in")).to(names.of("out"));
         })
-        .with("processing.guarantee", guarantee);
+        .with_guarantee(guarantee);
         let missing = app.name_topic("out");
         app.topic("in", 1, &[]);
         app.produce("in", &[("a", Some("x"), 1)]);

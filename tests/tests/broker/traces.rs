@@ -183,7 +183,11 @@ fn malformed_context_starts_a_new_trace_under_every_guarantee() {
     use ProcessingGuarantee::{AtLeastOnce, AtMostOnce, ExactlyOnceV2};
     for guarantee in [ExactlyOnceV2, AtLeastOnce, AtMostOnce] {
         let (collector, provider) = Collector::new(Sampler::AlwaysOn);
-        let options = DriverOptions::of(&config(&provider).processing_guarantee(guarantee));
+        let mut config = config(&provider).processing_guarantee(guarantee);
+        if guarantee == AtMostOnce {
+            config = config.processing_order(streams_dsl::ProcessingOrder::Arrival);
+        }
+        let options = DriverOptions::of(&config);
         let malformed = Headers::from_iter([(TRACEPARENT, Some(&b"\xff"[..]))]);
         let mut driver = driven(options, &malformed, |builder| counting(builder, "in", "out"));
         let chain = collector.chain_to(&mut driver, "out");

@@ -8,8 +8,8 @@ use rdkafka::{Offset, TopicPartitionList};
 use streams_core::kafka::StreamThreadExceptionResponse;
 use streams_core::serde::{Serde, SerdeError, Utf8};
 use streams_dsl::{
-    Consumed, Error, Grouped, KafkaStreams, ProcessingGuarantee, Reprocess, ReprocessWarning, RunUntil, StreamsBuilder,
-    StreamsConfig, TopicPartition,
+    Consumed, Error, Grouped, KafkaStreams, Reprocess, ReprocessWarning, RunUntil, StreamsBuilder, StreamsConfig,
+    TopicPartition,
 };
 use streams_testkit::{NewRecord, wait_until};
 use streams_tests::local::{LIMIT, Local, Names, count_text, stop, wait_error, wait_running};
@@ -145,8 +145,7 @@ fn closed_stalled_or_invalid_bounded_run_returns_an_error() {
     let error = wait_error(&streams);
     assert!(error.contains("RunUntil::stall_limit"), "{error}");
 
-    let at_most_once =
-        counting("claims").configured(|config| config.processing_guarantee(ProcessingGuarantee::AtMostOnce));
+    let at_most_once = counting("claims").with_guarantee("at_most_once");
     let refused = at_most_once
         .instance_at(at_most_once.state.path())
         .run_until(RunUntil::now());

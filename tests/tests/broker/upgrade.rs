@@ -53,7 +53,7 @@ impl Versioned {
     }
 
     fn speaking(mut self, protocol: &str) -> Self {
-        self.app = self.app.with("group.protocol", protocol);
+        self.app = self.app.with_protocol(protocol);
         self
     }
 

@@ -3,8 +3,8 @@
 use streams_dsl::{JoinWindows, MILLISECOND};
 use streams_tests::local::{Local, expected, stop};
 
-/// Each task has its own stream time, so a slow partition's rows do not depend on the fast one's. (The case uses 0
-/// instead of 1, but librdkafka replaces a timestamp of 0 with the current time.)
+/// In arrival order, each task has its own stream time, so a slow partition's rows do not depend on the fast one's. (The
+/// case uses 0 instead of 1, but librdkafka replaces a timestamp of 0 with the current time.)
 #[test]
 fn case_reb_outer_join_partitions() {
     let topics = [("L", 2), ("R", 2), ("out", 1)];
@@ -18,6 +18,7 @@ fn case_reb_outer_join_partitions() {
         let windows = JoinWindows::of(10 * MILLISECOND).grace(std::time::Duration::ZERO);
         left.outer_join(&right, pair, windows).to(names.of("out"));
     });
+    let app = app.with("processing.order", "arrival");
     app.produce_to("L", 0, &[("a", Some("1"), 1)]);
     app.produce_to("L", 1, &[("b", Some("2"), 1_000)]);
     let streams = app.start_running();

@@ -65,7 +65,7 @@ impl Billing {
 fn redrive_withholds_deduplicated_records_until_deduplication_is_bypassed() {
     let billing = Billing::start("redrive-dedupe", |input, price| {
         let items = input.flat_map_values(|_, items| items.split(',').map(str::to_owned).collect::<Vec<_>>());
-        let unique = items.drop_duplicates_by(MINUTE, |_, item| item.clone(), "seen");
+        let unique = items.drop_duplicates_by(DuplicatesWithin::of(MINUTE).per_key(), |_, item| item.clone(), "seen");
         unique.map_values(price)
     });
     billing.fail_on(&[

@@ -215,6 +215,9 @@ fn the_copy_is_created_although_a_policy_rejects_its_settings() {
     const POLICY_VIOLATION: i16 = 44;
     let proxy = Proxy::start(broker().bootstrap());
     let app = copying("copy-policy").with("bootstrap.servers", &proxy.address());
+    // The copy must be the first topic that the application creates.
+    let dropped = format!("{}-dropped-records", app.id);
+    broker().create_topic(&dropped, 1, &[]).unwrap();
     // Version 4: the throttle time and one topic with its name, error code and null message.
     let name = topic_name(&app.id);
     let mut response = [0_i32.to_be_bytes(), 1_i32.to_be_bytes()].concat();

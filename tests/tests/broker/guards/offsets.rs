@@ -236,7 +236,10 @@ fn rule_2_5_an_instance_with_local_evidence_stops_the_other_instances() {
     let app = Local::new("lost-local", &[("in", 2), ("out", 1)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     });
-    let app = app.with("streams.heartbeat.max.ms", "100");
+    // In event-time order, even a paused instance commits its starting offsets, which then look like those after a reset.
+    let app = app
+        .with("streams.heartbeat.max.ms", "100")
+        .with("processing.order", "arrival");
     send(&app, 0, &["a"]);
     finish(&app, &app.start(), 1);
     lose_offsets(&app);
@@ -254,11 +257,17 @@ fn rule_2_5_an_instance_with_local_evidence_stops_the_other_instances() {
     assert_eq!(app.records("out").len(), 1);
 }
 
-/// Under at-least-once the first instance has written to the internal topics and has committed none of that.
+/// Under at-least-once the first instance has written to the internal topics and has committed none of that. Only in arrival
+/// order do records pass a repartition topic before a commit.
 #[test]
 fn a_first_start_is_not_stopped_by_what_other_instances_have_written() {
-    for (guarantee, interval_ms) in [("exactly_once_v2", "100"), ("at_least_once", "600000")] {
+    for (guarantee, order, interval_ms) in [
+        ("exactly_once_v2", "event_time", "100"),
+        ("at_least_once", "event_time", "100"),
+        ("at_least_once", "arrival", "600000"),
+    ] {
         let app = rekeyed_count("first-start", 4)
+            .with("processing.order", order)
             .with("processing.guarantee", guarantee)
             .with("commit.interval.ms", interval_ms)
             .with("commit.adaptive", "false")

@@ -42,7 +42,7 @@ fn doctor(app: &Local, more: &[&str]) -> Vec<Value> {
 
 #[test]
 fn expired_output_is_reported() {
-    let app = app(copy, &[("out", &[ONE_WEEK])]);
+    let app = app(copy, &[("out", &[ONE_WEEK])]).with(STOP, "false");
     app.produce("in", &[("a", Some("x"), month_ago_ms())]);
     let streams = app.start_running();
     let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
@@ -58,7 +58,7 @@ fn expired_output_is_reported() {
 
 #[test]
 fn doctor_finds_old_records_at_the_start_of_a_backlog() {
-    let app = app(copy, &[("out", &[ONE_WEEK])]);
+    let app = app(copy, &[("out", &[ONE_WEEK])]).with(STOP, "false");
     let options = ["--sample", "1", "--out", app.name("out")];
     let process = |offset| {
         let streams = app.start();
@@ -77,7 +77,6 @@ fn doctor_finds_old_records_at_the_start_of_a_backlog() {
 fn stops_before_expired_output_and_resumes_once_the_topic_keeps_it() {
     for topology in [copy, route] {
         let app = app(topology, &[("out", &[ONE_WEEK])])
-            .with(STOP, "true")
             .with("production.exception.handler", "LogAndContinueExceptionHandler");
         let (out, times) = (app.name("out"), [now_ms(), month_ago_ms(), now_ms()]);
         app.produce("in", &times.map(|time_ms| ("a", Some(out), time_ms)));
@@ -105,7 +104,7 @@ fn topics_that_keep_old_records_do_not_stop_the_application() {
         ("compacted", &[ONE_WEEK, ("cleanup.policy", "compact")]),
         ("restamped", &[ONE_WEEK, ("message.timestamp.type", "LogAppendTime")]),
     ];
-    let app = app(route, &outputs).with(STOP, "true");
+    let app = app(route, &outputs);
     app.produce(
         "in",
         &outputs.map(|(name, _)| ("a", Some(app.name(name)), month_ago_ms())),

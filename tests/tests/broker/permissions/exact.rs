@@ -182,7 +182,7 @@ fn an_application_runs_without_read_on_its_output() {
 #[ignore = "run by cargo xtask nightly permissions"]
 fn printed_permissions_suffice_in_other_groups_as_do_prescribed_ones() {
     for protocol in ["classic", "consumer"] {
-        let app = application().with("group.protocol", protocol);
+        let app = application().with_protocol(protocol);
         grant(&app, &printed_rules(&app));
         does_everything(&app);
     }

@@ -3,7 +3,7 @@
 use streams_testkit::NewRecord;
 
 use super::*;
-use crate::invalid::{AFTER_MAX, HOUR_MS, copy, now_ms, produce_around, skip_bad_record, with_topics};
+use crate::invalid::{AFTER_MAX, HOUR_MS, ONE_DAY_AHEAD, copy, now_ms, produce_around, skip_bad_record, with_topics};
 
 fn deny_describe_configs(app: &Local) {
     deny(
@@ -19,7 +19,7 @@ fn deny_describe_configs(app: &Local) {
 #[test]
 fn without_describe_configs_a_rejected_record_is_identified_by_the_brokers_response() {
     let app = Local::on(strict_broker(), &unique("blind"), copy);
-    let app = with_topics(app, &[(AFTER_MAX, "3600000")]);
+    let app = with_topics(app, &[(AFTER_MAX, "3600000")]).with(ONE_DAY_AHEAD.0, ONE_DAY_AHEAD.1);
     let future = now_ms() + 2 * HOUR_MS;
     produce_around(&app, NewRecord::new("a", "x").at(future));
     deny_describe_configs(&app);
@@ -43,8 +43,7 @@ fn without_describe_configs_batches_shrink_until_the_topic_accepts_them() {
 
 #[test]
 fn without_describe_configs_the_default_retention_is_assumed() {
-    let app =
-        with_topics(Local::on(strict_broker(), &unique("blind"), copy), &[]).with("stop.on.expired.output", "true");
+    let app = with_topics(Local::on(strict_broker(), &unique("blind"), copy), &[]);
     deny_describe_configs(&app);
     app.produce("in", &[("a", Some("x"), now_ms() - 6 * 24 * HOUR_MS)]);
     let streams = app.start();
@@ -55,7 +54,7 @@ fn without_describe_configs_the_default_retention_is_assumed() {
     assert_eq!(app.records("out").len(), 1);
 }
 
-fn repartitioning(timestamp_type: &str) -> Local {
+fn repartitioning(timestamp_type: &str, time_ms: i64) -> Local {
     let app = Local::on(strict_broker(), &unique("blind"), |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         let named = streams_dsl::Repartitioned::named("keys");
@@ -67,21 +66,23 @@ fn repartitioning(timestamp_type: &str) -> Local {
         [("message.timestamp.type", timestamp_type)],
     );
     app.kafka().create_topic(&topic, 1, &configs).unwrap();
-    app.produce("in", &[("a", Some("x"), 7)]);
+    app.produce("in", &[("a", Some("x"), time_ms)]);
     deny_describe_configs(&app);
     app
 }
 
 #[test]
 fn without_describe_configs_a_repartition_topic_is_used_unless_it_replaces_timestamps() {
-    let app = repartitioning("CreateTime");
+    // Within the retention that is assumed for the output.
+    let time_ms = now_ms() - HOUR_MS;
+    let app = repartitioning("CreateTime", time_ms);
     let streams = app.start();
     let collector = app.kafka().collector();
     let records = collector.wait_for_count(app.name("out"), 1, LIMIT).unwrap();
-    assert_eq!(records[0].timestamp, 7);
+    assert_eq!(records[0].timestamp, time_ms);
     stop(&streams);
 
-    let app = repartitioning("LogAppendTime");
+    let app = repartitioning("LogAppendTime", time_ms);
     let error = wait_error(&app.start());
     assert!(
         error.contains("keys-repartition") && error.contains("LogAppendTime"),

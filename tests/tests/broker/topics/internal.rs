@@ -42,7 +42,7 @@ fn hourly(protocol: &str) -> Local {
         let hours = counts.map(|key, count| (key.window.start_ms.to_string(), *count));
         hours.to(names.of("out"));
     });
-    app.with("group.protocol", protocol)
+    app.with_protocol(protocol)
 }
 
 #[test]
