@@ -60,6 +60,7 @@ fn usage(event: &str, project: &str, bytes: i64, after_ms: i64) -> NewRecord {
 fn without_numbers(text: &str) -> Vec<String> {
     let word = |word: &str| match word {
         "ms)" | "s)" | "min)" => "#)".to_owned(),
+        "min" | "h" => "#".to_owned(),
         word if word.contains(|c: char| c.is_ascii_digit()) => "#".to_owned(),
         word => word.to_owned(),
     };
