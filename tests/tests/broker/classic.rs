@@ -184,15 +184,19 @@ fn the_leader_creates_the_internal_topics() {
     assert_eq!(ours["windows-changelog"].1["cleanup.policy"], "compact,delete");
 }
 
+/// Only a streams group marks its repartition topics with the order. A classic group has it in its protocol's name.
 #[test]
 fn internal_topics_equal_those_of_streams_groups() {
-    let [classic, streams] = ["classic", "streams"].map(|protocol| {
+    let [mut classic, streams] = ["classic", "streams"].map(|protocol| {
         let app = with_internal_topics(protocol);
         let streams = app.start_running();
         let topics = internal_topics(&app);
         stop(&streams);
         topics
     });
+    let (_, configs) = classic.get_mut("by-value-repartition").unwrap();
+    let unmarked = configs.insert("segment.jitter.ms".to_owned(), "1".to_owned());
+    assert_eq!(unmarked.as_deref(), Some("0"));
     assert_eq!(classic, streams);
 }
 

@@ -115,7 +115,7 @@ fn missing_output_topic_is_reported_and_written_once_created() {
     let late = app.name_topic("out");
     app.topic("in", 1, &[]);
     let streams = app.start_running();
-    app.produce("in", &[("a", Some("x"), 1)]);
+    app.produce("in", &[("a", Some("x"), crate::invalid::now_ms())]);
     let error = wait_error(&streams);
     assert!(error.contains(&late) && error.contains("create it"), "{error}");
     drop(streams);
@@ -136,7 +136,7 @@ fn missing_output_error_has_a_remedy_under_every_guarantee() {
         .with_guarantee(guarantee);
         let missing = app.name_topic("out");
         app.topic("in", 1, &[]);
-        app.produce("in", &[("a", Some("x"), 1)]);
+        app.produce("in", &[("a", Some("x"), crate::invalid::now_ms())]);
         (app.start(), missing, app)
     });
     for (streams, missing, _app) in &started {
