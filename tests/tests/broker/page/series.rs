@@ -44,11 +44,13 @@ fn transaction_metrics_are_published_and_series_expire_with_their_owner() {
         let copied = copies.iter().flat_map(|copy| [&copy.key, &copy.value]).flatten();
         let copied_bytes = copied.map(Vec::len).sum::<usize>() as f64;
         let records = sum(lines, "transaction_records_sum", "") - copies.len() as f64;
-        let empty = sum(lines, "transaction_records_bucket", "le=\"1\"");
+        // Results are written to three partitions. Each task may first commit only the copy of its starting offset.
+        let without_results = sum(lines, "transaction_partitions_bucket", "le=\"1\"");
+        let with_results = sum(lines, "transaction_partitions_count", "") - without_results;
+        let starts = sum(lines, "transaction_partitions_sum", "") - with_results * 3.0;
         records > 0.0
             && sum(lines, "transaction_bytes_sum", "") == records * 11.0 + copied_bytes
-            && sum(lines, "transaction_partitions_sum", "")
-                == (sum(lines, "transaction_records_count", "") - empty) * 3.0
+            && [0.0, 1.0, 2.0].contains(&starts)
             && sum(lines, "outgoing_byte_total", "producer") > records * 11.0
             && sum(lines, "waiting_threads", "") == 0.0
     });
