@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 
 use calls::{
     any_call, brings_ways_together, calls, each_call, is_merge_or_cogroup, is_padding_stream_join, is_self_join,
-    is_stored_join, is_stream_join, is_suppress, is_windowed_aggregate, leads_to, needs_old_values, needs_stream_time,
-    remove_calls, remove_setting, repartition_cogroup_inputs, text, window_kind,
+    is_stored_join, is_stream_join, is_suppress, is_table_grouping, is_windowed_aggregate, leads_to, needs_old_values,
+    needs_stream_time, remove_calls, remove_setting, repartition_cogroup_inputs, text, window_kind,
 };
 
 /// Whose case is changed.
@@ -383,6 +383,16 @@ pub(crate) const KNOWN: &[Known] = &[
         applies: |case| {
             case.pointer(HANDLER).is_some() && any_call(case, |call| text(call, "full") == Some("shutdown"))
         },
+        remove: |case| remove_setting(case, HANDLER),
+    },
+    Known {
+        id: "failed-update-of-grouped-table-stops",
+        reason: "A failed update of a grouped table stops the application whatever the processing handler says. Java lets the \
+                 handler skip it, and the row's next update then subtracts what was never added.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| case.pointer(HANDLER).is_some() && any_call(case, is_table_grouping),
         remove: |case| remove_setting(case, HANDLER),
     },
     Known {

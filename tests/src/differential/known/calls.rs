@@ -33,9 +33,13 @@ pub(super) fn is_suppress(call: &Value) -> bool {
     text(call, "op") == Some("suppress")
 }
 
+pub(super) fn is_table_grouping(call: &Value) -> bool {
+    call.get("valueFn").is_some()
+}
+
 /// Groups and joins of tables.
 pub(super) fn needs_old_values(call: &Value) -> bool {
-    call.get("valueFn").is_some()
+    is_table_grouping(call)
         || matches!(text(call, "op"), Some("join" | "leftJoin" | "outerJoin")) && call.get("window").is_none()
 }
 
