@@ -34,8 +34,9 @@ mod windowed;
 use std::time::Duration;
 
 use streams_dsl::{
-    BoxError, Connect, Consumed, Materialized, Optimization, Processor, ProcessorContext, PunctuationType,
-    PunctuatorId, Record, SECOND, Stores, StreamsBuilder, TimeWindows, Topology, TopologyConfig,
+    BoxError, Connect, Consumed, Materialized, Optimization, ProcessingOrder, Processor, ProcessorContext,
+    PunctuationType, PunctuatorId, Record, SECOND, Stores, StreamsBuilder, StreamsConfig, TimeWindows, Topology,
+    TopologyConfig,
 };
 use streams_state::Direction;
 use streams_testkit::Seeded;
@@ -167,6 +168,12 @@ fn built(build: impl FnOnce(&StreamsBuilder)) -> Topology {
     builder.build().expect("the topology is right")
 }
 
+/// For a topology whose model decides by each partition's own stream time which records are late, as Java does. In the
+/// default order that also depends on the senders' pauses; the topologies of `ordered` cover it.
+fn in_arrival_order(topology: Topology) -> Topology {
+    topology.with_time_settings(&StreamsConfig::new("app", "").processing_order(ProcessingOrder::Arrival))
+}
+
 /// Generates records with few keys, unique values and mostly increasing timestamps.
 fn records(rng: &mut Seeded, topic: &str, count: u64, from_ms: i64, late_ms: u64) -> Vec<InputRecord> {
     let mut time_ms = from_ms;
@@ -238,7 +245,7 @@ fn windows(rng: &mut Seeded) -> Simulation {
     });
     let count = some(rng);
     let inputs = records(rng, "in", count, 0, 8_000);
-    Simulation::new(topology, vec![inputs])
+    Simulation::new(in_arrival_order(topology), vec![inputs])
         .compare(Compare::Exact)
         .partitions("in", 3)
         .partitions("out", 3)

@@ -38,11 +38,16 @@ impl Simulation {
 
     pub(super) fn comparison(&self, topic: &str) -> Compare {
         if let Some(compare) = self.compare_of.get(topic) {
-            *compare
-        } else if topic == dropped_records_topic(APPLICATION_ID) && self.compare != Compare::ByLaw {
-            Compare::AnyOrder
+            return *compare;
+        }
+        if topic != dropped_records_topic(APPLICATION_ID) {
+            return self.compare;
+        }
+        // Only the runs with faults get the harmless records, and a cache decides how many updates there are to drop.
+        if self.compare == Compare::ByLaw || !self.harmless.is_empty() || self.may_cache() {
+            Compare::ByLaw
         } else {
-            self.compare
+            Compare::AnyOrder
         }
     }
 

@@ -10,7 +10,7 @@ use streams_dsl::{
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, InputRecord, Logs, Simulation};
 
-use super::{Entry, built, records, some, timed, windowed};
+use super::{Entry, built, in_arrival_order, records, some, timed, windowed};
 
 /// The topologies in this file.
 pub(super) const ALL: [Entry; 7] = [
@@ -70,7 +70,7 @@ fn duplicates(rng: &mut Seeded) -> Simulation {
     expected.extend(kept(&inputs, ("once", 2_000, 2_000), |record| {
         text(record.value.as_ref()).split_off(text(record.value.as_ref()).len() - 1)
     }));
-    Simulation::new(topology, vec![inputs])
+    Simulation::new(in_arrival_order(topology), vec![inputs])
         .compare(Compare::Exact)
         .expect(expected)
 }
@@ -130,7 +130,7 @@ fn late_days(rng: &mut Seeded) -> Simulation {
     }
     given.extend((0..10).map(|number| InputRecord::new("in", format!("c{number}"), "closes", 300 * DAY_MS)));
     let expected = days_of(&given);
-    Simulation::new(topology, vec![given])
+    Simulation::new(in_arrival_order(topology), vec![given])
         .compare(Compare::Exact)
         .expect(expected)
 }
@@ -208,7 +208,7 @@ fn as_of(rng: &mut Seeded) -> Simulation {
     });
     let phases: Vec<Vec<InputRecord>> = phases.collect();
     let expected = timed::joined(&phases, 2_000);
-    Simulation::new(topology, phases)
+    Simulation::new(in_arrival_order(topology), phases)
         .compare(Compare::Exact)
         .expect(expected)
 }

@@ -8,7 +8,7 @@ use streams_dsl::prelude::*;
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, InputRecord, Simulation, UserFaults};
 
-use super::{Entry, Outbox, built, records, some};
+use super::{Entry, Outbox, built, in_arrival_order, records, some};
 
 /// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
@@ -97,7 +97,7 @@ fn calls(rng: &mut Seeded) -> Simulation {
         )
     });
     let joined = joined.collect();
-    Simulation::new(topology, vec![inputs])
+    Simulation::new(in_arrival_order(topology), vec![inputs])
         .compare(Compare::Exact)
         .expect(joined)
         .user_faults(&faults)

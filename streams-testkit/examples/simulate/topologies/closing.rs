@@ -7,7 +7,7 @@ use streams_dsl::{EmitStrategy, KStream, KTable, MINUTE, SECOND, SessionWindows,
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, Logs, START_MS, Simulation};
 
-use super::{Entry, built, records, some, windowed};
+use super::{Entry, built, in_arrival_order, records, some, windowed};
 
 /// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
@@ -53,7 +53,7 @@ fn wall_clock(rng: &mut Seeded) -> Simulation {
     });
     let count = some(rng);
     let inputs = records(rng, "in", count, START_MS - 10_000, 5_000);
-    Simulation::new(topology, vec![inputs])
+    Simulation::new(in_arrival_order(topology), vec![inputs])
         .compare(Compare::ByLaw)
         // Wait until the last window has ended on the slowest clock.
         .settle_ms(60_000)
@@ -81,7 +81,7 @@ fn idle_backlog(rng: &mut Seeded) -> Simulation {
     let inputs = records(rng, "in", count, 0, 5_000);
     let mut expected = windowed::windows_of(&inputs);
     expected.retain(|record| record.topic == "closed-windows");
-    Simulation::new(topology, vec![inputs])
+    Simulation::new(in_arrival_order(topology), vec![inputs])
         .at_once()
         .compare(Compare::Exact)
         .settle_ms(10_000)
@@ -125,7 +125,7 @@ fn idle_upstream(rng: &mut Seeded) -> Simulation {
     });
     let count = some(rng);
     let inputs = records(rng, "in", count, 0, 5_000);
-    Simulation::new(topology, vec![inputs])
+    Simulation::new(in_arrival_order(topology), vec![inputs])
         .at_once()
         .compare(Compare::ByLaw)
         .settle_ms(30_000)

@@ -6,7 +6,7 @@ use streams_dsl::{Consumed, JoinWindows, MINUTE, Materialized, SECOND, TableJoin
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
-use super::{Entry, built, records, some};
+use super::{Entry, built, in_arrival_order, records, some};
 
 /// The topologies in this file.
 pub(super) const ALL: [Entry; 2] = [
@@ -58,7 +58,7 @@ fn stream_joins(rng: &mut Seeded) -> Simulation {
     let given = phases.concat();
     let closing = |number: i64| InputRecord::new("left", format!("c{number}"), "closes", CLOSING_MS);
     phases.push((0..10).map(closing).collect());
-    let simulation = Simulation::new(topology, phases).compare(Compare::Exact);
+    let simulation = Simulation::new(in_arrival_order(topology), phases).compare(Compare::Exact);
     if late {
         return simulation;
     }

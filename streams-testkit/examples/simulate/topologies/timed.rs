@@ -9,7 +9,7 @@ use streams_dsl::{
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
-use super::{Entry, built, records, some};
+use super::{Entry, built, in_arrival_order, records, some};
 
 /// The topologies in this file.
 pub(super) const ALL: [Entry; 1] = [Entry {
@@ -70,7 +70,7 @@ fn timed_rows(rng: &mut Seeded) -> Simulation {
     let phases: Vec<Vec<InputRecord>> = phases.collect();
     let mut expected = joined(&phases, i64::MAX);
     expected.extend(first_visits(&phases.concat()));
-    Simulation::new(topology, phases)
+    Simulation::new(in_arrival_order(topology), phases)
         .compare(Compare::Exact)
         .expect(expected)
 }

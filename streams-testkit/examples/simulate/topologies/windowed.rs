@@ -7,7 +7,7 @@ use streams_dsl::{EmitStrategy, KTable, SECOND, SessionWindows, SlidingWindows, 
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
-use super::{Entry, built, records, some};
+use super::{Entry, built, in_arrival_order, records, some};
 
 /// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
@@ -79,7 +79,7 @@ fn sessions(rng: &mut Seeded) -> Simulation {
     let count = some(rng);
     let given = closed(records(rng, "in", count, 0, late_ms));
     let expected = (late_ms == 0).then(|| sessions_of(&given));
-    let simulation = Simulation::new(topology, vec![given]).compare(Compare::Exact);
+    let simulation = Simulation::new(in_arrival_order(topology), vec![given]).compare(Compare::Exact);
     match expected {
         Some(expected) => simulation.expect(expected),
         None => simulation,
@@ -125,7 +125,7 @@ fn final_results(rng: &mut Seeded) -> Simulation {
     let count = some(rng);
     let given = closed(records(rng, "in", count, 0, 5_000));
     let expected = windows_of(&given);
-    Simulation::new(topology, vec![given])
+    Simulation::new(in_arrival_order(topology), vec![given])
         .compare(Compare::Exact)
         .expect(expected)
 }
@@ -177,7 +177,7 @@ fn cached_windows(rng: &mut Seeded) -> Simulation {
         given.insert(at.min(given.len()), record);
     }
     let expected = sums_of(&given);
-    Simulation::new(topology, vec![given])
+    Simulation::new(in_arrival_order(topology), vec![given])
         .compare(Compare::Latest)
         .expect(expected)
 }

@@ -286,7 +286,7 @@ fn rule_4_4_broker_rejection_stops_the_thread_despite_handler() {
 }
 
 #[test]
-fn rule_4_4_handler_can_drop_record_rejected_by_client() {
+fn rule_4_4_only_at_most_once_can_skip_a_record_rejected_by_client() {
     let mut world = world();
     let refused = world.core().may_drop(&out(), "MSG_SIZE_TOO_LARGE", "too large");
     assert!(matches!(*refused.unwrap_err(), Error::Produce { .. }));
@@ -296,10 +296,11 @@ fn rule_4_4_handler_can_drop_record_rejected_by_client() {
     });
     world.kill();
     world.start();
-    world
-        .core()
-        .may_drop(&out(), "MSG_SIZE_TOO_LARGE", "too large")
-        .unwrap();
+    let refused = world.core().may_drop(&out(), "MSG_SIZE_TOO_LARGE", "too large");
+    assert!(refused.unwrap_err().to_string().contains("rejected too late"));
+    world.core().settings.guarantee = crate::config::ProcessingGuarantee::AtMostOnce;
+    let skipped = world.core().may_drop(&out(), "MSG_SIZE_TOO_LARGE", "too large");
+    skipped.unwrap();
 }
 
 /// A handler that always retries.

@@ -169,6 +169,8 @@ fn rule_4_4_no_handler_can_drop_an_undeliverable_dead_letter() {
     let mut world = world(copy(), &[], 0);
     world.handlers = resume(Some("dead"));
     world.start();
+    // The other guarantees skip no record that the client rejects.
+    world.core().settings.guarantee = crate::config::ProcessingGuarantee::AtMostOnce;
     for (topic, may) in [("out", true), ("dead", false)] {
         let at = crate::TopicPartition::new(topic, 0);
         assert_eq!(
