@@ -184,16 +184,35 @@ impl Task {
         self.queues.iter_mut().for_each(|queue| queue.set_wall_clock(now_ms));
         self.release_held_records();
         self.advance_calls()?;
-        let mut done = 0;
         // The budget may have shrunk because a stream thread was added.
         if self.budget.is_over() {
             self.stores.evict(&mut self.cx, &self.budget)?;
         }
-        if self.order.is_some() {
-            done = self.process_in_order(budget, is_traced, goes_on)?;
-        }
-        while self.order.is_none() && done < budget {
-            let is_enforced = match self.idle.readiness(&self.queues, self.limits.max_idle_ms, now_ms) {
+        let done = if self.order.is_some() {
+            self.process_in_time_order(budget, is_traced, goes_on)?
+        } else {
+            self.process_in_arrival_order(budget, is_traced, goes_on)?
+        };
+        self.release_held_records();
+        self.release_read_ahead();
+        // Records that were processed, or dropped by their source, have made room for more calls.
+        self.advance_calls()?;
+        Ok(done)
+    }
+
+    /// Processes up to `budget` records as Java does, the oldest of the queues' heads first, and returns their number.
+    fn process_in_arrival_order(
+        &mut self,
+        budget: usize,
+        is_traced: bool,
+        goes_on: &mut dyn FnMut() -> bool,
+    ) -> ProcessResult<usize> {
+        let mut done = 0;
+        while done < budget {
+            let is_enforced = match self
+                .idle
+                .readiness(&self.queues, self.limits.max_idle_ms, self.cx.now_ms)
+            {
                 Readiness::Ready => false,
                 Readiness::Enforced => true,
                 Readiness::Empty | Readiness::Waiting(_) => break,
@@ -218,10 +237,6 @@ impl Task {
                 break;
             }
         }
-        self.release_held_records();
-        self.release_read_ahead();
-        // Records that were processed, or dropped by their source, have made room for more calls.
-        self.advance_calls()?;
         Ok(done)
     }
 

@@ -77,7 +77,7 @@ impl Task {
     }
 
     /// Processes up to `budget` records and timers, and returns their number.
-    pub(in crate::task) fn process_in_order(
+    pub(in crate::task) fn process_in_time_order(
         &mut self,
         budget: usize,
         is_traced: bool,
