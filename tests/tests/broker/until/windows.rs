@@ -46,13 +46,14 @@ fn billed(output: &str) -> i32 {
         .sum()
 }
 
+/// In arrival order, that takes a single thread.
 #[test]
 fn a_month_of_several_partitions_is_billed_whole() {
     let app = month("whole-month");
     let builder = StreamsBuilder::new();
     hourly(&builder, app.name("in"), app.name("out"));
     let live = StreamsConfig::new(&app.id, broker().bootstrap()).state_dir(app.state.path());
-    let live = live.num_stream_threads(4);
+    let live = live.num_stream_threads(4).processing_order(ProcessingOrder::Arrival);
     let again =
         Reprocess::new(&builder.build().unwrap(), &live, &unique("again"), RunUntil::now()).output_suffix("-again");
     let preview = again.preview().unwrap();
