@@ -10,9 +10,9 @@ mod calls;
 use serde_json::{Value, json};
 
 use calls::{
-    any_call, brings_ways_together, calls, each_call, is_merge_or_cogroup, is_padding_stream_join, is_self_join,
-    is_stored_join, is_stream_join, is_suppress, is_table_grouping, is_windowed_aggregate, leads_to, needs_old_values,
-    needs_stream_time, remove_calls, remove_setting, repartition_cogroup_inputs, text, window_kind,
+    any_call, brings_ways_together, calls, each_call, is_final_suppress, is_merge_or_cogroup, is_padding_stream_join,
+    is_self_join, is_stored_join, is_stream_join, is_suppress, is_table_grouping, is_windowed_aggregate, leads_to,
+    needs_old_values, needs_stream_time, remove_calls, remove_setting, repartition_cogroup_inputs, text, window_kind,
 };
 
 /// Whose case is changed.
@@ -87,10 +87,26 @@ pub(crate) const KNOWN: &[Known] = &[
         refusal: None,
         compared: Compared::InOrder,
         applies: |case| {
-            any_call(case, |call| call.get("untilWindowCloses").is_some())
+            any_call(case, is_final_suppress)
                 && any_call(case, |call| matches!(window_kind(call), Some("sliding" | "session")))
         },
-        remove: |case| remove_calls(case, |call| call.get("untilWindowCloses").is_some()),
+        remove: |case| remove_calls(case, is_final_suppress),
+    },
+    Known {
+        id: "suppress-waits-for-every-input",
+        reason: "After a cogroup, Java's `suppress` follows the fastest input, and emits a window again if a slower one updates \
+                 it. Here it waits for every input, and rejects an earlier processor that may hold records back.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| {
+            any_call(case, |call| {
+                text(call, "op") == Some("cogroup")
+                    && brings_ways_together(call)
+                    && leads_to(case, call, is_final_suppress)
+            })
+        },
+        remove: |case| remove_calls(case, is_final_suppress),
     },
     Known {
         id: "one-store-drops-records-without-partner",

@@ -33,6 +33,10 @@ pub(super) fn is_suppress(call: &Value) -> bool {
     text(call, "op") == Some("suppress")
 }
 
+pub(super) fn is_final_suppress(call: &Value) -> bool {
+    call.get("untilWindowCloses").is_some()
+}
+
 pub(super) fn is_table_grouping(call: &Value) -> bool {
     call.get("valueFn").is_some()
 }
