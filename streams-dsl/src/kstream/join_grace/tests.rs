@@ -4,7 +4,9 @@
 use streams_core::codec::BufferedValue;
 use streams_core::test_driver::{DriverOptions, LogRecord, TopologyTestDriver};
 
-use crate::{Consumed, HOUR, Headers, Joined, MILLISECOND, Materialized, StreamsBuilder};
+use crate::{
+    Consumed, HOUR, Headers, Joined, MILLISECOND, Materialized, ProcessingOrder, StreamsBuilder, StreamsConfig,
+};
 
 const BUFFER: &str = "app-j-Buffer-changelog";
 
@@ -91,7 +93,8 @@ fn record_at_or_beyond_the_grace_limit_joins_immediately() {
 
 #[test]
 fn the_buffer_is_logged_as_java_logs_it() {
-    let mut driver = driver(false);
+    let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::Arrival);
+    let mut driver = TopologyTestDriver::new(&builder(false).build().unwrap(), DriverOptions::of(&config)).unwrap();
     let mut headers = Headers::default();
     headers.add("trace", Some(b"7"));
     driver.advance_wall_clock_ms(5_000).unwrap();

@@ -2,12 +2,11 @@
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use streams_core::TopicPartition;
 use streams_core::codec::CommitMetadata;
 use streams_core::inspect::{RedriveCheck, RedriveRisk};
-use streams_core::processor::{DEAD_LETTER_HEADERS, ErrorHandlers};
+use streams_core::processor::DEAD_LETTER_HEADERS;
 
 use crate::prelude::*;
 
@@ -16,7 +15,7 @@ const NOW_MS: i64 = 10_000_000;
 /// Returns the risk of redriving a record of `in` at each time, after `in` and `other` have reached `NOW_MS`.
 fn risks<const N: usize>(
     build: impl FnOnce(&StreamsBuilder),
-    (has_dead_letter_topic, has_topology): (bool, bool),
+    (has_cutoffs, has_topology): (bool, bool),
     times_ms: [i64; N],
 ) -> [Option<RedriveRisk>; N] {
     let builder = StreamsBuilder::new();
@@ -25,22 +24,18 @@ fn risks<const N: usize>(
     }
     build(&builder);
     let topology = builder.build().unwrap();
-    let handlers = ErrorHandlers {
-        dead_letter_topic: has_dead_letter_topic.then(|| "dlq".into()),
-        ..ErrorHandlers::default()
-    };
-    let options = DriverOptions {
-        handlers: Arc::new(handlers),
-        ..DriverOptions::default()
-    };
-    let mut driver = TopologyTestDriver::new(&topology, options).unwrap();
+    let mut driver = TopologyTestDriver::new(&topology, DriverOptions::default()).unwrap();
     for topic in ["other", "in"] {
         let input = TestInput::<String, i64>::of(topic);
         input.pipe(&mut driver, "a", 1, NOW_MS).unwrap();
     }
     let committed = driver.broker().topic_names().filter_map(|topic| {
         let partition = TopicPartition::new(topic, 0);
-        let metadata = CommitMetadata::decode(&driver.broker().committed(&partition)?.1).unwrap();
+        let mut metadata = CommitMetadata::decode(&driver.broker().committed(&partition)?.1).unwrap();
+        // Earlier releases committed them only with a dead-letter topic.
+        metadata
+            .entries
+            .retain(|key, _| has_cutoffs || !key.starts_with("~late/"));
         Some((partition, metadata))
     });
     let committed: BTreeMap<_, _> = committed.collect();
