@@ -75,6 +75,9 @@ pub(crate) struct Target {
 /// The application id used by commands that inspect topics without an application.
 const NO_APPLICATION: &str = "streams-cli";
 
+/// The variable that gives the standalone tool an application's `processing.order`.
+const ORDER_VARIABLE: &str = "STREAMS_PROCESSING_ORDER";
+
 impl Target {
     /// Returns an inspector for requests about the application.
     pub(crate) fn inspector(&self, application: Option<&Application>) -> Result<Inspector, Failure> {
@@ -91,7 +94,7 @@ impl Target {
         Ok(inspector.within_ms(self.timeout.saturating_mul(1_000)))
     }
 
-    /// Returns the application's settings. Arguments take precedence over the file.
+    /// Returns the application's settings. Arguments and variables take precedence over the file.
     pub(crate) fn config(&self, application: Option<&Application>) -> Result<StreamsConfig, Failure> {
         self.config_or(application, None)
     }
@@ -123,6 +126,11 @@ impl Target {
             let name = file.display().to_string();
             let contents = std::fs::read(file).map_err(|error| Failure::of(format!("cannot read {name}: {error}")))?;
             given = given.file(&name, &contents).map_err(Failure::of)?;
+        }
+        // An application's own binary has already read its environment.
+        let order = std::env::var(ORDER_VARIABLE).unwrap_or_default();
+        if application.is_none() && !order.is_empty() {
+            given = given.set("processing.order", &order, ORDER_VARIABLE);
         }
         let defaults = StreamsConfig::new(name.unwrap_or_default(), "");
         let defaults = application.map_or(defaults, |application| application.config.clone());
