@@ -135,7 +135,8 @@ fn new_version_resumes_from_the_old_offsets_and_rows() {
             &events[..],
             [
                 Event::Saved { .. },
-                Event::Copied { records: 12.., .. },
+                // The broker may have compacted the changelog to one row for each key.
+                Event::Copied { records: 4.., .. },
                 Event::Deleted,
                 Event::Committed { .. },
                 Event::Finished { .. }
