@@ -86,6 +86,11 @@ fn failed_internal_topic_creation_stops_with_the_broker_reason() {
         ("consumer", "topic.no.such.setting", "1", "no.such.setting"),
     ];
     let apps = cases.map(|(protocol, key, value, reason)| (hourly(protocol).with(key, value), reason));
+    // The topic of dropped records has the same settings, and would fail first.
+    for (app, _) in &apps {
+        let dropped = format!("{}-dropped-records", app.id);
+        app.kafka().create_topic(&dropped, 1, &[]).unwrap();
+    }
     let instances = apps.each_ref().map(|(app, _)| app.start());
     for ((app, reason), streams) in apps.iter().zip(&instances) {
         let error = wait_error(streams);
