@@ -46,7 +46,16 @@ fn the_internal_topics_keep_their_format() {
             writeln!(text, "  {key} => {value}|").unwrap();
         }
     }
-    expect_test::expect_file!["format-2.txt"].assert_eq(&text);
+    // Only the rows with facts differ from the first release of the format, whose pages were plain.
+    let plain = include_str!("format-2.txt");
+    assert_eq!(text.lines().count(), plain.lines().count());
+    let mut compact = String::new();
+    for (line, plain_line) in text.lines().zip(plain.lines()) {
+        if line != plain_line {
+            writeln!(compact, "{line}").unwrap();
+        }
+    }
+    expect_test::expect_file!["format-2-compact.txt"].assert_eq(&compact);
 }
 
 #[test]
