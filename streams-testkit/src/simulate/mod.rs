@@ -168,8 +168,7 @@ pub fn simulate(
 impl Simulation {
     /// Creates a simulation of a topology with its input.
     #[must_use]
-    pub fn new(mut topology: Topology, phases: Phases) -> Self {
-        topology.time = topology.time.or_production_defaults();
+    pub fn new(topology: Topology, phases: Phases) -> Self {
         Simulation {
             topology,
             phases,

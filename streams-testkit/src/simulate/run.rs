@@ -18,14 +18,11 @@ use crate::Seeded;
 impl Simulation {
     pub(super) fn scenario(&self) -> Result<Scenario, Box<Error>> {
         let handlers = self.handlers.clone();
-        let scenario = Scenario::new(
-            &self.topology,
-            &self.partitions,
-            self.settle_ms,
-            handlers,
-            self.guarantee,
-        )?;
-        let checks_future = self.topology.time.max_time_ahead_ms < i64::MAX;
+        let mut topology = self.topology.clone();
+        topology.time = topology.time.or_production_defaults(self.guarantee);
+        topology.time.check_guarantee(self.guarantee).map_err(Error::from)?;
+        let scenario = Scenario::new(&topology, &self.partitions, self.settle_ms, handlers, self.guarantee)?;
+        let checks_future = topology.time.max_time_ahead_ms < i64::MAX;
         let inputs = self.phases.iter().flatten().filter(|_| checks_future);
         let latest_ms = inputs.map(|input| input.timestamp_ms).fold(START_MS, i64::max);
         Ok(Scenario {
@@ -94,7 +91,9 @@ impl Simulation {
         if self.guarantee == ProcessingGuarantee::ExactlyOnceV2 {
             return None;
         }
-        let exact = self.clone().guarantee(ProcessingGuarantee::ExactlyOnceV2);
+        let mut exact = self.clone().guarantee(ProcessingGuarantee::ExactlyOnceV2);
+        // The default order depends on the guarantee, and both runs need the same.
+        exact.topology.time = self.topology.time.or_production_defaults(self.guarantee);
         let scenario = exact.scenario().map_err(|error| error.to_string());
         let difference = match scenario.and_then(|scenario| exact.expected(&scenario)) {
             Ok(exact) => written.difference(&exact, |topic| self.comparison(topic)),

@@ -30,6 +30,7 @@ pub struct DriverOptions {
     /// The settings of the stream thread.
     pub settings: RuntimeSettings,
     /// The order of processing, which [`of`](Self::of) sets. `None` keeps that of [`Topology::with_time_settings`], or the default.
+    /// Under at-most-once, that default is arrival order.
     pub time: Option<TimeSettings>,
     /// The error handlers.
     pub handlers: Arc<ErrorHandlers>,
@@ -128,14 +129,16 @@ impl TopologyTestDriver {
     /// Creates a driver, with all topics created and all tasks running.
     ///
     /// # Errors
-    /// Fails if the topology cannot be run.
+    /// Fails if the topology cannot be run, or if its order does not support the guarantee.
     pub fn new(topology: &Topology, mut options: DriverOptions) -> ProcessResult<Self> {
         if options.handlers.dead_letter_topic.is_none() {
             let topic = dropped_records_topic(&options.application_id);
             Arc::make_mut(&mut options.handlers).dead_letter_topic = Some(topic.into());
         }
         let mut topology = topology.with_topics(options.partitions.keys().map(String::as_str));
-        topology.time = options.time.unwrap_or(topology.time.or_production_defaults());
+        let guarantee = options.settings.guarantee;
+        topology.time = options.time.unwrap_or(topology.time.or_production_defaults(guarantee));
+        topology.time.check_guarantee(guarantee).map_err(Error::from)?;
         // No producer is slow here, and a clock that was not set is no reference for the future. A log time is one.
         topology.time.max_input_delay_ms = -1;
         if options.now_ms == 0 && topology.time.order != ProcessingOrder::LogTime {

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::TaskId;
 use crate::codec::MetadataKey;
-use crate::config::{ProcessingOrder, StreamsConfig};
+use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::membership::ORDER_MARK;
 use crate::topics::Topics;
 
@@ -63,14 +63,33 @@ impl Default for TimeSettings {
 }
 
 impl TimeSettings {
-    /// Returns these settings, or the defaults of [`StreamsConfig`] if no configuration has set them.
+    /// Returns these settings, or the defaults of [`StreamsConfig`] if no configuration has set them. At-most-once then gets
+    /// arrival order, the only one that it supports.
     #[must_use]
-    pub fn or_production_defaults(self) -> Self {
+    pub fn or_production_defaults(self, guarantee: ProcessingGuarantee) -> Self {
         if self.is_configured {
-            self
-        } else {
-            TimeSettings::of(&StreamsConfig::new("", ""))
+            return self;
         }
+        let mut config = StreamsConfig::new("", "");
+        if guarantee == ProcessingGuarantee::AtMostOnce {
+            config.processing_order = ProcessingOrder::Arrival;
+        }
+        TimeSettings::of(&config)
+    }
+
+    /// Checks that the order supports `guarantee`, for a run that has no [`StreamsConfig`] to validate.
+    ///
+    /// # Errors
+    /// Fails for at-most-once in event-time or log-time order.
+    pub fn check_guarantee(&self, guarantee: ProcessingGuarantee) -> Result<(), TopologyError> {
+        if self.order.is_ordered() && guarantee == ProcessingGuarantee::AtMostOnce {
+            return Err(TopologyError::Invalid(format!(
+                "`processing.order={}` cannot be combined with `at_most_once`, which commits before it processes; use \
+                 another guarantee or `processing.order=arrival`",
+                self.order.name()
+            )));
+        }
+        Ok(())
     }
 
     pub(crate) fn of(config: &StreamsConfig) -> Self {

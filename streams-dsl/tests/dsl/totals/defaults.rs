@@ -63,6 +63,30 @@ fn every_way_to_start_a_driver_has_the_order_of_its_settings() {
 }
 
 #[test]
+fn at_most_once_runs_only_in_arrival_order() {
+    let guarantee = streams_dsl::ProcessingGuarantee::AtMostOnce;
+    let copy = built(|b| drop(b.stream::<String, i64>("in").repartition().to("out")));
+    let mut unconfigured = DriverOptions::default();
+    unconfigured.settings.guarantee = guarantee;
+    let configured = DriverOptions::of(&arrival().processing_guarantee(guarantee));
+    for options in [unconfigured.clone(), configured] {
+        let mut driver = TopologyTestDriver::new(&copy, options).unwrap();
+        pipe(&mut driver, "in", "acme", 7, 0);
+        assert_eq!(results(&driver), [7]);
+    }
+    for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
+        let config = defaults().processing_order(order).processing_guarantee(guarantee);
+        for started in [
+            TopologyTestDriver::new(&copy, DriverOptions::of(&config)),
+            TopologyTestDriver::new(&copy.clone().with_time_settings(&config), unconfigured.clone()),
+        ] {
+            let error = started.err().unwrap().to_string();
+            assert!(error.contains("`processing.order=arrival`"), "{error}");
+        }
+    }
+}
+
+#[test]
 fn a_removed_setting_is_an_error_that_says_to_delete_it() {
     for (key, value) in [
         ("edition", "2027"),
