@@ -16,9 +16,12 @@ use crate::{BoxError, TopicPartition};
 /// A step that derives several events from one record numbers them with [`part`](Self::part). A record in a repartition
 /// topic has a different id, so take the id before changing the key. A deleted and recreated topic reuses its ids.
 ///
-/// Results emitted because a record closed their window are parts 1, 2, … of that record. With several inputs, a
-/// different record may close the window in a replay. Rows downstream of a cache or `suppress` take the id of their
-/// last update, which several rows may share. For such results, the key and window are a safer id.
+/// A result that is emitted when its window closes, or an unmatched record of a stream join, has no position. Its id has
+/// the store's changelog as the topic, and a hash of its key and its window or time as the generation and offset.
+///
+/// In arrival order, the results that a record releases are instead parts 1, 2, … of that record. With several inputs, a
+/// different record may close the window in a replay. In every order, rows downstream of a cache or `suppress` take the
+/// id of their last update, which several rows may share. For such results, the key and window are a safer id.
 ///
 /// The string form is `<topic>-<partition>@<offset>`, followed by `#<part>` unless the part is 0. A
 /// [generation](Self::generation) other than 0 precedes the offset, with a colon. The serialized form is that string in UTF-8.
@@ -60,9 +63,26 @@ impl EventId {
         }
     }
 
+    /// Returns the id of a result that has no position. Other systems store these ids, so the hash must not change.
+    pub(crate) fn of_result(changelog: &str, partition: i32, identity: &[u8]) -> Self {
+        // FNV-1a with 128 bits.
+        let mut hash = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d_u128;
+        for byte in identity {
+            hash = (hash ^ u128::from(*byte)).wrapping_mul(0x0100_0000_0000_0000_0000_013b);
+        }
+        let low_63_bits = |bits: u128| i64::try_from(bits % (1 << 63)).unwrap_or_default();
+        EventId {
+            generation: low_63_bits(hash >> 63),
+            ..EventId::of(changelog, partition, low_63_bits(hash))
+        }
+    }
+
     /// Returns the id of the current record, or `None` in a punctuation.
     #[must_use]
     pub fn of_record(context: &RecordContext) -> Option<Self> {
+        if let Some(id) = &context.result_id {
+            return Some(EventId::clone(id));
+        }
         let is_record = context.partition >= 0 && context.offset >= 0;
         is_record.then(|| EventId {
             part: context.part,

@@ -63,6 +63,8 @@ pub(super) struct WindowNode<K: 'static, V, A, F, L: InWindows<K>> {
     pub(super) children: Rc<Children<Windowed<K>, Change<A>>>,
     late: Children<Missed<K>, V>,
     pub(super) store: Rc<TypedStore<L, A>>,
+    /// The topic in the ids of final results.
+    changelog: String,
     pub(super) clocks: Rc<OpenClocks>,
     pub(super) parts: Arc<Parts<K, V, F>>,
     add_item: Option<AddItem<K, V>>,
@@ -121,6 +123,10 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             children,
             late,
             store,
+            changelog: builder
+                .context()
+                .topics()
+                .internal(&format!("{}-changelog", seed.store)),
             clocks,
             parts: Arc::clone(parts),
             add_item,
@@ -210,7 +216,10 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         while let Some((key, row)) = next(cx)? {
             let change = Change::new(Some(row.value), None);
             let record = Record::new(&key, &change, row.timestamp_ms).with_headers(headers);
-            let forward = |cx: &mut TaskContext| cx.for_released(|cx| self.children.forward(cx, record));
+            let identity = || row_bytes(&self.store, &key, None)?.key;
+            let forward = |cx: &mut TaskContext| {
+                cx.for_released(&self.changelog, identity, |cx| self.children.forward(cx, record))
+            };
             let bytes = |_: &mut TaskContext| row_bytes(&self.store, &key, change.new.as_ref());
             forward_released(cx, self.store.name(), forward, bytes)?;
             self.clocks.finals.note(cx, &key, key.window.end_ms)?;

@@ -416,7 +416,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         unmatched: &Unmatched<K>,
         headers: &Headers,
     ) -> ProcessResult {
-        for value in &unmatched.values {
+        for (index, value) in (0_u64..).zip(&unmatched.values) {
             let emit = |cx: &mut TaskContext| {
                 let joined = cx.try_user(&self.name, || (waiting.emit)(&unmatched.key, unmatched.side, value))?;
                 let Some(Some(joined)) = joined else { return Ok(()) };
@@ -428,7 +428,15 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
                 row.value = Some(value.clone());
                 Some(row)
             };
-            forward_released(cx, &self.name, |cx| cx.for_released(emit), bytes)?;
+            let topic = waiting.store.topic();
+            let identity = || {
+                let mut identity = RowBytes::of(topic, &*self.key, &unmatched.key, &*self.value, None)?.key?;
+                identity.push(u8::from(unmatched.side == JoinSide::Left));
+                identity.extend(unmatched.timestamp_ms.to_be_bytes());
+                identity.extend(index.to_be_bytes());
+                Some(identity)
+            };
+            forward_released(cx, &self.name, |cx| cx.for_released(topic, identity, emit), bytes)?;
         }
         Ok(())
     }

@@ -243,6 +243,8 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> Joining<K, V, VO,
         else {
             return Ok(());
         };
+        // The name distinguishes the join's result from those of its inputs.
+        let identity = || Some([output.node.as_bytes(), key].concat());
         let key = parts.key.deserialize(&output.topic, Some(key));
         let key = key.map_err(|error| cx.failed_for_good(&output.node, &error))?;
         let joined = JoinedView::new(&output.node, left, right, &parts.combine);
@@ -262,7 +264,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> Joining<K, V, VO,
         forward_released(
             cx,
             &output.node,
-            |cx| cx.for_released(forward),
+            |cx| cx.for_released(&output.topic, identity, forward),
             |cx| rows(cx).unwrap_or_default(),
         )
     }

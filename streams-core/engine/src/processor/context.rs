@@ -26,7 +26,7 @@ use crate::stores::postponed::PostponedRows;
 use crate::topics::Topics;
 use crate::topology::Timeline;
 use crate::trace::TaskTraces;
-use crate::{TaskId, TopicPartition};
+use crate::{EventId, TaskId, TopicPartition};
 
 use clocks::Clocks;
 pub use clocks::OperatorTime;
@@ -160,15 +160,32 @@ impl TaskContext {
         result
     }
 
-    /// Runs `work` for a result that the current record released by closing its window. A failure reports that record's
-    /// position but not its bytes, because redriving it would count it twice. Each result is the next
-    /// [part](crate::EventId::part) of the record's id.
-    pub fn for_released<R>(&mut self, work: impl FnOnce(&mut Self) -> R) -> R {
-        let outer = (self.current.raw.take(), self.current.part);
+    /// Runs `work` for a result whose window has closed. If a record closed it, a failure reports that record's position
+    /// but not its bytes, because redriving it would count it twice.
+    ///
+    /// In arrival order, the result's [id](EventId) is the next part of that record's. Otherwise, and if no record closed the
+    /// window, it is derived from `identity`: bytes that distinguish the result from all others of the store's `changelog`.
+    pub fn for_released<R>(
+        &mut self,
+        changelog: &str,
+        identity: impl FnOnce() -> Option<Vec<u8>>,
+        work: impl FnOnce(&mut Self) -> R,
+    ) -> R {
+        let outer = (
+            self.current.raw.take(),
+            self.current.part,
+            self.current.result_id.take(),
+        );
         self.current.released = self.current.released.saturating_add(1);
         self.current.part = self.current.released;
+        if (self.processing_order().is_ordered() || self.current.offset < 0)
+            && let Some(identity) = identity()
+        {
+            let id = EventId::of_result(changelog, self.task.partition, &identity);
+            self.current.result_id = Some(Rc::new(id));
+        }
         let result = work(self);
-        (self.current.raw, self.current.part) = outer;
+        (self.current.raw, self.current.part, self.current.result_id) = outer;
         result
     }
 

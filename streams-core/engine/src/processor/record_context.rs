@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use crate::fetch::PartitionBatch;
-use crate::{Headers, TopicPartition};
+use crate::{EventId, Headers, TopicPartition};
 
 /// The origin of the current record.
 #[derive(Clone, Debug)]
@@ -25,6 +25,8 @@ pub struct RecordContext {
     pub(crate) part: u32,
     /// How many it has released so far.
     pub(super) released: u32,
+    /// The id of the current result, if it is derived from the result and not from a record's position.
+    pub(crate) result_id: Option<Rc<EventId>>,
 }
 
 /// Returns the topic as a buffer stores it, for [`RecordContext::of_kept`].
@@ -65,6 +67,7 @@ impl RecordContext {
         self.generation = generation;
         self.offset = batch.offset(index);
         (self.part, self.released) = (0, 0);
+        self.result_id = None;
         self.timestamp_ms = timestamp_ms;
         let headers = batch.headers(index);
         if !(self.headers.is_empty() && headers.is_empty()) {
@@ -82,6 +85,7 @@ impl RecordContext {
             topic: Arc::clone(&self.topic),
             headers: self.headers.clone(),
             raw: None,
+            result_id: self.result_id.clone(),
             ..*self
         }
     }
@@ -96,6 +100,7 @@ impl RecordContext {
         self.generation = newer.generation;
         self.offset = newer.offset;
         (self.part, self.released) = (newer.part, newer.released);
+        self.result_id.clone_from(&newer.result_id);
         self.timestamp_ms = timestamp_ms;
         if !(self.headers.is_empty() && headers.is_empty()) {
             self.headers = headers.clone();
@@ -120,6 +125,7 @@ impl RecordContext {
             raw: None,
             part: 0,
             released: 0,
+            result_id: None,
         }
     }
 
@@ -135,6 +141,7 @@ impl RecordContext {
             raw: None,
             part: 0,
             released: 0,
+            result_id: None,
         }
     }
 }
