@@ -51,6 +51,8 @@ pub(super) enum Outcome {
     NoResult,
     /// A match had closed, and may have been emitted as unmatched.
     MissedMatch,
+    /// The same on a side that keeps unmatched records, so the record itself is in a result.
+    MissedMatchButKept,
 }
 
 /// The parameters of the node that stores one side's records.
@@ -125,7 +127,8 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
         let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
         let reached_ms = cx.observed(self.other_time).max(own_ms);
         let is_closed = windows.is_closed(*side, time_ms, reached_ms) || time_ms < self.open_from_ms;
-        let is_late = is_closed || !self.store.sees(cx, time_ms) || outcome == Outcome::MissedMatch;
+        let has_missed_match = matches!(outcome, Outcome::MissedMatch | Outcome::MissedMatchButKept);
+        let is_late = is_closed || !self.store.sees(cx, time_ms) || has_missed_match;
         if !is_late || key.is_null(record.key) || value.is_null(record.value) {
             return Ok(());
         }
@@ -133,8 +136,8 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
             true => Counter::ByReason,
             false => Counter::None,
         };
-        let loss =
-            Loss::new(&self.name, DropReason::Late).unless_kept(outcome == Outcome::HasResult || !self.late.is_empty());
+        let has_result = matches!(outcome, Outcome::HasResult | Outcome::MissedMatchButKept);
+        let loss = Loss::new(&self.name, DropReason::Late).unless_kept(has_result || !self.late.is_empty());
         lose_record(cx, loss.counted(counter), &**key, &**value, record)?;
         self.late.forward(cx, record)
     }
@@ -280,6 +283,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
         };
         // A side that keeps unmatched records has each in some result.
         match (self.keeps, matched, self.outcome.get()) {
+            (true, _, Outcome::MissedMatch) => self.outcome.set(Outcome::MissedMatchButKept),
             (true, ..) => self.outcome.set(Outcome::HasResult),
             (false, false, Outcome::HasResult) => self.outcome.set(Outcome::NoResult),
             (false, ..) => {}
