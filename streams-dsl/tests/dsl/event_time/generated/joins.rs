@@ -6,9 +6,31 @@ use super::operator::{Join, JoinKind, Lookup, TICK_MS, Wall};
 use super::trace::{Entry, Role};
 use super::{Item, Verdict, between, items, sides, without};
 
+/// Returns the stream time from which a record is late: when its window closes, or that of an earlier match that the join
+/// would emit as unmatched.
+fn late_from_ms(clock: &Clock<'_>, join: Join, report: &Entry) -> i64 {
+    let mut first_ms = report.time_ms;
+    for (role, other_role, is_other_kept) in [
+        (Role::Input, Role::Right, join.kind == JoinKind::Outer),
+        (Role::Right, Role::Input, join.kind != JoinKind::Inner),
+    ] {
+        let is_reported = |input: &Entry| clock.reports_of(input).iter().any(|it| it.index == report.index);
+        if !is_other_kept || !clock.entries(role).any(is_reported) {
+            continue;
+        }
+        for other in clock.entries(other_role) {
+            let is_match = other.key == report.key && (other.time_ms - report.time_ms).abs() <= join.size * TICK_MS;
+            if is_match && other.index < report.index {
+                first_ms = first_ms.min(other.time_ms);
+            }
+        }
+    }
+    join.close_ms(first_ms)
+}
+
 pub(super) fn check_join(clock: &Clock<'_>, join: Join) -> Verdict {
     for report in clock.entries(Role::Late) {
-        clock.check_late(report, join.close_ms(report.time_ms))?;
+        clock.check_late(report, late_from_ms(clock, join, report))?;
     }
     let results = items(clock.entries(Role::Result));
     let is_on_time = |input: &Entry| clock.reports_of(input).is_empty();
