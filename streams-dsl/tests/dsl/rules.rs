@@ -247,7 +247,7 @@ impl FixedKeyProcessor<String, i64, i64> for Flaky {
 }
 
 #[test]
-fn rule_4_6_skipped_punctuation_failure_keeps_schedule_and_effects() {
+fn rule_4_6_failed_punctuation_stops_and_commits_nothing() {
     let times = Arc::new(AtomicU32::new(0));
     let counted = Arc::clone(&times);
     let builder = StreamsBuilder::new();
@@ -264,14 +264,10 @@ fn rule_4_6_skipped_punctuation_failure_keeps_schedule_and_effects() {
     driver
         .pipe("in", Some(b"a"), Some(&1_i64.to_be_bytes()), 5, Headers::empty())
         .unwrap();
-    for _ in 0..3 {
-        driver.advance_wall_clock_ms(1_000).unwrap();
+    let error = driver.advance_wall_clock_ms(1_000).unwrap_err().to_string();
+    for part in ["not at the first time", "cannot be skipped", "has no input record"] {
+        assert!(error.contains(part), "{error}");
     }
-    assert_eq!(times.load(Ordering::Relaxed), 3);
-    let keys: Vec<_> = driver
-        .read_all("app-rows-changelog")
-        .into_iter()
-        .map(|r| r.key.unwrap())
-        .collect();
-    assert_eq!(keys, [b"row-0", b"row-1", b"row-2"]);
+    assert_eq!(times.load(Ordering::Relaxed), 1);
+    assert!(driver.read_all("app-rows-changelog").is_empty());
 }

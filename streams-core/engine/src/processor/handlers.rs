@@ -105,7 +105,7 @@ pub trait DeserializationHandler: Send + Sync {
 
 /// A handler for errors and panics in user code. Java: `ProcessingExceptionHandler` (KIP-1033).
 pub trait ProcessingHandler: Send + Sync {
-    /// Handles the failure of one record or punctuation.
+    /// Handles the failure of one record or punctuation. A punctuation has no record to keep, so it cannot be skipped.
     fn handle(&self, context: &ErrorContext, error: &(dyn StdError + Send + Sync + 'static)) -> HandlerResponse;
 
     /// Returns whether `handle` may return `Resume`. If so, in-place aggregate updates keep the old value.

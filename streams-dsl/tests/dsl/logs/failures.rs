@@ -263,7 +263,8 @@ pub(super) fn going_on() -> ErrorHandlers {
 
 #[test]
 fn skipped_panic_is_counted_logged_and_dead_lettered() {
-    for stage in STAGES {
+    // A punctuation has no record to keep, so it cannot be skipped.
+    for stage in STAGES.iter().filter(|stage| stage.name != "punctuation") {
         let log = logged(|| {
             let mut driver = driver(stage, going_on());
             for value in [1, 13, 14] {
