@@ -45,6 +45,10 @@ pub(crate) fn cached() -> DriverOptions {
     }
 }
 
+pub(crate) fn in_arrival_order() -> DriverOptions {
+    DriverOptions::of(&StreamsConfig::new("app", "").processing_order(ProcessingOrder::Arrival))
+}
+
 /// Pipes a record with a string key and a number or null as its value.
 pub(crate) fn pipe(driver: &mut TopologyTestDriver, topic: &str, key: &str, value: impl Into<Option<i64>>, time: i64) {
     let input = TestInput::<String, Option<i64>>::of(topic);

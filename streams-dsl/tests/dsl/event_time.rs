@@ -315,7 +315,8 @@ fn side_output_stays_separate_and_must_be_consumed() {
 
 #[test]
 fn a_declared_delay_lets_windows_behind_a_processor_close_without_records() {
-    let results = [Connect::default(), Connect::default().with_max_delay(SECOND)].map(|connect| {
+    let results = [std::time::Duration::MAX, SECOND].map(|delay| {
+        let connect = Connect::default().with_max_delay(delay);
         let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
             let main = b
                 .stream::<String, i64>("in")
@@ -335,6 +336,8 @@ fn a_declared_delay_lets_windows_behind_a_processor_close_without_records() {
 #[test]
 fn a_final_result_behind_a_processor_is_joined_or_reported() {
     let connects = [
+        Connect::default().with_max_delay(std::time::Duration::MAX),
+        // `process_values` without stores has no delay.
         Connect::default(),
         Connect::default().with_max_delay(std::time::Duration::ZERO),
     ];
@@ -364,7 +367,7 @@ fn a_final_result_behind_a_processor_is_joined_or_reported() {
         .unwrap();
         (read(&mut driver).len(), driver.read_all("late").len())
     });
-    assert_eq!(results, [(0, 1), (1, 0)]);
+    assert_eq!(results, [(0, 1), (1, 0), (1, 0)]);
 }
 
 #[test]

@@ -148,7 +148,8 @@ fn no_key_value_or_header_is_ever_logged() {
     assert_eq!(log.lines(MARKER), Vec::<String>::new());
 }
 
-/// Returns the warnings about records that are older than the retention of the windows' changelog.
+/// Returns the warnings about records that are older than the retention of the windows' changelog. Only in arrival order
+/// does that changelog have a retention by default.
 fn warnings_about_old_records(materialized: Materialized<String, i64>, age_ms: i64) -> Vec<String> {
     let log = logged(|| {
         let builder = StreamsBuilder::new();
@@ -157,7 +158,7 @@ fn warnings_about_old_records(materialized: Materialized<String, i64>, age_ms: i
         let now_ms = 1_700_000_000_000;
         let options = DriverOptions {
             now_ms,
-            ..DriverOptions::default()
+            ..crate::common::in_arrival_order()
         };
         let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
         for at in 0..3 {

@@ -14,7 +14,7 @@ mod tables;
 mod unordered_keys;
 
 use streams_dsl::prelude::*;
-use streams_dsl::testing::{Run, at, run, session, window};
+use streams_dsl::testing::{Run, at, run, session};
 use streams_dsl::{DriverOptions, TestOutput, TopologyTestDriver};
 
 use crate::common::{built, driver, ms};

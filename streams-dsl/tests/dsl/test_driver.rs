@@ -135,7 +135,7 @@ fn wrong_name_or_type_error_lists_available_names() {
     let mut driver = driver(sums);
     let input = TestInput::<String, i64>::of("inn").pipe(&mut driver, "a", 1, 0);
     let output = TestOutput::<String, i64>::of("outt").read_value(&mut driver);
-    let topics = "its topics are app-sums-changelog, in, out";
+    let topics = "its topics are app-dropped-records, app-sums-changelog, in, out";
     for error in [input.unwrap_err(), output.unwrap_err()] {
         assert!(error.to_string().ends_with(topics), "{error}");
     }

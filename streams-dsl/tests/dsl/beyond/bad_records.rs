@@ -112,7 +112,7 @@ fn failed_aggregation_reports_its_record_and_keeps_the_row() {
 }
 
 #[test]
-fn flush_failure_is_routed_without_payload_in_the_same_commit() {
+fn flush_failure_is_routed_with_its_row_in_the_same_commit() {
     let builder = StreamsBuilder::new();
     let stream = builder.stream::<String, i64>("in");
     let sums = stream
@@ -144,7 +144,7 @@ fn flush_failure_is_routed_without_payload_in_the_same_commit() {
     let bad = TestOutput::<Option<String>, String>::of("bad")
         .read_key_values_to_list(&mut driver)
         .unwrap();
-    assert_eq!(bad, [(None, "in@1 ProcessingException".to_owned())]);
+    assert_eq!(bad, [(Some("a".to_owned()), "in@1 ProcessingException".to_owned())]);
     let counts = TestOutput::<String, i64>::of("bad-counts-out")
         .read_values_to_list(&mut driver)
         .unwrap();

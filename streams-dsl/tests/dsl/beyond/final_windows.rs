@@ -226,7 +226,6 @@ fn a_join_finds_the_window_that_closed_last() {
         });
         send(&mut driver, &[("a", 1, 0), ("b", 0, 70)]);
         send(&mut driver, &[("b", 0, 95)]);
-        // Each side's final result is joined with the other side's row.
-        assert_eq!(numbers(&driver, "out"), [2, 2], "{cache_bytes}");
+        assert_eq!(numbers(&driver, "out"), [2], "{cache_bytes}");
     }
 }

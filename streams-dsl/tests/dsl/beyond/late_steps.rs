@@ -4,6 +4,8 @@ use streams_dsl::prelude::*;
 use streams_dsl::streams_metrics::DroppedRecords;
 use streams_dsl::testing::{At, at, run, session, window};
 
+use crate::common::{driver_with, in_arrival_order, longs, pipe};
+
 const NONE: [(&str, i64, At); 0] = [];
 
 fn versioned<V: DefaultSerde>(name: &str) -> Materialized<String, V> {
@@ -26,7 +28,7 @@ fn drops(build: impl FnOnce(&StreamsBuilder), records: &[(&str, i64)]) -> Vec<(&
 fn deduplication_offers_late_records_and_no_duplicates() {
     run(|b| {
         let moved = b.stream::<String, i64>("in").select_key(|key, _| key.to_uppercase());
-        let unique = moved.drop_duplicates_by(MINUTE, |_, value| *value, "seen");
+        let unique = moved.drop_duplicates_by(DuplicatesWithin::of(MINUTE).per_partition(), |_, value| *value, "seen");
         unique.to("out");
         moved.late(&unique).to("late");
     })
@@ -84,33 +86,51 @@ fn a_self_join_offers_late_records_with_one_store_and_with_two() {
     }
 }
 
+fn charge_as_of(b: &StreamsBuilder) {
+    let (orders, prices) = (
+        b.stream::<String, i64>("orders"),
+        b.stream::<String, Option<i64>>("prices"),
+    );
+    let as_of = AsOf::stored_in("history", MINUTE).grace(SECOND);
+    let charged = orders.join_as_of(&prices, |_, count, price| count * price.unwrap_or(0), as_of);
+    charged.to("out");
+    orders.late(&charged).to("late-orders");
+    prices.late(&charged).to("late-prices");
+}
+
 #[test]
 fn an_as_of_join_offers_records_and_values_from_before_its_history() {
-    run(|b| {
-        let (orders, prices) = (
-            b.stream::<String, i64>("orders"),
-            b.stream::<String, Option<i64>>("prices"),
-        );
-        let as_of = AsOf::stored_in("history", MINUTE).grace(SECOND);
-        let charged = orders.join_as_of(&prices, |_, count, price| count * price.unwrap_or(0), as_of);
-        charged.to("out");
-        orders.late(&charged).to("late-orders");
-        prices.late(&charged).to("late-prices");
-    })
-    .pipe("prices", [("a", Some(2), at(0)), ("b", Some(5), at(0))])
-    // The first waits in the join's buffer while the history moves past it.
-    .pipe("orders", [("a", 1, at(10))])
-    .pipe(
-        "prices",
-        [("a", Some(3), at(500_000)), ("a", Some(4), at(1)), ("a", None, at(2))],
-    )
-    .pipe(
-        "orders",
-        [("c", 7, at(500_000)), ("b", 2, at(20)), ("c", 8, at(502_000))],
-    )
-    .gives("late-orders", [("a", 1, at(10))])
-    .gives("late-prices", [("a", Some(4), at(1)), ("a", None, at(2))])
-    .gives("out", [("b", 10, at(20))]);
+    run(charge_as_of)
+        .pipe("prices", [("a", Some(2), at(0)), ("b", Some(5), at(0))])
+        // It leaves the join's buffer before a later price moves the history past it.
+        .pipe("orders", [("a", 1, at(10))])
+        .pipe(
+            "prices",
+            [("a", Some(3), at(500_000)), ("a", Some(4), at(1)), ("a", None, at(2))],
+        )
+        .pipe(
+            "orders",
+            [
+                ("c", 7, at(500_000)),
+                ("b", 2, at(20)),
+                ("a", 6, at(30)),
+                ("c", 8, at(502_000)),
+            ],
+        )
+        .gives("late-orders", [("a", 6, at(30))])
+        .gives("late-prices", [("a", Some(4), at(1)), ("a", None, at(2))])
+        .gives("out", [("a", 2, at(10)), ("b", 10, at(20))]);
+}
+
+#[test]
+fn in_arrival_order_an_as_of_join_offers_a_buffered_record_that_the_history_has_passed() {
+    let mut driver = driver_with(charge_as_of, in_arrival_order());
+    pipe(&mut driver, "prices", "a", 2, 0);
+    pipe(&mut driver, "orders", "a", 1, 10);
+    pipe(&mut driver, "prices", "a", 3, 500_000);
+    pipe(&mut driver, "orders", "c", 7, 500_000);
+    assert_eq!(longs(&driver, "late-orders"), [("a".to_owned(), Some(1), 10)]);
+    assert_eq!(longs(&driver, "out"), []);
 }
 
 #[test]

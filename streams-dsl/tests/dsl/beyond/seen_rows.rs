@@ -188,9 +188,11 @@ fn windowed_count_distinct_loses_no_item() {
 #[test]
 fn a_replayed_record_is_not_its_own_duplicate() {
     assert_counts_both_items(|b| {
-        let unique = b
-            .stream::<String, i64>("in")
-            .drop_duplicates_by(HOUR, |_, item| *item, "n-items");
+        let unique = b.stream::<String, i64>("in").drop_duplicates_by(
+            DuplicatesWithin::of(HOUR).per_partition(),
+            |_, item| *item,
+            "n-items",
+        );
         unique.group_by_key().count("n").to_stream().to("out");
     });
 }
@@ -198,9 +200,11 @@ fn a_replayed_record_is_not_its_own_duplicate() {
 #[test]
 fn two_deduplications_lose_no_item() {
     assert_counts_both_items(|b| {
-        let unique = b
-            .stream::<String, i64>("in")
-            .drop_duplicates_by(HOUR, |_, item| *item, "unique");
+        let unique = b.stream::<String, i64>("in").drop_duplicates_by(
+            DuplicatesWithin::of(HOUR).per_partition(),
+            |_, item| *item,
+            "unique",
+        );
         unique
             .group_by_key()
             .count_distinct(|_, item| *item, "n")

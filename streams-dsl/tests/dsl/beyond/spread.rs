@@ -16,6 +16,11 @@ fn options(cache_bytes: usize) -> DriverOptions {
     options
 }
 
+/// Returns settings under which each update is a record of the repartition topic.
+fn unpacked() -> StreamsConfig {
+    StreamsConfig::new("app", "").repartition_packing(false)
+}
+
 fn sums(builder: &StreamsBuilder) {
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     let sums = grouped.spread_over(4).reduce(|_, new, sum| sum + new, "sums");
@@ -79,7 +84,8 @@ fn hot_key_is_spread_over_all_parts() {
 fn caching_reduces_the_updates_sent_by_each_part() {
     let builder = StreamsBuilder::new();
     sums(&builder);
-    let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options(1 << 20)).unwrap();
+    let topology = builder.build().unwrap().with_time_settings(&unpacked());
+    let mut driver = TopologyTestDriver::new(&topology, options(1 << 20)).unwrap();
     let records = (0..1_000).map(|_| ("hot", 1_i64, 0_i64));
     TestInput::<String, i64>::of("in")
         .pipe_all(&mut driver, records)
@@ -98,10 +104,7 @@ fn caching_reduces_the_updates_sent_by_each_part() {
 #[test]
 fn in_order_parts_are_cached_unless_the_result_is_regrouped() {
     let run = |build: fn(&StreamsBuilder)| {
-        let (builder, config) = (StreamsBuilder::new(), StreamsConfig::new("app", ""));
-        build(&builder);
-        let config = config.processing_order(ProcessingOrder::EventTime);
-        let topology = builder.build().unwrap().with_time_settings(&config);
+        let topology = crate::common::built(build).with_time_settings(&unpacked());
         let warning = order_warning(&topology, &topology.plan("app", &Default::default()).unwrap());
         let mut driver = TopologyTestDriver::new(&topology, options(1 << 20)).unwrap();
         let records = (0..1_000).map(|n| ("hot", 1_i64, n));

@@ -35,7 +35,8 @@ fn skipped_record_produces_no_output() {
     };
     assert_eq!((read("debits"), read("credits")), (vec![-1, -4], vec![1, 4]));
     let counters = driver.core().status().counters;
-    assert_eq!((counters.produced_records, counters.dropped_records), (4, 2));
+    assert_eq!((counters.produced_records, counters.dropped_records), (6, 2));
+    assert_eq!(driver.read_all("loop-dropped-records").len(), 2);
 }
 
 #[test]

@@ -134,7 +134,7 @@ fn a_failed_record_does_not_fill_a_count_window() {
 }
 
 #[test]
-fn a_failed_add_undoes_the_subtraction() {
+fn a_failed_add_of_a_grouped_table_stops_without_its_subtraction() {
     let mut driver = start(ProcessingOrder::EventTime, skipping(1 << 20), |b| {
         let all = b
             .table::<String, i64>("in")
@@ -143,19 +143,13 @@ fn a_failed_add_undoes_the_subtraction() {
             .to_stream()
             .to("out");
     });
-    send(
-        &mut driver,
-        &[
-            ("ann", 70, 0),
-            ("ann", 60, 0),
-            ("bob", 10, 1),
-            ("bob", 50, 2),
-            ("cy", 1, 3),
-        ],
-    );
+    send(&mut driver, &[("ann", 70, 0), ("ann", 60, 0), ("bob", 10, 1)]);
+    let piped = TestInput::<String, i64>::of("in").pipe(&mut driver, "bob", 50, T + 2);
+    let error = piped.unwrap_err().to_string();
+    assert!(error.contains("more than 100; the update cannot be skipped"), "{error}");
     assert_eq!(
         (numbers(&driver, "out").pop(), driver.read_all("dead").len()),
-        (Some(71), 1)
+        (Some(70), 0)
     );
 }
 

@@ -136,7 +136,7 @@ fn rule_2_2_crash_rolls_back_window_close_with_its_results() {
     assert!(output.is_empty(&driver), "told once");
 }
 
-/// A record that is waiting for another input (`max.task.idle.ms`) has arrived, so the source is not idle.
+/// In arrival order, a record can wait for another input (`max.task.idle.ms`). It has arrived, so the source is not idle.
 #[test]
 fn idle_close_does_not_make_buffered_records_late() {
     let builder = StreamsBuilder::new();
@@ -148,7 +148,7 @@ fn idle_close_does_not_make_buffered_records_late() {
         .count("counts")
         .to_stream()
         .to("out");
-    let mut options = DriverOptions::default();
+    let mut options = crate::common::in_arrival_order();
     options.settings.max_task_idle_ms = 600_000;
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
     driver.advance_wall_clock_time(5 * SECOND).unwrap();

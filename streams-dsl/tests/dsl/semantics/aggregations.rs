@@ -50,25 +50,25 @@ fn window_and_session_results_have_expected_timestamps_and_headers() {
 
 #[test]
 fn each_input_of_cogrouped_windows_has_a_stream_time_of_its_own() {
-    run(|b| {
+    use crate::common::{driver_with, in_arrival_order, longs, pipe};
+    let build = |b: &StreamsBuilder| {
         let of = |topic: &str| b.stream::<String, i64>(topic).group_by_key();
         let cogrouped = of("a")
             .cogroup(|_, value, sum: i64| sum + value)
             .cogroup(&of("b"), |_, value, sum| sum + value);
         let windows = cogrouped.windowed_by(TimeWindows::of(ms(10)));
-        windows.aggregate(|| 0, "sums").to_stream().to("out");
-    })
-    .pipe("a", [("k", 1, at(5)), ("k", 2, at(30)), ("k", 4, at(6))])
-    .pipe("b", [("k", 8, at(7))])
-    .gives(
-        "out",
-        [
-            (window("k", 0), Some(1), at(5)),
-            (window("k", 30), Some(2), at(30)),
-            (window("k", 0), Some(9), at(7)),
-        ],
-    )
-    .dropped(1);
+        let sums = windows.aggregate(|| 0, "sums").to_stream();
+        sums.select_key(|it, _| format!("{}@{}", it.key, it.window.start_ms))
+            .to("out");
+    };
+    let mut driver = driver_with(build, in_arrival_order());
+    for (topic, value, time_ms) in [("a", 1, 5), ("a", 2, 30), ("a", 4, 6), ("b", 8, 7)] {
+        pipe(&mut driver, topic, "k", value, time_ms);
+    }
+    let sums = [("k@0", 1, 5), ("k@30", 2, 30), ("k@0", 9, 7)];
+    let sums = sums.map(|(window, sum, time_ms)| (window.to_owned(), Some(sum), time_ms));
+    assert_eq!(longs(&driver, "out"), sums);
+    assert_eq!(driver.dropped_records(), 1);
 }
 
 #[test]

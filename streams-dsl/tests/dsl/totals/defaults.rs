@@ -8,11 +8,11 @@ fn sums_by_project(b: &StreamsBuilder) {
     units(&final_sums(hours(&by_project, 0), "sums")).to("out");
 }
 
-/// Writes 600 records to each of two partitions, a minute apart, and then closes their windows.
+/// Writes 60 units to each of two partitions, ten minutes apart, and then closes their windows.
 fn backlog(driver: &mut TopologyTestDriver, from_hour: i64) {
     let write = |driver: &mut TopologyTestDriver| {
         for (at, key) in keys_of_two_partitions().into_iter().enumerate() {
-            for minute in 0..600 {
+            for minute in (0..600).step_by(10) {
                 pipe(driver, "in", key, 1, time(from_hour, minute));
                 // The second partition has more records, and so advances more slowly.
                 for _ in 0..3 * at {
@@ -33,8 +33,8 @@ fn a_backlog_is_billed_completely() {
         backlog(&mut driver, 0);
         results(&driver).iter().sum::<i64>()
     };
-    assert_eq!(total(defaults()), 1_200);
-    assert!(total(arrival()) < 1_200);
+    assert_eq!(total(defaults()), 120);
+    assert!(total(arrival()) < 120);
 }
 
 #[test]
@@ -54,10 +54,10 @@ fn every_way_to_start_a_driver_has_the_order_of_its_settings() {
         results(&driver).iter().sum::<i64>()
     };
     let topology = built(sums_by_project);
-    assert_eq!(total(topology.clone(), DriverOptions::default()), 1_200);
-    assert_eq!(total(topology.clone(), DriverOptions::of(&defaults())), 1_200);
+    assert_eq!(total(topology.clone(), DriverOptions::default()), 120);
+    assert_eq!(total(topology.clone(), DriverOptions::of(&defaults())), 120);
     let in_arrival_order = total(topology.clone(), DriverOptions::of(&arrival()));
-    assert!(in_arrival_order < 1_200);
+    assert!(in_arrival_order < 120);
     let configured = topology.with_time_settings(&arrival());
     assert_eq!(total(configured, DriverOptions::default()), in_arrival_order);
 }

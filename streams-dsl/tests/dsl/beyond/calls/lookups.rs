@@ -54,7 +54,7 @@ fn lookup_caches_missing_rows_but_not_errors_and_skips_nulls() {
         app.end("a", Err("down".into())).unwrap();
         app.end("a", Ok(String::new())).unwrap();
         app.pipe("in", &["a2", "n3"]);
-        assert_eq!(app.read("dead"), ["a0"]);
+        assert_eq!(app.read("dead"), ["a0", "n3"][..usize::try_from(dropped).unwrap()]);
         assert_eq!(app.read("out"), out);
         assert_eq!((app.committed(), app.driver.dropped_records()), (4, dropped));
     }

@@ -39,9 +39,32 @@ fn commits_exclude_pending_calls_and_a_kill_repeats_only_calls() {
 }
 
 #[test]
+fn each_upstream_update_is_called_with_its_own_stable_id() {
+    let mut app = App::new(crate::common::cached(), |b, service| {
+        let service = service.clone();
+        let counts = b.stream::<String, String>("in").group_by_key().count("counts");
+        let ask = move |_, _, attempt: Attempt| service.call(attempt.event_id.to_string());
+        counts.to_stream().map_async("ask", ask).to("out")
+    });
+    app.pipe("in", &["a0", "a1"]);
+    let mut ids = Vec::new();
+    for _ in 0..2 {
+        let open = app.open();
+        app.driver.restart().unwrap();
+        assert_eq!(app.open(), open);
+        app.respond(&[&open[0]]);
+        ids.extend(open);
+    }
+    assert!(ids.len() == 2 && ids[0] != ids[1], "{ids:?}");
+    assert_eq!(app.read("out").len(), 2);
+}
+
+#[test]
 fn cached_upstream_update_is_called_with_one_stable_id() {
     for guarantee in GUARANTEES {
-        let mut options = under(guarantee);
+        // The other orders pass every update through a repartition topic.
+        let mut options = crate::common::in_arrival_order();
+        options.settings.guarantee = guarantee;
         (options.settings.cache_bytes, options.commit_each) = (1 << 20, false);
         let mut app = App::new(options, |b, service| {
             let service = service.clone();

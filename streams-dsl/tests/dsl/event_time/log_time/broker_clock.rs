@@ -54,7 +54,8 @@ impl Instance {
     fn of(topology: Topology, ahead_ms: i64) -> Self {
         let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
         let (mut broker, mut topics) = (MemoryBroker::default(), Topics::new("app"));
-        for topic in ["in", "other", "out", "app-n-changelog", &offset_copy::topic_name("app")] {
+        let copy = offset_copy::topic_name("app");
+        for topic in ["in", "other", "out", "app-n-changelog", "app-dropped-records", &copy] {
             broker.create_topic(topic, 1);
             topics.set_partitions(topic, 1);
         }
