@@ -182,7 +182,7 @@ impl StreamsBuilder {
     }
 
     /// Reads a topic as a table: the last value of each key. A null value deletes the row. A record with a null key is
-    /// dropped and counted.
+    /// [dropped](crate#dropped-records).
     ///
     /// Rows are stored only if a later step, such as a join, looks them up, or if the store is named with
     /// [`table_with`](Self::table_with).

@@ -64,6 +64,12 @@
 //! `kafka` (librdkafka: `KafkaStreams`) and `rocksdb` (state on disk) are on by default and compile C++. With
 //! `default-features = false`, the DSL and the test driver need no C++.
 //!
+//! # Dropped records
+//!
+//! An operator drops a record that it cannot use, such as a late one or one with a null key. The record is counted, and
+//! written to the dead-letter topic, or else to `<application.id>-dropped-records`. A late record that a `late` stream
+//! receives is only counted.
+//!
 //! # Conventions
 //!
 //! Closures receive the key and then the value, both by reference. Times are `Duration`s, or milliseconds since the

@@ -92,7 +92,7 @@ pub(crate) fn lose_record<K: 'static, V: 'static>(
     lose(cx, loss.or_serialized(&serialize))
 }
 
-/// Returns `node` behind a guard that drops and counts the records after `latest_ms`, whose windows would overflow.
+/// Returns `node` behind a guard that drops the records after `latest_ms`, whose windows would overflow.
 pub(crate) fn without_overflow<K: 'static, V: 'static, N: Downstream<K, V> + 'static>(
     builder: &mut NodeBuilder<'_>,
     latest_ms: i64,

@@ -81,8 +81,8 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
     }
 
     /// Extracts the event time (milliseconds since the Unix epoch) from the key or value. If the result is negative,
-    /// the record is dropped and counted. A table's tombstones have no value, so they keep the record's timestamp.
-    /// Java: a custom `TimestampExtractor`.
+    /// the record is [dropped](crate#dropped-records). A table's tombstones have no value, so they keep the record's
+    /// timestamp. Java: a custom `TimestampExtractor`.
     #[must_use]
     pub fn timestamps_by(self, extractor: impl Fn(&K, &V, RecordTimes) -> i64 + Send + Sync + 'static) -> Self {
         self.timestamps(Timestamps::Extracted(Arc::new(extractor)))

@@ -37,7 +37,7 @@ impl<K, V> Joined<K, V> {
     /// Buffers the stream's records for `grace` of event time, so that they see late table updates.
     ///
     /// Buffered records are joined in event-time order, each with the table version at its own time. A record later
-    /// than `grace` is joined immediately. In the default arrival order, records are released only when newer ones
+    /// than `grace` is joined immediately. In arrival order, records are released only when newer ones
     /// arrive.
     ///
     /// The table must be [versioned](crate::Materialized::versioned), with a history of at least `grace`. The buffer is

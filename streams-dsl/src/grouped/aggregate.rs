@@ -33,9 +33,9 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     /// `init` creates the initial aggregate. `add` takes the key, the value and the current aggregate (by value) and
     /// returns the new aggregate. A null aggregate (`None` of an `Option`) deletes the row.
     ///
-    /// Records with a null key or value are dropped and counted. A row has the highest event time of its records. With
-    /// caching (the default), each commit emits the latest aggregate of each changed key; without it, every update is
-    /// emitted.
+    /// Records with a null key or value are [dropped](crate#dropped-records). A row has the highest event time of its
+    /// records. With caching (the default), each commit emits the latest aggregate of each changed key; without it,
+    /// every update is emitted.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -41,8 +41,8 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// Starts an aggregation of several streams, with `add` as this stream's adder.
     ///
     /// Each input is repartitioned separately if its keys may have changed. The inputs' source topics must have the
-    /// same partition count. Records with a null key or value are dropped and counted, as in other non-windowed
-    /// aggregations.
+    /// same partition count. Records with a null key or value are [dropped](crate#dropped-records), as in other
+    /// non-windowed aggregations.
     ///
     /// Each input whose keys may have changed has its own repartition topic. Unless `Grouped::named` names it, the
     /// first is `<store>-repartition`. The others are `<store>-<position>-repartition`, where the cogroup's first input

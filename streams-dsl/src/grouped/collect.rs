@@ -53,8 +53,9 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
     /// Keeps the values of each key and window, and passes them to `finish` when the window closes. Returns a stream with one
     /// result per window, which has the highest event time of its values. The emit strategy does not apply.
     ///
-    /// Each value is one row in the store `<name>-values`, so a record costs the same however many values its window has. The
-    /// store `<name>` has their number. Late records, and those with a null key or value, are dropped and counted.
+    /// Each value is one row in the store `<name>-values`, so a record costs the same however many values its window
+    /// has. The store `<name>` has their number. Late records, and those with a null key or value, are
+    /// [dropped](crate#dropped-records).
     ///
     /// The iterator reads one row at a time. A result that you write to a topic must still fit into one Kafka record,
     /// about 1 MB.

@@ -69,8 +69,8 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
 }
 
 impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
-    /// Combines the values of each window like [`KGroupedStream::reduce`]. Records with a null key or value are dropped
-    /// and counted, and do not fill the window.
+    /// Combines the values of each window like [`KGroupedStream::reduce`]. Records with a null key or value are
+    /// [dropped](crate#dropped-records), and do not fill the window.
     #[must_use]
     pub fn reduce(
         &self,
@@ -90,8 +90,8 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
     /// Aggregates each window, starting from `init`. `add` takes the key, the value and the current aggregate.
     ///
     /// Returns a stream with one record per full window, which has the highest event time of the window's records and
-    /// the headers of the last one. Records with a null key or value are dropped and counted, and do not fill the
-    /// window.
+    /// the headers of the last one. Records with a null key or value are [dropped](crate#dropped-records), and do not
+    /// fill the window.
     ///
     /// The store holds each key's open window. A changelog value is the record count (4 bytes, big-endian), then 1 and
     /// the aggregate's bytes, or 0 for a null aggregate. A full window writes a tombstone.

@@ -22,8 +22,9 @@ use crate::names::NameKind;
 use crate::stores::{KeyValueShape, StoreShape, WindowShape};
 
 impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
-    /// Counts exactly how many different items each key has had. `item` picks the item from a record; two items are equal
-    /// if their bytes are. A repeated item produces no update. Records with a null key or value are dropped and counted.
+    /// Counts exactly how many different items each key has had. `item` picks the item from a record; two items are
+    /// equal if their bytes are. A repeated item produces no update. Records with a null key or value are
+    /// [dropped](crate#dropped-records).
     ///
     /// The store `<name>-items` has one row per key and item, so an update costs the same however large the set is. Its
     /// rows never expire; use windows to bound them. The result cannot be versioned.

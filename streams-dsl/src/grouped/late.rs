@@ -17,9 +17,11 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Returns a stream of the records that the aggregation `table` drops as late.
     ///
     /// A record is emitted once per missed window, with that window in its key and its own value, event time and
-    /// headers. With sliding windows, a record is late only if none of its windows is open, and is emitted with the
-    /// window that it would have ended. Late records are emitted in the transaction that drops them and still count in
-    /// `dropped-records-total`. Records dropped for other reasons, such as a null key, are not included.
+    /// headers. With hopping or sliding windows, it can therefore be late for some windows and count in others. If no
+    /// sliding window of a record can still be open, it is emitted once, with the window that it would have ended.
+    ///
+    /// Late records are emitted in the transaction that drops them and still count in `dropped-records-total`.
+    /// Records dropped for other reasons, such as a null key, are not included.
     ///
     /// `table` must be the direct result of an aggregation of this stream.
     ///

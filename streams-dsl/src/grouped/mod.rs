@@ -52,7 +52,7 @@ pub use windowed::{TimeWindowedKStream, WindowsOf};
 ///
 /// If keys may have changed, the records are repartitioned through `<application.id>-<name of the store>-repartition`.
 /// With [`Grouped::named`](crate::Grouped::named), the topic has that name instead and is shared by all aggregations of
-/// this stream. Records with a null key are dropped and counted.
+/// this stream. Records with a null key are [dropped](crate#dropped-records).
 ///
 /// ```
 /// use streams_dsl::{prelude::*, testing::*};

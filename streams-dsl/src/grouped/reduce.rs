@@ -18,7 +18,8 @@ impl<K: 'static, V: Clone + 'static> KGroupedStream<K, V> {
     /// Combines the values of each key.
     ///
     /// The first value is stored unchanged. After that, `combine` takes the key, the new value and the current result.
-    /// A null result (`None` of an `Option`) deletes the row. Records with a null key or value are dropped and counted.
+    /// A null result (`None` of an `Option`) deletes the row. Records with a null key or value are
+    /// [dropped](crate#dropped-records).
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -40,8 +41,8 @@ impl<K: 'static, V: Clone + 'static> KGroupedStream<K, V> {
 }
 
 impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
-    /// Combines the values of each key and window like [`KGroupedStream::reduce`]. Records with a null key are dropped
-    /// and counted.
+    /// Combines the values of each key and window like [`KGroupedStream::reduce`]. Records with a null key are
+    /// [dropped](crate#dropped-records).
     ///
     /// Java counterpart: `TimeWindowedKStream.reduce`.
     pub fn reduce(

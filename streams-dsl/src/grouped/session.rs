@@ -119,7 +119,7 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
     }
 
     /// Combines the values of each session like [`KGroupedStream::reduce`]. Merging sessions are combined too, earliest
-    /// first. Records with a null key are dropped and counted.
+    /// first. Records with a null key are [dropped](crate#dropped-records).
     ///
     /// Java counterpart: `SessionWindowedKStream.reduce`.
     pub fn reduce(
@@ -166,8 +166,8 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
     /// created. As in Java, a result's event time is the session's end and its headers are empty (with caching, those
     /// of its last record).
     ///
-    /// A record is dropped and counted as late if its merged session is closed: the operator's stream time is more than
-    /// gap plus grace past the session's end. Stream time survives restarts and task migration.
+    /// A record is [dropped](crate#dropped-records) as late if its merged session is closed: the operator's stream time
+    /// is more than gap plus grace past the session's end. Stream time survives restarts and task migration.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

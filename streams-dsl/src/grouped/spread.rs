@@ -86,7 +86,8 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
     }
 
     /// Combines the values of each key. `combine` takes the key, a value and the current result. It also merges the
-    /// parts, so it must be associative and commutative. Records with a null key or value are dropped and counted.
+    /// parts, so it must be associative and commutative. Records with a null key or value are
+    /// [dropped](crate#dropped-records).
     pub fn reduce(
         &self,
         combine: impl Fn(&K, &V, V) -> V + Send + Sync + 'static,
@@ -111,8 +112,8 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
     /// combines two parts.
     ///
     /// The result must not depend on the order of the records or on how they are divided. A null aggregate (`None` of
-    /// an `Option`) removes its part. Records with a null key or value are dropped and counted. A row has the highest
-    /// event time of its parts.
+    /// an `Option`) removes its part. Records with a null key or value are [dropped](crate#dropped-records). A row has
+    /// the highest event time of its parts.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -182,7 +183,7 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
         rows.filter_map_values_with(total, value)
     }
 
-    /// Adds the part number to each key. Null keys are dropped and counted here, before they are salted.
+    /// Adds the part number to each key. Null keys are dropped here, before they are salted.
     fn salted(&self, key: &SharedSerde<K>) -> KStream<Part<K>, V> {
         let (parts, key) = (i64::from(self.parts), Arc::clone(key));
         let value = Arc::clone(&self.grouped.value);

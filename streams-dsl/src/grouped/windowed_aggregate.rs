@@ -25,10 +25,10 @@ use crate::windows::{Enumerable, FixedWindows, ZonedWindows};
 impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Keeps an aggregate for each key and window, as `KGroupedStream::aggregate` does for each key.
     ///
-    /// Records with a null key are dropped and counted. Null values are passed to `add`, except in sliding windows,
-    /// which drop them too. A record is late for a window if the window's end plus grace is not after the operator's
-    /// stream time: the highest event time it has seen, including this record. That window is not updated, which counts
-    /// as one dropped record. Stream time survives restarts and task migrations.
+    /// Records with a null key are [dropped](crate#dropped-records). Null values are passed to `add`, except in sliding
+    /// windows, which drop them too. A record is late for a window if the window's end plus grace is not after the
+    /// operator's stream time: the highest event time it has seen, including this record. That window is not updated,
+    /// which counts as one dropped record. Stream time survives restarts and task migrations.
     ///
     /// Java counterpart: `TimeWindowedKStream.aggregate`.
     pub fn aggregate<A: 'static>(

@@ -59,15 +59,16 @@ impl DuplicatesWithin {
 
     /// Sets how late, in event time, a record may arrive. Defaults to `within`.
     ///
-    /// Ids are retained for `within` plus `grace`. A later record could be a duplicate, so it is dropped and counted.
+    /// Ids are retained for `within` plus `grace`. A later record could be a duplicate, so it is
+    /// [dropped](crate#dropped-records).
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
         self.grace_ms = millis(grace);
         self
     }
 
-    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare only the ids of records with the same key. Two customers
-    /// can then both use the id `1`. Records with a null key are dropped and counted.
+    /// Makes [`drop_duplicates_by`](KStream::drop_duplicates_by) compare only the ids of records with the same key. Two
+    /// customers can then both use the id `1`. Records with a null key are [dropped](crate#dropped-records).
     #[must_use]
     pub fn per_key(mut self) -> Self {
         self.scope = Some(IdScope::PerKey);
@@ -113,11 +114,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// time.
     ///
     /// Records may arrive out of order. A record more than the grace period behind the operator's stream time (the
-    /// highest event time it has seen) is dropped and counted, because its duplicates may have expired. The output
-    /// therefore never contains a duplicate. [`late`](Self::late) returns the late records.
+    /// highest event time it has seen) is [dropped](crate#dropped-records), because its duplicates may have expired.
+    /// The output therefore never contains a duplicate. [`late`](Self::late) returns the late records.
     ///
-    /// Duplicates do not count as dropped. Records with a null key are dropped and counted. If keys may have changed,
-    /// the stream is repartitioned first.
+    /// Duplicates do not count as dropped. Records with a null key are [dropped](crate#dropped-records). If keys may
+    /// have changed, the stream is repartitioned first.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

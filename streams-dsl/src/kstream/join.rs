@@ -21,9 +21,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the records of `other` that have the same key and fall within `windows`, whichever
     /// arrives first.
     ///
-    /// Records with a null key or value are dropped and counted. Records that arrive after their window has closed are
-    /// counted, and [`late`](Self::late) returns them. A result has the later of the two event times and the headers of
-    /// the record that arrived last.
+    /// Records with a null key or value are [dropped](crate#dropped-records). Records that arrive after their window
+    /// has closed are late, and [`late`](Self::late) returns them. A result has the later of the two event times and
+    /// the headers of the record that arrived last.
     ///
     /// Each side retains its records in a window store for `before + after + grace` of that store's stream time. Both
     /// sides must have the same partition count. A side whose keys may have changed is repartitioned first.
@@ -73,8 +73,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins like [`join`](Self::join), and also joins each unmatched record of this stream with `None`, once, when its
     /// window closes.
     ///
-    /// A window closes when the highest event time of both streams is more than `after + grace` past the record. In the
-    /// default arrival order, the result is emitted when the next record arrives that is not itself late. A record with
+    /// A window closes when the highest event time of both streams is more than `after + grace` past the record. In
+    /// arrival order, the result is emitted when the next record arrives that is not itself late. A record with
     /// a null key or an already closed window is emitted immediately.
     ///
     /// ```

@@ -68,9 +68,9 @@ impl<K: DefaultSerde, V: DefaultSerde> KStream<K, V> {
     /// value in `right` ends the previous one. Among values with the same event time, the last to arrive wins. A record
     /// misses a value that arrives after it, unless [`AsOf::grace`] delays the record.
     ///
-    /// Null keys on either side and null values in this stream are dropped and counted. A result has the event time and
-    /// headers of this stream's record. Both sides must have the same partition count. A side whose keys may have
-    /// changed is repartitioned first.
+    /// Null keys on either side and null values in this stream are [dropped](crate#dropped-records). A result has the
+    /// event time and headers of this stream's record. Both sides must have the same partition count. A side whose keys
+    /// may have changed is repartitioned first.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

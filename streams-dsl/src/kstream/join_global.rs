@@ -23,7 +23,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the global table's row for the key that `select` returns.
     ///
     /// Records without a matching row produce no output. The result keeps the record's key, so no repartition is
-    /// needed. Records with a null selected key or a null value are dropped and counted.
+    /// needed. Records with a null selected key or a null value are [dropped](crate#dropped-records).
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -67,7 +67,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`join_global`](Self::join_global), but passes `None` if no row matches or the selected key is null.
-    /// Records with a null value are dropped and counted.
+    /// Records with a null value are [dropped](crate#dropped-records).
     ///
     /// Java counterpart: `KStream.leftJoin(GlobalKTable, …)`.
     #[must_use]

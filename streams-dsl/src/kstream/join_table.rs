@@ -30,7 +30,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// event time.
     ///
     /// Records without a matching row produce no output, and neither do table updates. Records with a null key or value
-    /// are dropped and counted. A result has the event time and headers of the stream record.
+    /// are [dropped](crate#dropped-records). A result has the event time and headers of the stream record.
     ///
     /// Both sides must have the same partition count. If the stream's keys may have changed, it is repartitioned first.
     ///
@@ -98,7 +98,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     }
 
     /// Joins like [`join_table`](Self::join_table), but passes `None` if no row matches or the key is null. Records
-    /// with a null value are dropped and counted.
+    /// with a null value are [dropped](crate#dropped-records).
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -15,8 +15,8 @@ use super::KStream;
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the row that `fetch` returns for the lookup key that `key` extracts.
     ///
-    /// Records without a row produce no output. Records with a null lookup key are dropped and counted. Null record
-    /// keys and values are passed to `key`, which may run several times per record.
+    /// Records without a row produce no output. Records with a null lookup key are [dropped](crate#dropped-records).
+    /// Null record keys and values are passed to `key`, which may run several times per record.
     ///
     /// Lookup keys are compared by their serialized bytes. One call serves all records with that key that are waiting
     /// when it starts, and [`Lookups::cache`] caches the result for later ones. The row reflects the time of the fetch,

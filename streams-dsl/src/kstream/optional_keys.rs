@@ -10,8 +10,8 @@ use crate::names::NameKind;
 use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<Option<K>, V> {
-    /// Returns a stream of the records whose key is not null, with keys of type `K`. The others are dropped and
-    /// counted.
+    /// Returns a stream of the records whose key is not null, with keys of type `K`. The others are
+    /// [dropped](crate#dropped-records).
     ///
     /// Records stay in their partitions, so grouping or joining needs no repartition.
     ///

@@ -14,7 +14,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Returns the records that a processor forwards to `output`. Call it on the stream that `process` or `process_values`
     /// returned. The records can have any key, so grouping or joining them causes a repartition.
     ///
-    /// Writing to a side output that nothing reads stops the thread, because the record would be lost.
+    /// Writing to a side output for which this was never called stops the thread, because the record would be lost. If the
+    /// returned stream has no further step, its records are discarded without an error.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -14,8 +14,8 @@ use crate::stores::{KeyValueShape, StateStore};
 impl<K: 'static, N: 'static> KStream<K, N> {
     /// Converts the stream to a table: `Some` replaces the row for its key and `None` deletes it.
     ///
-    /// The values must be `Option`s, or no row could ever be deleted. Records with a null key are dropped and counted.
-    /// If keys may have changed, the stream is repartitioned first.
+    /// The values must be `Option`s, or no row could ever be deleted. Records with a null key are
+    /// [dropped](crate#dropped-records). If keys may have changed, the stream is repartitioned first.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

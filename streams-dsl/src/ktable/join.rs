@@ -26,8 +26,8 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// Joins the rows of both tables that have the same key.
     ///
     /// An update on either side updates the result; a delete on either side, or a null result (`None` of an `Option`),
-    /// deletes it. A result has the later event time of the two rows. Null keys are dropped and counted. As in Java, a
-    /// tombstone may be emitted for a row that never existed.
+    /// deletes it. A result has the later event time of the two rows. Null keys are [dropped](crate#dropped-records).
+    /// As in Java, a tombstone may be emitted for a row that never existed.
     ///
     /// Both tables are materialized and must have the same partition count. The result is not stored: each lookup, such
     /// as by another join, recomputes it.

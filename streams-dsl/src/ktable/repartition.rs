@@ -17,8 +17,8 @@ impl<K: DefaultSerde, V: Clone + 'static> KTable<K, V> {
     ///
     /// The table is loaded first: a task holds each record of its other inputs until every row that reached Kafka
     /// before that record has arrived (except under at-most-once). This adds up to 50 ms and one commit to their
-    /// latency. In the default arrival order, newer rows may have arrived too. To join a backlog with the rows of its
-    /// own time, use [`Materialized::versioned`] or set `processing.order=event_time`.
+    /// latency. In arrival order, newer rows may have arrived too. To join a backlog with the rows of its
+    /// own time, use [`Materialized::versioned`] or the default, event-time order.
     ///
     /// In event-time order, a repartitioned table is ordered like any other. In arrival order under at-most-once, a
     /// stream record can still overtake a row whose offset is committed but which is not yet written.

@@ -10,7 +10,7 @@ use super::{Closing, millis};
 /// sessions merges them.
 ///
 /// A session closes when the operator's stream time (the highest event time it has seen) is more than gap plus grace
-/// past its end. A record that would form an already closed session is dropped and counted.
+/// past its end. A record that would form an already closed session is [dropped](crate#dropped-records).
 ///
 /// ```
 /// use streams_dsl::{MINUTE, SessionWindows};

@@ -11,7 +11,8 @@ use super::{Closing, millis};
 /// No window starts before the epoch, so early records share `[0, difference]`.
 ///
 /// A window closes when the operator's stream time (the highest event time it has seen) is more than the grace period
-/// past its end. A record whose last possible window is closed is dropped and counted.
+/// past its end. A record is [dropped](crate#dropped-records) for each closed window, and still counts in the open
+/// ones.
 ///
 /// ```
 /// use streams_dsl::{MINUTE, SlidingWindows};

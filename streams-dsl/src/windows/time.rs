@@ -10,10 +10,10 @@ use super::{Calendar, Closing, Enumerable, millis};
 /// [`advance_by`](TimeWindows::advance_by). The start is inclusive and the end exclusive.
 ///
 /// A window closes when the operator's stream time (the highest event time it has seen) reaches its end plus the grace
-/// period. Records for a closed window are dropped and counted in `dropped-records-total`.
+/// period. Records for a closed window are [dropped](crate#dropped-records).
 ///
-/// A record is dropped and counted, without advancing stream time, if its window would overflow an `i64` or is a
-/// calendar window in the year 9999 or later.
+/// A record is [dropped](crate#dropped-records), without advancing stream time, if its window would overflow an `i64`
+/// or is a calendar window in the year 9999 or later.
 ///
 /// A windowed result's key, `Windowed<K>`, is serialized as in Java: the key's bytes followed by the window start, or
 /// by end and start for sessions. Only the inner key determines the partition.

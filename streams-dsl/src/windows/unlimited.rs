@@ -6,8 +6,8 @@ use super::{Closing, Enumerable};
 
 /// A single window per key that starts at a fixed time and never closes.
 ///
-/// Earlier records are dropped and counted with the reason `invalid-timestamp`. Neither Java nor the test driver's
-/// total counts them.
+/// Earlier records are [dropped](crate#dropped-records) with the reason `invalid-timestamp`. Neither Java nor the test
+/// driver's total counts them.
 ///
 /// ```
 /// use streams_dsl::{prelude::*, testing::*};

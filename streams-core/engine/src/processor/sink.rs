@@ -23,7 +23,7 @@ pub enum Partitions {
     Default,
     /// One specific partition.
     One(i32),
-    /// One copy to each listed partition. An empty list drops and counts the record.
+    /// One copy to each listed partition. An empty list drops the record.
     Each(Vec<i32>),
 }
 

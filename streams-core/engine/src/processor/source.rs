@@ -36,13 +36,13 @@ pub type TryExtractor<K, V> = Arc<dyn Fn(&K, &V, &Headers, RecordTimes) -> Resul
 pub enum Timestamps<K, V> {
     /// The record's timestamp. A negative one stops the thread (`FailOnInvalidTimestamp`, the default).
     FailOnInvalid,
-    /// The record's timestamp. A record with a negative one is dropped and counted (`LogAndSkipOnInvalidTimestamp`).
+    /// The record's timestamp. A record with a negative one is dropped (`LogAndSkipOnInvalidTimestamp`).
     SkipInvalid,
     /// The record's timestamp or, if negative, the partition's highest (`UsePartitionTimeOnInvalidTimestamp`).
     PartitionTimeOnInvalid,
     /// The wall clock (`WallclockTimestampExtractor`).
     WallClock,
-    /// A time extracted from the key or value. A negative result drops and counts the record.
+    /// A time extracted from the key or value. A negative result drops the record.
     Extracted(Arc<Extractor<K, V>>),
 }
 

@@ -117,7 +117,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         self.observed_ms(cx).saturating_sub(self.options.retention_ms)
     }
 
-    /// Adds a record. A null key or value is not stored; a row that is too late for the store is dropped and counted.
+    /// Adds a record. A null key or value is not stored; a row that is too late for the store is dropped.
     ///
     /// # Errors
     /// Fails if the record cannot be written.
