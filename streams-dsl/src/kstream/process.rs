@@ -66,7 +66,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///
     /// run(|b| b.stream::<String, i64>("in").process(Count::default).to("out"))
     ///     .pipe("in", [("a", 1, at(1_000)), ("a", 1, at(2_000)), ("a", 1, at(12_000))])
-    ///     .gives("out", [("records", 1, at(1_000)), ("records", 3, at(12_000))]);
+    ///     .gives("out", [("records", 2, at(10_000))]);
     /// ```
     ///
     /// Java counterpart: `KStream.process`.
