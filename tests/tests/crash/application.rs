@@ -216,6 +216,10 @@ fn application() {
         ("auto.offset.reset", "earliest".to_owned()),
         ("snapshot.interval.ms", "200".to_owned()),
     ];
+    if guarantee == "at_most_once" {
+        // It supports no other order.
+        properties.push(("processing.order", "arrival".to_owned()));
+    }
     if kind == Kind::CountEach.name() {
         properties.push(("statestore.cache.max.bytes", "0".to_owned()));
     }

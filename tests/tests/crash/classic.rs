@@ -134,8 +134,9 @@ fn a_paused_member_follows_its_group_to_streams_groups() {
 /// The other two guarantees both rejoin with the same identity, which the coordinator fences.
 #[test]
 fn killed_non_transactional_instance_restarts_without_waiting() {
-    for guarantee in ["at_least_once", "at_most_once"] {
+    for (guarantee, order) in [("at_least_once", "event_time"), ("at_most_once", "arrival")] {
         let group = classic(Work::Count, 2).with("processing.guarantee", guarantee);
+        let group = group.with("processing.order", order);
         let mut first = group.start("A");
         group.feed(KEYS);
         group.wait_committed(LIMIT, &[&first]);

@@ -184,6 +184,7 @@ impl Peers {
             Side::Rust => ChildApp::this_test(CLIENT)
                 .unwrap()
                 .env("PEER", arguments.join(" "))
+                .env("EXTRA", "processing.order=arrival")
                 .env("LOG", "info"),
         };
         let state = self.state.path().join(format!("{side:?}"));
