@@ -11,6 +11,7 @@ pub(super) mod topic_limits;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use streams_state::{ChangelogFacts, Cleanup};
 
@@ -26,11 +27,15 @@ use crate::topology::{Topology, TopologyPlan};
 use dropped_records::DroppedRecordsTopic;
 use internal_topics::check_settings;
 use streams_core_client::at_time::offsets_at;
+use streams_core_client::deadline::Deadline;
 use topic_creation::TopicCreation;
 use topic_limits::LimitCache;
 
 /// The timeout of each request, in milliseconds.
 pub(super) const REQUEST_TIMEOUT_MS: u64 = 10_000;
+
+/// The pause before a broker is asked again for a new topic.
+const METADATA_PAUSE: Duration = Duration::from_millis(100);
 
 /// A broker's default `delete.retention.ms`.
 const DEFAULT_DELETE_RETENTION_MS: i64 = 86_400_000;
@@ -148,6 +153,25 @@ impl Cluster {
             self.lift_time_limits(described, topology.time.max_time_ahead_ms)?;
             Ok(topics)
         }))
+    }
+
+    /// Like [`checked_topics`](Self::checked_topics), for a caller that asks only once. A topic that the check has just created
+    /// can still be unknown to a broker, so the check is repeated for the time of one request.
+    #[allow(clippy::disallowed_methods, reason = "brokers do not announce new metadata")]
+    pub(super) fn wait_for_checked_topics(
+        &self,
+        topology: &Topology,
+        plan: &TopologyPlan,
+    ) -> ProcessResult<Result<Topics, ClientError>> {
+        let deadline = Deadline::after_ms(REQUEST_TIMEOUT_MS);
+        loop {
+            match self.checked_topics(topology, plan)? {
+                Err(error) if error.kind == ClientErrorKind::UnknownTopic && !deadline.has_passed() => {
+                    std::thread::sleep(METADATA_PAUSE);
+                }
+                result => return Ok(result),
+            }
+        }
     }
 
     /// Returns the partition counts of the plan's existing topics.

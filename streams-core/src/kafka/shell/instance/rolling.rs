@@ -457,7 +457,7 @@ fn is_live_streams_group(config: &StreamsConfig, ids: &ClientIds) -> ProcessResu
 /// Creates the new internal topics and checks all topics, while the old version is still running.
 fn check_topics(inner: &Inner, cluster: &Cluster, topics: &InternalTopics) -> ProcessResult {
     let problem = match topics.look(REQUEST_TIMEOUT_MS) {
-        TopicsReport::Ready(_) => match cluster.checked_topics(&inner.topology, &inner.plan) {
+        TopicsReport::Ready(_) => match cluster.wait_for_checked_topics(&inner.topology, &inner.plan) {
             Ok(Ok(_)) => return Ok(()),
             Ok(Err(error)) => error.to_string(),
             Err(error) => error.to_string(),

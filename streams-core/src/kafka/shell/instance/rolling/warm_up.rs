@@ -136,7 +136,7 @@ impl Rollout {
         threads: usize,
     ) -> ProcessResult<Vec<Lane>> {
         let inner = &launcher.inner;
-        let topics = cluster.checked_topics(&inner.topology, &inner.inputs.current().plan)?;
+        let topics = cluster.wait_for_checked_topics(&inner.topology, &inner.inputs.current().plan)?;
         let topics = Arc::new(topics.map_err(|error| unknown(error.to_string()))?);
         let lane = |number: usize| {
             let mut parts = inner.parts(&launcher.directory, &launcher.globals);
