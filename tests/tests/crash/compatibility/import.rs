@@ -39,7 +39,8 @@ fn repeat_and_bill(commit: &str, markers: usize) {
     );
     assert!(commands.iter().any(|it| it.header("metering-written").is_some()));
 
-    let reports = run_command(&service, "import history.jsonl", stored.path(), 0);
+    // Some of the usage has no subscription. The release only named those lines, and imported them too.
+    let reports = run_command(&service, "import history.jsonl --skip-invalid", stored.path(), 0);
     assert_eq!(reports.matches("wrote 0 record(s)").count(), 2, "{reports}");
     assert!(reports.contains(&read("cutover")), "{reports}");
 
