@@ -373,15 +373,12 @@ impl TaskContext {
         let [_, message, ..] = crate::processor::DEAD_LETTER_HEADERS;
         let cause = unwritten.letter.headers.last(message);
         let cause = String::from_utf8_lossy(cause.and_then(|it| it.value.as_deref()).unwrap_or_default());
-        let remedy = match unwritten.place.offset < 0 {
-            true => {
-                "A punctuation or timer has no input record. Handle the case in your code. If the failing step is downstream \
+        let remedy = if unwritten.place.offset < 0 {
+            "A punctuation or timer has no input record. Handle the case in your code. If the failing step is downstream \
                  of the processor, call `repartition()` between them"
-            }
-            false => {
-                "Handle the case in your code, or call `repartition()` between the processor that forwards it and this step. \
+        } else {
+            "Handle the case in your code, or call `repartition()` between the processor that forwards it and this step. \
                  If that processor never holds a record back, declare `Connect::with_max_delay(Duration::ZERO)` instead"
-            }
         };
         Box::new(Error::Processing {
             node: unwritten.details.operator.clone().unwrap_or_default(),
