@@ -126,9 +126,14 @@ mod hooked {
         assert_eq!(running.wait(LIMIT).unwrap(), ABORTED, "{}", running.lines().join("\n"));
     }
 
+    /// In event-time order, a task's first commit has only its starting offsets, so the hook would meet no records.
+    fn as_in_java(group: Group) -> Group {
+        group.with("processing.order", "arrival")
+    }
+
     #[test]
     fn case_eos_kill_after_offsets_sent_before_commit() {
-        let group = Group::new(Work::Count, 1);
+        let group = as_in_java(Group::new(Work::Count, 1));
         group.feed(KEYS);
         dies(&mut group.start_to_die_at("A", POINT));
         assert!(group.kafka.collect(&group.output).unwrap().is_empty());
@@ -144,7 +149,7 @@ mod hooked {
     /// case checks the effect that a dirty store would have on the next count.
     #[test]
     fn case_eos_kill_memtable_flushed() {
-        let group = Group::new(Work::Count, 1);
+        let group = as_in_java(Group::new(Work::Count, 1));
         group.feed(1);
         let mut first = group.start("A");
         group.wait_committed(LIMIT, &[&first]);
@@ -163,7 +168,8 @@ mod hooked {
 
     #[test]
     fn case_eos_takeover_pending_offsets() {
-        let group = Group::on(impatient_broker(), Work::Count, 1).with("producer.transaction.timeout.ms", "8000");
+        let group =
+            as_in_java(Group::on(impatient_broker(), Work::Count, 1)).with("producer.transaction.timeout.ms", "8000");
         group.feed(KEYS);
         dies(&mut group.start_to_die_at("A", POINT));
         let mut other = group.start("B");
@@ -174,7 +180,7 @@ mod hooked {
 
     #[test]
     fn case_eos_abort_resets_store() {
-        let group = Group::new(Work::Count, 1)
+        let group = as_in_java(Group::new(Work::Count, 1))
             .with("producer.transaction.timeout.ms", "2000")
             .with("statestore.cache.max.bytes", "10485760");
         group.feed(KEYS);

@@ -17,7 +17,11 @@ fn trial(site: &Site<'_>) -> (u8, String) {
     let printed = site.ask("trial --output json");
     let steps: Vec<Value> = serde_json::from_str(&printed.out).unwrap_or_else(|_| panic!("{printed:?}"));
     let line = |step: &Value| format!("{}: {} {}\n", step["step"], step["result"], step["details"]).replace('"', "");
-    assert_eq!(trial_topics(site), BTreeSet::new(), "{printed:?}");
+    // A broker can list a deleted topic for a moment longer.
+    let removed = super::wait_until("the trial's topics to be gone", LIMIT, || {
+        Ok(trial_topics(site).is_empty())
+    });
+    removed.unwrap_or_else(|error| panic!("{error}: {printed:?}"));
     (printed.exit_code, steps.iter().map(line).collect())
 }
 
