@@ -23,7 +23,7 @@ pub(crate) const WITH_UNUSABLE_NAMES: &str = "names";
 pub(crate) const REPARTITION_TOPIC: &str = "versions-repartition";
 pub(crate) const CUSTOMERS: usize = 4;
 /// The number of stores in [`counts`].
-pub(crate) const COUNTS: usize = 6;
+pub(crate) const COUNTS: usize = 7;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum StoreNames {
@@ -142,7 +142,7 @@ pub(crate) fn finish(service: &Service<'_>, app: &mut RunningApp) -> Outputs {
     wait_for_input(service, app);
     // The last windows close when their task has seen the other task's progress.
     let last_results: &[(&str, &str)] = if service.id == WITH_UNUSABLE_NAMES {
-        &[("count-0", " 6"), ("count-5", " 6")]
+        &[("count-0", " 6"), ("count-6", " 6")]
     } else {
         &[("sums", " 6"), ("joined", " 6"), ("paid", "(390, None)")]
     };
