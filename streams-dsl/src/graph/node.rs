@@ -172,7 +172,7 @@ pub(crate) struct Processor {
     pub(crate) materialized: bool,
     /// Stores of others it uses.
     pub(crate) uses: Vec<Arc<str>>,
-    pub(crate) timing: Timing,
+    pub(crate) timing: Box<Timing>,
 }
 
 impl Processor {
@@ -188,7 +188,7 @@ impl Processor {
             store: None,
             materialized: false,
             uses,
-            timing,
+            timing: Box::new(timing),
         })
     }
 
@@ -199,7 +199,7 @@ impl Processor {
             store: Some(store),
             materialized: true,
             uses: Vec::new(),
-            timing,
+            timing: Box::new(timing),
         })
     }
 }

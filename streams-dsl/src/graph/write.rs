@@ -113,7 +113,7 @@ impl Graph {
                 let own_store = processor.store.as_ref().filter(|_| processor.materialized);
                 let timing = Timing {
                     versions: own_store.and_then(versions_of),
-                    ..processor.timing.clone()
+                    ..Timing::clone(&processor.timing)
                 };
                 add_operator(topology, name, &parents, factory, timing);
                 if let Some(store) = own_store {
