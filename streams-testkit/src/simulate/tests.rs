@@ -221,10 +221,10 @@ fn seeds_that_once_caused_false_failures_pass() {
 #[test]
 fn harmless_marker_faults_fail_no_run() {
     for (name, seed, outcome) in [
-        ("ordered-windows", 7_425, "repair reported as not exact"),
-        ("global-join", 1_727, "restart after an unnoticed abort"),
-        ("ordered-windows", 3_399, "restart after an unnoticed abort"),
-        ("logged-joins", 17, "restart with pending offsets"),
+        ("ordered-windows", 15, "repair reported as not exact"),
+        ("global-join", 975, "restart after an unnoticed abort"),
+        ("copy", 15, "restart after an unnoticed abort"),
+        ("global-join", 17, "restart with pending offsets"),
     ] {
         let run = topologies::in_group_of(seed, entry(name, seed)).run(seed..seed + 1);
         let report = run.unwrap_or_else(|failure| panic!("{failure}"));

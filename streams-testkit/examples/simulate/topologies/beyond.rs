@@ -62,7 +62,8 @@ fn duplicates(rng: &mut Seeded) -> Simulation {
         let within = DuplicatesWithin::of(SECOND).grace(3 * SECOND);
         stream.drop_duplicates(within, "seen").to("firsts");
         let id = |_: &String, value: &String| value.chars().last().map(String::from).unwrap_or_default();
-        stream.drop_duplicates_by(2 * SECOND, id, "ids-seen").to("once");
+        let within = streams_dsl::DuplicatesWithin::of(2 * SECOND).per_partition();
+        stream.drop_duplicates_by(within, id, "ids-seen").to("once");
     });
     let count = some(rng) * 2;
     let inputs = records(rng, "in", count, 0, 4_500);

@@ -386,6 +386,9 @@ fn joins(rng: &mut Seeded) -> Simulation {
     inputs
         .iter_mut()
         .for_each(|record| record.timestamp_ms -= record.timestamp_ms % 250);
+    // A backdated rate waits for the records that are buffered before it, and only the stream's own input releases those.
+    let last_ms = inputs.iter().map(|record| record.timestamp_ms).max().unwrap_or(0);
+    inputs.push(InputRecord::new("in", "k0", "last", last_ms + 5_000));
     let simulation = ordered(rng, topology, inputs).at_once().compare(Compare::Exact);
     simulation.compare_topic("ticks", Compare::AnyOrder).check(|logs| {
         let prices = single_reader(logs, "prices");
