@@ -85,9 +85,7 @@ impl ProblemCount {
     /// Returns its declaration in a topology. Without one, a problem is shown by its name.
     #[must_use]
     pub fn describe(&self, topology: Option<&crate::topology::Topology>, now_ms: i64) -> (String, Problem) {
-        let mut declared = topology
-            .into_iter()
-            .flat_map(attachments::<Problem>);
+        let mut declared = topology.into_iter().flat_map(attachments::<Problem>);
         let problem = declared.find(|problem| problem.name == self.name).copied();
         let what = problem.map_or_else(|| format!("Cases of `{}`", self.name), |it| it.description.to_owned());
         let last = self
