@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn utf_8_may_have_the_replacement_character() {
-        let text = "caf\u{fffd}";
+        let text = "agent \u{fffd}";
         assert_eq!(read_text(text.as_bytes()).unwrap(), text);
     }
 

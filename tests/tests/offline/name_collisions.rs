@@ -37,7 +37,7 @@ fn assert_collides<Own: Args>(name: &str) {
 }
 
 #[test]
-fn the_librarys_names_do_not_collide() {
+fn the_built_in_names_do_not_collide() {
     #[derive(Args)]
     struct Currency {
         #[arg(id = "currency", long = "currency", global = true)]
