@@ -400,7 +400,7 @@ fn disk_bytes(path: &Path) -> u64 {
 
 /// Times bounded runs over 1,000,000 records.
 pub(crate) fn backfill(bench: &Bench) -> Result<()> {
-    let entry = suites::rust(bench, "backfill", suites::USAGE);
+    let entry = suites::rust(bench, "backfill", suites::USAGE).in_arrival_order();
     for _ in 0..bench.options.rounds {
         let mut run = Run::new(bench, &entry)?;
         run.write(bench.options.scaled(1_000_000))?;
