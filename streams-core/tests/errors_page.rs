@@ -11,7 +11,7 @@ use std::path::Path;
 const ENUMS: [(&str, &str); 6] = [
     ("Error", "streams-core/engine/src/error.rs"),
     ("SerdeError", "streams-core/record/src/serde/mod.rs"),
-    ("TopologyError", "streams-core/engine/src/topology/error.rs"),
+    ("TopologyError", "streams-core/engine/src/error/topology.rs"),
     ("StateError", "streams-state/src/error.rs"),
     ("QueryError", "streams-core/engine/src/query/error.rs"),
     ("MembershipError", "streams-core/group/src/membership/error.rs"),

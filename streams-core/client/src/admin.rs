@@ -18,7 +18,7 @@ use super::ffi::error::{NativeError, check, code};
 use super::ffi::list::{ListEntry, PartitionList};
 use super::properties::ClientProperties;
 use crate::TopicPartition;
-use crate::topics::requirements::Actual;
+use crate::topology::requirements::Actual;
 
 /// A topic to create.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,11 +1,17 @@
 //! Errors, classified by the recovery that they require, with the location of the failure.
 
+mod panics;
+mod topology;
+
 use crate::membership::grant_text;
 use crate::text::Printable;
 use streams_state::StateError;
 
 use crate::serde::SerdeError;
 use crate::{TaskId, TopicPartition};
+
+pub use panics::{catch_user, panic_message};
+pub use topology::TopologyError;
 
 /// A boxed error from user code or a client.
 pub type BoxError = Box<dyn std::error::Error + Send + Sync + 'static>;
@@ -175,7 +181,7 @@ pub enum Error {
     },
     /// The topology cannot be built or run.
     #[error(transparent)]
-    Topology(#[from] crate::topology::TopologyError),
+    Topology(#[from] TopologyError),
     /// The configuration is invalid.
     #[error("{message}")]
     Config {

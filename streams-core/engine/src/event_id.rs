@@ -5,7 +5,6 @@ use std::hash::{Hash, Hasher};
 use std::str::FromStr;
 use std::sync::Arc;
 
-use crate::processor::RecordContext;
 use crate::serde::{DefaultSerde, Serde, SerdeError};
 use crate::{BoxError, TopicPartition};
 
@@ -44,11 +43,11 @@ use crate::{BoxError, TopicPartition};
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EventId {
-    topic: Arc<str>,
-    partition: i32,
-    generation: i64,
-    offset: i64,
-    part: u32,
+    pub(crate) topic: Arc<str>,
+    pub(crate) partition: i32,
+    pub(crate) generation: i64,
+    pub(crate) offset: i64,
+    pub(crate) part: u32,
 }
 
 impl EventId {
@@ -75,20 +74,6 @@ impl EventId {
             generation: low_63_bits(hash >> 63),
             ..EventId::of(changelog, partition, low_63_bits(hash))
         }
-    }
-
-    /// Returns the id of the current record, or `None` in a punctuation.
-    #[must_use]
-    pub fn of_record(context: &RecordContext) -> Option<Self> {
-        if let Some(id) = &context.result_id {
-            return Some(EventId::clone(id));
-        }
-        let is_record = context.partition >= 0 && context.offset >= 0;
-        is_record.then(|| EventId {
-            part: context.part,
-            generation: context.generation(),
-            ..EventId::of(Arc::clone(&context.topic), context.partition, context.offset)
-        })
     }
 
     /// Returns the id of event number `part` derived from the same record. Part 0 is the record itself.

@@ -16,6 +16,7 @@ mod event_id;
 pub mod external;
 pub mod metrics;
 pub mod operations;
+mod order;
 pub mod partitioning;
 pub mod processor;
 pub mod publish;

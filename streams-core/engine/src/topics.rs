@@ -1,9 +1,7 @@
 //! The application's topics as the broker knows them: partition counts and limits, provided by the shell.
 
 pub mod limits;
-pub mod requirements;
 pub mod retention;
-pub(crate) mod versions;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,7 +9,42 @@ use std::sync::Arc;
 use crate::error::ProcessResult;
 use limits::{LimitSource, ProducerLimits, TopicLimits};
 
-pub use versions::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
+/// A topic that a source reads.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SourceTopic {
+    /// The name, without the application id for internal topics.
+    pub name: Arc<str>,
+    /// Whether it is an internal (repartition) topic.
+    pub internal: bool,
+}
+
+impl SourceTopic {
+    /// Refers to a topic that the application does not create or own.
+    #[must_use]
+    pub fn external(name: &str) -> Self {
+        SourceTopic {
+            name: name.into(),
+            internal: false,
+        }
+    }
+
+    /// Refers to a repartition topic of this application, named without the application id.
+    #[must_use]
+    pub fn internal(name: &str) -> Self {
+        SourceTopic {
+            name: name.into(),
+            internal: true,
+        }
+    }
+
+    /// Returns the topic's name on the brokers. Source: `InternalTopologyBuilder.decorateTopic`.
+    pub(crate) fn full_name(&self, application_id: &str) -> Arc<str> {
+        match self.internal {
+            true => format!("{application_id}-{}", self.name).into(),
+            false => Arc::clone(&self.name),
+        }
+    }
+}
 
 /// Looks up the partition counts of topics that the topology does not list, or that did not exist when the other counts
 /// were loaded.
@@ -113,15 +146,6 @@ impl Topics {
                 Arc::new(limits)
             }
         }
-    }
-
-    /// Returns whether the counts are consistent with the group having created this task: all its inputs exist, and one
-    /// of them has its partition.
-    pub fn explain(&self, plan: &crate::topology::TopologyPlan, task: crate::TaskId) -> bool {
-        let inputs = plan.subtopology(task.subtopology).into_iter();
-        let inputs = inputs.flat_map(|plan| plan.source_topics.keys());
-        let counts: Option<Vec<i32>> = inputs.map(|topic| self.partitions(topic)).collect();
-        counts.is_some_and(|counts| counts.iter().any(|count| task.partition < *count))
     }
 
     /// Returns all topics with their partition counts.

@@ -180,6 +180,19 @@ impl fmt::Display for TaskId {
     }
 }
 
+/// An offset as it appears in a commit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CommittedOffset {
+    /// The input partition.
+    pub topic_partition: TopicPartition,
+    /// The next offset to process.
+    pub offset: i64,
+    /// The leader epoch of the last processed record; -1 when unknown.
+    pub leader_epoch: i32,
+    /// The partition time and operator clocks, Base64-encoded (`TopicPartitionMetadata`).
+    pub metadata: String,
+}
+
 /// A group's committed offset, with its leader epoch and metadata.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct GroupOffset {

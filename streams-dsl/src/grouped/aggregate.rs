@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
-    catch_user,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -21,6 +20,7 @@ use crate::ktable::KTable;
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::KeyValueShape;
+use streams_core::error::catch_user;
 
 pub(super) const AGGREGATE: Names = Names {
     step: NameKind::Aggregate,

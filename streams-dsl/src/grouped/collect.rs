@@ -7,9 +7,7 @@ mod sessions;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, RowBytes, TaskContext, catch_user, forward_released,
-};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, RowBytes, TaskContext, forward_released};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
 use streams_core::{BoxError, Change, ProcessResult, Record, Windowed};
@@ -26,6 +24,7 @@ use crate::ktable::KTable;
 use crate::names::NameKind;
 use crate::serdes::Chosen;
 use crate::stores::KeyValueShape;
+use streams_core::error::catch_user;
 
 /// The values of a closed window, ordered by event time and then by arrival. They are read from the store one by one.
 ///

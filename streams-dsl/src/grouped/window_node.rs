@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming,
-    catch_user, forward_released,
+    forward_released,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -26,6 +26,7 @@ use crate::node;
 use crate::windows::Closing;
 use crate::windows::finals::{AwaitsFinals, StoredWindows};
 use crate::windows::readers::Readers;
+use streams_core::error::catch_user;
 
 /// The settings of a windowed aggregation. `F` computes its rows.
 pub(super) struct Parts<K, V, F> {

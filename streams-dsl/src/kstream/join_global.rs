@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, catch_user, lose,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, lose,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{ProcessResult, Record};
@@ -16,6 +16,7 @@ use crate::config::Joined;
 use crate::graph::{Lookups, Processor, Timing};
 use crate::ktable::{GlobalKTable, TableView};
 use crate::names::NameKind;
+use streams_core::error::catch_user;
 
 type Selector<K, V, KG> = dyn Fn(&K, &V) -> KG + Send + Sync;
 

@@ -8,9 +8,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::codec::{BufferedValue, MetadataKey, RecordContext as BufferedContext};
+use streams_core::error::catch_user;
 use streams_core::processor::{
-    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, RowBytes, TaskContext, catch_user,
-    forward_released,
+    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, RowBytes, TaskContext, forward_released,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, catch_user,
+    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::TopologyError;
@@ -21,6 +21,7 @@ use crate::ktable::{KTable, TableView};
 use crate::names::NameKind;
 use crate::node::lose_record;
 use crate::windows::millis;
+use streams_core::error::catch_user;
 
 /// Combines a record with its matching row, if any. A `None` result emits nothing.
 pub(super) type Joiner<K, V, VT, V2> = dyn Fn(&K, &V, Option<&VT>) -> Result<Option<V2>, BoxError> + Send + Sync;

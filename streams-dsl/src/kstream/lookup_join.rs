@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::calls::{Answers, Lookups};
+use streams_core::calls::Lookups;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, lose,
+    Answers, AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, lose,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::{BoxError, ProcessResult, Record};

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::calls::{Answers, AsyncCalls, Attempt};
+use streams_core::calls::{AsyncCalls, Attempt};
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+    Answers, AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::{BoxError, Error, ProcessResult, Record};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use streams_core::calls::Attempt;
 use streams_core::processor::{
     AnyNode, Children, DUE_HEADER, DelayedSource, Downstream, NodeBuilder, NodeFactory, OutputTopic, TaskContext,
-    Timestamps, TypedSource, catch_user,
+    Timestamps, TypedSource,
 };
 use streams_core::serde::{DefaultSerde, Format, SharedSerde};
 use streams_core::topology::{SinkTopic, SourceTopic, TopologyError};
@@ -14,6 +14,7 @@ use streams_core::{BoxError, Error, EventId, Headers, ProcessResult, Record};
 use super::{KStream, Keys};
 use crate::config::Retries;
 use crate::graph::{Kind, NodeId, Processor, RetryTier};
+use streams_core::error::catch_user;
 
 /// The record's [`EventId`] at its first attempt, as a string.
 const EVENT_HEADER: &str = "__streams.retry.event";

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, catch_user,
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{StoredBytes, TableStore, Update};
@@ -20,6 +20,7 @@ use crate::graph::{Lookups, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::{KeyValueShape, StateStore};
+use streams_core::error::catch_user;
 
 /// The behaviour of a derived table, apart from its row function.
 #[derive(Clone, Copy)]

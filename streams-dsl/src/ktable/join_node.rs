@@ -7,8 +7,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
-    catch_user, lose,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
@@ -16,6 +15,7 @@ use streams_core::{BoxError, Change, ProcessResult, Record};
 use super::source::TableFlags;
 use super::view::{TableView, View};
 use crate::graph::Lookups;
+use streams_core::error::catch_user;
 
 /// Combines two rows with the same key. `None` means no result.
 pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> Option<V2> + Send + Sync;

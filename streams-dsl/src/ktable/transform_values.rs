@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, RecordContext, TaskContext, Upcoming,
-    catch_user,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::stores::{KeyValueStore, TableStore, TaskStores, Update};
@@ -22,6 +21,7 @@ use crate::graph::{Lookups, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::{KeyValueShape, StateStore};
+use streams_core::error::catch_user;
 
 /// A transformer of table values. Each task has its own instance, which is recreated after an aborted transaction.
 ///

@@ -8,6 +8,7 @@ use streams_core::operations::{HandOver, OperationsStatus};
 use streams_core::runtime::TaskPhase;
 
 use crate::instance::SLOW_DISK_PERCENT;
+use streams_core::topology::attachments;
 
 /// How long a failure counts as recent, in milliseconds.
 const RECENT_MS: i64 = 5 * 60_000;
@@ -159,7 +160,7 @@ impl Findings {
     fn of_problems(&mut self, overview: &Overview) {
         let tasks = overview.threads.iter().flat_map(|thread| thread.activity.values());
         for count in ProblemCount::sum(tasks.flat_map(|task| task.problems.clone())) {
-            let (text, problem) = count.describe(Some(&overview.topology), overview.at_ms);
+            let (text, problem) = count.describe(attachments(&overview.topology), overview.at_ms);
             let runbook = problem.runbook.map(|(title, _)| title);
             self.add(
                 Severity::Warning,

@@ -6,13 +6,13 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use streams_core::BlockingRuntime;
-use streams_core::processor::catch_user;
 
 use super::log::Log;
 use super::settings::RelayConfig;
 use super::source::{ClaimedEvent, OutboxSource};
 use super::steps::{Effect, Outcome, RelayCore};
 use crate::error::OutboxError;
+use streams_core::error::catch_user;
 
 /// The interval for renewing the lease, deleting old rows and updating gauges. Renewal and deletion run at least three
 /// times per lease.

@@ -11,14 +11,14 @@ struct Row {
 }
 
 #[derive(Default)]
-pub(super) struct ResultCache {
+pub(crate) struct ResultCache {
     rows: HashMap<Rc<[u8]>, Row>,
     by_use: BTreeMap<u64, Rc<[u8]>>,
     uses: u64,
 }
 
 impl ResultCache {
-    pub(super) fn get(&mut self, key: &Rc<[u8]>, now_ms: i64) -> Option<Rc<dyn Any>> {
+    pub(crate) fn get(&mut self, key: &Rc<[u8]>, now_ms: i64) -> Option<Rc<dyn Any>> {
         let row = self.rows.get_mut(key).filter(|row| now_ms < row.until_ms)?;
         self.uses += 1;
         self.by_use.remove(&std::mem::replace(&mut row.used, self.uses));
@@ -26,7 +26,7 @@ impl ResultCache {
         Some(Rc::clone(&row.answer))
     }
 
-    pub(super) fn put(&mut self, key: &Rc<[u8]>, answer: &Rc<dyn Any>, until_ms: i64, most_rows: usize) {
+    pub(crate) fn put(&mut self, key: &Rc<[u8]>, answer: &Rc<dyn Any>, until_ms: i64, most_rows: usize) {
         if most_rows == 0 {
             return;
         }

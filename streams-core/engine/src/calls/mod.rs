@@ -9,11 +9,10 @@
 //!
 //! Not in Java (KIP-408 proposes it).
 
-mod ahead;
-mod cache;
-mod running;
+pub(crate) mod cache;
+pub(crate) mod running;
 mod settings;
-mod step;
+pub(crate) mod step;
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -23,9 +22,7 @@ use std::time::Duration;
 
 use crate::{BoxError, EventId};
 
-pub(crate) use ahead::CallsAhead;
 pub use settings::{AsyncCalls, Lookups};
-pub use step::Answers;
 pub(crate) use step::CallStep;
 
 /// A call in flight. Dropping it cancels the call.
@@ -66,8 +63,8 @@ pub struct Attempt {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the input is paused for {pause_ms} ms: {reason}")]
 pub struct PauseInput {
-    pause_ms: i64,
-    reason: String,
+    pub(crate) pause_ms: i64,
+    pub(crate) reason: String,
 }
 
 impl PauseInput {

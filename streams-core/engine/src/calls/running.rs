@@ -6,21 +6,21 @@ use std::time::Duration;
 
 use super::{Call, CallRunner, CallTimedOut, millis};
 use crate::BoxError;
-use crate::processor::catch_user;
+use crate::error::catch_user;
 
 /// How long to wait for a runner's call beyond its timeout. The runner enforces the timeout, because the core's clock
 /// dates from the turn in which the call started, but blocking user code would keep the runner's timers from firing.
 const OVERDUE_LIMIT_MS: i64 = 30_000;
 
-pub(super) struct Running {
+pub(crate) struct Running {
     call: Call,
     timeout: Duration,
-    pub(super) began_ms: i64,
-    pub(super) deadline_ms: i64,
+    pub(crate) began_ms: i64,
+    pub(crate) deadline_ms: i64,
 }
 
 impl Running {
-    pub(super) fn start(
+    pub(crate) fn start(
         make: impl FnOnce() -> Call,
         timeout: Duration,
         runner: Option<&dyn CallRunner>,
@@ -41,7 +41,7 @@ impl Running {
 
     /// Returns the call's outcome, or `None` if it is still running. An available result counts, however late it is
     /// polled.
-    pub(super) fn ended(
+    pub(crate) fn ended(
         &mut self,
         runner: Option<&dyn CallRunner>,
         now_ms: i64,
@@ -57,6 +57,6 @@ impl Running {
 }
 
 /// Creates a call that failed to start.
-pub(super) fn failed(error: BoxError) -> Call {
+pub(crate) fn failed(error: BoxError) -> Call {
     Box::pin(std::future::ready(Err(error)))
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::millis;
 use crate::BoxError;
-use crate::processor::catch_user;
+use crate::error::catch_user;
 
 /// The settings of `map_async`. Limits apply per input partition, and times are wall-clock times.
 ///
@@ -24,9 +24,9 @@ use crate::processor::catch_user;
 #[derive(Clone)]
 pub struct AsyncCalls {
     name: String,
-    pub(super) concurrency: usize,
-    pub(super) look_ahead_records: usize,
-    pub(super) timeout: Duration,
+    pub(crate) concurrency: usize,
+    pub(crate) look_ahead_records: usize,
+    pub(crate) timeout: Duration,
     delays_ms: Vec<i64>,
     worth: Option<Arc<dyn Fn(&BoxError) -> bool + Send + Sync>>,
 }
@@ -107,7 +107,7 @@ impl AsyncCalls {
 
     /// Returns the delay before a retry, given that `failed_before` earlier attempts failed. Returns `None` if this was
     /// the last attempt.
-    pub(super) fn delay_ms(&self, failed_before: usize, error: &BoxError) -> Option<i64> {
+    pub(crate) fn delay_ms(&self, failed_before: usize, error: &BoxError) -> Option<i64> {
         let delay_ms = *self.delays_ms.get(failed_before)?;
         // If the predicate panics, the record is retried.
         let worth = self.worth.as_ref();
@@ -134,9 +134,9 @@ impl From<&str> for AsyncCalls {
 /// Not in Java.
 #[derive(Clone)]
 pub struct Lookups {
-    pub(super) calls: AsyncCalls,
-    pub(super) cache_rows: usize,
-    pub(super) time_to_live_ms: i64,
+    pub(crate) calls: AsyncCalls,
+    pub(crate) cache_rows: usize,
+    pub(crate) time_to_live_ms: i64,
 }
 
 impl Lookups {

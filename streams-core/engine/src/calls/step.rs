@@ -1,134 +1,29 @@
-//! A node's interface to calls: it declares the call, and receives the result when the record reaches it.
+//! A step that makes calls, as its node and its task share it.
 
 use std::any::Any;
 use std::cell::RefCell;
 use std::collections::HashMap;
-use std::marker::PhantomData;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::running::failed;
-use super::{AsyncCalls, Attempt, Call, Lookups};
-use crate::error::{BoxError, Error, ProcessResult};
-use crate::processor::{NodeBuilder, TaskContext};
+use super::{Attempt, Call, Lookups};
+use crate::error::BoxError;
 
 /// Returns the serialized key that a record looks up, or `None` for null.
-type LookupKey = Box<dyn Fn(&dyn Any) -> Result<Option<Vec<u8>>, BoxError>>;
+pub(crate) type LookupKey = Box<dyn Fn(&dyn Any) -> Result<Option<Vec<u8>>, BoxError>>;
 
 /// The result of a record's calls. `None` means that there is nothing to look up.
-pub(super) type Outcome = Result<Option<Rc<dyn Any>>, BoxError>;
+pub(crate) type Outcome = Result<Option<Rc<dyn Any>>, BoxError>;
 
 /// A type-erased step that makes calls. Records are `(K, V)`, as the source reads them.
 pub(crate) struct CallStep {
     pub(crate) node: Arc<str>,
-    pub(super) settings: Lookups,
+    pub(crate) settings: Lookups,
     /// `None` if each record has a separate call.
-    pub(super) lookup_key: Option<LookupKey>,
-    pub(super) call: Box<dyn Fn(Box<dyn Any>, Attempt) -> Call>,
+    pub(crate) lookup_key: Option<LookupKey>,
+    pub(crate) call: Box<dyn Fn(Box<dyn Any>, Attempt) -> Call>,
     /// By topic and offset: a source may read several topics.
-    pub(super) outcomes: RefCell<HashMap<(Arc<str>, i64), Outcome>>,
-}
-
-/// The results of a node's calls. The task starts only if the node's sole parent is a source with keys `K` and values
-/// `V`, and its settings have no [mistake](AsyncCalls::mistake).
-pub struct Answers<A> {
-    step: Rc<CallStep>,
-    answer: PhantomData<A>,
-}
-
-impl<A: Send + 'static> Answers<A> {
-    /// Registers `call` for each record of the node. Calls for the same key run sequentially.
-    pub fn of_calls<K: 'static, V: 'static, E, F>(
-        builder: &mut NodeBuilder<'_>,
-        calls: AsyncCalls,
-        call: impl Fn(K, V, Attempt) -> F + 'static,
-    ) -> Self
-    where
-        E: Into<BoxError>,
-        F: Future<Output = Result<A, E>> + Send + 'static,
-    {
-        Self::new(builder, calls.into(), None, call)
-    }
-
-    /// Like [`of_calls`](Self::of_calls), but records share a result if `key` returns the same bytes for them. No call
-    /// is made for a null key (`None`).
-    pub fn of_lookups<K: 'static, V: 'static, E, F>(
-        builder: &mut NodeBuilder<'_>,
-        lookups: Lookups,
-        key: impl Fn(&K, &V) -> Result<Option<Vec<u8>>, BoxError> + 'static,
-        call: impl Fn(K, V, Attempt) -> F + 'static,
-    ) -> Self
-    where
-        E: Into<BoxError>,
-        F: Future<Output = Result<A, E>> + Send + 'static,
-    {
-        let key: LookupKey = Box::new(move |record| {
-            let record = record.downcast_ref::<(K, V)>().ok_or(OTHER_TYPES)?;
-            key(&record.0, &record.1)
-        });
-        Self::new(builder, lookups, Some(key), call)
-    }
-
-    fn new<K: 'static, V: 'static, E, F>(
-        builder: &mut NodeBuilder<'_>,
-        settings: Lookups,
-        lookup_key: Option<LookupKey>,
-        call: impl Fn(K, V, Attempt) -> F + 'static,
-    ) -> Self
-    where
-        E: Into<BoxError>,
-        F: Future<Output = Result<A, E>> + Send + 'static,
-    {
-        let call = move |record: Box<dyn Any>, attempt| -> Call {
-            let Ok(record) = record.downcast::<(K, V)>() else {
-                return failed(OTHER_TYPES.into());
-            };
-            let mut typed = Box::pin(call(record.0, record.1, attempt));
-            Box::pin(std::future::poll_fn(move |context| {
-                let polled = typed.as_mut().poll(context).map_err(Into::into);
-                polled.map_ok(|answer| Box::new(answer) as Box<dyn Any + Send>)
-            }))
-        };
-        let step = Rc::new(CallStep {
-            node: builder.name(),
-            settings,
-            lookup_key,
-            call: Box::new(call),
-            outcomes: RefCell::default(),
-        });
-        builder.call_ahead(Rc::clone(&step));
-        Answers {
-            step,
-            answer: PhantomData,
-        }
-    }
-
-    /// Passes the current record's result to `go_on`, or `None` for a lookup of a null key. If the last attempt failed,
-    /// calls the processing handler instead.
-    ///
-    /// # Errors
-    /// Fails if the handler returns `Fail` or `go_on` fails.
-    pub fn with(
-        &self,
-        cx: &mut TaskContext,
-        go_on: impl FnOnce(&mut TaskContext, Option<&A>) -> ProcessResult,
-    ) -> ProcessResult {
-        let (node, at) = (&self.step.node, cx.record_context());
-        let outcome = self
-            .step
-            .outcomes
-            .borrow_mut()
-            .remove(&(Arc::clone(&at.topic), at.offset));
-        match outcome {
-            Some(Ok(None)) => go_on(cx, None),
-            Some(Ok(Some(answer))) if answer.is::<A>() => go_on(cx, answer.downcast_ref()),
-            Some(Err(error)) => cx.user_code_failed(node, error),
-            _ => Err(Error::bug(format!(
-                "{}-{} at offset {} reached `{node}` without the result of its call",
-                at.topic, at.partition, at.offset
-            ))),
-        }
-    }
+    pub(crate) outcomes: RefCell<HashMap<(Arc<str>, i64), Outcome>>,
 }
 
 impl CallStep {
@@ -136,5 +31,3 @@ impl CallStep {
         self.settings.calls.mistake()
     }
 }
-
-const OTHER_TYPES: &str = "the call's key and value types differ from those of its source";

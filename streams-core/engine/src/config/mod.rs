@@ -15,6 +15,7 @@ mod settings;
 pub mod table;
 #[cfg(test)]
 mod tests;
+mod topology;
 mod translate;
 mod validate;
 
@@ -30,13 +31,11 @@ pub use ids::ClientIds;
 pub use oauthbearer::{OAuthBearerToken, OAuthBearerTokenCallback};
 pub use properties::{Properties, env_properties};
 pub use settings::{GroupProtocol, OffsetReset, OnError, ProcessingGuarantee, ProcessingOrder};
+pub use topology::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use validate::{ConfigError, ConfigProblem, ConfigWarning};
 
 use crate::dead_letters::details::dropped_records_topic;
 use crate::metrics::RecordingLevel;
-#[cfg(doc)]
-use crate::topology::TopologyConfig;
-use crate::topology::{DslStore, DslStoreFormat, Optimization};
 use crate::trace::{Tracer, Tracing};
 use clients::Scope;
 use settings::Setting;

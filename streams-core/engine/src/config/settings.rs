@@ -6,8 +6,8 @@ use std::time::Duration;
 use jiff::fmt::temporal::{SpanParser, SpanPrinter};
 use jiff::{SpanRelativeTo, Timestamp};
 
+use super::{DslStore, DslStoreFormat, Optimization};
 use crate::metrics::RecordingLevel;
-use crate::topology::{DslStore, DslStoreFormat, Optimization};
 
 /// The guarantee for outputs and state after a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]

@@ -1,7 +1,6 @@
 //! The headers that say where and why a record was dropped. They follow those of KIP-1034, and are a stored format.
 
-use super::FailedRecord;
-use crate::processor::DropReason;
+use super::{DropReason, FailedRecord};
 use crate::{Headers, Window};
 
 /// The exception of a record that was dropped without a failure, such as a late one.

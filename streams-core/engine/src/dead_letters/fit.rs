@@ -2,9 +2,8 @@
 
 use super::details::DETAIL_HEADERS;
 use super::generation::{GENERATION_HEADER, RESTORE_HEADER};
-use super::{ORIGINAL_TIMESTAMP_HEADER, TRUNCATED_HEADER, is_added};
+use super::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER, ORIGINAL_TIMESTAMP_HEADER, TRUNCATED_HEADER, is_added};
 use crate::codec::record_size::batch_bytes_of;
-use crate::processor::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
 use crate::{Header, Headers};
 
 /// The length to which the error message of an oversized dead letter is cut first.

@@ -2,7 +2,6 @@
 
 use super::FailedRecord;
 use crate::TopicPartition;
-use crate::processor::record_context::with_generation;
 
 /// The header of a dead-letter record with the generation of its offset, as a decimal string. Generation 0 has none.
 pub const GENERATION_HEADER: &str = "__streams.errors.generation";
@@ -20,4 +19,12 @@ pub(super) fn generation_of(letter: &FailedRecord) -> Option<i64> {
 pub fn place_in_generation(letter: &FailedRecord) -> TopicPartition {
     let topic = with_generation(&letter.place.topic, generation_of(letter).unwrap_or(0));
     TopicPartition::new(topic, letter.place.partition)
+}
+
+/// Appends `@<generation>` to a topic, unless the generation is 0. No topic name has that character.
+pub(crate) fn with_generation(topic: &str, generation: i64) -> String {
+    match generation {
+        0 => topic.to_owned(),
+        _ => format!("{topic}@{generation}"),
+    }
 }

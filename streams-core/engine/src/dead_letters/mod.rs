@@ -1,22 +1,25 @@
 //! Parses and filters dead-letter records (KIP-1034), and tracks which were redriven (sent back to their topics).
 //!
-//! For writing them, see [`DeadLetter`](crate::processor::DeadLetter) in [`processor`](crate::processor).
+//! The handlers in [`processor`](crate::processor) write them as a [`DeadLetter`].
 
 pub mod deduplication;
 pub(crate) mod details;
 mod filter;
 mod fit;
 pub(crate) mod generation;
+mod letter;
+mod reason;
 pub(crate) mod redriven;
 mod sort;
 
 pub use details::{DETAIL_HEADERS, DropDetails, dropped_records_topic};
 pub use filter::LetterFilter;
 pub use generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
+pub use letter::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
+pub use reason::{DropReason, ErrorStage};
 pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
 pub use sort::{RedriveDecision, RedrivePlanner};
 
-use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER, ErrorStage};
 use crate::{EventId, Headers, TopicPartition};
 
 /// The header of a dead-letter record that was truncated to fit its topic. Its value is the original length of the key

@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 use super::with_link;
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
-use crate::record::GroupOffset;
-use crate::task::CommittedOffset;
+use crate::record::{CommittedOffset, GroupOffset};
 
 /// The facts about Kafka that a sink compares with its database. The calls block, and return the reason for a failure.
 pub trait SinkCluster {

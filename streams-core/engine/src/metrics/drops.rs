@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Severity;
-use crate::processor::{DropReason, TaskCounters};
+use super::{Severity, TaskCounters};
+use crate::dead_letters::DropReason;
 
 /// The reason of records with a null key that were dropped before a repartition topic.
 pub(crate) const UNPARTITIONED: &str = "unpartitioned";

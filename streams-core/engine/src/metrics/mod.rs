@@ -7,6 +7,7 @@
 //! an `x-rate` from the counter `x_total`. Ratios are gauges from 0 to 1.
 
 pub mod activity;
+mod counters;
 mod describe;
 mod docs;
 pub mod drops;
@@ -22,6 +23,7 @@ pub(crate) mod table;
 mod tests;
 
 pub use activity::{InputActivity, NodeActivity, StoreSize, TaskActivity, WatermarkActivity};
+pub use counters::TaskCounters;
 pub use describe::describe;
 pub use docs::render_documentation;
 pub use drops::DroppedRecords;

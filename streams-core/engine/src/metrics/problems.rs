@@ -1,7 +1,6 @@
 //! Problems that an application defines, and its tasks' counts of them.
 
 use super::DroppedRecords;
-use crate::topology::attachments;
 
 /// Something in an application's data that needs an operator, such as an order that cannot be delivered.
 ///
@@ -82,11 +81,10 @@ impl ProblemCount {
         sums
     }
 
-    /// Returns its declaration in a topology. Without one, a problem is shown by its name.
+    /// Returns its text and its declaration. A problem that is not among `declared` is shown by its name.
     #[must_use]
-    pub fn describe(&self, topology: Option<&crate::topology::Topology>, now_ms: i64) -> (String, Problem) {
-        let mut declared = topology.into_iter().flat_map(attachments::<Problem>);
-        let problem = declared.find(|problem| problem.name == self.name).copied();
+    pub fn describe<'p>(&self, declared: impl IntoIterator<Item = &'p Problem>, now_ms: i64) -> (String, Problem) {
+        let problem = declared.into_iter().find(|problem| problem.name == self.name).copied();
         let what = problem.map_or_else(|| format!("Cases of `{}`", self.name), |it| it.description.to_owned());
         let last = self
             .last_ms

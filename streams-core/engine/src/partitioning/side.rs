@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use super::Placed;
-use crate::processor::{NodeFactory, SourceFactory, catch_user};
+use crate::error::catch_user;
+use crate::processor::{NodeFactory, SourceFactory};
 use crate::topology::{KeyedJoin, NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan};
 
 pub(super) struct Side {

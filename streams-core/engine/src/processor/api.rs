@@ -10,14 +10,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::dropped::DropReason;
 use super::dropped::loss::Loss;
 use super::dropped::released::Origin;
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
-use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming, catch_user};
-use crate::error::{BoxError, Error, ProcessResult};
+use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming};
+use crate::dead_letters::DropReason;
+use crate::error::{BoxError, Error, ProcessResult, TopologyError, catch_user};
 use crate::stores::{KeyValueStore, SessionStore, TaskStores, Timer, TtlStore, VersionedStore, WindowStore};
-use crate::topology::TopologyError;
 use crate::{Record, TaskId};
 
 pub use side_output::SideOutput;
@@ -437,7 +436,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         match caught {
             Ok(Ok(())) => Ok(()),
             Ok(Err(error)) => cx.user_code_failed(&self.parts.name, error),
-            Err(panic) => cx.user_code_failed(&self.parts.name, super::user::panic_message(&*panic).into()),
+            Err(panic) => cx.user_code_failed(&self.parts.name, crate::error::panic_message(&*panic).into()),
         }
     }
 }

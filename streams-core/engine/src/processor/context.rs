@@ -1,10 +1,12 @@
 //! The per-task, single-threaded context of nodes: state, output buffer, clocks and the current record's origin.
 
 pub(crate) mod clocks;
+mod failures;
 mod output;
 mod problems;
 pub(crate) mod progress;
 pub(crate) mod source_time;
+mod spans;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -20,11 +22,11 @@ use super::{
 use crate::codec::RestoreMarks;
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::metrics::meters::TaskMeters;
+use crate::order::Timeline;
 use crate::output::OutputBuffer;
 use crate::stores::GlobalStores;
 use crate::stores::postponed::PostponedRows;
 use crate::topics::Topics;
-use crate::topology::Timeline;
 use crate::trace::TaskTraces;
 use crate::{EventId, TaskId, TopicPartition};
 

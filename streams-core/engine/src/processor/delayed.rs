@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use super::{NodeBuilder, RawRecord, SourceFactory, SourceNode, TaskContext, TypedSource};
-use crate::error::ProcessResult;
-use crate::topology::TopologyError;
+use crate::error::{ProcessResult, TopologyError};
 
 /// The header with the due time of a [`DelayedSource`] record: wall-clock milliseconds since the Unix epoch, as a
 /// decimal string. A record without it is due immediately.

@@ -5,7 +5,6 @@ mod history_start;
 pub(crate) mod loss;
 pub(crate) mod released;
 
-use std::fmt;
 use std::sync::Arc;
 
 use self::loss::{Counter, DropRules, Loss, lose};
@@ -13,100 +12,11 @@ use self::released::{Origin, Unwritten};
 use super::{OperatorTime, TaskContext};
 use crate::TaskId;
 use crate::codec::reports::drop_keys;
+use crate::dead_letters::DropReason;
 use crate::metrics::drops::{SKIPPED_INPUT, UNPARTITIONED};
 
 /// Each reason is logged once immediately, then once a minute with a count, so that late records cannot fill a disk.
 const LOG_INTERVAL_MS: i64 = 60_000;
-
-/// The reason why a record was dropped.
-///
-/// Its [`name`](Self::name) is the `reason` label of `dropped-records-total` and appears in the log line
-/// `records were dropped`. Java counts the same records without a reason.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DropReason {
-    /// The key is null where one is needed.
-    NullKey,
-    /// The value is null where one is needed.
-    NullValue,
-    /// The record's window is closed, or the record is older than the step's grace period.
-    Late,
-    /// The record is older than the store's retention.
-    Expired,
-    /// It has no usable event time, and the source's policy is to skip such records.
-    InvalidTimestamp,
-    /// The record failed to deserialize and the handler skipped it.
-    Unreadable,
-    /// User code failed and the handler skipped the record.
-    Failed,
-    /// The record failed to serialize and the handler skipped it.
-    Unwritable,
-    /// The record is too large for its topic and the handler skipped it.
-    TooLarge,
-    /// A partitioner returned an empty list.
-    NoPartition,
-    /// A newer version of the row has superseded the record: a late update of a versioned table, or a stale response in
-    /// a foreign-key join.
-    Outdated,
-}
-
-impl DropReason {
-    /// All reasons, in numeric order.
-    pub const ALL: [DropReason; 11] = [
-        DropReason::NullKey,
-        DropReason::NullValue,
-        DropReason::Late,
-        DropReason::Expired,
-        DropReason::InvalidTimestamp,
-        DropReason::Unreadable,
-        DropReason::Failed,
-        DropReason::Unwritable,
-        DropReason::TooLarge,
-        DropReason::NoPartition,
-        DropReason::Outdated,
-    ];
-
-    /// Returns `NullKey` if the key is null, otherwise `NullValue`. For steps that need both.
-    #[must_use]
-    pub fn null(key_is_null: bool) -> Self {
-        match key_is_null {
-            true => DropReason::NullKey,
-            false => DropReason::NullValue,
-        }
-    }
-
-    /// Returns `NullKey` if the key is null, otherwise `Outdated`. For table updates.
-    #[must_use]
-    pub fn null_or_outdated(key_is_null: bool) -> Self {
-        match key_is_null {
-            true => DropReason::NullKey,
-            false => DropReason::Outdated,
-        }
-    }
-
-    /// Returns the reason's label in metrics and logs.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            DropReason::NullKey => "null-key",
-            DropReason::NullValue => "null-value",
-            DropReason::Late => "late",
-            DropReason::Expired => "expired",
-            DropReason::InvalidTimestamp => "invalid-timestamp",
-            DropReason::Unreadable => "unreadable",
-            DropReason::Failed => "failed",
-            DropReason::Unwritable => "unwritable",
-            DropReason::TooLarge => "too-large",
-            DropReason::NoPartition => "no-partition",
-            DropReason::Outdated => "outdated",
-        }
-    }
-}
-
-impl fmt::Display for DropReason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
 
 /// The records dropped for one reason that have not been logged yet.
 #[derive(Clone, Debug)]

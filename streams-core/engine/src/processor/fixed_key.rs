@@ -6,11 +6,10 @@ use std::time::Duration;
 
 use super::api::{ForwardFailed, NO_TIMER_METHOD, Processor, ProcessorContext, SideOutput};
 use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming};
-use crate::error::BoxError;
+use crate::error::{BoxError, TopologyError};
 use crate::stores::{
     GlobalStore, KeyValueStore, SessionStore, Timer, TimerStore, TtlStore, VersionedStore, WindowStore,
 };
-use crate::topology::TopologyError;
 use crate::{DefaultSerde, Headers, Record, TaskId};
 
 /// A record with a fixed key. Its value, event time and headers can be replaced.

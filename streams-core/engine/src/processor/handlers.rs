@@ -7,6 +7,7 @@ use super::TaskContext;
 use super::failure_log::log;
 use super::user::ask_handler;
 use crate::config::{OnError, StreamsConfig};
+use crate::dead_letters::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
 use crate::serde::SerdeError;
 use crate::{Headers, TaskId};
 
@@ -28,21 +29,6 @@ pub enum ProductionDecision {
     Fail,
     /// Abort the transaction and process its input again. Only for retriable failures.
     Retry,
-}
-
-/// A record for a dead-letter topic, sent in the same transaction.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DeadLetter {
-    /// The topic; it must exist.
-    pub topic: Arc<str>,
-    /// The key; `None` is null.
-    pub key: Option<Vec<u8>>,
-    /// The value; `None` is null.
-    pub value: Option<Vec<u8>>,
-    /// Event time, milliseconds since the Unix epoch.
-    pub timestamp_ms: i64,
-    /// The headers.
-    pub headers: Headers,
 }
 
 /// An error handler's response.
@@ -343,19 +329,6 @@ impl ErrorHandlers {
         handlers
     }
 }
-
-/// The headers of a dead-letter record, in the order in which they are appended (KIP-1034, `ExceptionHandlerUtils`).
-pub const DEAD_LETTER_HEADERS: [&str; 6] = [
-    "__streams.errors.exception",
-    "__streams.errors.message",
-    "__streams.errors.stacktrace",
-    "__streams.errors.topic",
-    "__streams.errors.partition",
-    "__streams.errors.offset",
-];
-
-/// The dead-letter header with the application's [event id](ErrorHandlers::event_id), if any. Not in KIP-1034.
-pub const EVENT_ID_HEADER: &str = "__streams.errors.event.id";
 
 impl ErrorHandlers {
     /// Adds the application's name for this record's event. The event has no name if the closure panics.

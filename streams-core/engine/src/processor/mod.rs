@@ -1,9 +1,9 @@
 //! The Processor API: typed nodes, their children, and the context in which they process records.
 
+mod answers;
 mod api;
 mod bad_records;
 pub(crate) mod context;
-mod counters;
 mod delayed;
 pub(crate) mod dropped;
 mod failure_log;
@@ -20,21 +20,22 @@ mod source;
 mod too_large;
 mod user;
 
+pub use crate::dead_letters::{DEAD_LETTER_HEADERS, DeadLetter, DropReason, EVENT_ID_HEADER, ErrorStage};
+pub use crate::metrics::TaskCounters;
+pub use answers::Answers;
 pub use api::{ForwardFailed, Processor, ProcessorContext, ProcessorNode, ProcessorSupplier, SideOutput};
 pub use bad_records::{RawBytes, report_own_bad_records};
 pub use context::clocks::{expiry_time_ms, keep_closed};
 pub use context::progress::clock_lead_ms;
 pub use context::source_time::restamp_rejected_outputs;
 pub use context::{EventTimer, OperatorTime, OutputTopic, TaskContext};
-pub use counters::{ErrorStage, TaskCounters};
 pub use delayed::{DUE_HEADER, DelayedSource};
-pub use dropped::DropReason;
 pub use dropped::loss::{Counter, Loss, lose};
 pub use dropped::released::{RowBytes, forward_released, repeat_user_code};
 pub use fixed_key::{FixedKey, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord};
 pub use handlers::{
-    DEAD_LETTER_HEADERS, DeadLetter, Decision, DeserializationHandler, EVENT_ID_HEADER, ErrorContext, ErrorHandlers,
-    EventIdOf, HandlerResponse, LogAndContinue, LogAndFail, ProcessingHandler, ProductionDecision, ProductionHandler,
+    Decision, DeserializationHandler, ErrorContext, ErrorHandlers, EventIdOf, HandlerResponse, LogAndContinue,
+    LogAndFail, ProcessingHandler, ProductionDecision, ProductionHandler,
 };
 pub(crate) use node::BuiltGraph;
 pub use node::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RawRecord, SourceFactory, SourceNode};
@@ -51,5 +52,4 @@ pub use source::{RecordTimes, Timestamps, TypedSource};
 pub use too_large::TOO_LARGE;
 pub use too_large::{Bound, TooLarge};
 pub(crate) use user::GuardedSerde;
-pub use user::catch_user;
-pub use user::{ask_handler, panic_message};
+pub use user::ask_handler;

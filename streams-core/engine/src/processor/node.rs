@@ -12,12 +12,12 @@ use std::sync::Arc;
 use super::rows::RowReader;
 use super::{ReadAhead, RecordTimes, TaskContext, Upcoming};
 use crate::calls::CallStep;
-use crate::error::ProcessResult;
+use crate::error::{ProcessResult, TopologyError};
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::NodeMeter;
 use crate::serde::{Format, SharedSerde};
 use crate::stores::{GlobalStore, KeyValueStore, TableStore, TaskStores};
-use crate::topology::{SourceTopic, TopologyError};
+use crate::topics::SourceTopic;
 use crate::{Record, TopicPartition};
 
 /// A node that receives records with keys `K` and values `V`.

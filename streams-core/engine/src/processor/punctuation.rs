@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::TaskContext;
 use crate::error::ProcessResult;
-use crate::topology::Timeline;
+use crate::order::Timeline;
 
 /// The clock that triggers a punctuation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

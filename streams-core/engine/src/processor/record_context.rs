@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use crate::dead_letters::generation::with_generation;
 use crate::fetch::PartitionBatch;
 use crate::{EventId, Headers, TopicPartition};
 
@@ -33,14 +34,6 @@ pub struct RecordContext {
 #[must_use]
 pub fn stored_topic(context: &RecordContext) -> String {
     with_generation(&context.topic, context.generation)
-}
-
-/// Appends `@<generation>` to a topic, unless the generation is 0. No topic name has that character.
-pub(crate) fn with_generation(topic: &str, generation: i64) -> String {
-    match generation {
-        0 => topic.to_owned(),
-        _ => format!("{topic}@{generation}"),
-    }
 }
 
 impl RecordContext {
@@ -143,5 +136,25 @@ impl RecordContext {
             released: 0,
             result_id: None,
         }
+    }
+}
+
+impl EventId {
+    /// Returns the id of the current record, or `None` in a punctuation.
+    #[must_use]
+    pub fn of_record(context: &RecordContext) -> Option<Self> {
+        if let Some(id) = &context.result_id {
+            return Some(EventId::clone(id));
+        }
+        if context.partition < 0 || context.offset < 0 {
+            return None;
+        }
+        Some(EventId {
+            topic: Arc::clone(&context.topic),
+            partition: context.partition,
+            generation: context.generation(),
+            offset: context.offset,
+            part: context.part,
+        })
     }
 }

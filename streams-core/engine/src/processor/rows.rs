@@ -4,9 +4,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use super::source::{invalid, named, place_of, read_guarded, unreadable};
-use super::user::{ask_handler, panic_message};
+use super::user::ask_handler;
 use super::{Decision, ErrorContext, ErrorHandlers, RecordTimes, Timestamps, TryExtractor};
-use crate::error::{Error, FailurePlace, ProcessResult};
+use crate::error::{Error, FailurePlace, ProcessResult, panic_message};
 use crate::fetch::FetchedRecord;
 use crate::serde::{SerdeError, SharedSerde};
 use crate::{TaskId, TopicPartition};

@@ -10,10 +10,10 @@ use super::node::{AnyNode, Downstream, NodeBuilder, NodeFactory};
 use super::user::{GuardedSerde, guard_serde};
 use super::{RecordContext, TaskContext};
 use crate::Record;
-use crate::error::ProcessResult;
+use crate::error::{ProcessResult, TopologyError};
 use crate::serde::{Format, SerdeError, SharedSerde};
 use crate::stores::key_check::{KeyCheck, rewrite_with};
-use crate::topology::{SourceTopic, TopologyError};
+use crate::topics::SourceTopic;
 use writer::{Destination, Outgoing, Writer};
 
 /// Which partitions a record goes to. Java: the `Optional<Set<Integer>>` of `StreamPartitioner.partitions`.

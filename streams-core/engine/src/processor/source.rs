@@ -10,11 +10,10 @@ use super::dropped::loss::{Failure, Loss, lose};
 use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
-use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming, catch_user};
-use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
+use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming};
+use crate::error::{BoxError, Error, FailurePlace, ProcessResult, TopologyError, catch_user};
 use crate::fetch::FetchedRecord;
 use crate::serde::{Format, SerdeError, SharedSerde};
-use crate::topology::TopologyError;
 use crate::{Headers, Record, TopicPartition};
 
 /// The times from which a record's event time can be chosen, in milliseconds since the Unix epoch.

@@ -1,11 +1,10 @@
 //! The boundary to user code. Errors and panics in closures are both processing errors of their node.
 
-use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::dropped::loss::Failure;
 use super::{Decision, DropReason, ErrorStage, TaskContext};
-use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
+use crate::error::{BoxError, Error, FailurePlace, ProcessResult, catch_user, panic_message};
 use crate::serde::{Serde, SerdeError};
 
 impl TaskContext {
@@ -127,15 +126,6 @@ impl TaskContext {
     }
 }
 
-/// Calls user code where no context is available, such as inside a store read. Pass the result to
-/// [`TaskContext::try_user`] afterwards.
-///
-/// # Errors
-/// Returns the panic message if the code panicked.
-pub fn catch_user<R>(code: impl FnOnce() -> R) -> Result<R, BoxError> {
-    catch_unwind(AssertUnwindSafe(code)).map_err(|panic| panic_message(&*panic).into())
-}
-
 /// Calls a serde, and treats a panic as an error.
 pub(super) fn guard_serde<T, R>(code: impl FnOnce() -> Result<R, SerdeError>) -> Result<R, SerdeError> {
     catch_unwind(AssertUnwindSafe(code)).unwrap_or_else(|panic| {
@@ -173,14 +163,4 @@ pub fn ask_handler<R>(ask: impl FnOnce() -> R, fail: R) -> R {
         tracing::error!(message, "an error handler panicked; treating its decision as Fail");
         fail
     })
-}
-
-/// Returns a panic's message.
-pub fn panic_message(panic: &(dyn Any + Send)) -> String {
-    let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
-    let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
-    text.map_or_else(
-        || "panicked without a message".to_owned(),
-        |text| format!("panicked: {text}"),
-    )
 }

@@ -40,7 +40,6 @@
 
 mod about;
 mod age;
-mod computed;
 mod error;
 mod hosts;
 mod local;
@@ -56,16 +55,16 @@ mod times;
 pub use streams_state::{Direction, PageOf, StorePage, StoreQuery, StoreRow};
 
 pub use crate::codec::Position;
+pub use crate::stores::{ComputedValues, StoreSerdes, TaskRows};
 pub use about::StoreInfo;
 pub use age::StandbyFreshness;
-pub use computed::{ComputedValues, TaskRows};
 pub use error::{QueryDecision, QueryError};
 pub use hosts::{HostInfo, HostMap, KeyQueryMetadata, StreamsMetadata};
 pub use local::{LocalStores, QueryEnvironment, read_partition, read_task, read_task_or_standby, reserve_query_cache};
 pub use partitions::KeyRoute;
 pub use registry::{AssignedTasks, GroupContact, QueryRegistry, ServedTask};
 pub use rows::QueryRows;
-pub use serdes::{RowSerdes, StoreSerdes};
+pub use serdes::RowSerdes;
 pub use store::{KeyValueKind, ReadOnlyKeyValueStore, ReadOnlyStore, StoreView};
 pub use timed::{
     ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore, SessionKind, VersionedKind, WindowKind,

@@ -255,7 +255,7 @@ impl ChangelogReader {
                     false => running.apply(now_ms, &mut self.restore_events, &mut moved),
                 })) {
                     Ok(applied) => applied.err(),
-                    Err(panic) => Some(Error::bug(crate::processor::panic_message(&*panic)).into()),
+                    Err(panic) => Some(Error::bug(crate::error::panic_message(&*panic)).into()),
                 },
             };
             running.check_ends(&self.paused, now_ms);

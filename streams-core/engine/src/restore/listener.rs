@@ -165,7 +165,7 @@ pub fn tell_suspended(listener: &dyn StandbyUpdateListener, ended: &SuspendedSta
 
 fn guarded(call: impl FnOnce()) {
     if let Err(panic) = catch_unwind(AssertUnwindSafe(call)) {
-        let message = crate::processor::panic_message(&*panic);
+        let message = crate::error::panic_message(&*panic);
         tracing::error!(message, "a restore or standby listener panicked; continuing");
     }
 }

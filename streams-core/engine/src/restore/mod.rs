@@ -17,6 +17,7 @@ use crate::codec::row_pack::{self, PackedRow};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchedRecord, PartitionBatch};
 use crate::restore::job::ChangelogRestore;
+use crate::stores::versioned::REPAIRED_HEADER;
 
 pub use crate::task::lineage::restore_marks;
 pub use crate::task::scope_of;
@@ -138,10 +139,6 @@ fn mid_replay(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
         ..changelog.metadata
     }
 }
-
-/// The header of a changelog record that a repair has written again, later than the store accepted it. A
-/// versioned store also adds it to a version that arrives out of order. A restore accepts both, whatever its history.
-pub(crate) const REPAIRED_HEADER: &str = "__streams.repaired";
 
 /// Applies the records of a versioned store. Each is a version: the key, its start time, and a value or tombstone.
 fn apply_versions<'r>(

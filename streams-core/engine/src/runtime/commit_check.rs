@@ -43,7 +43,7 @@ use crate::codec::offset_copy::topic_name;
 use crate::codec::{CommitMarks, CommitMetadata, OutputRange};
 use crate::error::{Error, ProcessResult};
 use crate::log_record::LogRecord;
-use crate::task::CommittedOffset;
+use crate::record::CommittedOffset;
 use crate::topology::TopologyPlan;
 use lost_markers::{Blocked, LostMarkers};
 use offsets::{Committed, Offsets};

@@ -17,13 +17,14 @@ use super::startup::StartUps;
 use super::status::{CoreTotals, Measurements};
 use super::step::Step;
 use crate::TaskId;
+use crate::order::OrderPlan;
 use crate::partitioning::JoinChecks;
 use crate::processor::ErrorHandlers;
 use crate::query::QueryRegistry;
 use crate::stores::CacheBudget;
 use crate::task::Task;
 use crate::topics::Topics;
-use crate::topology::{OrderPlan, Topology, TopologyPlan};
+use crate::topology::{Topology, TopologyPlan};
 
 /// The core of one stream thread.
 pub struct StreamThreadCore {

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use streams_state::ChangelogFacts;
 
 use crate::fetch::PartitionId;
+use crate::record::CommittedOffset;
 pub use crate::restore::job::{
     Assignment, CallFailure, ChangelogRestore, FailureClass, RestoreFailure, RestoreJob, Restored,
 };
-use crate::task::CommittedOffset;
 use crate::{TaskId, TopicPartition};
 
 /// The identity that fences a commit: the member id and epoch of the last membership event that the thread has applied.

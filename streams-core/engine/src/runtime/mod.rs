@@ -30,8 +30,8 @@ mod uncaught;
 mod tests;
 
 pub use self::core::StreamThreadCore;
+pub use crate::record::CommittedOffset;
 pub use crate::restore::job::{RestoreProgress, SuspendReason, SuspendedStandby};
-pub use crate::task::CommittedOffset;
 pub use audit::{Audit, Evidence, Finding, GroupOffsets, Logs, Ranges, TopicFacts};
 pub use clock_skew::{clock_skew_ms, on_system_clock};
 pub use commit::adaptive::WATCHED_MARKERS_MS;

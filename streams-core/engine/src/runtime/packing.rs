@@ -11,9 +11,9 @@ use super::step::Step;
 use crate::TaskId;
 use crate::codec::pack::{self, PackWriter};
 use crate::error::{Error, ProcessResult};
+use crate::order::OrderPlan;
 use crate::output::{ANY_PARTITION, OutRecord, OutputBuffer};
 use crate::task::Task;
-use crate::topology::OrderPlan;
 
 /// The largest value of a pack. At about 100 records, the client's cost per record is a tenth.
 const MAX_BYTES: usize = 16 << 10;

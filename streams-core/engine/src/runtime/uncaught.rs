@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::StreamThreadCore;
-use crate::error::{Error, ProcessResult};
-use crate::processor::{Punctuation, TOO_LARGE, panic_message};
+use crate::error::{Error, ProcessResult, panic_message};
+use crate::processor::{Punctuation, TOO_LARGE};
 use crate::task::Task;
 use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP};
 use crate::{TaskId, TopicPartition};

@@ -6,10 +6,10 @@ use std::rc::Rc;
 use super::cache::{Cache, Held};
 use super::layout::Layout;
 use super::typed::TypedStore;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, catch_user};
 use crate::processor::context::clocks::may_repeat;
 use crate::processor::dropped::released::{RowBytes, forward_released, serialized};
-use crate::processor::{Lookahead, RecordContext, TaskContext, catch_user};
+use crate::processor::{Lookahead, RecordContext, TaskContext};
 use crate::{Change, Headers, Record};
 
 /// A row to write.

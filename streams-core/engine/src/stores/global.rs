@@ -11,8 +11,8 @@ use super::decode::Decoder;
 use super::{Rows, ValueAndTimestamp};
 use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
-use crate::query::StoreSerdes;
 use crate::serde::{SerdeError, SharedSerde};
+use crate::stores::StoreSerdes;
 
 /// An application's global stores, readable from any thread. Reads see the last applied update. As in Java, those
 /// updates are not ordered relative to a stream's records.

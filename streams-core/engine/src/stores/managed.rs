@@ -12,8 +12,8 @@ use super::{CacheBudget, Changelog};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreMeter;
 use crate::processor::{ReadAhead, TaskContext, Upcoming};
-use crate::query::StoreSerdes;
 use crate::serde::{Format, Serde, SerdeError, SharedSerde};
+use crate::stores::StoreSerdes;
 use crate::{Change, Headers, Record};
 
 /// A value with the event time (ms since the Unix epoch) of its last update. Java: `ValueAndTimestamp`.
@@ -226,7 +226,7 @@ pub trait StoreFactory: Send + Sync {
     }
 
     /// Returns what queries get instead of the stored values, if anything.
-    fn computed_values(&self) -> Option<&crate::query::ComputedValues> {
+    fn computed_values(&self) -> Option<&crate::stores::ComputedValues> {
         None
     }
 

@@ -5,6 +5,7 @@ mod budget;
 mod bytes;
 mod cache;
 mod changelog;
+mod computed;
 mod decode;
 pub(crate) mod deferred;
 pub(crate) mod final_windows;
@@ -25,6 +26,7 @@ mod raw_write_tests;
 mod read;
 pub(crate) mod read_ahead;
 mod recent_rows;
+mod serdes;
 pub(crate) mod session;
 #[cfg(all(test, feature = "rocksdb"))]
 mod session_tests;
@@ -45,6 +47,7 @@ pub(crate) mod window_rows;
 
 pub use budget::CacheBudget;
 pub use changelog::Changelog;
+pub use computed::{ComputedValues, TaskRows};
 pub use decode::read_stored_value;
 pub use global::{GlobalStore, GlobalStores};
 pub use join_unmatched::{CloseTimes, Unmatched, UnmatchedStore, first_unmatched_ms};
@@ -56,6 +59,7 @@ pub use managed::{
 };
 pub use pending::{InWindows, PendingWindows};
 pub use read::{Rows, StoredBytes};
+pub use serdes::StoreSerdes;
 pub use streams_core_record::{WindowEnds, WindowRule};
 pub use suppress::{Released, SuppressBuffer, first_suppressed_key};
 pub use table::TableStore;

@@ -3,7 +3,6 @@
 use crate::processor::GuardedSerde;
 use crate::processor::dropped::loss::Loss;
 use crate::processor::dropped::released::RowBytes;
-use crate::restore::REPAIRED_HEADER;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -22,6 +21,10 @@ use crate::murmur3::hash128;
 use crate::processor::{Downstream, DropReason, ReadAhead, TaskContext};
 use crate::serde::{SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
+
+/// The header of a changelog record that a repair has written again, later than the store accepted it. A
+/// versioned store also adds it to a version that arrives out of order. A restore accepts both, whatever its history.
+pub(crate) const REPAIRED_HEADER: &str = "__streams.repaired";
 
 /// The header of a changelog record whose version begins after the record's timestamp: eight bytes, big-endian, in milliseconds.
 const VALID_FROM_HEADER: &str = "valid-from";

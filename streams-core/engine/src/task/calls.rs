@@ -1,11 +1,14 @@
 //! Connects [calls](crate::calls) to the queues whose records they are made for.
 
+mod ahead;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
+use self::ahead::CallsAhead;
 use super::Task;
 use super::queue::PartitionQueue;
-use crate::calls::{CallRunner, CallStep, CallsAhead};
+use crate::calls::{CallRunner, CallStep};
 use crate::error::{Error, ProcessResult};
 use crate::processor::SourceNode;
 use crate::topology::{NodeKind, SubtopologyPlan, Topology};

@@ -11,21 +11,9 @@ use crate::codec::{CodecError, CommitMetadata, MetadataKey};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::processor::Schedules;
+use crate::record::CommittedOffset;
 use crate::stores::postponed::Batches;
 use crate::topology::STANDING;
-
-/// An offset as it appears in a commit.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CommittedOffset {
-    /// The input partition.
-    pub topic_partition: TopicPartition,
-    /// The next offset to process.
-    pub offset: i64,
-    /// The leader epoch of the last processed record; -1 when unknown.
-    pub leader_epoch: i32,
-    /// The partition time and operator clocks, Base64-encoded (`TopicPartitionMetadata`).
-    pub metadata: String,
-}
 
 /// The status of the input offsets when an epoch is applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -418,7 +406,7 @@ impl Task {
         for hook in std::mem::take(&mut self.close_hooks) {
             // A panic in a user's close must not keep the others from closing.
             if let Err(panic) = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| hook(&mut self.cx))) {
-                let message = crate::processor::panic_message(&*panic);
+                let message = crate::error::panic_message(&*panic);
                 tracing::warn!(task_id = %self.id, message, "a processor panicked in `close`");
             }
         }

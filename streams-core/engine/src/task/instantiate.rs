@@ -7,6 +7,7 @@ use std::sync::Arc;
 use streams_state::{StoreId, StoreKind, TaskState};
 
 use super::choice::{IdleClock, Ties};
+use super::drop_rules::drop_rules;
 use super::fences::{Fences, LOAD_FIRST_POLL_MS};
 use super::lineage::{KnownRestores, Lineage};
 use super::order::Order;
@@ -18,15 +19,15 @@ use crate::codec::CommitMetadata;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
+use crate::order::OrderPlan;
 use crate::partitioning::JoinChecks;
 use crate::processor::context::clocks::may_repeat;
 use crate::processor::context::progress::held::report_held;
-use crate::processor::dropped::loss::DropRules;
 use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext};
 use crate::query::{Position, QueryRegistry};
 use crate::stores::{CacheBudget, Changelog, GlobalStores, StoreBuilder, TaskStores};
 use crate::topics::Topics;
-use crate::topology::{NodeDefinition, NodeKind, OrderPlan, SubtopologyPlan, Topology, TopologyPlan};
+use crate::topology::{NodeDefinition, NodeKind, SubtopologyPlan, Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 /// The offsets at which the reading of inputs ends.
@@ -362,7 +363,7 @@ pub(super) fn make_nodes(
     let definitions: Vec<&NodeDefinition> = plan.nodes.iter().filter_map(|at| topology.nodes().get(*at)).collect();
     let mut made: BTreeMap<Arc<str>, AnyNode> = BTreeMap::new();
     let mut sources: Vec<Rc<dyn SourceNode>> = Vec::new();
-    cx.drops.rules = DropRules::of(topology, cx.topics(), cx.task());
+    cx.drops.rules = drop_rules(topology, cx.topics(), cx.task());
     cx.progress.holders.waits = topology.wall_clock_waits();
     for node in definitions.iter().rev() {
         let children = definitions.iter().filter(|child| child.parents.contains(&node.name));

@@ -4,6 +4,7 @@
 mod alignment;
 mod calls;
 mod choice;
+mod drop_rules;
 mod epoch;
 mod fences;
 mod heads;
@@ -27,16 +28,14 @@ use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchedRecord, PartitionBatch, PartitionId};
 use crate::metrics::RecordingLevel;
 use crate::metrics::meters::{TaskMeters, header_bytes};
+use crate::order::{FutureRows, Timeline};
 use crate::processor::{PunctuationType, RawRecord, RecordContext, Schedules, SourceNode, TaskContext, TaskCounters};
 use crate::query::ServedTask;
 use crate::stores::{CacheBudget, TaskStores};
-use crate::topology::Timeline;
-use crate::topology::future_rows::FutureRows;
 
 use choice::{IdleClock, Readiness, Ties, smallest_head};
 use queue::PartitionQueue;
 
-pub use epoch::CommittedOffset;
 pub(crate) use epoch::{Applied, TaskEpoch};
 pub(crate) use fences::{Awaited, Fence, Snapshot};
 pub(crate) use horizon::Horizon;

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{CommittedOffset, Task, TaskInput};
+use super::{Task, TaskInput};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{CopyWriter, SavedOffset};
 use crate::error::{Error, ProcessResult};
 use crate::external::with_sink_marks;
+use crate::record::CommittedOffset;
 
 /// The topic that receives the copies.
 #[derive(Clone, Debug)]

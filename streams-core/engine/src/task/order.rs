@@ -15,8 +15,9 @@ use super::queue::PartitionQueue;
 use super::reorder::{Polled, ReorderBuffer};
 use crate::codec::{CommitMetadata, TaskProgress, Written, task_progress};
 use crate::error::{Error, INPUTS, ProcessResult};
+use crate::order::{MaxLeads, OrderPlan, Timeline};
 use crate::processor::TaskContext;
-use crate::topology::{MaxLeads, OrderPlan, Timeline, Topology, TopologyPlan};
+use crate::topology::{Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 pub(super) use report::Reported;

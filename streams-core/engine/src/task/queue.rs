@@ -7,9 +7,9 @@ use super::reorder::ReorderBuffer;
 use crate::TopicPartition;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::metrics::meters::{NodeMeter, TopicMeter};
+use crate::order::FutureRows;
 use crate::partitioning::PartitionCheck;
 use crate::processor::{DUE_HEADER, Lookahead};
-use crate::topology::future_rows::FutureRows;
 
 enum Element {
     Records(Rc<PartitionBatch>, usize),

@@ -12,8 +12,7 @@ use crate::query::QueryRegistry;
 use crate::runtime::{CoreParts, GroupIdentity, RuntimeSettings, StreamThreadCore};
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
-use crate::topics::versions::{raised_compaction_lag, versioned_changelogs};
-use crate::topology::{Topology, TopologyPlan};
+use crate::topology::{Topology, TopologyPlan, raised_compaction_lag, versioned_changelogs};
 use crate::{TaskId, TopicPartition};
 
 /// Everything needed to start each incarnation of the driver's process.

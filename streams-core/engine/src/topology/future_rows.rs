@@ -2,26 +2,7 @@
 
 use super::timing::Delay;
 use super::{NodeDefinition, NodeKind, SinkTopic, Topology};
-
-/// What a source does with a record from the future.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum FutureRows {
-    /// It drops the record, which would close windows early or replace a current row.
-    #[default]
-    Dropped,
-    /// It passes the record to a versioned table as a row that applies later.
-    Scheduled,
-    /// The same, through a repartition topic.
-    Repartitioned,
-    /// The record is a versioned table's row, but another step would apply it at once. It counts as unreadable.
-    Unusable,
-}
-
-impl FutureRows {
-    pub(crate) fn are_accepted(self) -> bool {
-        matches!(self, FutureRows::Scheduled | FutureRows::Repartitioned)
-    }
-}
+use crate::order::FutureRows;
 
 /// What the nodes downstream of a source do with a record.
 #[derive(Default)]

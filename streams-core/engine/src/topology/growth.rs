@@ -7,6 +7,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
+use crate::TaskId;
+use crate::topics::Topics;
 
 /// Returns the inputs of a sub-topology whose records reach a node with one of its stores.
 #[must_use]
@@ -85,6 +87,18 @@ impl TopologyPlan {
             topic.partitions = topic.partitions.or(partitions_of(&topic.name).filter(is_kept));
         }
         kept.resolve(partitions_of).ok()
+    }
+}
+
+impl TopologyPlan {
+    /// Returns whether the partition counts are consistent with the group having created this task: all its inputs exist, and
+    /// one of them has its partition.
+    #[must_use]
+    pub fn has_task(&self, task: TaskId, topics: &Topics) -> bool {
+        let inputs = self.subtopology(task.subtopology).into_iter();
+        let inputs = inputs.flat_map(|plan| plan.source_topics.keys());
+        let counts: Option<Vec<i32>> = inputs.map(|topic| topics.partitions(topic)).collect();
+        counts.is_some_and(|counts| counts.iter().any(|count| task.partition < *count))
     }
 }
 

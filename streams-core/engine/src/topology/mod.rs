@@ -8,11 +8,11 @@ mod attachments;
 mod build;
 mod clock_size;
 pub(crate) mod collisions;
+mod compaction_lag;
 mod copartition;
 mod describe;
 mod described;
-mod error;
-pub(crate) mod future_rows;
+mod future_rows;
 mod groups;
 mod growth;
 mod joins;
@@ -27,6 +27,7 @@ mod pattern;
 mod placement;
 mod plan;
 mod render;
+pub mod requirements;
 mod resolve;
 pub(crate) mod start_checks;
 pub mod timing;
@@ -40,10 +41,13 @@ pub(crate) mod test_support;
 #[cfg(test)]
 mod golden_tests;
 
+pub use crate::config::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
+pub use crate::error::TopologyError;
+pub use crate::topics::SourceTopic;
 pub use attachments::{Attachment, attach, attachments};
 pub(crate) use clock_size::STANDING;
 pub use collisions::ReservedKey;
-pub use error::TopologyError;
+pub use compaction_lag::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
 pub use growth::{resolve_existing, store_inputs};
 pub use joins::KeyedJoin;
 pub use lock::rolling::rolling_hazards;
@@ -54,14 +58,11 @@ pub use matching::{
 };
 pub use model::{
     AutoOffsetReset, ChangelogDefinition, ChangelogKind, GlobalStoreDefinition, NodeDefinition, NodeKind, SinkTopic,
-    SourceTopic, StoreDefinition, Topology,
+    StoreDefinition, Topology,
 };
 pub use old_records::{cumulative_input, cumulative_inputs, inputs_of_state, load_history_first, required_history};
-pub use options::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use order::outputs::{declare_key_change, unordered_output_warning};
 pub use order::stores::declare_partial_results;
-pub(crate) use order::timelines::{MaxLeads, Timeline};
-pub(crate) use order::{OrderPlan, UNBOUNDED};
 pub use order::{TimeSettings, describe_order, order_warning};
 pub use pattern::TopicPattern;
 pub use placement::{KeyPart, Placement};

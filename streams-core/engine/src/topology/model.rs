@@ -8,6 +8,7 @@ use streams_state::{StoreKind, StoreSpec};
 use super::{Placement, TopicPattern, TopologyError};
 use crate::processor::{NodeFactory, SourceFactory};
 use crate::stores::StoreFactory;
+use crate::topics::SourceTopic;
 
 /// Where a source starts when the group has no offset. Java: `AutoOffsetReset`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -23,43 +24,6 @@ pub enum AutoOffsetReset {
     ByDuration(std::time::Duration),
     /// Stop with an error.
     None,
-}
-
-/// A topic that a source reads.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct SourceTopic {
-    /// The name, without the application id for internal topics.
-    pub name: Arc<str>,
-    /// Whether it is an internal (repartition) topic.
-    pub internal: bool,
-}
-
-impl SourceTopic {
-    /// Refers to a topic that the application does not create or own.
-    #[must_use]
-    pub fn external(name: &str) -> Self {
-        SourceTopic {
-            name: name.into(),
-            internal: false,
-        }
-    }
-
-    /// Refers to a repartition topic of this application, named without the application id.
-    #[must_use]
-    pub fn internal(name: &str) -> Self {
-        SourceTopic {
-            name: name.into(),
-            internal: true,
-        }
-    }
-
-    /// Returns the topic's name on the brokers. Source: `InternalTopologyBuilder.decorateTopic`.
-    pub(crate) fn full_name(&self, application_id: &str) -> Arc<str> {
-        match self.internal {
-            true => format!("{application_id}-{}", self.name).into(),
-            false => Arc::clone(&self.name),
-        }
-    }
 }
 
 /// Where a sink writes.

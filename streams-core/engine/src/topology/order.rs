@@ -6,14 +6,13 @@ pub(crate) mod outputs;
 pub(super) mod stores;
 #[cfg(test)]
 mod tests;
-pub(crate) mod timelines;
+mod timelines;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use self::timelines::Timelines;
 use super::timing::Results;
-use super::timing::delays::{Delays, Hold, Reference};
+use super::timing::delays::{Delays, Reference};
 use super::{
     InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyError,
     TopologyPlan,
@@ -22,10 +21,8 @@ use crate::TaskId;
 use crate::codec::MetadataKey;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::membership::ORDER_MARK;
+use crate::order::OrderPlan;
 use crate::topics::Topics;
-
-/// A delay or hold without a known bound.
-pub(crate) const UNBOUNDED: i64 = i64::MAX;
 
 /// Source time never gets further ahead than this, so that it cannot overflow a window downstream.
 const CENTURY_MS: i64 = 36_525 * 86_400_000;
@@ -109,50 +106,7 @@ impl TimeSettings {
     }
 }
 
-/// How a topology is ordered. Topic names are full names.
-#[derive(Debug, Default)]
-pub(crate) struct OrderPlan {
-    /// The repartition topics whose records carry their source time.
-    pub(crate) ordered_topics: BTreeSet<Arc<str>>,
-    /// Those of them whose records are [packed](crate::codec::pack).
-    pub(crate) packed_topics: BTreeSet<Arc<str>>,
-    /// The repartition topics on a cycle. Their records are processed on arrival, or their tasks would wait for each other.
-    pub(crate) cyclic_topics: BTreeSet<Arc<str>>,
-    /// By input topic. At equal source times lower stages go first, so that a table goes before the records that look it up.
-    pub(crate) lookup_stages: BTreeMap<Arc<str>, i64>,
-    /// The stores whose updates must be forwarded one by one, because a cache would flush them at arbitrary times.
-    pub(crate) immediate_stores: BTreeSet<Arc<str>>,
-    /// The sub-topologies with writers before their readers, each with the lowest id that is connected to it.
-    pub(crate) subtopologies: Vec<(u32, u32)>,
-    /// For each node, how far its input's timestamps can lag source time because upstream operators buffer records.
-    holds: BTreeMap<Arc<str>, Hold>,
-    /// The same by operator clock.
-    clock_holds: BTreeMap<Arc<str>, Hold>,
-    /// By operator clock: the delays that make up its hold, by their keys in the offset metadata.
-    pub(crate) clock_delays: BTreeMap<Arc<str>, BTreeMap<String, i64>>,
-    /// The windowed stores whose changelogs are purged by their tasks. Brokers would expire them by the wall clock, which on a
-    /// backlog deletes the rows of open windows.
-    pub(crate) purged_stores: BTreeSet<Arc<str>>,
-    pub(crate) timelines: Timelines,
-}
-
 impl OrderPlan {
-    pub(crate) fn hold_ms(&self, node: &str) -> i64 {
-        let bounded = self.holds.get(node).filter(|hold| !hold.is_unbounded);
-        bounded.map_or(UNBOUNDED, |hold| hold.declared_ms)
-    }
-
-    /// Returns the hold of a node as if the delays without a bound were 0.
-    pub(crate) fn declared_hold_ms(&self, node: &str) -> i64 {
-        self.holds.get(node).map_or(0, |hold| hold.declared_ms)
-    }
-
-    /// Returns the declared hold of an operator clock, and whether that is a bound. It is none for a clock that no node declares.
-    pub(crate) fn clock_hold(&self, key: &str) -> (i64, bool) {
-        let hold = self.clock_holds.get(key);
-        hold.map_or((0, false), |hold| (hold.declared_ms, !hold.is_unbounded))
-    }
-
     /// Returns the other tasks that `task` does not run far ahead of: those that write to the same ordered topics, from its own
     /// sub-topology or, like it, straight from the input. None of them can be waiting for `task`.
     pub(crate) fn peers_of(&self, task: TaskId, plan: &TopologyPlan, topics: &Topics) -> Vec<TaskId> {

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use super::collisions::key_collisions;
 use super::timing::delays::{Delays, Reference};
 use super::timing::{ClosingRule, Delay, Lookups, Results};
-use super::{Topology, TopologyError, TopologyPlan, UNBOUNDED};
+use super::{Topology, TopologyError, TopologyPlan};
 use crate::config::ProcessingOrder;
+use crate::order::UNBOUNDED;
 use crate::topology::attachments;
 
 /// An [attachment](super::attach) with which an operator stops the start.

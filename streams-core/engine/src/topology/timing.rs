@@ -6,10 +6,11 @@ use std::sync::Arc;
 
 use streams_state::StoreKind;
 
-use super::{NodeDefinition, Topology, UNBOUNDED};
+use super::{NodeDefinition, Topology};
+use crate::order::UNBOUNDED;
 use crate::processor::NodeFactory;
 
-pub use delays::Upstream;
+pub use crate::order::Upstream;
 
 /// How a node treats time. It has no default, so that a new operator cannot be added without one.
 #[derive(Clone, Debug, PartialEq, Eq)]

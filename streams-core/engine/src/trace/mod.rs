@@ -14,7 +14,7 @@ use std::sync::Arc;
 use crate::TaskId;
 
 pub use context::{TRACEPARENT, TRACESTATE, TraceContext};
-pub(crate) use spans::{CommitSpan, TaskTraces, wants_record_spans};
+pub(crate) use spans::{CommitSpan, MAX_LINKS, RECORD_TARGET, TaskTraces, wants_record_spans};
 
 /// A factory for an application's spans; see [`StreamsConfig::tracer`](crate::config::StreamsConfig::tracer).
 ///

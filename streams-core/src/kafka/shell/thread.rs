@@ -109,7 +109,7 @@ impl StreamThread {
         let error = match result {
             Ok(Ok(())) => None,
             Ok(Err(error)) => Some(error),
-            Err(panic) => Some(Error::bug(crate::processor::panic_message(&*panic))),
+            Err(panic) => Some(Error::bug(crate::error::panic_message(&*panic))),
         };
         let reaction = error.map(|error| {
             // Abort any uncommitted work.

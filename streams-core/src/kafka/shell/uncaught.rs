@@ -66,7 +66,7 @@ impl Uncaught {
             let handler = self.handler.lock().unwrap_or_else(PoisonError::into_inner);
             let ask = || handler.as_ref().map(|handler| handler(&error)).unwrap_or_default();
             catch_unwind(AssertUnwindSafe(ask)).unwrap_or_else(|panic| {
-                let message = crate::processor::panic_message(&*panic);
+                let message = crate::error::panic_message(&*panic);
                 tracing::error!(
                     message,
                     "the uncaught exception handler panicked; shutting down the client"

@@ -6,8 +6,7 @@ use serde::Serialize;
 
 use super::doctor::InputNeeds;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
-use crate::topics::versioned_changelogs;
-use crate::topology::{InternalTopicDefaults, Topology, TopologyError, matches_pattern};
+use crate::topology::{InternalTopicDefaults, Topology, TopologyError, matches_pattern, versioned_changelogs};
 
 /// The resource type of a permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

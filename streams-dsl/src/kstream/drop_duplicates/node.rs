@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, OperatorTime, ReadAhead, TaskContext,
-    Upcoming, catch_user, keep_closed,
+    Upcoming, keep_closed,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowStore};
 use streams_core::{BoxError, ProcessResult, Record, Window};
 
 use super::DuplicatesWithin;
+use streams_core::error::catch_user;
 
 /// The parameters of the node.
 pub(super) struct Ids<I, F> {

@@ -108,7 +108,7 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, KO, Change<VO>>) {
-        if let Ok(Ok((prefix, _))) = streams_core::processor::catch_user(|| self.prefix(record.key())) {
+        if let Ok(Ok((prefix, _))) = streams_core::error::catch_user(|| self.prefix(record.key())) {
             self.store.read_prefix_ahead(rows, &prefix);
         }
     }

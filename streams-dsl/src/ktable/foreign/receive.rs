@@ -85,7 +85,7 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, Option<KO>, Message>) {
         if let (Some(foreign_key), Some(message)) = (record.key(), record.value())
-            && let Ok(Ok(key)) = streams_core::processor::catch_user(|| self.store_key(foreign_key, message))
+            && let Ok(Ok(key)) = streams_core::error::catch_user(|| self.store_key(foreign_key, message))
         {
             self.store.read_ahead(rows, &key);
         }

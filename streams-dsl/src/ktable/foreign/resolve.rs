@@ -9,8 +9,7 @@ use std::sync::Arc;
 use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
-    catch_user, lose,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::StoredBytes;
@@ -22,6 +21,7 @@ use super::send::Extract;
 use super::subscriber::{Awaited, Subscriber};
 use super::wire::{Answer, Message, UNSUBSCRIBED};
 use crate::ktable::view::{TableView, View};
+use streams_core::error::catch_user;
 
 /// Combines a left row with its foreign row, if any. `None` means no result.
 pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, &V, Option<&VO>) -> Option<V2> + Send + Sync;

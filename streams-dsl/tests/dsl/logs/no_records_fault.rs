@@ -166,7 +166,7 @@ fn store_serde_failure_stops_the_thread_regardless_of_handlers() {
     for (name, build) in STORES {
         for (number, cache_bytes) in (WRITE_PANICS..=READ_FAILS).flat_map(|number| [(number, 0), (number, 1 << 20)]) {
             let mut driver = driver(build, going_on(), cache_bytes).unwrap();
-            let ended = streams_core::processor::catch_user(|| {
+            let ended = streams_core::error::catch_user(|| {
                 pipe(&mut driver, number)?;
                 commit(&mut driver)?;
                 driver.restart()?;

@@ -3,10 +3,9 @@
 use streams_state::StateReader;
 
 use super::ProcessorContext;
-use crate::query::StoreSerdes;
+use crate::error::TopologyError;
 use crate::serde::{DefaultSerde, SharedSerde, short_type_name};
-use crate::stores::GlobalStore;
-use crate::topology::TopologyError;
+use crate::stores::{GlobalStore, StoreSerdes};
 
 impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     /// Returns a global table or store by the name of its store, with the serdes that it was defined with. It need not be

@@ -4,8 +4,7 @@ use std::marker::PhantomData;
 
 use super::{ForwardFailed, ProcessorContext};
 use crate::Record;
-use crate::error::{BoxError, Error};
-use crate::topology::TopologyError;
+use crate::error::{BoxError, Error, TopologyError};
 
 /// Names an additional output of a processor, with keys `K` and values `V`. The processor writes to it with
 /// [`ProcessorContext::forward_side`], and the DSL's `KStream::side_output` reads it. Flink: `OutputTag`.

@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use super::{Processor, ProcessorContext, TypedProcessor};
 use crate::Record;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, TopologyError};
 use crate::processor::{Downstream, PunctuationType, RecordContext, TaskContext, Upcoming};
 use crate::stores::TimerStore;
-use crate::topology::TopologyError;
 
 pub(in crate::processor) const NO_TIMER_METHOD: &str =
     "a timer is due, but the processor does not implement `on_timer`";

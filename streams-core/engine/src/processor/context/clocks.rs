@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::TaskContext;
 use crate::codec::MetadataKey;
 use crate::codec::reports::{LATE_BEFORE, is_drop_key, problem_keys};
-use crate::topology::Timeline;
+use crate::order::Timeline;
 
 /// A handle to an operator's own stream time within its task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use super::TaskContext;
 use crate::codec::SourceTime;
 use crate::config::ProcessingOrder;
 use crate::error::ProcessResult;
-use crate::topology::{OrderPlan, Timeline};
+use crate::order::{OrderPlan, Timeline};
 
 /// An operator that emits results when its event time reaches a certain point, such as the end of a window.
 pub trait EventTimer {

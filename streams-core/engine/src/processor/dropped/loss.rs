@@ -6,11 +6,9 @@ use std::sync::Arc;
 use super::DropReason;
 use super::released::{Origin, RowBytes, Unwritten};
 use crate::dead_letters::DropDetails;
-use crate::dead_letters::details::{DROPPED_CLASS, dropped_records_topic};
+use crate::dead_letters::details::DROPPED_CLASS;
 use crate::error::{Error, ProcessResult};
 use crate::processor::{DeadLetter, Decision, HandlerResponse, TaskContext};
-use crate::topics::Topics;
-use crate::topology::{NodeKind, SinkTopic, Topology};
 use crate::{TaskId, Window};
 
 /// A record that an operator does not pass on.
@@ -129,48 +127,18 @@ impl<'a> Loss<'a> {
 #[derive(Debug, Default)]
 pub(crate) struct DropRules {
     /// The application's own topic. `None` for the global task.
-    own_topic: Option<Arc<str>>,
+    pub(crate) own_topic: Option<Arc<str>>,
     /// The source of each input topic.
-    sources: BTreeMap<Arc<str>, Arc<str>>,
+    pub(crate) sources: BTreeMap<Arc<str>, Arc<str>>,
     /// The first sink of each output topic.
-    sinks: BTreeMap<Arc<str>, Arc<str>>,
+    pub(crate) sinks: BTreeMap<Arc<str>, Arc<str>>,
     /// The processors that can forward an earlier record while they process another.
     pub(crate) buffering: BTreeSet<Arc<str>>,
     /// The nodes that compute a grouped table's updates.
-    unskippable: BTreeSet<Arc<str>>,
+    pub(crate) unskippable: BTreeSet<Arc<str>>,
 }
 
 impl DropRules {
-    pub(crate) fn of(topology: &Topology, topics: &Topics, task: TaskId) -> Self {
-        let mut rules = DropRules::default();
-        // Every instance reads the input of a global store, and none writes for it.
-        if task == TaskId::GLOBAL {
-            return rules;
-        }
-        rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
-        rules.unskippable.clone_from(&topology.unskippable);
-        for node in topology.nodes() {
-            if let NodeKind::Sink {
-                topic: SinkTopic::Static(topic),
-                ..
-            } = &node.kind
-            {
-                let topic = topic.full_name(topics.application_id());
-                rules.sinks.entry(topic).or_insert_with(|| Arc::clone(&node.name));
-            }
-            if let NodeKind::Source { topics: read, .. } = &node.kind {
-                for topic in read {
-                    let topic = topic.full_name(topics.application_id());
-                    rules.sources.insert(topic, Arc::clone(&node.name));
-                }
-            }
-            if !node.stores.is_empty() && topology.timing(node).delay.max_ms() > 0 {
-                rules.buffering.insert(Arc::clone(&node.name));
-            }
-        }
-        rules
-    }
-
     fn is_unskippable(&self, failure: Failure<'_>) -> bool {
         failure.node.is_some_and(|node| self.unskippable.contains(node))
     }

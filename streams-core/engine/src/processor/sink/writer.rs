@@ -17,7 +17,7 @@ use crate::processor::user::ask_handler;
 use crate::processor::{Decision, DropReason, ErrorStage, NodeBuilder, OutputTopic, RecordContext, TaskContext};
 use crate::serde::SerdeError;
 use crate::stores::key_check::KeyCheck;
-use crate::topology::SourceTopic;
+use crate::topics::SourceTopic;
 
 /// A record's key and value, with the serdes and functions of its sink.
 pub(super) trait Outgoing {
@@ -61,7 +61,7 @@ struct Buffers {
 
 pub(super) struct Writer {
     name: Arc<str>,
-    timeline: crate::topology::Timeline,
+    timeline: crate::order::Timeline,
     has_partitioner: bool,
     buffers: RefCell<Buffers>,
     meter: Rc<NodeMeter>,

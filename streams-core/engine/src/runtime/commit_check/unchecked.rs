@@ -9,7 +9,7 @@ use super::offsets::{Committed, Head, edit};
 use super::survey::Survey;
 use crate::TopicPartition;
 use crate::codec::{CommitMarks, InputRange, Manifest, OutputRange};
-use crate::task::CommittedOffset;
+use crate::record::CommittedOffset;
 
 /// The age below which a commit is not probed, in milliseconds. Its markers are usually not written yet.
 const FRESH_MS: i64 = 100;

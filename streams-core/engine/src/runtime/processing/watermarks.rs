@@ -14,10 +14,11 @@ use super::progress::ProgressResponse;
 use super::steps::Writer;
 use crate::codec::CommitMetadata;
 use crate::error::ProcessResult;
+use crate::order::{OrderPlan, Timeline};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::slot::Slot;
 use crate::task::Watermarks;
-use crate::topology::{OrderPlan, Timeline, Topology, TopologyPlan};
+use crate::topology::{Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 /// What earlier polls have established.

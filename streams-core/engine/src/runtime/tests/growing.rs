@@ -114,7 +114,7 @@ fn stale_partition_counts_do_not_explain_assigned_tasks() {
         for (topic, count) in counts {
             topics.set_partitions(topic, *count);
         }
-        topics.explain(&plan, TaskId::new(0, partition))
+        plan.has_task(TaskId::new(0, partition), &topics)
     };
     assert!(explain(&[("in", 3), ("other", 1)], 2));
     assert!(!explain(&[("in", 2), ("other", 1)], 2), "the task would read nothing");

@@ -8,11 +8,11 @@ use crate::TopicPartition;
 
 use crate::error::ProcessResult;
 use crate::fetch::PartitionId;
+use crate::order::Timeline;
 use crate::processor::{PunctuationType, TaskContext};
 use crate::task::queue::PartitionQueue;
 use crate::task::reorder::{OrderFence, OutsideView, Polled};
 use crate::task::{Task, TaskInput};
-use crate::topology::Timeline;
 
 /// The interval of progress polls while records wait for a watermark.
 const WAITING_POLL_MS: i64 = 20;

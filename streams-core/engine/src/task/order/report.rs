@@ -3,10 +3,11 @@
 use super::{Input, Order, TimelineState};
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, Pending, TaskProgress, Written, set_task_progress};
+use crate::order::Timeline;
 use crate::processor::TaskContext;
+use crate::record::CommittedOffset;
+use crate::task::TaskInput;
 use crate::task::queue::PartitionQueue;
-use crate::task::{CommittedOffset, TaskInput};
-use crate::topology::Timeline;
 
 /// The parts of a commit that other tasks wait for.
 #[derive(Clone, Debug)]

@@ -2,9 +2,9 @@
 
 use super::{Input, Next, Order, TimelineState};
 use crate::TopicPartition;
+use crate::order::{MaxLeads, Timeline};
 use crate::task::queue::PartitionQueue;
 use crate::task::reorder::{Polled, offset_of};
-use crate::topology::{MaxLeads, Timeline};
 
 /// The first record of a queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{OrderPlan, read_topics, written_topic};
+use super::{read_topics, written_topic};
 use crate::TaskId;
 use crate::codec::pack::Address;
 use crate::codec::{CommitMetadata, MetadataKey, Processed, SourceTime, TaskProgress, set_task_progress};
 use crate::config::ProcessingOrder;
+use crate::order::OrderPlan;
 use crate::topology::collisions::KEEP_ROWS;
 use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 

@@ -6,58 +6,8 @@ use std::sync::Arc;
 use super::{Buffer, ClosingRule, Delay, Results};
 use crate::codec::MetadataKey;
 use crate::config::ProcessingOrder;
-use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, UNBOUNDED};
-
-/// The sum of the delays upstream of a node, on its slowest path.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Hold {
-    /// The sum of the delays that have a bound.
-    pub(crate) declared_ms: i64,
-    pub(crate) is_unbounded: bool,
-}
-
-impl Hold {
-    fn after(self, delay_ms: i64) -> Self {
-        match delay_ms {
-            UNBOUNDED => Hold {
-                is_unbounded: true,
-                ..self
-            },
-            _ => Hold {
-                declared_ms: self.declared_ms.saturating_add(delay_ms),
-                ..self
-            },
-        }
-    }
-
-    pub(crate) fn max(self, other: Self) -> Self {
-        Hold {
-            declared_ms: self.declared_ms.max(other.declared_ms),
-            is_unbounded: self.is_unbounded || other.is_unbounded,
-        }
-    }
-}
-
-/// An operator that buffers records upstream of a window that closes by the wall clock.
-#[derive(Clone, Debug)]
-pub(crate) struct Holder {
-    pub(crate) clock: Arc<str>,
-    /// How far a result can be behind the time at which it is due.
-    pub(crate) delay_ms: i64,
-    /// The distance between the times at which results can be due.
-    pub(crate) step_ms: i64,
-}
-
-/// What a window waits for before the wall clock closes it.
-#[derive(Clone, Debug, Default)]
-pub struct Upstream {
-    /// The sum of the bounded delays on the slowest path.
-    pub(crate) delay_ms: i64,
-    /// How far behind the wall clock an upstream window can close.
-    pub(crate) wall_lag_ms: i64,
-    /// By node name.
-    pub(crate) holders: BTreeMap<Arc<str>, Holder>,
-}
+use crate::order::{Hold, Holder, UNBOUNDED, Upstream};
+use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology};
 
 /// The clock that delays are measured against.
 #[derive(Clone, Copy)]

@@ -8,7 +8,8 @@ use super::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::admin::{AdminClient, TopicSpec};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::shell::sync::lock;
-use crate::topics::{alter_command, raised_compaction_lag};
+use crate::topics::alter_command;
+use crate::topology::raised_compaction_lag;
 use streams_core_client::deadline::Deadline;
 
 /// Raises the lag of a changelog that is about to be created, which needs no AlterConfigs permission. It stays if the brokers

@@ -21,8 +21,9 @@ use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
 use crate::membership::classic::{MatchedTopics, TaskLayout, TopicsReport};
 use crate::membership::{ORDER_MARK, Status, StatusCode};
-use crate::topics::{requirements, versioned_changelogs};
-use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan, resolve_existing};
+use crate::topology::{
+    ResolvedTopics, TopologyError, TopologyPlan, requirements, resolve_existing, versioned_changelogs,
+};
 use streams_core_client::deadline::Deadline;
 
 /// The pause between checks for newly created topics, in milliseconds.

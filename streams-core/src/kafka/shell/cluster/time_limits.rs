@@ -12,8 +12,8 @@ use super::{Cluster, REQUEST_TIMEOUT_MS, topics_of};
 use crate::kafka::admin::{AdminClient, actual_setting};
 use crate::kafka::errors::ClientError;
 use crate::kafka::shell::sync::lock;
-use crate::topics::requirements::{lift_command, lifted_time_limits};
 use crate::topology::TopologyPlan;
+use crate::topology::requirements::{lift_command, lifted_time_limits};
 use streams_core_client::deadline::Deadline;
 
 /// The pause between checks whether a change has reached the brokers.

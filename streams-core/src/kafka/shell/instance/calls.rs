@@ -13,9 +13,9 @@ use tokio::task::AbortHandle;
 use tracing::Instrument;
 
 use crate::calls::{Call, CallRunner, CallTimedOut, PauseInput};
+use crate::error::panic_message;
 use crate::kafka::consumer::WakeHandle;
 use crate::kafka::shell::sync::lock;
-use crate::processor::panic_message;
 
 /// How long the input is paused if the runtime cannot be started. This does not count as a record's failure.
 const NO_RUNTIME_PAUSE: Duration = Duration::from_secs(1);

@@ -9,7 +9,7 @@ use streams_state::ChangelogFacts;
 
 use super::logs::check_logs;
 use crate::TopicPartition;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, catch_user};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -19,7 +19,6 @@ use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::controls::Controlled;
 use crate::kafka::shell::uncaught::Uncaught;
 use crate::metrics::drops::ReportedDrops;
-use crate::processor::catch_user;
 use crate::restore::LogCheck;
 use crate::runtime::{CoreParts, GlobalCore, GlobalState};
 use crate::topology::TopologyPlan;

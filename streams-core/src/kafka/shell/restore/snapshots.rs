@@ -12,10 +12,10 @@ use std::time::Duration;
 use streams_state::{ChangelogFacts, IncomingState, LastRestore, StateDirectory, StateError, StoreSpec, TaskState};
 
 use crate::TaskId;
+use crate::error::catch_user;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::hooks;
 use crate::kafka::shell::sync::lock;
-use crate::processor::catch_user;
 use crate::runtime::StateOpener;
 use crate::snapshots::{LoadedSnapshot, SnapshotOwner, SnapshotStore, SnapshotWanted, Transfer};
 

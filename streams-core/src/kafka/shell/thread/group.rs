@@ -179,7 +179,7 @@ impl StreamThread {
         let waited_ms = now_ms - *self.unresponsive_since_ms.get_or_insert(now_ms);
         let error = match answer {
             Ok((inputs, topics))
-                if waited_ms < METADATA_LAG_MS && !tasks.iter().all(|task| topics.explain(&inputs.plan, *task)) =>
+                if waited_ms < METADATA_LAG_MS && !tasks.iter().all(|task| inputs.plan.has_task(*task, &topics)) =>
             {
                 tracing::info!("the broker's metadata does not include all task inputs yet; delaying the assignment");
                 return Ok(false);

@@ -13,8 +13,8 @@ use crate::output::OutRecord;
 use crate::processor::{Bound, TOO_LARGE, TooLarge, cause_of};
 use crate::topics::Topics;
 use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP, LimitSource, ProducerLimits};
-use crate::topics::requirements::{self, UnsafeSetting};
 use crate::topology::TopologyPlan;
+use crate::topology::requirements::{self, UnsafeSetting};
 use crate::{TopicPartition, codec};
 
 const QUEUE_KBYTES: &str = "queue.buffering.max.kbytes";

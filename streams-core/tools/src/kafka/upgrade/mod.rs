@@ -21,13 +21,12 @@ use crate::kafka::admin::AdminClient;
 use crate::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group};
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::target::{group_target, with_tokens};
-use crate::topology::{LockVerdict, TopologyLock};
+use crate::topology::{LockVerdict, TopologyLock, locked_versioned_changelogs};
 use crate::upgrade::{
     ChangelogCopy, ClusterFacts, GroupNow, GroupOffset, GroupType, Pending, Plan, SavedGroup, Step, Versions,
     marked_changelogs, next_step, repartitions_of, topics,
 };
 
-use crate::topics::locked_versioned_changelogs;
 pub use crate::topology::Fate;
 pub use crate::upgrade::{Disagreement, Outcome, TopicAction, UpgradeBlocker};
 pub use claims::ClaimLog;

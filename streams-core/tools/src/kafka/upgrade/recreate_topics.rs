@@ -11,9 +11,8 @@ use crate::kafka::admin::{TopicConfig, TopicSpec, actual_setting, own_settings};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::known_by_each_broker;
-use crate::topics::requirements::lifted_time_limits;
-use crate::topics::{raised_compaction_lag, versioned_changelogs};
-use crate::topology::{InternalTopicDefaults, Topology};
+use crate::topology::requirements::lifted_time_limits;
+use crate::topology::{InternalTopicDefaults, Topology, raised_compaction_lag, versioned_changelogs};
 
 /// The pause between checks of the brokers.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(50);

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use crate::codec::{CommitMetadata, MetadataKey};
 use crate::error::ProcessResult;
+use crate::order::{Holder, Upstream};
 use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
-use crate::topology::timing::delays::{Holder, Upstream};
 
 const PREFIX: &str = MetadataKey::Held.text();
 /// A task commits its entries this long after its start, even without input. They may be missing, or stem from another task.

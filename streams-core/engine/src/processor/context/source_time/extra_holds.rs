@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use super::SourceClock;
 use crate::codec::MetadataKey;
+use crate::order::Timeline;
 use crate::processor::{OperatorTime, TaskContext};
-use crate::topology::Timeline;
 
 /// Covers a rolling deploy.
 const MARGIN_MS: i64 = 3_600_000;

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use super::EventTimer;
 use crate::error::{Error, ProcessResult};
+use crate::order::{Timeline, UNBOUNDED};
 use crate::processor::{OperatorTime, RecordContext, TaskContext};
-use crate::topology::{Timeline, UNBOUNDED};
 
 /// An operator clock that stays at most `hold_ms` behind source time.
 pub(super) struct Follower {

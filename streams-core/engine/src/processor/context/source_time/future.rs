@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use crate::error::ProcessResult;
 use crate::fetch::PartitionBatch;
+use crate::order::FutureRows;
 use crate::processor::dropped::loss::Failure;
 use crate::processor::user::ask_handler;
 use crate::processor::{Decision, DropReason, HandlerResponse, TaskContext};
 use crate::serde::SerdeError;
-use crate::topology::future_rows::FutureRows;
 
 /// A versioned table's row that applies more than `max.time.ahead.ms` after it was written.
 #[derive(Clone, Copy)]

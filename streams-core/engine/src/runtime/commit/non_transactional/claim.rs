@@ -17,13 +17,14 @@ use super::PAUSE_MS;
 use super::offsets::wait;
 use crate::error::ProcessResult;
 use crate::fetch::PartitionId;
+use crate::record::CommittedOffset;
 use crate::runtime::commit::recovery::stop;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{CallFailure, Effect, FailureClass};
 use crate::runtime::slot::Slot;
 use crate::runtime::status::meter::AbortReason;
 use crate::runtime::step::Step;
-use crate::task::{CommittedOffset, Task};
+use crate::task::Task;
 use crate::{TaskId, TopicPartition};
 
 /// Offsets whose commit is in flight.

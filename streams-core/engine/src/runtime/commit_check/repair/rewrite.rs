@@ -8,7 +8,7 @@ use crate::TopicPartition;
 use crate::codec::{Manifest, SOURCE_TIME_HEADER, SourceTime, pack, row_pack, task_progress};
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::log_record::{LogRecord, batch_of};
-use crate::restore::REPAIRED_HEADER;
+use crate::stores::versioned::REPAIRED_HEADER;
 
 /// The keys of some records, and of the rows in those that are row packs.
 #[derive(Default)]

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::cache::ResultCache;
-use super::running::{Running, failed};
-use super::step::{CallStep, Outcome};
-use super::{Attempt, CallRunner, PauseInput};
-use crate::error::{Error, FailurePlace, ProcessResult};
+use crate::calls::cache::ResultCache;
+use crate::calls::running::{Running, failed};
+use crate::calls::step::{CallStep, Outcome};
+use crate::calls::{Attempt, CallRunner, PauseInput};
+use crate::error::{Error, FailurePlace, ProcessResult, catch_user};
 use crate::fetch::PartitionBatch;
-use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, catch_user};
+use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext};
 use crate::{BoxError, EventId, TopicPartition};
 
 /// Only visible if the source later reads the record successfully; usually the source's own handler is called instead.

@@ -1,36 +1,6 @@
 //! A task's counters. They are single-threaded; the runtime publishes them under Kafka Streams' metric names.
 
-use super::DropReason;
-
-/// The stage at which a record failed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ErrorStage {
-    /// The record failed to deserialize.
-    Deserialization,
-    /// A closure or processor failed.
-    Processing,
-    /// An output could not be written, for example because it failed to serialize or is too large.
-    Production,
-}
-
-impl ErrorStage {
-    /// All stages, in processing order.
-    pub const ALL: [ErrorStage; 3] = [
-        ErrorStage::Deserialization,
-        ErrorStage::Processing,
-        ErrorStage::Production,
-    ];
-
-    /// Returns the stage's metric label.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            ErrorStage::Deserialization => "deserialization",
-            ErrorStage::Processing => "processing",
-            ErrorStage::Production => "production",
-        }
-    }
-}
+use crate::dead_letters::{DropReason, ErrorStage};
 
 /// The counters of one task, since it was created.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -84,7 +54,7 @@ impl TaskCounters {
         self.count_reason(reason);
     }
 
-    pub(super) fn count_reason(&mut self, reason: DropReason) {
+    pub(crate) fn count_reason(&mut self, reason: DropReason) {
         if let Some(count) = self.dropped_by.get_mut(reason as usize) {
             *count += 1;
         }

@@ -3,8 +3,8 @@
 //! A topic is compared with the configuration that the application declares for it. A declared value always passes, and so
 //! does any difference that loses nothing. Java counterpart: `InternalTopicManager.validate`.
 
-use super::alter_command;
 use crate::membership::KEEP_ARRIVAL_ORDER;
+use crate::topics::alter_command;
 use crate::topology::InternalTopic;
 
 const TIMESTAMP_TYPE: &str = "message.timestamp.type";
