@@ -4,8 +4,6 @@ pub(crate) mod delays;
 
 use std::sync::Arc;
 
-use streams_state::StoreKind;
-
 use super::{NodeDefinition, Topology};
 use crate::order::UNBOUNDED;
 use crate::processor::NodeFactory;
@@ -249,13 +247,8 @@ impl Topology {
     /// Returns whether a node's stores count as tables, which it writes or looks up.
     pub(super) fn uses_tables(&self, node: &NodeDefinition) -> bool {
         match self.timing(node).lookups {
-            Lookups::None | Lookups::Tables => true,
+            Lookups::None | Lookups::Tables | Lookups::Unknown => true,
             Lookups::Windows | Lookups::Partner => false,
-            // A user's code cannot declare its lookups, and the released order of ties must not change.
-            Lookups::Unknown => {
-                let mut specs = node.stores.iter().filter_map(|store| self.store_spec(store));
-                !specs.any(|spec| matches!(spec.kind, StoreKind::Window { .. }))
-            }
         }
     }
 

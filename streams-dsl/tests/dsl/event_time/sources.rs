@@ -63,6 +63,41 @@ fn a_derived_table_goes_before_a_stream_at_the_same_time() {
     assert_eq!(read(&mut driver), ["a 1"]);
 }
 
+/// Replaces each value with the key's count.
+struct LookUp;
+
+impl Processor<String, i64, String, i64> for LookUp {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, i64>,
+        record: Record<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        let counts = cx.key_value_store::<String, i64>("counts")?;
+        let count = counts.get(cx, record.key)?.map_or(0, |row| row.value);
+        Ok(cx.forward(record.with_value(&count))?)
+    }
+}
+
+#[test]
+fn a_derived_table_goes_before_a_processor_whatever_other_stores_that_has() {
+    for stores in [vec!["counts"], vec!["counts", "seen"]] {
+        let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
+            let usage = b.stream::<String, i64>("in");
+            let _ = b.stream::<String, i64>("visits").group_by_key().count("counts");
+            if stores.contains(&"seen") {
+                b.add_state_store(Stores::window::<String, i64>("seen", HOUR, MINUTE));
+            }
+            usage.process_with(|| LookUp, Connect::stores(stores.clone())).to("out");
+        });
+        let both = |driver: &mut TopologyTestDriver| {
+            pipe(driver, &[("a", 0, 5)])?;
+            TestInput::<String, i64>::of("visits").pipe(driver, "a", 0, 5)
+        };
+        driver.with_backlog(both).unwrap();
+        assert_eq!(read(&mut driver), ["a 1"], "with {stores:?}");
+    }
+}
+
 #[test]
 fn a_stream_that_fills_a_store_still_goes_after_its_own_tables() {
     let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
