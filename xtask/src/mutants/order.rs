@@ -187,7 +187,7 @@ pub(super) const ORDER: [Mutant; 31] = [
         name: "no-hold",
         rule: "11",
         what: "a window does not wait for the results that an operator upstream buffers",
-        file: "streams-core/engine/src/topology/timing/delays.rs",
+        file: "streams-core/engine/src/order.rs",
         old: "declared_ms: self.declared_ms.saturating_add(delay_ms)",
         new: "declared_ms: if BROKEN { 0 } else { self.declared_ms.saturating_add(delay_ms) }",
         tests: &[Tests::OwnCrate],
