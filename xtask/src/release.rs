@@ -69,6 +69,9 @@ const RELEASES: [Release; 6] = [
     },
 ];
 
+/// Gives libc the features that it has in this checkout. With others, RocksDB would be compiled again.
+const LIBC_FEATURES: &str = "\n[dev-dependencies.libc]\nversion = \"0.2\"\nfeatures = [\"extra_traits\"]\n";
+
 /// Returns the release that the only argument names.
 fn named(args: &[String]) -> Result<Release> {
     let commits = RELEASES.map(|release| release.commit).join(", ");
@@ -195,6 +198,8 @@ fn export(release: &Release, directory: &Path) -> Result<()> {
         &manifest,
         with_patch_version(&fs::read_to_string(&manifest)?, release.patch)?,
     )?;
+    let tests = partial.join("tests/Cargo.toml");
+    fs::write(&tests, fs::read_to_string(&tests)? + LIBC_FEATURES)?;
     Ok(fs::rename(partial, directory)?)
 }
 
