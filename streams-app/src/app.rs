@@ -24,7 +24,7 @@ use crate::topology::{IntoTopology, Program};
 /// | bad records | stop the application | [`dead_letters`](Self::dead_letters), `before_start` |
 /// | HTTP | off until `--http` | `listen`, `http` |
 /// | other work | none | `companion` |
-/// | `--events` | JSON Lines in and out | [`read_events`](Self::read_events), [`report`](Self::report), [`after_events`](Self::after_events) |
+/// | `--events` | JSON Lines in and out | [`read_events`](Self::read_events), [`report`](Self::report) |
 /// | commands | `streams …` | [`extend`](Self::extend) |
 /// | exit | one line and an [`Exit`](crate::Exit) code | [`try_run`](Self::try_run) |
 ///
@@ -271,7 +271,7 @@ fn command(arguments: &[OsString], config: &StreamsConfig, topology: &Topology) 
         .filter(|(flag, variable, _)| !has(flag) && !is_left_to_file(variable));
     let first = std::iter::once("streams".to_owned()).chain(targets.map(|(flag, _, value)| format!("{flag}={value}")));
     let all = first.map(OsString::from).chain(arguments.iter().cloned());
-    Ok(streams_cli::commands_with(all, config, topology).unwrap_or(ExitCode::FAILURE))
+    Ok(streams_cli::internal::commands_with(all, config, topology).unwrap_or(ExitCode::FAILURE))
 }
 
 #[cfg(not(feature = "rocksdb"))]

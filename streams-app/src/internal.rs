@@ -6,7 +6,7 @@ use streams_dsl::{BoxError, StreamsConfig};
 
 use crate::App;
 pub use crate::memory::lines::read_text;
-pub use crate::memory::{FileReader, Files};
+pub use crate::memory::{EventsRun, FileReader, Files, after_events};
 
 /// Calls `hook` when the events of a run in memory are read, and before any is processed.
 pub fn arrange_events(

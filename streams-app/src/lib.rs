@@ -47,7 +47,7 @@ pub use args::{AppArgs, parse};
 pub use error::{AppError, Exit, exit_code};
 pub use extension::Extension;
 pub use logging::init_logging;
-pub use memory::{Event, EventsRun};
+pub use memory::Event;
 #[cfg(feature = "kafka")]
 pub use service::Companion;
 /// Implements [`dsl::DefaultSerde`](trait@dsl::DefaultSerde) with JSON, or with the serde in `#[default_serde(TYPE)]`.

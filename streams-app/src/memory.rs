@@ -15,6 +15,9 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use streams_core::config;
+use streams_core::test_driver::broker_of;
+use streams_core::topology::check_config;
 use streams_dsl::{
     BoxError, DriverOptions, FailedRecord, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
     TopologyTestDriver,
@@ -98,7 +101,7 @@ impl FileReader {
         [key_field, time_field]: [Option<&str>; 2],
         input: &mut Files,
     ) -> Result<(), BoxError> {
-        let latest_ms = input.now_ms.saturating_add(config.effective_max_time_ahead_ms());
+        let latest_ms = input.now_ms.saturating_add(config::effective_max_time_ahead_ms(config));
         let reader = file::Reader {
             topology,
             key_field,
@@ -137,14 +140,14 @@ impl App {
             .change(|closures| closures.memory.report = Some(Box::new(report)));
         self
     }
+}
 
-    /// Calls `hook` when the events are processed and before the output is written, for example to add a summary. An error gives
-    /// exit code 1 and no output.
-    pub fn after_events(mut self, hook: impl FnOnce(&mut EventsRun) -> Result<(), BoxError> + 'static) -> Self {
-        self.closures
-            .change(|closures| closures.memory.after.push(Box::new(hook)));
-        self
-    }
+/// Calls `hook` when the events are processed and before the output is written, for example to add a summary. An error gives
+/// exit code 1 and no output.
+pub fn after_events(mut app: App, hook: impl FnOnce(&mut EventsRun) -> Result<(), BoxError> + 'static) -> App {
+    app.closures
+        .change(|closures| closures.memory.after.push(Box::new(hook)));
+    app
 }
 
 impl InMemory {
@@ -240,7 +243,7 @@ impl InMemory {
 
 /// Returns a retry topic with unprocessed records. They are never due, because the driver's clock does not advance.
 fn waiting_retry_topic(driver: &TopologyTestDriver) -> Option<String> {
-    let broker = driver.broker();
+    let broker = broker_of(driver);
     let has_records = |at: TopicPartition| {
         let from = broker.committed(&at).map_or(0, |(offset, _)| *offset);
         broker
@@ -262,7 +265,7 @@ pub(crate) fn driver(
     config: &StreamsConfig,
     options: DriverOptions,
 ) -> Result<TopologyTestDriver, AppError> {
-    topology.check_config(config).map_err(AppError::invalid)?;
+    check_config(topology, config).map_err(AppError::invalid)?;
     TopologyTestDriver::new(topology, options).map_err(AppError::invalid)
 }
 

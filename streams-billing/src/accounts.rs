@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use streams_dsl::BoxError;
-use streams_metering::ACCOUNTS_STORE;
-use streams_metering::inspect::{CopiedRows, LEDGER_STORE, Pipeline, Remembered, remembered};
+use streams_metering::inspect::{ACCOUNTS_STORE, CopiedRows, LEDGER_STORE, Pipeline, Remembered, remembered};
 
 use crate::issued::scan_records;
 use crate::service::Service;

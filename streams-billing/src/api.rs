@@ -20,8 +20,8 @@ use streams_app::http::internal::{ViewError, add_view, routes_with_views, view_w
 use streams_app::http::{Scope, StateServer};
 use streams_core::query::{LocalStores, read_task_or_standby};
 use streams_dsl::BoxError;
-use streams_metering::inspect::{self, AccountReader, Pipeline, SeriesQuery};
-use streams_metering::{ACCOUNTS_STORE, Schedule, StatementKind, Time, Unit};
+use streams_metering::inspect::{self, ACCOUNTS_STORE, AccountReader, Pipeline, SeriesQuery, drawn_credits};
+use streams_metering::{Schedule, StatementKind, Time, Unit};
 
 use self::allowances::Allowances;
 use self::calculations::Bill;
@@ -274,7 +274,7 @@ fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
             "id": period.id, "subscription": period.subscription, "start": period.start, "end": period.end,
             "state": period.state, "plan": period.plan.name, "currency": period.plan.currency, "lines": lines,
             "calculations": bill.calculations(&lines),
-            "total": period.total, "credits": period.drawn.credits(), "counts": period.counts,
+            "total": period.total, "credits": drawn_credits(&period.drawn), "counts": period.counts,
         })
     });
     let grants = account.credits.iter().map(|(grant, left)| {

@@ -8,7 +8,7 @@ use streams_app::http::internal::add_finding;
 use streams_app::internal::{change_config, command_flag, file_reader};
 use streams_app::{App, AppError, Exit};
 use streams_core::kafka::inspect::Inspector;
-use streams_core::topology::{NodeKind, SinkTopic};
+use streams_core::topology::{NodeKind, SinkTopic, nodes_of};
 use streams_dsl::{BoxError, Topology};
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
@@ -135,7 +135,7 @@ fn serve(mut app: App, pipeline: Pipeline, accepts_writes: bool) -> App {
 }
 
 fn statements_topic(topology: &Topology) -> Option<String> {
-    topology.nodes().iter().find_map(|node| match &node.kind {
+    nodes_of(topology).iter().find_map(|node| match &node.kind {
         NodeKind::Sink {
             topic: SinkTopic::Static(topic),
             ..

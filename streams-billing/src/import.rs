@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
 use streams_app::internal::{FileReader, Files};
+use streams_core::config;
 use streams_core::kafka::appender::Appender;
 use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart, ReadRecord};
 use streams_core::kafka::upgrade::Clients;
@@ -167,7 +168,10 @@ impl<'a> Import<'a> {
             &self.config.application_id,
             "import into new topics and a new application",
         );
-        let cause = match (self.stored_cutover()?, self.config.log_time_cutover_ms().map(Time)) {
+        let cause = match (
+            self.stored_cutover()?,
+            config::log_time_cutover_ms(self.config).map(Time),
+        ) {
             (Some(Time(0)), _) => format!("{id} has been live since its first start"),
             (Some(stored), _) if stored <= now() => format!("the cut-over of {id} has passed at {stored}"),
             (_, Some(given)) if given <= now() => {

@@ -2,6 +2,7 @@
 
 use streams_app::Event;
 use streams_app::internal::Files;
+use streams_core::config;
 use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig};
 use streams_metering::Time;
 use streams_metering::inspect::{
@@ -84,7 +85,7 @@ pub(crate) fn repair(files: &mut Files, pipeline: &Pipeline, config: &StreamsCon
 
 fn repair_usage(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<(), BoxError> {
     let ([usage, _], now) = (pipeline.topics(), Time(files.now_ms));
-    let latest = Time(now.0.saturating_add(config.effective_max_time_ahead_ms()));
+    let latest = Time(now.0.saturating_add(config::effective_max_time_ahead_ms(config)));
     let (mut order, mut positions) = (UsageOrder::new(pipeline, latest), 0..);
     files.visit(usage, |partition, event| {
         order.note((partition, positions.next().unwrap_or(0)), record(&event), now);

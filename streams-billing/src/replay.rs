@@ -7,6 +7,7 @@ use std::io::Write as _;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
+use streams_core::config;
 use streams_core::dead_letters::dropped_records_topic;
 use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart};
 use streams_core::kafka::reset::Reset;
@@ -119,7 +120,7 @@ pub(crate) fn cutover(service: &Service<'_>) -> Result<Option<Time>, BoxError> {
         Some(stored) => Some(Time(stored.duration_since(UNIX_EPOCH)?.as_millis() as i64)),
         // The service has yet to start.
         None if service.inspector.watermarks()?.is_empty() => {
-            Some(Time(service.config.log_time_cutover_ms().unwrap_or(0)))
+            Some(Time(config::log_time_cutover_ms(service.config).unwrap_or(0)))
         }
         None => None,
     })
@@ -183,7 +184,7 @@ impl Replay {
                 ReprocessWarning::InputGone { partition, .. } | ReprocessWarning::InputReplaced { partition }
                     if *partition.topic == *inputs[0] =>
                 {
-                    let ahead_ms = config.effective_max_time_ahead_ms();
+                    let ahead_ms = config::effective_max_time_ahead_ms(&config);
                     Time(first_time(&service.inspector, partition)?.0.saturating_add(ahead_ms))
                 }
                 ReprocessWarning::InputGone { .. }

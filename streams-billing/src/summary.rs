@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use streams_app::internal::arrange_events;
-use streams_app::{App, EventsRun};
+use streams_app::App;
+use streams_app::internal::{EventsRun, after_events, arrange_events};
 use streams_core::test_driver::{pass_time_to, read_tasks};
 use streams_dsl::{BoxError, Direction, TopicPartition};
 use streams_metering::inspect::{
-    AccountReader, CORRECTION_DELAY_MS, Outcomes, Pipeline, RunMode, UNPRICED, UnpricedReading,
+    ACCOUNTS_STORE, AccountReader, CORRECTION_DELAY_MS, Outcomes, Pipeline, RunMode, UNPRICED, UnpricedReading,
 };
-use streams_metering::{ACCOUNTS_STORE, Origin, Time};
+use streams_metering::{Origin, Time};
 
 use crate::order::{Warnings, repair};
 
@@ -75,14 +75,16 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
         found.set(repair(files, &observer, config)?);
         Ok(())
     });
-    app.after_events(move |run| {
+    after_events(app, move |run| {
         if is_log_time.get() {
             // The last late events are waiting for their correction.
             let end_ms = run.driver().now_ms();
             pass_time_to(run.driver(), end_ms + CORRECTION_DELAY_MS)?;
         }
         let mut problems = run.driver().problems().into_iter();
-        let unpriced = problems.find(|problem| problem.name == UNPRICED).map_or(0, |problem| problem.count);
+        let unpriced = problems
+            .find(|problem| problem.name == UNPRICED)
+            .map_or(0, |problem| problem.count);
         let mut all = outcomes(run, &pipeline)?;
         let spread_ms = pipeline.max_spread_ms();
         if closes && (all.closed_at.is_some() || spread_ms > 0) {
@@ -122,7 +124,9 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
         let named = lines.first.iter().map(|(message, at)| (at.clone(), &**message));
         name(run, "unpriced", named, 0);
         if unpriced > 0 {
-            run.note(format!("unpriced: {unpriced} billed event(s) have a reading that no charge prices"));
+            run.note(format!(
+                "unpriced: {unpriced} billed event(s) have a reading that no charge prices"
+            ));
         }
         let warnings = warnings.take();
         note_first(run, "withdrawn", &warnings.withdrawn);

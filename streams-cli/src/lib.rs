@@ -31,6 +31,7 @@
 mod application;
 mod commands;
 mod format;
+pub mod internal;
 mod report;
 mod stored;
 mod table;
@@ -54,35 +55,14 @@ const WORD: &str = "streams";
 /// Runs the `streams` command with this process's arguments.
 #[must_use]
 pub fn main() -> ExitCode {
-    main_with(std::env::args_os())
-}
-
-/// Runs the `streams` command with these arguments, the first of which is the binary's name.
-#[must_use]
-pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    run(arguments.into_iter().collect(), None, &mut Console::Process).into()
+    internal::main_with(std::env::args_os())
 }
 
 /// Runs the command that follows `streams` in this process's arguments, for this application. Returns `None` if there
 /// is no such argument, in which case the application should start normally.
 #[must_use]
 pub fn commands(config: &StreamsConfig, topology: &Topology) -> Option<ExitCode> {
-    commands_with(std::env::args_os().skip(1), config, topology)
-}
-
-/// Like [`commands`], but with these arguments instead of the process's. Omit the binary's name.
-#[must_use]
-pub fn commands_with(
-    arguments: impl IntoIterator<Item = OsString>,
-    config: &StreamsConfig,
-    topology: &Topology,
-) -> Option<ExitCode> {
-    let arguments: Vec<OsString> = arguments.into_iter().collect();
-    let is_meant = arguments.first().is_some_and(|first| first == WORD);
-    is_meant.then(|| {
-        let application = Application::new(config.clone(), topology.clone());
-        run(arguments, Some(application), &mut Console::Process).into()
-    })
+    internal::commands_with(std::env::args_os().skip(1), config, topology)
 }
 
 /// Runs a command and returns its output, for tests and for applications that display it elsewhere. The arguments omit

@@ -1,9 +1,11 @@
 //! Decodes the rows of stores and changelogs for display.
 
 use serde_json::{Value, json};
+use streams_core::StoredRow;
 use streams_core::serde::JsonForm;
-use streams_dsl::lock::{LockedStore, TopologyLock};
-use streams_dsl::{StoredRow, StreamsConfig};
+use streams_core::topology::{LockedStore, locked_stores};
+use streams_dsl::StreamsConfig;
+use streams_dsl::lock::TopologyLock;
 
 use crate::application::{Application, lockfile};
 use crate::format::Format;
@@ -54,7 +56,7 @@ impl Rows {
     ) -> Result<Reading, Failure> {
         let stores = self
             .known(application)?
-            .map(|lock| lock.stores_of(&config.application_id));
+            .map(|lock| locked_stores(&lock, &config.application_id));
         let names = |stores: &[LockedStore]| {
             stores
                 .iter()

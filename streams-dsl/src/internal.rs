@@ -5,6 +5,7 @@
 use streams_core::query::ComputedValues;
 use streams_core::topology::Attachment;
 
+pub use crate::windows::zone::zone_rules;
 use crate::{StateStore, StreamsBuilder};
 
 /// Adds a value to the topology; see [`streams_core::topology::attach`].

@@ -123,9 +123,7 @@ pub use windows::{
 
 pub use streams_core::TopicPartition;
 pub use streams_core::calls::{AsyncCalls, Attempt, CallTimedOut, Lookups, PauseInput};
-pub use streams_core::config::{
-    GroupProtocol, OAuthBearerToken, OffsetReset, OnError, ProcessingGuarantee, StreamsConfig, env_properties,
-};
+pub use streams_core::config::{GroupProtocol, OAuthBearerToken, OnError, ProcessingGuarantee, StreamsConfig};
 pub use streams_core::config::{ProcessingOrder, Properties};
 pub use streams_core::dead_letters::{DropDetails, FailedRecord};
 /// Writes the rows of stores in the newest version of their values.
@@ -133,13 +131,10 @@ pub use streams_core::dead_letters::{DropDetails, FailedRecord};
 pub use streams_core::kafka::migrate;
 /// Changes the partition count of a stateful application.
 #[cfg(feature = "kafka")]
-pub use streams_core::kafka::reshard;
-#[cfg(feature = "kafka")]
 pub use streams_core::kafka::{
-    Applications, AsyncMapper, ControlHandle, KafkaStreams, LagInfo, LogLevelSetter, MemoryPressure, Reprocess,
-    ReprocessPreview, ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State, StateListener,
-    StateRestoreListener, StorePosition, StreamThreadExceptionResponse, SuspendReason, ThreadMetadata,
-    UncaughtExceptionHandler, on_memory_pressure,
+    AsyncMapper, KafkaStreams, LagInfo, LogLevelSetter, MemoryPressure, Reprocess, ReprocessPreview, ReprocessWarning,
+    RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener, StorePosition,
+    StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler, on_memory_pressure,
 };
 pub use streams_core::metrics::Problem;
 pub use streams_core::murmur2::partition_for_key;
@@ -186,8 +181,6 @@ pub use streams_core::topology::{AutoOffsetReset, Topology, TopologyError};
 pub use streams_core::topology::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use streams_core::{BoxError, Error, EventId, Header, Headers, ProcessResult, Record, TaskId, Window, Windowed};
 /// Reads state on disk without locking it.
-#[cfg(feature = "rocksdb")]
-pub use streams_core::{StoredRow, StoredStore, StoredTask};
 /// Implements [`DefaultSerde`](trait@DefaultSerde) with [`Json`], or with the serde in `#[default_serde(TYPE)]`.
 ///
 /// ```
@@ -209,31 +202,22 @@ pub use streams_derive::DefaultSerde;
 
 /// Parsed dead-letter records. [`StreamsBuilder::dead_letters`](crate::StreamsBuilder::dead_letters) returns them as a stream.
 pub mod dead_letters {
-    pub use streams_core::dead_letters::{
-        DropDetails, FailedRecord, LetterFilter, ORIGINAL_TIMESTAMP_HEADER, REDRIVEN_HEADER, RedriveDecision,
-        TRUNCATED_HEADER,
-    };
+    pub use streams_core::dead_letters::{DropDetails, FailedRecord, LetterFilter, RedriveDecision};
 }
 
 /// Interactive queries: the read-only stores that `KafkaStreams::store` and `TopologyTestDriver::store` return.
 pub mod queries {
     pub use streams_core::query::{
-        Answer, AnswerSource, Freshness, HostInfo, Isolation, KeyQueryMetadata, KeyValueKind, Position, QueryDecision,
-        QueryError, QueryRows, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyStore, ReadOnlyVersionedStore,
-        ReadOnlyWindowStore, SessionKind, StandbyFreshness, StoreRole, StoreView, StreamsMetadata, VersionedKind,
-        WindowKind,
+        Answer, AnswerSource, HostInfo, KeyQueryMetadata, KeyValueKind, Position, QueryDecision, QueryError, QueryRows,
+        ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyStore, ReadOnlyVersionedStore, ReadOnlyWindowStore,
+        SessionKind, StoreRole, StoreView, StreamsMetadata, VersionedKind, WindowKind,
     };
 }
 
 /// The metrics that an application publishes through the `metrics` crate, and the counts that the test driver returns.
 // Not called `metrics`, because `use streams_dsl::*` would then hide that crate.
 pub mod streams_metrics {
-    pub use streams_core::metrics::{DroppedRecords, METRICS, Metric, ProblemCount, RecordingLevel, describe};
-}
-
-/// The trace context of records, and the interface of a tracer.
-pub mod traces {
-    pub use streams_core::trace::{Operation, Span, SpanStart, TRACEPARENT, TRACESTATE, TraceContext, Tracer};
+    pub use streams_core::metrics::{ProblemCount, RecordingLevel, describe};
 }
 
 /// Sends dead-letter records back to their source topics.

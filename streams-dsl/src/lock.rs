@@ -35,10 +35,10 @@ use std::path::{Path, PathBuf};
 use streams_core::text::read_text;
 use streams_core::topology::{Topology, TopologyError};
 
-pub use streams_core::topology::{LockError, LockFinding, LockReport, LockVerdict, LockedStore, TopologyLock};
+pub use streams_core::topology::{LockError, LockFinding, LockReport, LockVerdict, TopologyLock};
 
 /// The environment variable that lets [`check`] write the file: `1`, or `reset` for incompatible changes.
-pub const UPDATE: &str = "UPDATE_TOPOLOGY_LOCK";
+const UPDATE: &str = "UPDATE_TOPOLOGY_LOCK";
 
 /// The reason why a lockfile check failed.
 #[derive(thiserror::Error)]
@@ -102,7 +102,7 @@ fn next_steps(verdict: LockVerdict) -> String {
 
 /// Compares a topology with its lockfile. Call this from a test.
 ///
-/// If the environment variable [`UPDATE`] permits the change, writes the file instead. A relative path starts at the
+/// If the environment variable `UPDATE_TOPOLOGY_LOCK` permits the change, writes the file instead. A relative path starts at the
 /// package root, where `cargo test` runs.
 ///
 /// # Errors

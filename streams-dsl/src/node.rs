@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, RowBytes, TaskContext,
-    Upcoming, lose,
+    Upcoming, lose, operator, without_value,
 };
 use streams_core::serde::Serde;
 use streams_core::stores::{FlushListener, TableStore};
@@ -75,7 +75,7 @@ pub(crate) fn read_update_ahead<K: 'static, V, A: 'static>(
         store.read_ahead(rows, record.key());
     }
     if !matches!(store, Some(TableStore::Plain(store)) if store.is_cached()) {
-        children.read_ahead(rows, record.without_value());
+        children.read_ahead(rows, without_value(record));
     }
 }
 
@@ -98,7 +98,7 @@ pub(crate) fn without_overflow<K: 'static, V: 'static, N: Downstream<K, V> + 'st
     latest_ms: i64,
     node: Rc<N>,
 ) -> AnyNode {
-    builder.context().limit_stream_time(latest_ms);
+    operator::limit_stream_time(builder.context(), latest_ms);
     let name = builder.name();
     AnyNode::new::<K, V>(Rc::new(OverflowGuard { name, latest_ms, node }))
 }

@@ -20,8 +20,8 @@
 use std::sync::Arc;
 
 pub use streams_core::serde::{
-    Boolean, Bytes, ChangeSerde, DefaultSerde, Double, Float, Integer, Json, List, Long, OptionSerde, Serde,
-    SerdeError, SessionWindowed, SharedSerde, Short, TimeWindowed, Utf8, UuidText, Void,
+    Boolean, Bytes, DefaultSerde, Double, Float, Integer, Json, List, Long, OptionSerde, Serde, SerdeError,
+    SessionWindowed, SharedSerde, Short, TimeWindowed, Utf8, UuidText, Void,
 };
 
 // A step uses its explicit serde, or else the stream's, or else the type's default.

@@ -6,7 +6,7 @@ use streams_core::processor::{
     NodeBuilder, NodeFactory, Processor, ProcessorNode, ProcessorSupplier, RecordContext, SinkTarget, TypedSink,
 };
 use streams_core::topology::timing::{Delay, Timing, add_operator};
-use streams_core::topology::{SinkTopic, SourceTopic, TopicPattern, Topology, TopologyError};
+use streams_core::topology::{Editor, SinkTopic, SourceTopic, TopicPattern, Topology, TopologyError};
 
 use crate::config::{Consumed, Produced};
 use crate::stores::StateStore;
@@ -69,8 +69,7 @@ impl TopologyBuilder {
         consumed: Consumed<K, V>,
     ) -> &mut Self {
         let topics = topics.into_iter().map(SourceTopic::external).collect();
-        self.topology
-            .add_source(name, topics, consumed.reset, consumed.source());
+        Editor::of(&mut self.topology).add_source(name, topics, consumed.reset, consumed.source());
         self
     }
 
@@ -83,10 +82,12 @@ impl TopologyBuilder {
         consumed: Consumed<K, V>,
     ) -> &mut Self {
         match TopicPattern::new(pattern) {
-            Ok(pattern) => drop(
-                self.topology
-                    .add_pattern_source(name, pattern, consumed.reset, consumed.source()),
-            ),
+            Ok(pattern) => drop(Editor::of(&mut self.topology).add_pattern_source(
+                name,
+                pattern,
+                consumed.reset,
+                consumed.source(),
+            )),
             Err(error) => self.findings.push(error),
         }
         self
@@ -158,7 +159,7 @@ impl TopologyBuilder {
             partitioner: produced.partitioner,
         };
         let parents: Vec<&str> = parents.into_iter().collect();
-        self.topology.add_sink(name, &parents, topic, Arc::new(sink));
+        Editor::of(&mut self.topology).add_sink(name, &parents, topic, Arc::new(sink));
         self
     }
 
@@ -171,9 +172,9 @@ impl TopologyBuilder {
     ) -> &mut Self {
         let definition = store.definition();
         let name = definition.spec.name.clone();
-        self.topology.add_store(definition);
+        Editor::of(&mut self.topology).add_store(definition);
         for processor in processors {
-            self.topology.connect_store(processor, &name);
+            Editor::of(&mut self.topology).connect_store(processor, &name);
         }
         self
     }
@@ -185,7 +186,7 @@ impl TopologyBuilder {
         stores: impl IntoIterator<Item = &'a str>,
     ) -> &mut Self {
         for store in stores {
-            self.topology.connect_store(processor, store);
+            Editor::of(&mut self.topology).connect_store(processor, store);
         }
         self
     }
@@ -213,7 +214,7 @@ impl TopologyBuilder {
         let store = store.without_logging().caching(false).definition();
         let (source_name, consumed) = source;
         let (name, supplier) = processor;
-        self.topology.add_global_store(
+        Editor::of(&mut self.topology).add_global_store(
             store,
             topic,
             (source_name, consumed.source()),
@@ -247,9 +248,9 @@ impl TopologyBuilder {
         let (source_name, consumed) = source;
         let (name, supplier) = processor;
         self.add_source(source_name, [topic], consumed);
-        self.topology.add_processor(name, &[source_name], factory(supplier));
-        self.topology.add_store(definition);
-        self.topology.connect_store(name, &store_name);
+        Editor::of(&mut self.topology).add_processor(name, &[source_name], factory(supplier));
+        Editor::of(&mut self.topology).add_store(definition);
+        Editor::of(&mut self.topology).connect_store(name, &store_name);
         self
     }
 

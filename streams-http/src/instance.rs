@@ -20,7 +20,7 @@ pub(crate) const SLOW_DISK_PERCENT: u64 = 50;
 /// # async fn run() -> Result<(), streams_http::AskError> {
 /// let (security, timeout) = (streams_http::Security::default(), std::time::Duration::from_secs(5));
 /// let lock = streams_http::internal::topology_lock("http://localhost:9404", &security, timeout).await?;
-/// println!("{} stores", lock.stores_of("billing").len());
+/// println!("{}", lock.to_text());
 /// # Ok(()) }
 /// ```
 ///

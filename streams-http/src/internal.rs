@@ -3,7 +3,7 @@
 //! **This module is internal, and may change in any release.**
 
 pub use crate::instance::{WarmUpStatus, disk_waits, dropped_records, expired_outputs, topology_lock, warm_ups};
-pub use crate::security::change_server;
+pub use crate::security::{SCOPES, change_server};
 pub use crate::server::add_view;
 #[cfg(feature = "kafka")]
 pub use crate::status::add_finding;

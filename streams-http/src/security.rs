@@ -20,10 +20,8 @@ pub enum Scope {
     Operate,
 }
 
-impl Scope {
-    /// All scopes.
-    pub const ALL: &[Scope] = &[Scope::Read, Scope::SendEvents, Scope::ManageAccounts, Scope::Operate];
-}
+/// All scopes.
+pub const SCOPES: &[Scope] = &[Scope::Read, Scope::SendEvents, Scope::ManageAccounts, Scope::Operate];
 
 /// Security settings for a server and its requests to other instances. All instances of an application must use the
 /// same settings.
@@ -115,7 +113,7 @@ impl Security {
 
     /// Returns all tokens, or `None` if requests need none.
     pub(crate) fn tokens(&self) -> Option<Tokens> {
-        let first = self.token.clone().map(|token| (token, Scopes::of(Scope::ALL)));
+        let first = self.token.clone().map(|token| (token, Scopes::of(SCOPES)));
         let all: Arc<[_]> = first.into_iter().chain(self.scoped.iter().cloned()).collect();
         (!all.is_empty()).then_some(Tokens(all))
     }

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::serve::ListenerExt;
+use streams_core::kafka::{control_handle, queried_stores};
 use streams_core::operations::Operations;
 use streams_core::query::LocalStores;
 use tokio::net::TcpListener;
@@ -104,8 +105,8 @@ impl StateServer {
     #[must_use]
     pub fn of(streams: &streams_core::kafka::KafkaStreams) -> Self {
         Self::new()
-            .stores(streams.queries())
-            .operations(streams.operator())
+            .stores(queried_stores(streams))
+            .operations(control_handle(streams))
             .health_source("streams", streams.health())
             .status_page(streams.health())
     }

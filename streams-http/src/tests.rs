@@ -19,10 +19,13 @@ use streams_core::membership::codec::structs::{Endpoint, EndpointPartitions, Top
 use streams_core::query::{
     HostInfo, HostMap, LocalStores, QueryDecision, QueryEnvironment, QueryError, QueryRegistry, StoreRequest,
 };
+use streams_core::test_driver::local_stores;
 use streams_core::topics::Topics;
+use streams_core::topology::plan_of;
 use streams_core::{TaskId, Windowed};
 use streams_dsl::prelude::*;
 
+use crate::security::SCOPES;
 use crate::{RunningServer, Scope, Security, StateServer, StoresClient};
 
 const PARTITIONS: i32 = 3;
@@ -110,7 +113,7 @@ fn elsewhere(owner: &HostInfo) -> Arc<LocalStores> {
 
 fn with_copy(owner: &HostInfo, copy: Option<&HostInfo>) -> Arc<LocalStores> {
     let (topology, board) = (Arc::new(topology()), Arc::new(QueryRegistry::default()));
-    let plan = Arc::new(topology.plan("app", &Default::default()).unwrap());
+    let plan = Arc::new(plan_of(&topology, "app", &Default::default()).unwrap());
     let mut topics = Topics::new("app");
     topics.set_partitions("in", PARTITIONS);
     board.know_topics(&plan, &topics);
@@ -141,7 +144,7 @@ fn with_copy(owner: &HostInfo, copy: Option<&HostInfo>) -> Arc<LocalStores> {
 #[test]
 fn key_query_returns_json_rows_or_none_if_absent() {
     let driver = filled();
-    let server = serve(driver.queries(), &Security::default());
+    let server = serve(local_stores(&driver), &Security::default());
     let (status, answer) = get(&server, "/stores/sums?key=7");
     assert_eq!(status, 200, "{answer}");
     assert_eq!(answer["rows"], json!([{"key": "7", "value": 7, "timestamp_ms": 7_000}]));
@@ -162,7 +165,7 @@ fn calendar_windows_are_found_by_key() {
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
     let input = TestInput::<String, i64>::of("in");
     input.pipe(&mut driver, "acme", 5, 7_000).unwrap();
-    let server = serve(driver.queries(), &Security::default());
+    let server = serve(local_stores(&driver), &Security::default());
 
     let row = json!({"key": "acme", "value": 1, "timestamp_ms": 7_000, "start_ms": 0, "end_ms": 86_400_000});
     for path in ["/stores/days?key=acme", "/stores/days"] {
@@ -179,7 +182,7 @@ fn unresponsive_owner_leaves_time_to_query_the_standby() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let owner = HostInfo::new("127.0.0.1", silent.local_addr().unwrap().port());
     let driver = filled();
-    let copy = serve(driver.queries(), &Security::default());
+    let copy = serve(local_stores(&driver), &Security::default());
     let asked = serve(with_copy(&owner, Some(&host(&copy))), &Security::default());
     let (status, answer) = get(&asked, "/stores/sums?key=7&max_staleness_ms=60000");
     assert_eq!((status, &answer["rows"][0]["value"]), (200, &json!(7)), "{answer}");
@@ -188,7 +191,7 @@ fn unresponsive_owner_leaves_time_to_query_the_standby() {
 #[test]
 fn listing_paginates_across_all_partitions() {
     let driver = filled();
-    let server = serve(driver.queries(), &Security::default());
+    let server = serve(local_stores(&driver), &Security::default());
     let (mut keys, mut after) = (Vec::new(), String::new());
     for _ in 0..100 {
         let (status, answer) = get(&server, &format!("/stores/sums?limit=3{after}"));
@@ -208,7 +211,7 @@ fn listing_paginates_across_all_partitions() {
 #[test]
 fn invalid_queries_return_the_reason() {
     let driver = filled();
-    let server = serve(driver.queries(), &Security::default());
+    let server = serve(local_stores(&driver), &Security::default());
     for (path, status, words) in [
         ("/stores/sum?key=1", 404, "available stores: minutes, sums"),
         ("/stores/sums?partition=9", 400, "the partition count is 3"),
@@ -225,7 +228,7 @@ fn invalid_queries_return_the_reason() {
 #[test]
 fn stores_require_the_token_and_probes_do_not() {
     let driver = filled();
-    let server = serve(driver.queries(), &Security::default().bearer_token("secret\n"));
+    let server = serve(local_stores(&driver), &Security::default().bearer_token("secret\n"));
     let at = server.address();
     let status = |path, headers| request(at, path, headers).0;
     assert_eq!(status("/stores", ""), 401);
@@ -246,7 +249,7 @@ fn a_token_allows_only_its_scopes() {
         .scoped_token("events", &[Scope::SendEvents]);
     let driver = filled();
     let server = StateServer::new()
-        .stores(driver.queries())
+        .stores(local_stores(&driver))
         .merge(own)
         .security(security);
     let server = server.listen_on_loopback(0).unwrap();
@@ -270,14 +273,14 @@ fn queries_are_forwarded_in_every_step_of_a_rotation() {
         Security::default().bearer_token("old"),
         Security::default().bearer_token("new"),
     );
-    let (both, driver) = (old.clone().scoped_token("new", Scope::ALL), filled());
+    let (both, driver) = (old.clone().scoped_token("new", SCOPES), filled());
     for (asked, owner, token) in [
         (&old, &both, "old"),
         (&both, &old, "old"),
         (&both, &new, "new"),
         (&new, &both, "new"),
     ] {
-        let owner = serve(driver.queries(), owner);
+        let owner = serve(local_stores(&driver), owner);
         let asked = serve(elsewhere(&host(&owner)), asked);
         let (status, body) = request(
             asked.address(),
@@ -304,7 +307,7 @@ fn routes_of_the_application_share_the_port() {
 fn instance_without_the_partition_forwards_the_query() {
     let driver = filled();
     let security = Security::default().bearer_token("secret");
-    let owner = serve(driver.queries(), &security);
+    let owner = serve(local_stores(&driver), &security);
     let other = serve(elsewhere(&host(&owner)), &security);
     let client = StoresClient::new([host(&other)], &security).unwrap();
     block_on(async {
@@ -335,7 +338,7 @@ fn instance_without_the_partition_forwards_the_query() {
 #[test]
 fn wrong_types_are_rejected_and_dead_owner_is_retriable() {
     let driver = filled();
-    let owner = serve(driver.queries(), &Security::default());
+    let owner = serve(local_stores(&driver), &Security::default());
     let other = serve(elsewhere(&host(&owner)), &Security::default());
     let client = StoresClient::new([host(&other)], &Security::default()).unwrap();
     let client = client.timeout(Duration::from_millis(300));

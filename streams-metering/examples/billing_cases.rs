@@ -9,6 +9,10 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 use streams_core::text::read_text;
 use streams_dsl::BoxError;
+use streams_metering::inspect::{
+    Level, add_grant, adjust, allocate, charge_credits, crossed_levels, date_in, item_amount, percentage_fee,
+    period_boundary, period_index, price_difference, share_in_days, tier_amount, tier_containing,
+};
 use streams_metering::*;
 
 type Result<T> = std::result::Result<T, BoxError>;
@@ -89,11 +93,10 @@ fn evaluate(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
             None => priced(Price::Volume(input.get("tiers")?)),
             Some(total) => {
                 let tiers: Vec<Tier> = input.get("tiers")?;
-                amount(
-                    Tier::containing(&tiers, &total)
-                        .ok_or("no tier")?
-                        .amount(&input.get("quantity")?),
-                )
+                amount(tier_amount(
+                    tier_containing(&tiers, &total).ok_or("no tier")?,
+                    &input.get("quantity")?,
+                ))
             }
         },
         "package" => priced(Price::Package {
@@ -109,7 +112,7 @@ fn evaluate(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
         })?),
         "percentage_per_event" => {
             let (percentage, values) = (input.percentage()?, input.get::<Vec<Decimal>>("values")?);
-            let fees: Vec<_> = values.iter().map(|value| percentage.fee(value)).collect();
+            let fees: Vec<_> = values.iter().map(|value| percentage_fee(&percentage, value)).collect();
             amount(fees.iter().sum())
         }
         "running_charges" => running_charges(input),
@@ -120,15 +123,15 @@ fn evaluate(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
                 minimum: input.optional("min")?,
                 cap: input.optional("max")?,
             };
-            let amount = &input.round(adjustments.apply(&subtotal))? - &input.or_zero("already_billed")?;
+            let amount = &input.round(adjust(&adjustments, &subtotal))? - &input.or_zero("already_billed")?;
             Ok(json!({"subtotal": input.round(subtotal)?, "amount": amount}))
         }
         "delta" => {
             let (billed, now) = (input.quantity("billed_quantity")?, input.quantity("quantity")?);
-            let items = Price::Volume(input.get("tiers")?).difference(&billed, &now)?;
+            let items = price_difference(&Price::Volume(input.get("tiers")?), &billed, &now)?;
             let lines = items
                 .iter()
-                .map(|item| Ok(json!([item.quantity, item.unit_price, input.round(item.amount())?])));
+                .map(|item| Ok(json!([item.quantity, item.unit_price, input.round(item_amount(item))?])));
             Ok(json!({"lines": lines.collect::<Result<Vec<_>>>()?}))
         }
         "late_usage" => {
@@ -143,7 +146,7 @@ fn evaluate(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
         "round" => Ok(json!({"value": input.round(input.get("value")?)?})),
         "allocate" => {
             let (amount, weights) = (input.get::<Decimal>("amount")?, input.get::<Vec<Decimal>>("weights")?);
-            Ok(json!({"parts": amount.allocate(&weights, input.get("places")?)?}))
+            Ok(json!({"parts": allocate(&amount, &weights, input.get("places")?)?}))
         }
         "time_weighted" => {
             let (period, mut level) = (input.get("from")?..input.get("to")?, Level::default());
@@ -164,26 +167,26 @@ fn calendar(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
     Ok(match kind {
         "boundaries" => {
             let schedule = input.schedule()?;
-            let dates = (1..=length("next")?).map(|index| schedule.boundary(index).date_in(schedule.zone()));
+            let dates = (1..=length("next")?).map(|index| date_in(period_boundary(&schedule, index), schedule.zone()));
             json!({"next": dates.collect::<Vec<_>>()})
         }
         "period_of" => json!(input.schedule()?.period_of(input.get("at")?)),
         "count_by_period" => {
             let (schedule, events) = (input.schedule()?, input.get::<Vec<Time>>("events")?);
-            let indexes: Vec<i64> = events.into_iter().map(|time| schedule.index_of(time)).collect();
+            let indexes: Vec<i64> = events.into_iter().map(|time| period_index(&schedule, time)).collect();
             let periods = indexes.iter().map(|index| index + 1).fold(length("counts")?, i64::max);
             let counts = (0..periods).map(|period| indexes.iter().filter(|index| **index == period).count());
             json!({"counts": counts.collect::<Vec<_>>()})
         }
         "local_days" => {
             let range = input.get("from")?..Time(input.get::<Time>("through")?.0 + 1);
-            json!({"days": streams_metering::local_days(&range, &input.get::<Zone>("zone")?)})
+            json!({"days": streams_metering::inspect::local_days(&range, &input.get::<Zone>("zone")?)})
         }
         "proration" => {
             let anchor = format!("2000-01-{:02}", input.get::<u8>("billing_day")?);
             let midnight = |name| Ok::<Time, BoxError>(format!("{}T00:00:00Z", input.get::<String>(name)?).parse()?);
             let schedule = Schedule::new(&anchor, "UTC", 1, Unit::Month)?;
-            let (part, whole) = schedule.share_in_days(&(midnight("from")?..midnight("to")?));
+            let (part, whole) = share_in_days(&schedule, &(midnight("from")?..midnight("to")?));
             json!({"fraction": format!("{part}/{whole}")})
         }
         _ => Value::Null,
@@ -205,17 +208,20 @@ fn running_charges(input: &Fields) -> Result<Value> {
 fn credits(input: &Fields) -> Result<Value> {
     let (mut credits, mut drawn) = (Credits::default(), Drawn::default());
     for grant in input.list("grants")? {
-        credits.add(Grant {
-            id: grant.get("id")?,
-            amount: grant.get("amount")?,
-            priority: grant.optional("priority")?.unwrap_or_default(),
-            starts: Time(0),
-            expires: grant
-                .optional::<i32>("expires_after_days")?
-                .map(|days| Time(i64::from(days) * 86_400_000)),
-        })?;
+        add_grant(
+            &mut credits,
+            Grant {
+                id: grant.get("id")?,
+                amount: grant.get("amount")?,
+                priority: grant.optional("priority")?.unwrap_or_default(),
+                starts: Time(0),
+                expires: grant
+                    .optional::<i32>("expires_after_days")?
+                    .map(|days| Time(i64::from(days) * 86_400_000)),
+            },
+        )?;
     }
-    credits.charge(&mut drawn, &input.get("usage")?, Time(0));
+    charge_credits(&mut credits, &mut drawn, &input.get("usage")?, Time(0));
     let left: Map<_, _> = credits
         .iter()
         .map(|(grant, left)| (grant.id.clone(), json!(left)))
@@ -234,7 +240,7 @@ fn thresholds(input: &Fields) -> Result<Value> {
         levels: fixed.into_iter().map(signed).collect(),
         then_every: input.optional("then_every")?,
     };
-    let crossed = levels.crossed(&signed(input.get("before")?), &signed(input.get("now")?));
+    let crossed = crossed_levels(&levels, &signed(input.get("before")?), &signed(input.get("now")?));
     let mut crossed: Vec<_> = crossed.into_iter().map(signed).collect();
     crossed.sort();
     Ok(json!({"crossed": crossed}))

@@ -5,9 +5,10 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Credits, Decimal, Drawn, Group, Level, Line, LineKind, OffsetRange, Plan, Quantity, Time};
+use crate::level::Level;
+use crate::{Credits, Decimal, Drawn, Group, Line, LineKind, OffsetRange, Plan, Quantity, Time};
 
-/// A customer's current state, as a query of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE) returns it.
+/// A customer's current state, as a query of [`ACCOUNTS_STORE`](crate::pipeline::ACCOUNTS_STORE) returns it.
 ///
 #[doc = include_str!("../docs/queries.md")]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -133,12 +134,6 @@ pub enum PeriodState {
 }
 
 impl Counts {
-    /// Returns whether every received event has exactly one outcome.
-    #[must_use]
-    pub fn is_conserved(&self) -> bool {
-        self.received == self.billed + self.voided + self.duplicate + self.rejected + self.pending
-    }
-
     pub(crate) fn add(&mut self, other: &Counts) {
         self.combine(other, u64::saturating_add);
     }
@@ -151,6 +146,12 @@ impl Counts {
         self.rejected = by(self.rejected, other.rejected);
         self.pending = by(self.pending, other.pending);
     }
+}
+
+/// Returns whether every received event has exactly one outcome.
+#[must_use]
+pub fn is_conserved(counts: &Counts) -> bool {
+    counts.received == counts.billed + counts.voided + counts.duplicate + counts.rejected + counts.pending
 }
 
 impl Period {

@@ -131,43 +131,6 @@ impl Decimal {
         Ok(Decimal(BigDecimal::new(units, places)))
     }
 
-    /// Splits this amount in proportion to `weights` into parts with `places` decimal places that add up to it.
-    /// Leftover units go to the largest remainders; ties go to the earlier weight.
-    ///
-    /// # Errors
-    /// Fails if a weight is negative, if all are zero, or if the amount has more than `places` decimal places.
-    pub fn allocate(&self, weights: &[Decimal], places: i8) -> Result<Vec<Decimal>, Error> {
-        let total: Decimal = weights.iter().sum();
-        ensure!(
-            total.is_positive() && !weights.iter().any(Decimal::is_negative),
-            "cannot allocate {self}: use weights that are not negative and not all zero"
-        );
-        let down = Rounding::new(RoundingMode::Floor, places);
-        ensure!(
-            self.round(down) == *self,
-            "cannot allocate {self} in parts with {places} decimal places; round it first"
-        );
-        let amount = Decimal(self.0.abs());
-        let mut parts = Vec::new();
-        for weight in weights {
-            let share = &amount * weight;
-            let part = share.divide(&total, down)?;
-            parts.push((&share - &(&part * &total), part));
-        }
-        let mut left = &amount - &parts.iter().map(|(_, part)| part).sum();
-        let unit = Decimal::unit(down);
-        let mut by_remainder: Vec<_> = parts.iter_mut().collect();
-        by_remainder.sort_by(|a, b| b.0.cmp(&a.0));
-        for (_, part) in by_remainder {
-            if left.is_positive() {
-                *part += &unit;
-                left -= &unit;
-            }
-        }
-        let signed = |(_, part)| if self.is_negative() { -&part } else { part };
-        Ok(parts.into_iter().map(signed).collect())
-    }
-
     /// Returns the smallest positive result of a rounding.
     pub(crate) fn unit(rounding: Rounding) -> Decimal {
         Decimal(BigDecimal::new(1.into(), rounding.places.into()))
@@ -245,6 +208,43 @@ impl Decimal {
         ensure!(!self.is_negative(), "{what} is {self}; it must not be negative");
         self.to_string().parse::<Decimal>().map(drop)
     }
+}
+
+/// Splits an amount in proportion to `weights` into parts with `places` decimal places that add up to it.
+/// Leftover units go to the largest remainders; ties go to the earlier weight.
+///
+/// # Errors
+/// Fails if a weight is negative, if all are zero, or if the amount has more than `places` decimal places.
+pub fn allocate(whole: &Decimal, weights: &[Decimal], places: i8) -> Result<Vec<Decimal>, Error> {
+    let total: Decimal = weights.iter().sum();
+    ensure!(
+        total.is_positive() && !weights.iter().any(Decimal::is_negative),
+        "cannot allocate {whole}: use weights that are not negative and not all zero"
+    );
+    let down = Rounding::new(RoundingMode::Floor, places);
+    ensure!(
+        whole.round(down) == *whole,
+        "cannot allocate {whole} in parts with {places} decimal places; round it first"
+    );
+    let amount = Decimal(whole.0.abs());
+    let mut parts = Vec::new();
+    for weight in weights {
+        let share = &amount * weight;
+        let part = share.divide(&total, down)?;
+        parts.push((&share - &(&part * &total), part));
+    }
+    let mut left = &amount - &parts.iter().map(|(_, part)| part).sum();
+    let unit = Decimal::unit(down);
+    let mut by_remainder: Vec<_> = parts.iter_mut().collect();
+    by_remainder.sort_by(|a, b| b.0.cmp(&a.0));
+    for (_, part) in by_remainder {
+        if left.is_positive() {
+            *part += &unit;
+            left -= &unit;
+        }
+    }
+    let signed = |(_, part)| if whole.is_negative() { -&part } else { part };
+    Ok(parts.into_iter().map(signed).collect())
 }
 
 /// Divides two integers, and rounds the result.

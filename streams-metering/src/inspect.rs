@@ -10,6 +10,9 @@ use streams_core::query::TaskRows;
 use streams_core::topology::attachments;
 use streams_dsl::prelude::*;
 
+pub use crate::account::is_conserved;
+pub use crate::credits::{add_grant, charge_credits, drawn_credits};
+pub use crate::decimal::allocate;
 use crate::event::Decoded;
 pub use crate::import::{
     CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, NewEvent, Placement, SortedCommands, UNSORTED,
@@ -22,15 +25,18 @@ pub use crate::ledger::{
     SeriesPosition, SeriesQuery, SeriesRow, SubscriptionHistory, UnpricedObserver, UnpricedReading, command_records,
     compared_mark, explain_open, levels_at, migration, plans_between, remembered, statement_by_id, subscriptions,
 };
+pub use crate::level::Level;
 use crate::meter::Aggregation;
-pub use crate::output::split_id;
-pub use crate::pipeline::RunMode;
+pub use crate::output::{LinePage, split_id};
 pub use crate::pipeline::revisions::Setting;
-use crate::pipeline::{ACCOUNTS_STORE, Metered, Metering, key_of};
+pub use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, PERIODS_STORE, RunMode, slice_facts};
+use crate::pipeline::{Metered, Metering, key_of};
+pub use crate::price::{adjust, item_amount, percentage_fee, price_difference, tier_amount, tier_containing};
 pub use crate::rating::ZONE_DIFFERENCE_MS;
-use crate::{
-    AccountCommand, CloudEvent, Error, LINES_STORE, LinePage, Message, Meter, Origin, Statement, Time, UsageEvent,
-};
+pub use crate::schedule::{local_days, period_boundary, period_index, share_in_days};
+pub use crate::thresholds::crossed_levels;
+pub use crate::time::date_in;
+use crate::{AccountCommand, CloudEvent, Error, Message, Meter, Origin, Statement, Time, UsageEvent};
 
 /// The name of the node whose output is the statements.
 pub const LEDGER_NODE: &str = "metering-ledger";

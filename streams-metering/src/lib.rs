@@ -4,7 +4,7 @@
 //! customer's billing periods, prices them by the customer's [`Plan`], and emits [`Statement`]s and [`Alert`]s. The
 //! chapter "Metering" of the guide describes the formats, rules and limits.
 //!
-//! [`Price`], [`Schedule`], [`Credits`], [`Levels`] and [`Decimal`] also work without a topology:
+//! [`Price`], [`Schedule`] and [`Decimal`] also work without a topology:
 //!
 //! ```
 //! use streams_metering::{Price, Quantity, Rounding, Tier};
@@ -50,16 +50,14 @@ pub use credits::{Credits, Drawn, Grant};
 pub use decimal::{Decimal, Rounding, RoundingMode};
 pub use error::Error;
 pub use event::{Event, Message, UsageEvent};
-pub use level::Level;
 pub use meter::{Group, Meter};
 pub use output::{
-    Alert, Conflict, CountedUsage, Line, LineKind, LinePage, OffsetRange, Origin, Reject, RejectReason, Statement,
-    StatementKind,
+    Alert, Conflict, CountedUsage, Line, LineKind, OffsetRange, Origin, Reject, RejectReason, Statement, StatementKind,
 };
-pub use pipeline::{ACCOUNTS_STORE, LINES_STORE, Metered, Metering, PERIODS_STORE};
+pub use pipeline::{Metered, Metering};
 pub use plan::{Charge, Plan};
 pub use price::{Adjustments, Blocks, Item, Percentage, Price, Quantity, Tier};
-pub use schedule::{Schedule, Unit, local_days};
+pub use schedule::{Schedule, Unit};
 pub use streams_dsl::Zone;
 pub use thresholds::{Levels, Threshold};
 pub use time::Time;

@@ -30,7 +30,7 @@ pub struct Statement {
     pub currency: String,
     /// The lines. In a correction or a preview, they and the amounts below are differences.
     pub lines: Vec<Line>,
-    /// If this is not zero, the lines are summarized by charge, and [`LINES_STORE`](crate::LINES_STORE) has them all in this
+    /// If this is not zero, the lines are summarized by charge, and [`LINES_STORE`](crate::pipeline::LINES_STORE) has them all in this
     /// many pages.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub detail_pages: usize,

@@ -99,7 +99,7 @@ pub struct Quantity {
     pub units: Decimal,
     /// The number of events. Only [`Price::Percentage`] uses it.
     pub events: i64,
-    /// The sum of [`Percentage::fee`] over the events. Only a percentage with `min` or `max` uses it.
+    /// The sum of [`crate::inspect::percentage_fee`] over the events. Only a percentage with `min` or `max` uses it.
     pub event_fees: Decimal,
 }
 
@@ -160,12 +160,6 @@ impl<'a> Position<'a> {
 }
 
 impl Item {
-    /// Returns the quantity times the unit price.
-    #[must_use]
-    pub fn amount(&self) -> Decimal {
-        &self.quantity * &self.unit_price
-    }
-
     /// Adds an item to the one with its price.
     pub(crate) fn add_to(items: &mut Vec<Item>, item: Item) {
         match items.iter_mut().find(|known| known.unit_price == item.unit_price) {
@@ -173,6 +167,12 @@ impl Item {
             None => items.push(item),
         }
     }
+}
+
+/// Returns the quantity times the unit price.
+#[must_use]
+pub fn item_amount(item: &Item) -> Decimal {
+    &item.quantity * &item.unit_price
 }
 
 impl Tier {
@@ -191,39 +191,35 @@ impl Tier {
         Tier { up_to, unit, flat }
     }
 
-    /// Returns the tier that contains the total `units`.
-    #[must_use]
-    pub fn containing<'t>(tiers: &'t [Tier], units: &Decimal) -> Option<&'t Tier> {
-        tiers.get(Tier::index(tiers, units))
-    }
-
     pub(crate) fn index(tiers: &[Tier], units: &Decimal) -> usize {
         let is_below = |tier: &&Tier| tier.up_to.as_ref().is_some_and(|up_to| up_to < units);
         tiers.iter().take_while(is_below).count()
     }
-
-    /// Returns the flat fee plus the price of `units`.
-    #[must_use]
-    pub fn amount(&self, units: &Decimal) -> Decimal {
-        &self.flat + &(&self.unit * units)
-    }
 }
 
-impl Percentage {
-    /// Returns what one event with this value costs.
-    #[must_use]
-    pub fn fee(&self, value: &Decimal) -> Decimal {
-        clamp(&value.percent(&self.percent) + &self.per_event, &self.min, &self.max)
-    }
+/// Returns the tier that contains the total `units`.
+#[must_use]
+pub fn tier_containing<'t>(tiers: &'t [Tier], units: &Decimal) -> Option<&'t Tier> {
+    tiers.get(Tier::index(tiers, units))
+}
+
+/// Returns the flat fee plus the price of `units`.
+#[must_use]
+pub fn tier_amount(tier: &Tier, units: &Decimal) -> Decimal {
+    &tier.flat + &(&tier.unit * units)
+}
+
+/// Returns what one event with this value costs.
+#[must_use]
+pub fn percentage_fee(percentage: &Percentage, value: &Decimal) -> Decimal {
+    clamp(
+        &value.percent(&percentage.percent) + &percentage.per_event,
+        &percentage.min,
+        &percentage.max,
+    )
 }
 
 impl Adjustments {
-    /// Applies the adjustments to an amount.
-    #[must_use]
-    pub fn apply(&self, amount: &Decimal) -> Decimal {
-        clamp(self.discounted(amount), &self.minimum, &self.cap)
-    }
-
     pub(crate) fn discounted(&self, amount: &Decimal) -> Decimal {
         match self.discount_percent.is_zero() {
             true => amount.clone(),
@@ -239,6 +235,12 @@ impl Adjustments {
     }
 }
 
+/// Applies the adjustments to an amount.
+#[must_use]
+pub fn adjust(adjustments: &Adjustments, amount: &Decimal) -> Decimal {
+    clamp(adjustments.discounted(amount), &adjustments.minimum, &adjustments.cap)
+}
+
 impl Price {
     /// Returns the unrounded amount for `quantity`.
     ///
@@ -247,20 +249,6 @@ impl Price {
     pub fn amount(&self, quantity: &Quantity) -> Result<Decimal, Error> {
         self.check(Some(&quantity.units))?;
         Ok(self.unchecked_amount(quantity))
-    }
-
-    /// Returns the items that turn the bill for `billed` into the bill for `now`, with those that are taken back
-    /// first. Their amounts add up to price(`now`) − price(`billed`).
-    ///
-    /// # Errors
-    /// As [`amount`](Self::amount).
-    pub fn difference(&self, billed: &Quantity, now: &Quantity) -> Result<Vec<Item>, Error> {
-        [billed, now]
-            .into_iter()
-            .try_for_each(|quantity| self.check(Some(&quantity.units)))?;
-        let mut items = self.items(Some(Position::end(billed)), Position::end(now));
-        items.retain(|item| !item.unit_price.is_zero());
-        Ok(items)
     }
 
     /// Returns the items of `through` minus those of `before`, with the units that are free.
@@ -363,7 +351,7 @@ impl Price {
         let left = match self {
             Price::PerUnit(price) => return Some((None, price.clone())),
             Price::Graduated(tiers) | Price::Volume(tiers) => {
-                let tier = Tier::containing(tiers, units)?;
+                let tier = tier_containing(tiers, units)?;
                 return Some((tier.up_to.as_ref().map(|up_to| up_to - units), tier.unit.clone()));
             }
             Price::Package { size, free, .. } => unused(&(units - free), size),
@@ -433,6 +421,20 @@ impl Price {
             }
         }
     }
+}
+
+/// Returns the items that turn the bill for `billed` into the bill for `now`, with those that are taken back
+/// first. Their amounts add up to price(`now`) − price(`billed`).
+///
+/// # Errors
+/// As [`amount`](Price::amount).
+pub fn price_difference(price: &Price, billed: &Quantity, now: &Quantity) -> Result<Vec<Item>, Error> {
+    [billed, now]
+        .into_iter()
+        .try_for_each(|quantity| price.check(Some(&quantity.units)))?;
+    let mut items = price.items(Some(Position::end(billed)), Position::end(now));
+    items.retain(|item| !item.unit_price.is_zero());
+    Ok(items)
 }
 
 /// Fills the tiers in turn, and passes each one that is reached with its number of blocks.

@@ -6,6 +6,7 @@ use jiff::Span;
 use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
 use streams_dsl::Zone;
+use streams_dsl::internal::zone_rules;
 
 use crate::error::{ensure, quoted};
 use crate::{Error, Time};
@@ -16,7 +17,7 @@ pub(crate) const DAY_MS: i64 = 24 * HOUR_MS;
 /// Returns the number of local dates that a non-empty range touches, whatever their length in hours.
 #[must_use]
 pub fn local_days(range: &Range<Time>, zone: &Zone) -> i64 {
-    let date = |time: Time| zone.rules().to_datetime(time.timestamp()).date();
+    let date = |time: Time| zone_rules(zone).to_datetime(time.timestamp()).date();
     date(range.end.just_before())
         .duration_since(date(range.start))
         .as_hours()
@@ -129,13 +130,6 @@ impl Schedule {
         &self.zone
     }
 
-    /// Returns the start of the period `index`. Period 0 starts at the anchor; earlier ones have negative indexes.
-    #[must_use]
-    pub fn boundary(&self, index: i64) -> Time {
-        let beyond = if index < 0 { Time(-Time::MAX.0) } else { Time::MAX };
-        self.checked_boundary(index).unwrap_or(beyond).min(Time::MAX)
-    }
-
     fn checked_boundary(&self, index: i64) -> Option<Time> {
         let units = index.checked_mul(self.every.into())?;
         let (span, hours) = match self.unit {
@@ -147,38 +141,15 @@ impl Schedule {
             Unit::Year => (Span::new().try_years(units), 0),
         };
         let local = self.anchor.checked_add(span.ok()?).ok()?;
-        let start_ms = self.zone.rules().to_timestamp(local).ok()?.as_millisecond();
+        let start_ms = zone_rules(&self.zone).to_timestamp(local).ok()?.as_millisecond();
         start_ms.checked_add(hours.checked_mul(HOUR_MS)?).map(Time)
-    }
-
-    /// Returns the index of the period that contains `time`.
-    #[must_use]
-    pub fn index_of(&self, time: Time) -> i64 {
-        let time = time.clamp(Time(0), Time::MAX.just_before());
-        let mut index = (time.0 - self.boundary(0).0) / self.typical_ms();
-        while self.boundary(index) > time {
-            index -= 1;
-        }
-        while self.boundary(index + 1) <= time {
-            index += 1;
-        }
-        index
     }
 
     /// Returns the period that contains `time`.
     #[must_use]
     pub fn period_of(&self, time: Time) -> Range<Time> {
-        let index = self.index_of(time);
-        self.boundary(index)..self.boundary(index + 1)
-    }
-
-    /// Returns the local days of `part` and of the period in which it starts, to prorate by days.
-    #[must_use]
-    pub fn share_in_days(&self, part: &Range<Time>) -> (i64, i64) {
-        (
-            local_days(part, &self.zone),
-            local_days(&self.period_of(part.start), &self.zone),
-        )
+        let index = period_index(self, time);
+        period_boundary(self, index)..period_boundary(self, index + 1)
     }
 
     /// Returns the mean length of a period.
@@ -194,4 +165,34 @@ impl Schedule {
         };
         unit_ms * i64::from(self.every)
     }
+}
+
+/// Returns the start of the period `index`. Period 0 starts at the anchor; earlier ones have negative indexes.
+#[must_use]
+pub fn period_boundary(schedule: &Schedule, index: i64) -> Time {
+    let beyond = if index < 0 { Time(-Time::MAX.0) } else { Time::MAX };
+    schedule.checked_boundary(index).unwrap_or(beyond).min(Time::MAX)
+}
+
+/// Returns the index of the period that contains `time`.
+#[must_use]
+pub fn period_index(schedule: &Schedule, time: Time) -> i64 {
+    let time = time.clamp(Time(0), Time::MAX.just_before());
+    let mut index = (time.0 - period_boundary(schedule, 0).0) / schedule.typical_ms();
+    while period_boundary(schedule, index) > time {
+        index -= 1;
+    }
+    while period_boundary(schedule, index + 1) <= time {
+        index += 1;
+    }
+    index
+}
+
+/// Returns the local days of `part` and of the period in which it starts, to prorate by days.
+#[must_use]
+pub fn share_in_days(schedule: &Schedule, part: &Range<Time>) -> (i64, i64) {
+    (
+        local_days(part, &schedule.zone),
+        local_days(&schedule.period_of(part.start), &schedule.zone),
+    )
 }

@@ -34,24 +34,6 @@ pub struct Levels {
 }
 
 impl Levels {
-    /// Returns the levels above `before` and up to `now`, in ascending order. Of the repeating levels that one step
-    /// passes, only the highest 1,000 are returned.
-    #[must_use]
-    pub fn crossed(&self, before: &Decimal, now: &Decimal) -> Vec<Decimal> {
-        let passed = self.levels.iter().filter(|level| before < *level && *level <= now);
-        let mut crossed: Vec<Decimal> = passed.cloned().collect();
-        if let Some(step) = self.then_every.as_ref().filter(|step| step.is_positive()) {
-            let base = self.levels.iter().max().cloned().unwrap_or_default();
-            let steps = (now - &base).divide(step, Rounding::new(RoundingMode::Floor, 0));
-            let highest = &base + &(&steps.unwrap_or_default() * step);
-            let repeats = (0..MAX_REPEATS).map(|back| &highest - &(step * &back.into()));
-            crossed.extend(repeats.take_while(|level| level > before.max(&base)));
-        }
-        crossed.sort();
-        crossed.dedup();
-        crossed
-    }
-
     /// Returns the first level above `level`, if there is one.
     pub(crate) fn next_above(&self, level: &Decimal) -> Option<Decimal> {
         let fixed = self.levels.iter().filter(|next| *next > level).min().cloned();
@@ -66,6 +48,24 @@ impl Levels {
             Some(&(&base + step) + &(&steps * step))
         })
     }
+}
+
+/// Returns the levels above `before` and up to `now`, in ascending order. Of the repeating levels that one step
+/// passes, only the highest 1,000 are returned.
+#[must_use]
+pub fn crossed_levels(levels: &Levels, before: &Decimal, now: &Decimal) -> Vec<Decimal> {
+    let passed = levels.levels.iter().filter(|level| before < *level && *level <= now);
+    let mut crossed: Vec<Decimal> = passed.cloned().collect();
+    if let Some(step) = levels.then_every.as_ref().filter(|step| step.is_positive()) {
+        let base = levels.levels.iter().max().cloned().unwrap_or_default();
+        let steps = (now - &base).divide(step, Rounding::new(RoundingMode::Floor, 0));
+        let highest = &base + &(&steps.unwrap_or_default() * step);
+        let repeats = (0..MAX_REPEATS).map(|back| &highest - &(step * &back.into()));
+        crossed.extend(repeats.take_while(|level| level > before.max(&base)));
+    }
+    crossed.sort();
+    crossed.dedup();
+    crossed
 }
 
 impl Threshold {

@@ -9,6 +9,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use crate::Error;
 use crate::error::{ensure, quoted};
 
+use streams_dsl::internal::zone_rules;
+
 /// An instant, in milliseconds since the Unix epoch. Its text is RFC 3339: it is read with any offset and written in UTC.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Time(pub i64);
@@ -16,12 +18,6 @@ pub struct Time(pub i64);
 impl Time {
     /// The start of the year 9999. Later period boundaries are clamped to it.
     pub(crate) const MAX: Time = Time(253_370_764_800_000);
-
-    /// Returns the local date in `zone`, as `2026-01-31`.
-    #[must_use]
-    pub fn date_in(self, zone: &crate::Zone) -> String {
-        zone.rules().to_datetime(self.timestamp()).date().to_string()
-    }
 
     /// Parses RFC 3339, and also returns the nanoseconds below a millisecond.
     pub(crate) fn parse_exactly(text: &str) -> Result<(Time, u32), Error> {
@@ -62,6 +58,12 @@ impl Time {
         );
         Ok(())
     }
+}
+
+/// Returns the local date in `zone`, as `2026-01-31`.
+#[must_use]
+pub fn date_in(time: Time, zone: &crate::Zone) -> String {
+    zone_rules(zone).to_datetime(time.timestamp()).date().to_string()
 }
 
 impl FromStr for Time {

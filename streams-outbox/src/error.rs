@@ -26,7 +26,7 @@ pub enum OutboxError {
         /// The timeout.
         limit: Duration,
     },
-    /// A custom [`OutboxSource`](crate::OutboxSource) or [`InboxStore`](crate::InboxStore) failed. As with a PostgreSQL
+    /// A custom [`OutboxSource`](crate::internal::OutboxSource) or [`InboxStore`](crate::InboxStore) failed. As with a PostgreSQL
     /// failure, the step may have taken effect, and retrying is safe.
     #[error("{doing}: {source}")]
     Store {
@@ -110,19 +110,6 @@ impl OutboxError {
         move |source| OutboxError::Database { doing, source }
     }
 
-    /// Returns whether the error needs an operator's decision because retrying cannot help.
-    #[must_use]
-    pub fn needs_a_decision(&self) -> bool {
-        match self {
-            // Invalid data (class 22) and exceeded limits (class 54), such as a NUL or a very long event id.
-            OutboxError::Database { source, .. } => source.code().is_some_and(|state| {
-                state.code().starts_with("22") || state.code().starts_with("54") || *state == SqlState::CHECK_VIOLATION
-            }),
-            OutboxError::DatabaseSlow { .. } | OutboxError::Store { .. } | OutboxError::Kafka { .. } => false,
-            _ => true,
-        }
-    }
-
     /// Returns whether PostgreSQL is unreachable, shutting down or starting, as opposed to rejecting a login or a statement.
     pub(crate) fn is_outage(&self) -> bool {
         let OutboxError::Database { source, .. } = self else {
@@ -138,6 +125,19 @@ impl OutboxError {
         let is_cut_off = |error: &openssl::ssl::Error| error.ssl_error().is_none();
         source.is_closed()
             || causes.any(|cause| cause.is::<std::io::Error>() || cause.downcast_ref().is_some_and(is_cut_off))
+    }
+}
+
+/// Returns whether the error needs an operator's decision because retrying cannot help.
+#[must_use]
+pub fn needs_a_decision(error: &OutboxError) -> bool {
+    match error {
+        // Invalid data (class 22) and exceeded limits (class 54), such as a NUL or a very long event id.
+        OutboxError::Database { source, .. } => source.code().is_some_and(|state| {
+            state.code().starts_with("22") || state.code().starts_with("54") || *state == SqlState::CHECK_VIOLATION
+        }),
+        OutboxError::DatabaseSlow { .. } | OutboxError::Store { .. } | OutboxError::Kafka { .. } => false,
+        _ => true,
     }
 }
 

@@ -67,8 +67,7 @@
 //!
 //! # Other databases
 //!
-//! The relay accesses its rows through [`OutboxSource`], and the inbox its ids through [`InboxStore`]. Both are
-//! object-safe, as is [`Provider`].
+//! The inbox accesses its ids through [`InboxStore`], which is object-safe, as is [`Provider`].
 //!
 //! # Metrics
 //!
@@ -84,9 +83,10 @@ mod database;
 mod error;
 mod event;
 mod inbox;
+pub mod internal;
 mod outbox;
 mod provider;
-pub mod relay;
+mod relay;
 mod sink;
 mod sql;
 
@@ -98,8 +98,9 @@ pub use inbox::{BlockingInbox, Inbox, InboxError, InboxStore, Once, Seen};
 pub use outbox::{Outbox, OutboxStatus, StuckEvent};
 #[cfg(feature = "kafka")]
 pub use provider::ProviderMapper;
-pub use provider::{Breaker, BreakerSettings, BreakerState, CallError, CallSettings, Calls, Provider, ProviderError};
-pub use relay::OutboxSource;
+pub use provider::{BreakerSettings, BreakerState, CallError, CallSettings, Calls, Provider, ProviderError};
+pub use relay::MAX_RELAYS;
+pub use relay::choose::Retry;
 #[cfg(feature = "kafka")]
-pub use relay::{Relay, RelayConfig, RelayWorker};
+pub use relay::{EVENT_ID_HEADER, Relay, RelayConfig};
 pub use sink::OffsetSink;

@@ -28,5 +28,5 @@ pub fn run(child: &str) -> ExitCode {
         return ExitCode::SUCCESS;
     }
     let arguments = std::env::var("STREAMS_ARGUMENTS").unwrap_or_else(|error| panic!("{error}"));
-    streams_cli::main_with(arguments.lines().map(Into::into))
+    streams_cli::internal::main_with(arguments.lines().map(Into::into))
 }

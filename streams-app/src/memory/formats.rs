@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use serde_json::json;
 use serde_json::value::RawValue;
 use streams_core::serde::JsonForm;
-use streams_core::topology::{NodeDefinition, NodeKind, Topology};
+use streams_core::topology::{NodeDefinition, NodeKind, Topology, nodes_of, source_patterns};
 
 /// Returns the names of the external input topics.
 pub(super) fn inputs(topology: &Topology) -> Vec<&str> {
-    let topics = topology.nodes().iter().flat_map(|node| match &node.kind {
+    let topics = nodes_of(topology).iter().flat_map(|node| match &node.kind {
         NodeKind::Source { topics, .. } => topics.as_slice(),
         _ => &[],
     });
@@ -20,7 +20,7 @@ pub(super) fn inputs(topology: &Topology) -> Vec<&str> {
 
 /// Returns the node that reads an input topic.
 pub(super) fn source_of<'t>(topology: &'t Topology, name: &str) -> Option<&'t NodeDefinition> {
-    topology.nodes().iter().find(|node| match &node.kind {
+    nodes_of(topology).iter().find(|node| match &node.kind {
         NodeKind::Source { topics, pattern, .. } => {
             topics.iter().any(|topic| !topic.internal && &*topic.name == name)
                 || pattern.as_ref().is_some_and(|pattern| pattern.matches(name))
@@ -39,7 +39,7 @@ pub(super) fn of_input(topology: &Topology, name: &str) -> Option<(String, Strin
 }
 
 pub(super) fn not_an_input(topology: &Topology, topic: &str) -> String {
-    let patterns = topology.source_patterns().map(|(_, pattern)| pattern.as_str());
+    let patterns = source_patterns(topology).map(|(_, pattern)| pattern.as_str());
     let all: Vec<&str> = inputs(topology).into_iter().chain(patterns).collect();
     format!(
         "`{topic}` is not an input topic; the topology reads: {}",

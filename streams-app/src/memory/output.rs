@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::io::{self, Write as _};
 
 use serde_json::json;
-use streams_core::test_driver::LogRecord;
+use streams_core::test_driver::{LogRecord, broker_of};
 use streams_core::text::Printable;
-use streams_core::topology::{NodeKind, SinkTopic};
+use streams_core::topology::{NodeKind, SinkTopic, nodes_of};
 use streams_dsl::{BoxError, TopicPartition, Topology};
 
 use super::EventsRun;
@@ -18,7 +18,7 @@ pub(super) type Topics<'a> = BTreeMap<&'a str, (String, String)>;
 /// Returns the output topics, including those of `dynamic` that are not inputs.
 pub(super) fn topics<'a>(topology: &'a Topology, dynamic: &'a [(String, i32)]) -> Topics<'a> {
     let mut outputs = Topics::new();
-    for node in topology.nodes() {
+    for node in nodes_of(topology) {
         let NodeKind::Sink { topic, factory } = &node.kind else {
             continue;
         };
@@ -54,7 +54,7 @@ pub(super) fn print(run: &EventsRun, topics: &Topics<'_>) -> Result<(), BoxError
 }
 
 fn write(run: &EventsRun, topics: &Topics<'_>) -> io::Result<()> {
-    let (mut out, broker) = (io::BufWriter::new(io::stdout().lock()), run.driver.broker());
+    let (mut out, broker) = (io::BufWriter::new(io::stdout().lock()), broker_of(&run.driver));
     for (topic, (key_format, value_format)) in topics {
         let mut write = |record: &LogRecord| {
             let (topic, timestamp) = (json!(topic), time(record.timestamp_ms));

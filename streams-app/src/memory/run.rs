@@ -19,7 +19,7 @@ pub(super) const LARGE_BYTES: u64 = 32 << 20;
 /// `--crash` comes after half of the events, but no later than this, because the changelogs are kept until then.
 const MAX_RECORDS_BEFORE_CRASH: usize = 100_000;
 
-/// A run in memory that has processed its events. See [`App::after_events`](crate::App::after_events).
+/// A run in memory that has processed its events. See [`App::after_events`](crate::internal::after_events).
 pub struct EventsRun {
     pub(super) driver: TopologyTestDriver,
     input: Spool,

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::sync::OnceLock;
 
 use streams_dsl::KafkaStreams;
-use streams_http::internal::change_server;
+use streams_http::internal::{SCOPES, change_server};
 use streams_http::{PrometheusRecorder, RunningServer, Scope, Security, StateServer};
 
 use super::hooks::ChangeServer;
@@ -16,7 +16,7 @@ static RECORDER: OnceLock<Option<PrometheusRecorder>> = OnceLock::new();
 
 /// The variables that have further tokens, separated by white space.
 const TOKENS: [(&str, &[Scope]); 5] = [
-    ("INSTANCE_TOKEN_NEXT", Scope::ALL),
+    ("INSTANCE_TOKEN_NEXT", SCOPES),
     ("INSTANCE_TOKEN_READ", &[Scope::Read]),
     ("INSTANCE_TOKEN_EVENTS", &[Scope::SendEvents]),
     ("INSTANCE_TOKEN_ACCOUNTS", &[Scope::ManageAccounts]),

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
+use streams_metering::inspect::item_amount;
 use streams_metering::{
     Adjustments, Decimal, Item, Line, LineKind, Percentage, Price, PricePlan, Rounding, RoundingMode,
 };
@@ -214,7 +215,7 @@ impl Bill<'_> {
         adjust: &Adjustments,
         rounding: Rounding,
     ) -> Vec<PriceStep> {
-        let exact: Decimal = Vec::from_iter(items.iter().map(Item::amount)).iter().sum();
+        let exact: Decimal = Vec::from_iter(items.iter().map(item_amount)).iter().sum();
         let (price, percent) = (exact.round(rounding), &adjust.discount_percent);
         let discounted = (&exact - &exact.percent(percent)).round(rounding);
         let (discount, rest) = (&discounted - &price, amount - &discounted);

@@ -12,8 +12,7 @@ use serde_json::{Value, json};
 use streams_app::http::internal::{ViewError, Views};
 use streams_core::query::{LocalStores, TaskRows, read_partition};
 use streams_dsl::{BoxError, Direction};
-use streams_metering::ACCOUNTS_STORE;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{ACCOUNTS_STORE, Pipeline};
 use tokio::task::JoinSet;
 
 use super::ViewResult;

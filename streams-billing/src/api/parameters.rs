@@ -7,6 +7,7 @@ use std::str::FromStr;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use streams_app::http::internal::ViewError;
+use streams_metering::inspect::period_boundary;
 use streams_metering::{Schedule, Time, Unit};
 
 use super::ViewResult;
@@ -38,7 +39,7 @@ impl Parameters {
         let Some(text) = self.0.remove(name) else {
             return Ok(None);
         };
-        let local = || Some(Schedule::new(&text, zone, 1, Unit::Day).ok()?.boundary(0));
+        let local = || Some(period_boundary(&Schedule::new(&text, zone, 1, Unit::Day).ok()?, 0));
         // An unescaped plus sign of an offset arrives as a space.
         let time = text.replace(' ', "+").parse().ok().or_else(local);
         let wrong =

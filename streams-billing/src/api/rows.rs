@@ -4,8 +4,7 @@ use serde_json::json;
 use streams_app::http::internal::ViewError;
 use streams_core::query::{LocalStores, TaskRows, read_task};
 use streams_dsl::{BoxError, Direction};
-use streams_metering::ACCOUNTS_STORE;
-use streams_metering::inspect::{LEDGER_STORE, Pipeline};
+use streams_metering::inspect::{ACCOUNTS_STORE, LEDGER_STORE, Pipeline};
 
 use super::ViewResult;
 use super::parameters::{Parameters, invalid};

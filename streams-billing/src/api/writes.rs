@@ -7,6 +7,7 @@ use axum::body::Body;
 use axum::http::{HeaderMap, header};
 use http_body_util::BodyExt as _;
 use streams_app::http::internal::{ViewError, Views};
+use streams_core::config;
 use streams_core::kafka::writer::{NewRecord, WriteError, Writer};
 use streams_dsl::{BoxError, StreamsConfig};
 use streams_metering::inspect::Pipeline;
@@ -47,7 +48,7 @@ impl Inputs {
             let room = Arc::new(Semaphore::new(MAX_WAITING_BYTES));
             Writer::new(config, topic).map(|writer| Input { writer, room })
         });
-        let (usage, accounts, max_time_ahead_ms) = (usage?, accounts?, config.effective_max_time_ahead_ms());
+        let (usage, accounts, max_time_ahead_ms) = (usage?, accounts?, config::effective_max_time_ahead_ms(config));
         self.started.get_or_init(|| Started {
             usage,
             accounts,

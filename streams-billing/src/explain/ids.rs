@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use streams_core::config;
 use streams_core::kafka::inspect::ReadRecord;
 use streams_dsl::{BoxError, Headers};
 use streams_metering::Time;
@@ -58,7 +59,7 @@ fn search(service: &Service<'_>, usage: &mut [ExplainedUsage]) -> Result<(), Box
             event
                 .time
                 .0
-                .saturating_sub(service.config.effective_max_time_ahead_ms()),
+                .saturating_sub(config::effective_max_time_ahead_ms(service.config)),
         );
         wanted.entry(event.key).or_default().push(event);
     }

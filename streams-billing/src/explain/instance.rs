@@ -7,6 +7,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use streams_app::http::HostInfo;
 use streams_app::http::internal::Views;
+use streams_core::config;
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::{describe_classic_group, describe_group};
 use streams_core::kafka::target::group_target;
@@ -107,7 +108,7 @@ impl Instance {
         given: Option<&str>,
         customer: &str,
     ) -> Result<(Self, CustomerRows), BoxError> {
-        let own = config.application_endpoint().map(|(host, port)| url_of(host, port));
+        let own = config::application_endpoint(config).map(|(host, port)| url_of(host, port));
         let named = given.map(str::to_owned).or(own);
         let mut urls = Vec::from_iter(named.clone());
         let mut failures = Vec::new();

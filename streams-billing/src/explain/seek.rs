@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use streams_core::config;
 use streams_core::config::ClientIds;
 use streams_core::fetch::{FetchErrorKind, Fetched, FetchedRecord, PartitionId};
 use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer, MAX_BATCH_RECORDS};
@@ -73,7 +74,7 @@ pub(super) fn read_at(
 
 /// Returns a consumer that is at most one fetch ahead of its reader.
 fn consumer(config: &StreamsConfig, fetch_bytes: usize) -> Result<BatchConsumer, BoxError> {
-    let mut properties = config.main_consumer_properties(&ClientIds::new(config, "explain"), 1);
+    let mut properties = config::main_consumer_properties(config, &ClientIds::new(config, "explain"), 1);
     let fetch_bytes = fetch_bytes.to_string();
     let own = [
         ("isolation.level", "read_committed"),

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use streams_dsl::{BoxError, partition_for_key};
-use streams_metering::inspect::{AccountReader, CopiedRows, LEDGER_STORE, split_id};
-use streams_metering::{ACCOUNTS_STORE, LINES_STORE, Line, LinePage, Statement, Time};
+use streams_metering::inspect::{
+    ACCOUNTS_STORE, AccountReader, CopiedRows, LEDGER_STORE, LINES_STORE, LinePage, split_id,
+};
+use streams_metering::{Line, Statement, Time};
 
 use super::instance::Instance;
 use super::{Args, OPEN, announce_scan};

@@ -3,6 +3,7 @@
 use std::time::{Duration, UNIX_EPOCH};
 
 use streams_app::{AppError, Exit};
+use streams_core::config;
 use streams_core::kafka::inspect::{InspectError, Inspector, ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig};
 use streams_metering::Time;
@@ -104,7 +105,7 @@ pub(crate) fn adopt_cutover(config: &mut StreamsConfig, pipeline: &Pipeline) -> 
         }
     };
     let import = find().map_err(|error| AppError::new(Exit::Unavailable, error))?;
-    match (import, config.log_time_cutover_ms().map(Time)) {
+    match (import, config::log_time_cutover_ms(config).map(Time)) {
         (Some(ImportMarker::Started), None) => Err(AppError::new(
             Exit::Invalid,
             "an import has not finished, and its rest could not be billed after this start; wait for it or repeat it, or set \

@@ -3,6 +3,7 @@
 use sha2::{Digest as _, Sha256};
 use streams_app::Event;
 use streams_app::internal::Files;
+use streams_core::config;
 use streams_core::progress_bar::ProgressBar;
 use streams_dsl::{BoxError, StreamsConfig};
 use streams_metering::Time;
@@ -192,7 +193,7 @@ pub(super) fn sort<'p>(
         .into());
     }
     let warnings = sort_commands(files, pipeline, &mut coverage, invalid)?;
-    let latest = Time(files.now_ms.saturating_add(config.effective_max_time_ahead_ms()));
+    let latest = Time(files.now_ms.saturating_add(config::effective_max_time_ahead_ms(config)));
     let expired_until = Time(files.now_ms - pipeline.horizon_ms());
     let first_time = sort_usage(files, pipeline, latest, &coverage, expired_until, invalid)?;
     let mut topics = Vec::new();

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use streams_app::internal::read_text;
 use streams_dsl::BoxError;
-use streams_metering::inspect::{Approval, Settlement, amounts, number_of, settle};
-use streams_metering::{ACCOUNTS_STORE, Statement, Time};
+use streams_metering::inspect::{ACCOUNTS_STORE, Approval, Settlement, amounts, number_of, settle};
+use streams_metering::{Statement, Time};
 
 use crate::accounts::Accounts;
 use crate::committed::Tasks;

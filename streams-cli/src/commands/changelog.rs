@@ -1,8 +1,8 @@
 //! `streams changelog`: shows a store's rows as recorded in its changelog.
 
 use serde_json::json;
+use streams_core::StoredRow;
 use streams_core::kafka::inspect::{ReadFrom, ReadPart, ReadRecord};
-use streams_dsl::StoredRow;
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};

@@ -5,7 +5,8 @@ use std::path::PathBuf;
 use serde_json::json;
 use streams_core::inspect::Resource;
 use streams_core::kafka::inspect::{ApplicationSummary, Permission};
-use streams_dsl::lock::{LockVerdict, LockedStore};
+use streams_core::topology::{LockedStore, locked_stores};
+use streams_dsl::lock::LockVerdict;
 
 use crate::application::{Application, Target, lockfile};
 use crate::report::{Failure, Report};
@@ -74,7 +75,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         if args.acls || args.card || args.mermaid {
             return Err(no_topology("a lockfile does not list the outputs"));
         }
-        return Ok(stores(&lockfile(file)?.stores_of(&config.application_id)));
+        return Ok(stores(&locked_stores(&lockfile(file)?, &config.application_id)));
     };
     if args.savepoints {
         let needed = Permission::for_savepoints(application.topology(), &config).map_err(Failure::of)?;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use streams_core::dead_letters::filter_takes;
 use streams_dsl::FailedRecord;
 use streams_dsl::dead_letters::{LetterFilter, RedriveDecision};
 use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
@@ -141,7 +142,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
 fn list(redrive: &Redrive, filter: &LetterFilter, limit: usize) -> Result<Report, Failure> {
     let (mut lines, mut letters, mut more) = (Vec::new(), Vec::new(), 0_u64);
     let visit = |letter: &FailedRecord, fate: RedriveDecision, risk: Option<&RedriveRisk>| {
-        if fate == RedriveDecision::LeftOut && !filter.takes(letter) {
+        if fate == RedriveDecision::LeftOut && !filter_takes(filter, letter) {
             return;
         }
         if letters.len() >= limit {

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use streams_core::StoredRow;
 use streams_core::kafka::inspect::{
     ApplicationSummary, Explainer, InputRecord, ReadFrom, ReadPart, ReadRecord, in_task_order,
 };
-use streams_dsl::StoredRow;
 
 use crate::application::{Application, Target};
 use crate::format::Format;

@@ -1,7 +1,7 @@
 //! `streams reshard`: changes the partition count of a stateful application.
 
 use serde_json::{Value, json};
-use streams_dsl::reshard::{Reshard, ReshardedStore};
+use streams_core::kafka::reshard::{Reshard, ReshardedStore};
 
 use super::reprocess::old_and_new;
 use crate::application::{Application, Target, own};

@@ -7,6 +7,8 @@ use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 
 use serde_json::json;
+use streams_core::kafka::savepoint::on_cluster_of;
+use streams_core::savepoint::{prunable, prune_with_progress};
 use streams_dsl::savepoint::{Keep, Progress, Save, SavepointError, SavepointInfo, Savepoints};
 
 use crate::application::{Application, Target, own};
@@ -143,7 +145,7 @@ pub(crate) fn run(
             let mut removed = Vec::new();
             if let Some(keep) = keep.rules() {
                 let own = info.cluster.as_ref().map(|id| savepoints.on_cluster(id));
-                removed = own.unwrap_or(savepoints).prune_with(keep, progress)?;
+                removed = prune_with_progress(&own.unwrap_or(savepoints), keep, progress)?;
                 lines.extend(removed.iter().map(|name| format!("Removed {name}.")));
             }
             Report::of(
@@ -183,9 +185,9 @@ pub(crate) fn run(
                 None => of_this_cluster(savepoints, target, application)?,
             };
             let names = if *apply {
-                savepoints.prune_with(keep, progress)?
+                prune_with_progress(&savepoints, keep, progress)?
             } else {
-                savepoints.prunable_with(keep)?
+                prunable(&savepoints, keep)?
             };
             removal(&names, *apply)
         }
@@ -209,7 +211,7 @@ fn of_this_cluster(
     application: Option<&Application>,
 ) -> Result<Savepoints, Failure> {
     if let Ok(config) = target.config(application)
-        && let Ok(own) = savepoints.on_cluster_of(&config)
+        && let Ok(own) = on_cluster_of(&savepoints, &config)
     {
         return Ok(own);
     }

@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
-use streams_dsl::StoredTask;
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
 use crate::stored::Rows;
 use crate::table::{or_dash, table};
 use crate::time::moment;
+use streams_core::StoredTask;
 
 /// Shows an application's local state: its tasks and stores, or the rows of one store
 ///

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
+use streams_core::topology::fate_word;
 use streams_dsl::upgrade::{Event, Outcome, Preview, Upgrade};
 
 use crate::application::{Application, Target, lockfile};
@@ -85,7 +86,7 @@ fn prepared(args: &Args, target: &Target, application: Option<&Application>) -> 
 fn preview(preview: &Preview) -> Report {
     let topics = |topics: &[streams_dsl::upgrade::TopicAction]| -> Vec<Value> {
         let topic =
-            |topic: &streams_dsl::upgrade::TopicAction| json!({ "topic": topic.topic, "fate": topic.fate.word() });
+            |topic: &streams_dsl::upgrade::TopicAction| json!({ "topic": topic.topic, "fate": fate_word(&topic.fate) });
         topics.iter().map(topic).collect()
     };
     let plan = &preview.plan;

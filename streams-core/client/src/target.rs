@@ -1,6 +1,7 @@
 //! Derives the group's connection parameters from the settings.
 
 use crate::client_set::ClientSet;
+use crate::config;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::group::GroupTarget;
@@ -17,7 +18,7 @@ pub fn with_tokens(config: &StreamsConfig, properties: Vec<(String, String)>) ->
 /// Returns a stream thread's group target. As in Java, it uses the main consumer's servers, security and request
 /// timeout.
 pub fn group_target(config: &StreamsConfig, ids: &ClientIds, thread: usize) -> ProcessResult<GroupTarget> {
-    let properties = with_tokens(config, config.main_consumer_properties(ids, thread));
+    let properties = with_tokens(config, config::main_consumer_properties(config, ids, thread));
     let bootstrap = properties.get("bootstrap.servers").unwrap_or(&config.bootstrap_servers);
     let mut target = GroupTarget::new(bootstrap, &config.application_id);
     target.client_id = ids.main_consumer(thread);

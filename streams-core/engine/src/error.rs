@@ -287,11 +287,6 @@ impl Error {
         }
     }
 
-    /// Creates the error for a broken invariant.
-    pub fn bug(what: impl Into<String>) -> Box<Error> {
-        Box::new(Error::Bug { what: what.into() })
-    }
-
     /// Returns the error that stops the thread if `error` or one of its causes is an unavailable serde. Such a failure
     /// must not reach a handler.
     pub(crate) fn if_unavailable(
@@ -336,6 +331,11 @@ impl Error {
             source,
         })
     }
+}
+
+/// Creates the error for a broken invariant.
+pub fn bug(what: impl Into<String>) -> Box<Error> {
+    Box::new(Error::Bug { what: what.into() })
 }
 
 /// The `store` of an [`Error::TaskCorrupted`] that is about no single store.

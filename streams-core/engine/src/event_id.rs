@@ -89,15 +89,6 @@ impl EventId {
         self.generation
     }
 
-    /// Returns the id with the same offset in another [generation](Self::generation).
-    #[must_use]
-    pub fn in_generation(&self, generation: i64) -> Self {
-        EventId {
-            generation,
-            ..self.clone()
-        }
-    }
-
     /// Returns the record's partition.
     #[must_use]
     pub fn topic_partition(&self) -> TopicPartition {
@@ -108,6 +99,15 @@ impl EventId {
     #[must_use]
     pub fn offset(&self) -> i64 {
         self.offset
+    }
+}
+
+/// Returns the id with the same offset in another [generation](EventId::generation).
+#[must_use]
+pub fn in_generation(id: &EventId, generation: i64) -> EventId {
+    EventId {
+        generation,
+        ..id.clone()
     }
 }
 
@@ -212,7 +212,7 @@ mod tests {
         for topic in ["a", "orders-by-day", "a.b_c-0", "1-2"] {
             for id in [
                 EventId::of(topic, 0, 0),
-                EventId::of(topic, 0, 0).in_generation(7).part(1),
+                in_generation(&EventId::of(topic, 0, 0), 7).part(1),
                 EventId::of(topic, 17, i64::MAX).part(u32::MAX),
             ] {
                 assert_eq!(id.to_string().parse::<EventId>().unwrap(), id);

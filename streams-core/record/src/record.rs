@@ -147,13 +147,13 @@ pub struct TaskId {
     pub partition: i32,
 }
 
-impl TaskId {
-    /// The task that updates the global stores, displayed as `global`. No sub-topology has its number.
-    pub const GLOBAL: TaskId = TaskId {
-        subtopology: u32::MAX,
-        partition: 0,
-    };
+/// The task that updates the global stores, displayed as `global`. No sub-topology has its number.
+pub const GLOBAL_TASK: TaskId = TaskId {
+    subtopology: u32::MAX,
+    partition: 0,
+};
 
+impl TaskId {
     /// Creates the id for a partition of a sub-topology.
     #[must_use]
     pub fn new(subtopology: u32, partition: i32) -> Self {
@@ -173,7 +173,7 @@ impl TaskId {
 
 impl fmt::Display for TaskId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if *self == TaskId::GLOBAL {
+        if *self == GLOBAL_TASK {
             return f.write_str("global");
         }
         write!(f, "{}_{}", self.subtopology, self.partition)

@@ -16,6 +16,7 @@ use crate::codec::{
 use crate::config::StreamsConfig;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::output::OutRecord;
+use crate::record::GLOBAL_TASK;
 use crate::savepoint::rewrite_index;
 use crate::serde::Utf8;
 use crate::stores::{Layout, WindowLayout};
@@ -542,9 +543,7 @@ fn traceparent(bytes: &[u8]) -> Result<(), String> {
 fn task_id(bytes: &[u8]) -> Result<(), String> {
     let id = std::str::from_utf8(bytes).ok().and_then(TaskId::parse);
     // The global task is formatted by name, not as a number.
-    read_back(id.filter(|id| *id != TaskId::GLOBAL), |id| {
-        TaskId::parse(&id.to_string())
-    })
+    read_back(id.filter(|id| *id != GLOBAL_TASK), |id| TaskId::parse(&id.to_string()))
 }
 
 /// Parses a `.properties` file.

@@ -1,7 +1,7 @@
 //! `dead_letters`: the dead-letter topic as a stream.
 
 use streams_core::dead_letters::{FailedRecord, Redriven};
-use streams_core::processor::{Downstream, RawBytes, TaskContext};
+use streams_core::processor::{Downstream, RawBytes, TaskContext, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::StreamsBuilder;
@@ -14,7 +14,7 @@ impl StreamsBuilder {
     /// Reads a dead-letter topic (KIP-1034) written by any Rust or Java application.
     ///
     /// Each value describes a failed record, its origin and its error. Keys and event times are those of the failed
-    /// records. Redrive markers ([`REDRIVEN_HEADER`](crate::dead_letters::REDRIVEN_HEADER)) are skipped, and any other
+    /// records. The markers that a redrive writes are skipped, and any other
     /// record that is not a dead letter goes to the processing handler.
     ///
     /// An application that reads its own dead-letter topic must stop when one of these records fails, or it writes new
@@ -56,7 +56,7 @@ impl Downstream<RawBytes, RawBytes> for ReadDeadLetters {
         if Redriven::default().read(record.headers) {
             return Ok(());
         }
-        let letter = cx.try_user(&self.0.name, || {
+        let letter = operator::try_user(cx, &self.0.name, || {
             let (key, value) = (record.key.clone(), record.value.clone());
             FailedRecord::of(key, value, record.timestamp_ms, record.headers).ok_or_else(|| {
                 BoxError::from(

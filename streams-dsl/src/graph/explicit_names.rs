@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::topology::{Topology, TopologyError};
+use streams_core::topology::{Topology, TopologyError, repartition_topic_names, store_names};
 
 /// Returns an error for each store and repartition topic with a generated name. Such a name includes a count of the
 /// preceding steps, so editing the topology can orphan its state or in-flight records.
@@ -10,10 +10,10 @@ use streams_core::topology::{Topology, TopologyError};
 /// Java: `InternalTopologyBuilder.checkUnprovidedNames`.
 pub(super) fn unnamed(topology: &Topology) -> impl Iterator<Item = TopologyError> {
     let generated = |name: &&Arc<str>| is_generated(name);
-    let stores = topology.store_names().filter(generated).map(|store| {
+    let stores = store_names(topology).filter(generated).map(|store| {
         format!("store `{store}` and its changelog have generated names; name the store with `Materialized::named`, `StreamJoined::store_named`, `TableJoined::named`, `Joined::named` or `Suppressed::with_name`")
     });
-    let topics = topology.repartition_topic_names().filter(generated).map(|topic| {
+    let topics = repartition_topic_names(topology).filter(generated).map(|topic| {
         format!("repartition topic `{topic}` has a generated name; name it with `Grouped::named`, `Joined::named`, `StreamJoined::named`, `TableJoined::named` or `Repartitioned::named`")
     });
     let all: Vec<String> = stores.chain(topics).collect();

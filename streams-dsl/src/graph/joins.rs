@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use streams_core::serde::SharedSerde;
-use streams_core::topology::{KeyedJoin, Topology, attach, declare_partial_results, load_history_first};
+use streams_core::topology::{Editor, KeyedJoin, Topology, attach, declare_partial_results, load_history_first};
 
 use super::{Graph, Kind, NodeId};
 
@@ -73,11 +73,11 @@ impl Graph {
                 }
             };
             if operands.len() > 1 {
-                topology.join_by_key(&name, join.clone(), operands);
+                Editor::of(topology).join_by_key(&name, join.clone(), operands);
             }
         }
         for topic in &self.loaded_first {
-            topology.load_first(topic);
+            Editor::of(topology).load_first(topic);
         }
         for topic in &self.required_history {
             topology.require_history(topic);

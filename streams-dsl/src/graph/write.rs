@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use streams_core::topology::timing::{Versions, add_operator};
-use streams_core::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError};
+use streams_core::topology::{
+    AutoOffsetReset, Editor, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError,
+};
 use streams_core::topology::{Refusal, StoreDefinition, attach};
 use streams_state::StoreKind;
 
@@ -30,17 +32,17 @@ impl Graph {
         graph.watch_silent_inputs();
         graph.assign_roles();
         let mut topology = Topology::new();
-        topology.built_with(config);
+        Editor::of(&mut topology).built_with(config);
         graph.declare_final_results(&mut topology);
         graph.protect_grouped_tables(&mut topology);
         for store in std::mem::take(&mut graph.stores) {
-            topology.add_store(store.by(&config));
+            Editor::of(&mut topology).add_store(store.by(&config));
         }
         for id in graph.build_order() {
             graph.write(&mut topology, id, config);
         }
         for group in &graph.copartitions {
-            topology.copartition(graph.topics_of(group, &merged));
+            Editor::of(&mut topology).copartition(graph.topics_of(group, &merged));
         }
         graph.write_joins(&mut topology, &merged);
         graph.refuse_open_choices(&mut topology);
@@ -101,11 +103,16 @@ impl Graph {
         match &node.kind {
             Kind::Source(source) => match &source.pattern {
                 Some(pattern) => {
-                    topology.add_pattern_source(name, pattern.clone(), source.reset, Arc::clone(&source.factory));
+                    Editor::of(topology).add_pattern_source(
+                        name,
+                        pattern.clone(),
+                        source.reset,
+                        Arc::clone(&source.factory),
+                    );
                 }
                 None => {
                     let topics = source.topics.iter().map(|topic| SourceTopic::external(topic)).collect();
-                    topology.add_source(name, topics, source.reset, Arc::clone(&source.factory));
+                    Editor::of(topology).add_source(name, topics, source.reset, Arc::clone(&source.factory));
                 }
             },
             Kind::Processor(processor) => {
@@ -117,27 +124,27 @@ impl Graph {
                 };
                 add_operator(topology, name, &parents, factory, timing);
                 if let Some(store) = own_store {
-                    topology.add_store(store.clone().by(&config));
-                    topology.connect_store(name, &store.spec.name);
+                    Editor::of(topology).add_store(store.clone().by(&config));
+                    Editor::of(topology).connect_store(name, &store.spec.name);
                 }
                 for store in &processor.uses {
-                    topology.connect_store(name, store);
+                    Editor::of(topology).connect_store(name, store);
                 }
             }
             Kind::Sink { topic, factory } => {
-                topology.add_sink(name, &parents, topic.clone(), Arc::clone(factory));
+                Editor::of(topology).add_sink(name, &parents, topic.clone(), Arc::clone(factory));
             }
             Kind::Repartition(repartition) => self.write_repartition(topology, id, node, repartition, &parents),
             Kind::RetryTier(tier) => {
-                topology.repartition_topic(&tier.topic, None);
+                Editor::of(topology).repartition_topic(&tier.topic, None);
                 let topics = vec![SourceTopic::internal(&tier.topic)];
-                topology.add_source(name, topics, AutoOffsetReset::Earliest, Arc::clone(&tier.source));
+                Editor::of(topology).add_source(name, topics, AutoOffsetReset::Earliest, Arc::clone(&tier.source));
             }
             Kind::TableSource(table) => write_table(topology, name, table, config),
             Kind::GlobalTable(table) => {
                 let source = (&*table.source_name, Arc::clone(&table.source));
                 let processor = (name, Arc::clone(&table.factory));
-                topology.add_global_store(table.store.clone().by(&config), &table.topic, source, processor);
+                Editor::of(topology).add_global_store(table.store.clone().by(&config), &table.topic, source, processor);
             }
         }
     }
@@ -152,20 +159,20 @@ impl Graph {
         parents: &[&str],
     ) {
         let topic = SourceTopic::internal(&repartition.topic);
-        topology.repartition_topic(&repartition.topic, repartition.partitions);
+        Editor::of(topology).repartition_topic(&repartition.topic, repartition.partitions);
         let (sink, to) = (Arc::clone(&repartition.sink), SinkTopic::Static(topic.clone()));
         match &repartition.filter {
             Some((name, make)) => {
                 let filter = make(self.takes_null_keys_below(id));
                 add_operator(topology, name, parents, filter, Timing::immediate(Lookups::None));
-                topology.add_sink(&repartition.sink_name, &[name], to, sink);
+                Editor::of(topology).add_sink(&repartition.sink_name, &[name], to, sink);
             }
             None => {
-                topology.add_sink(&repartition.sink_name, parents, to, sink);
+                Editor::of(topology).add_sink(&repartition.sink_name, parents, to, sink);
             }
         }
         let reset = AutoOffsetReset::Earliest;
-        topology.add_source(&node.name, vec![topic], reset, Arc::clone(&repartition.source));
+        Editor::of(topology).add_source(&node.name, vec![topic], reset, Arc::clone(&repartition.source));
     }
 
     /// Returns the distance between the times at which the windows of a table close, or 1 if that varies.
@@ -255,7 +262,7 @@ fn versions_of(table: &StoreDefinition) -> Option<Versions> {
 
 fn write_table(topology: &mut Topology, name: &str, table: &TableSource, config: TopologyConfig) {
     let topics = vec![SourceTopic::external(&table.topic)];
-    topology.add_source(&table.source_name, topics, table.reset, Arc::clone(&table.source));
+    Editor::of(topology).add_source(&table.source_name, topics, table.reset, Arc::clone(&table.source));
     let mut timing = Timing::immediate(Lookups::None);
     if table.materialized {
         timing.versions = versions_of(&table.store);
@@ -275,6 +282,6 @@ fn write_table(topology: &mut Topology, name: &str, table: &TableSource, config:
         store.changelog = store.changelog.map(|changelog| changelog.in_source_topic(&table.topic));
     }
     let store_name = store.spec.name.clone();
-    topology.add_store(store);
-    topology.connect_store(name, &store_name);
+    Editor::of(topology).add_store(store);
+    Editor::of(topology).connect_store(name, &store_name);
 }

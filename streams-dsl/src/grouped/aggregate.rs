@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+    operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -161,7 +162,7 @@ where
         let update = self.store.update(cx, record.key, record, |cx, before| {
             let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
             time = timestamp_ms;
-            let row = cx.try_user(&self.name, || self.row.add(record.key, record.value, before))?;
+            let row = operator::try_user(cx, &self.name, || self.row.add(record.key, record.value, before))?;
             Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match update {
@@ -201,7 +202,7 @@ impl<K: 'static, V, A: 'static, F> Aggregate<K, V, A, F> {
         let Some((result, before_ms)) = found else {
             return Ok(false);
         };
-        if let Some(next) = cx.try_user(&self.name, || result?)? {
+        if let Some(next) = operator::try_user(cx, &self.name, || result?)? {
             let timestamp_ms = before_ms.max(record.timestamp_ms);
             let row = next.map(|value| ValueAndTimestamp { value, timestamp_ms });
             without_backup(store, || store.update(cx, record.key, record, |_, _| Ok(Some(row))))?;

@@ -6,7 +6,7 @@ mod input;
 use std::sync::Arc;
 
 use streams_core::codec::MetadataKey;
-use streams_core::serde::SharedSerde;
+use streams_core::serde::{SharedSerde, with_window_ends};
 use streams_core::stores::WindowLayout;
 use streams_core::{BoxError, Windowed};
 
@@ -341,7 +341,7 @@ impl<K: Clone + 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
         let how = How::of(init, &materialized, Kind::Windows(self.windows, shape.retention_ms));
         let (added, key) = self.cogrouped.add(&materialized, shape, &how);
         let view = typed_view::<WindowLayout<K>, A>(&added, Lookups::Windows);
-        let key: SharedSerde<Windowed<K>> = Arc::new(streams_core::serde::TimeWindowed::with_ends(key, ends));
+        let key: SharedSerde<Windowed<K>> = Arc::new(with_window_ends(key, ends));
         let table = self.cogrouped.table(added, key, how.nulls, view);
         for problem in self.problem.iter().chain(&too_short) {
             table.builder.with(|graph| graph.found(problem.as_str()));

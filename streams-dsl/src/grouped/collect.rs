@@ -7,7 +7,9 @@ mod sessions;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, RowBytes, TaskContext, forward_released};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, NodeBuilder, RowBytes, TaskContext, forward_released, operator,
+};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::StoreDefinition;
 use streams_core::{BoxError, Change, ProcessResult, Record, Windowed};
@@ -298,7 +300,10 @@ where
 {
     /// Returns each value of a window, because its result need not have a serde.
     fn serialize_values(&self, cx: &mut TaskContext, key: &Windowed<K>) -> Option<Vec<RowBytes>> {
-        let (topic, mut rows) = (cx.topics().internal(&format!("{}-changelog", self.store)), Vec::new());
+        let (topic, mut rows) = (
+            operator::topics(cx).internal(&format!("{}-changelog", self.store)),
+            Vec::new(),
+        );
         for value in (self.read)(cx, key).ok()? {
             let mut row = RowBytes::of(&topic, &*self.key, key, &*self.value, Some(&value.ok()?))?;
             row.window = Some(key.window);
@@ -315,7 +320,7 @@ where
         };
         let result = catch_user(|| (self.finish)(record.key, values));
         outcome?;
-        match cx.try_user(&self.name, || result?)? {
+        match operator::try_user(cx, &self.name, || result?)? {
             Some(result) => self.children.forward(cx, record.with_value(&result)),
             None => Ok(()),
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, RowBytes, TaskContext,
-    Upcoming, forward_released,
+    Upcoming, forward_released, operator,
 };
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
@@ -217,7 +217,7 @@ where
                 None => (0, None, -1),
             };
             let timestamp_ms = before_ms.max(record.timestamp_ms);
-            let added = cx.try_user(&self.name, || (self.add)(record.key, record.value, aggregate))?;
+            let added = operator::try_user(cx, &self.name, || (self.add)(record.key, record.value, aggregate))?;
             let Some(added) = added else { return Ok(None) };
             let number = count.saturating_add(1);
             if number >= self.size {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, operator};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore, log_store_after};
 use streams_core::topology::{StoreDefinition, TopologyError};
@@ -172,7 +172,7 @@ impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, 
         store.keep_from(keep_from);
         let (name, item) = (builder.name(), Arc::clone(&self.item));
         Ok(Box::new(move |cx, window, record| {
-            let Some(item) = cx.call_user(&name, || item(record.key, record.value))? else {
+            let Some(item) = operator::call_user(cx, &name, || item(record.key, record.value))? else {
                 return Ok(false);
             };
             let key = (record.key.clone(), item);
@@ -206,7 +206,7 @@ impl<K: Clone + 'static, V: 'static, I: 'static> Downstream<K, V> for NewItems<K
         if self.serdes.0.is_null(record.key) || self.serdes.1.is_null(record.value) {
             return self.children.forward(cx, record);
         }
-        let Some(item) = cx.call_user(&self.name, || (self.item)(record.key, record.value))? else {
+        let Some(item) = operator::call_user(cx, &self.name, || (self.item)(record.key, record.value))? else {
             return Ok(());
         };
         let key = (record.key.clone(), item);

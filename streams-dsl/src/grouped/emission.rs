@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use streams_core::codec::MetadataKey;
 use streams_core::processor::{
-    EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext, clock_lead_ms, keep_closed,
+    EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext, clock_lead_ms, keep_closed, operator,
 };
 use streams_core::topology::timing::{Buffer, ClosingRule, Upstream};
 use streams_core::{Headers, ProcessResult};
@@ -81,7 +81,7 @@ impl Clocks {
 
     pub(super) fn open(&self, builder: &mut NodeBuilder<'_>, closing: Closing) -> OpenClocks {
         let (finals, cx) = (builder.shared::<Finals>(&self.observed), builder.context());
-        let observed = cx.operator_time(&self.observed);
+        let observed = operator::operator_time(cx, &self.observed);
         finals.clock.get_or_init(|| WindowClock {
             time: observed,
             closing,
@@ -89,7 +89,7 @@ impl Clocks {
         let open_from = move |time_ms| closing.last_closed_end_ms(time_ms).saturating_add(1);
         let mut clocks = OpenClocks {
             observed,
-            emitted: self.emitted.as_deref().map(|key| cx.operator_time(key)),
+            emitted: self.emitted.as_deref().map(|key| operator::operator_time(cx, key)),
             closing,
             open_from_ms: keep_closed(cx, observed, open_from),
             finals,
@@ -158,7 +158,9 @@ pub(super) fn schedule_closing(
         // Until the windows are loaded, any of them can be overdue.
         clocks.finals.set_overdue(Some(0));
         builder.on_init(move |cx| {
-            let closed_ms = clocks.closing.last_closed_end_ms(cx.observed(clocks.observed));
+            let closed_ms = clocks
+                .closing
+                .last_closed_end_ms(operator::observed(cx, clocks.observed));
             clocks
                 .finals
                 .set_overdue(node.first_end_ms(cx)?.filter(|end_ms| *end_ms <= closed_ms));
@@ -166,7 +168,7 @@ pub(super) fn schedule_closing(
         });
     }
     let name = builder.name();
-    builder.context().follow_watermark(&name, clocks.observed, timer);
+    operator::follow_watermark(builder.context(), &name, clocks.observed, timer);
     if let Some(wall) = wall {
         wall.watch(builder, node, clocks);
     }
@@ -193,7 +195,7 @@ impl OpenClocks {
     /// Notes the arrival of a record and returns the operator's stream time, which includes that record.
     pub(super) fn observe(&self, cx: &mut TaskContext, timestamp_ms: i64) -> i64 {
         self.finals.last_record_ms.set(cx.now_ms());
-        cx.observe(self.observed, timestamp_ms)
+        operator::observe(cx, self.observed, timestamp_ms)
     }
 
     /// Emits the windows that have closed since the last call, or lets a `suppress` downstream do so.
@@ -207,14 +209,14 @@ impl OpenClocks {
             return self.finals.release_suppressed(cx);
         };
         let (before, now) = (
-            cx.observed(emitted),
-            self.closing.close_time_ms(cx.observed(self.observed)),
+            operator::observed(cx, emitted),
+            self.closing.close_time_ms(operator::observed(cx, self.observed)),
         );
         if now <= before || now < 0 {
             return Ok(());
         }
         let (first, last) = (self.first_open_end_ms(cx), self.closing.last_closed_end_at(now));
-        cx.advance_clock(emitted, now);
+        operator::advance_clock(cx, emitted, now);
         if first <= last {
             self.finals.start(last);
             node.emit(cx, first, last, headers)?;
@@ -224,7 +226,7 @@ impl OpenClocks {
 
     /// Returns the earliest end of a window that has not been emitted.
     pub(super) fn first_open_end_ms(&self, cx: &TaskContext) -> i64 {
-        match self.emitted.map_or(-1, |emitted| cx.observed(emitted)) {
+        match self.emitted.map_or(-1, |emitted| operator::observed(cx, emitted)) {
             ..0 => 0,
             emitted => self.closing.last_closed_end_at(emitted).saturating_add(1),
         }
@@ -266,7 +268,7 @@ impl WallClock {
             // The arrival time of the last record does not survive a restart, so the idle period starts again.
             clocks.finals.last_record_ms.set(cx.now_ms());
             let interval_ms = (self.lag_ms / 4).clamp(100, 10_000);
-            cx.track_input_progress(interval_ms.min(1_000));
+            operator::track_input_progress(cx, interval_ms.min(1_000));
             cx.schedule(PunctuationType::WallClockTime, interval_ms, move |cx, _, _| {
                 self.close(cx, &*node, &clocks, &upstream)
             });
@@ -283,18 +285,18 @@ impl WallClock {
         clocks: &OpenClocks,
         upstream: &Upstream,
     ) -> ProcessResult {
-        let Some(drained_ms) = cx.input_drained_at_ms() else {
+        let Some(drained_ms) = operator::input_drained_at_ms(cx) else {
             return Ok(());
         };
         // Before the first record there is nothing to close, and no time to be late for.
-        let observed = cx.observed(clocks.observed);
+        let observed = operator::observed(cx, clocks.observed);
         let is_busy = self.when_idle && drained_ms.saturating_sub(self.lag_ms) < clocks.finals.last_record_ms.get();
         let wall_ms = drained_ms.saturating_sub(clock_lead_ms(cx));
         let time_ms = self.stream_time_ms(cx, wall_ms, upstream, node.late_before_ms(observed));
         if observed < 0 || time_ms <= observed || is_busy {
             return Ok(());
         }
-        cx.advance_clock(clocks.observed, time_ms);
+        operator::advance_clock(cx, clocks.observed, time_ms);
         clocks.emit_closed(cx, node, Headers::empty())
     }
 

@@ -3,7 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{
+    Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator,
+};
 use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update, take_only_session, without_backup};
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
@@ -129,7 +131,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
         M: Fn(&K, Option<A>, A) -> NextRow<A>,
     {
         let is_taken = found.len() > stored.len();
-        let aggregate = cx.try_user(&self.node.name, || {
+        let aggregate = operator::try_user(cx, &self.node.name, || {
             let mut merged = None;
             for (_, other) in found {
                 merged = (self.node.parts.row.merge)(record.key, merged, other)?;
@@ -139,7 +141,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
         let Some(aggregate) = aggregate else {
             if is_taken {
                 let error = "a handler skipped a record although its `may_resume` is false, which would lose a session";
-                return Err(cx.failed_for_good(&self.node.name, &error));
+                return Err(operator::failed_for_good(cx, &self.node.name, &error));
             }
             return Ok(());
         };

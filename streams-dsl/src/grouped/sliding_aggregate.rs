@@ -3,9 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{
-    Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
-};
+use streams_core::dead_letters::null_reason;
+use streams_core::processor::{Downstream, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator};
 use streams_core::stores::{Direction, PendingWindows, ValueAndTimestamp, WindowLayout};
 use streams_core::{Headers, ProcessResult, Record, Window};
 
@@ -51,7 +50,7 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.node.parts.key.is_null(record.key) || self.node.parts.value.is_null(record.value) {
-            let reason = DropReason::null(self.node.parts.key.is_null(record.key));
+            let reason = null_reason(self.node.parts.key.is_null(record.key));
             return self.node.lose(cx, Loss::new(&self.node.name, reason), record);
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
@@ -97,7 +96,7 @@ where
     }
 
     fn is_closed(&self, cx: &TaskContext, window: Window) -> bool {
-        let observed = cx.observed(self.node.clocks.observed);
+        let observed = operator::observed(cx, self.node.clocks.observed);
         self.node.clocks.is_closed(window.end_ms, observed)
     }
 

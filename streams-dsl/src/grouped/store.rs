@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{NodeBuilder, NodeFactory, ReadAhead, TaskContext};
-use streams_core::serde::{Serde, SessionWindowed, SharedSerde, TimeWindowed};
+use streams_core::serde::{Serde, SessionWindowed, SharedSerde, with_window_ends};
 use streams_core::stores::{Layout, SessionLayout, StoredBytes, TypedStore, WindowEnds, WindowLayout};
 use streams_core::{ProcessResult, Windowed};
 
@@ -156,7 +156,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         ends: WindowEnds,
         closing: Closing,
     ) -> KTable<Windowed<K>, A> {
-        let key: SharedSerde<Windowed<K>> = Arc::new(TimeWindowed::with_ends(self.store_key(materialized), ends));
+        let key: SharedSerde<Windowed<K>> = Arc::new(with_window_ends(self.store_key(materialized), ends));
         let view = typed_view::<WindowLayout<K>, A>(&added, Lookups::Windows);
         let table = made(self.stream.builder.clone(), added, key, value, view);
         KTable {

@@ -4,7 +4,7 @@
 use std::cell::OnceCell;
 use std::rc::{Rc, Weak};
 
-use streams_core::processor::NodeBuilder;
+use streams_core::processor::{NodeBuilder, operator};
 use streams_core::stores::{DeferredRows, Layout, Suppressor, TableStore, TypedStore, WindowEnd, defer};
 
 use crate::graph::{Role, Suppression};
@@ -46,7 +46,7 @@ pub(super) fn connect<L: Layout, A: 'static>(
         return false;
     };
     // After a skipped failure in between, the buffer keeps the update before it, which must not depend on commits.
-    if !reader.is_direct && builder.context().handlers().processing.may_resume() {
+    if !reader.is_direct && operator::handlers(builder.context()).processing.may_resume() {
         return false;
     }
     let link = builder.shared::<SuppressLink<L::Key>>(&reader.node);

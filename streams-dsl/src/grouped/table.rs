@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, SinkTarget, TaskContext, Timestamps, TypedSink,
-    TypedSource, Upcoming,
+    TypedSource, Upcoming, operator,
 };
 use streams_core::serde::{ChangeSerde, SharedSerde};
 use streams_core::stores::{TableStore, Update, ValueAndTimestamp};
@@ -341,7 +341,7 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
         // Tracked separately, because the store keeps no timestamp for a deleted row.
         let mut time = record.timestamp_ms;
         let update = self.store.update(cx, record.key, record, |cx, before| {
-            let applied = cx.try_user(&self.name, || self.apply(record, before))?;
+            let applied = operator::try_user(cx, &self.name, || self.apply(record, before))?;
             Ok(applied.map(|(row, timestamp_ms)| {
                 time = timestamp_ms;
                 row.map(|value| ValueAndTimestamp { value, timestamp_ms })
@@ -350,7 +350,7 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
         match update {
             Update::NullKey => {
                 let error: BoxError = "cannot aggregate a change with a null key".into();
-                cx.user_code_failed(&self.name, error)
+                operator::user_code_failed(cx, &self.name, error)
             }
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, _) => self

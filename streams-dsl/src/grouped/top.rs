@@ -4,7 +4,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::processor::{FixedKeyContext, FixedKeyProcessor, FixedKeyRecord};
+use streams_core::processor::{FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, operator};
 use streams_core::serde::{DefaultSerde, List, Part, PartOfValue, Serde, SerdeError, SharedSerde};
 use streams_core::{BoxError, Change, Windowed};
 
@@ -232,7 +232,7 @@ impl<K: Clone + 'static, V: Clone + 'static, I: 'static> FixedKeyProcessor<K, Ch
             highest_changed = highest_changed.max(score);
         }
         let (topic, mut prefix) = (
-            cx.topics().internal(&format!("{}-changelog", ranking.store)),
+            operator::topics(cx).internal(&format!("{}-changelog", ranking.store)),
             Vec::new(),
         );
         ranking.keys.prefix(&topic, record.key(), &mut prefix)?;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming,
-    forward_released,
+    forward_released, operator, upcoming_key,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -26,6 +26,7 @@ use crate::node;
 use crate::windows::Closing;
 use crate::windows::finals::{AwaitsFinals, StoredWindows};
 use crate::windows::readers::Readers;
+use streams_core::dead_letters::null_reason;
 use streams_core::error::catch_user;
 
 /// The settings of a windowed aggregation. `F` computes its rows.
@@ -99,10 +100,10 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         }
         let (observed, retention_ms) = (clocks.observed, parts.retention_ms);
         // A shorter grace period closes windows at the start, and they have yet to be emitted.
-        let closed_ms = closing.last_closed_end_ms(builder.context().observed(observed));
+        let closed_ms = closing.last_closed_end_ms(operator::observed(builder.context(), observed));
         let overdue = clocks.emits_on_close().then(|| Rc::clone(&clocks));
         let keep_from = move |cx: &TaskContext| {
-            let time_ms = cx.observed(observed);
+            let time_ms = operator::observed(cx, observed);
             let mut from_ms = live_from_ms(closing, span_ms, retention_ms, time_ms);
             if let Some(end_ms) = overdue.as_ref().map(|clocks| clocks.first_open_end_ms(cx))
                 && end_ms <= closed_ms
@@ -124,10 +125,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             children,
             late,
             store,
-            changelog: builder
-                .context()
-                .topics()
-                .internal(&format!("{}-changelog", seed.store)),
+            changelog: operator::topics(builder.context()).internal(&format!("{}-changelog", seed.store)),
             clocks,
             parts: Arc::clone(parts),
             add_item,
@@ -140,7 +138,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
     pub(super) fn track_pending(&self, builder: &mut NodeBuilder<'_>) -> Rc<PendingWindows<L, A>> {
         let clocks = Rc::clone(&self.clocks);
         let cutoff = move |time_ms| clocks.last_closed_end_ms(time_ms).saturating_add(1);
-        builder.context().add_late_cutoff(self.clocks.observed, cutoff);
+        operator::add_late_cutoff(builder.context(), self.clocks.observed, cutoff);
         let pending = Rc::new(PendingWindows::new(Rc::clone(&self.store)));
         if self.clocks.emits_on_close() {
             let (pending, clocks) = (Rc::clone(&pending), Rc::clone(&self.clocks));
@@ -171,7 +169,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         let Parts { key, value, items, .. } = &*self.parts;
         let is_null_key = key.is_null(record.key);
         if is_null_key || matches!(items, Some(items) if !items.takes_nulls() && value.is_null(record.value)) {
-            self.lose(cx, Loss::new(&self.name, DropReason::null(is_null_key)), record)?;
+            self.lose(cx, Loss::new(&self.name, null_reason(is_null_key)), record)?;
             return Ok(true);
         }
         Ok(false)
@@ -219,7 +217,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             let record = Record::new(&key, &change, row.timestamp_ms).with_headers(headers);
             let identity = || row_bytes(&self.store, &key, None)?.key;
             let forward = |cx: &mut TaskContext| {
-                cx.for_released(&self.changelog, identity, |cx| self.children.forward(cx, record))
+                operator::for_released(cx, &self.changelog, identity, |cx| self.children.forward(cx, record))
             };
             let bytes = |_: &mut TaskContext| row_bytes(&self.store, &key, change.new.as_ref());
             forward_released(cx, self.store.name(), forward, bytes)?;
@@ -237,7 +235,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F> WindowNode<K, V, A, F, Windo
         if !self.clocks.emits_on_close() && !self.store.is_cached() {
             let key = Windowed::new(record.key().clone(), window);
             self.children
-                .read_ahead(rows, Upcoming::of_key(&key, record.timestamp_ms()));
+                .read_ahead(rows, upcoming_key(&key, record.timestamp_ms()));
         }
     }
 
@@ -304,7 +302,7 @@ where
         before: Option<ValueAndTimestamp<A>>,
     ) -> ProcessResult<Option<NewRow<A>>> {
         let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
-        let value = cx.try_user(&self.name, || self.parts.row.add(record.key, record.value, before))?;
+        let value = operator::try_user(cx, &self.name, || self.parts.row.add(record.key, record.value, before))?;
         Ok(value.map(|value| NewRow { value, timestamp_ms }))
     }
 
@@ -323,7 +321,7 @@ where
             timestamp_ms = timestamp_ms.max(before_ms.unwrap_or(-1));
             catch_user(|| add(record.key, record.value, before))
         })?;
-        let value = cx.try_user(&self.name, || result?)?;
+        let value = operator::try_user(cx, &self.name, || result?)?;
         Ok(value.map(|value| NewRow { value, timestamp_ms }))
     }
 
@@ -376,7 +374,7 @@ fn serve_joins<K: Clone + 'static, A: 'static, L: InWindows<K>>(
 ) {
     let readers = builder.shared::<Readers>(store.name());
     store.keep_from(move |cx| {
-        let time_ms = cx.observed(clock);
+        let time_ms = operator::observed(cx, clock);
         let from_ms = readers.first_end_ms(cx, time_ms).saturating_sub(span_ms);
         // Without a reader that is behind, the aggregation alone decides.
         (from_ms < time_ms).then_some(from_ms)

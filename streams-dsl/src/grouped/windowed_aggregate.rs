@@ -4,7 +4,8 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+    Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator,
+    upcoming_key,
 };
 use streams_core::stores::{ClosedWindows, WindowLayout, expect_final_results, first_window_end_ms};
 use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
@@ -135,7 +136,7 @@ where
         // The stream time at which these windows would have closed what earlier runs have.
         let earlier_ms = windows.closing().due_ms(node.clocks.open_from_ms - 1);
         let cutoff = move |time_ms: i64| last_closed_end_ms(windows, time_ms.max(earlier_ms));
-        builder.context().add_late_cutoff(node.clocks.observed, cutoff);
+        operator::add_late_cutoff(builder.context(), node.clocks.observed, cutoff);
         Ok(
             node.finish(builder, windows.latest_ms(), |node| WindowedAggregate::<K, V, A, F> {
                 node,
@@ -288,8 +289,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for WindowedAggr
             let mut rows = ClosedWindows::take(&node.store, cx, from_ms, to_ms)?;
             node.forward_finals(cx, headers, |cx| {
                 rows.read_ahead(&node.store, cx, &|ahead, key| {
-                    node.children
-                        .read_ahead(ahead, Upcoming::of_key(key, key.window.start_ms));
+                    node.children.read_ahead(ahead, upcoming_key(key, key.window.start_ms));
                 })?;
                 rows.next_row(&node.store, cx)
             })

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Downstream, NodeBuilder, TaskContext};
+use streams_core::processor::{AnyNode, Downstream, NodeBuilder, TaskContext, operator};
 use streams_core::{ProcessResult, Record};
 
 use super::KStream;
@@ -58,10 +58,10 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 let cx = builder.context();
                 let full = topics.iter().map(|topic| match topic {
                     Topic::External(name) => Arc::clone(name),
-                    Topic::Internal(name) => cx.topics().internal(name).into(),
+                    Topic::Internal(name) => operator::topics(cx).internal(name).into(),
                 });
                 let full: Vec<Arc<str>> = full.collect();
-                cx.take_bad_records(full, children);
+                operator::take_bad_records(cx, full, children);
                 Ok(AnyNode::new::<K, V>(std::rc::Rc::new(GoodRecords)))
             };
             let name = graph.names.node(NameKind::BadRecords, None);

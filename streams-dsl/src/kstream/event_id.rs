@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, event_id_of, operator, without_value};
 use streams_core::{BoxError, EventId, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -46,8 +46,8 @@ struct MapWithId<K, V2, F> {
 
 impl<K, V, V2, F: Fn(&K, &V, &EventId) -> V2> Downstream<K, V> for MapWithId<K, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let id = EventId::of_record(cx.record_context());
-        let made = cx.try_user(&self.parts.name, || {
+        let id = event_id_of(cx.record_context());
+        let made = operator::try_user(cx, &self.parts.name, || {
             let id = id.ok_or_else(|| {
                 BoxError::from("a record created by a punctuation has no event id; read the id upstream of the punctuation, or generate one")
             })?;
@@ -60,6 +60,6 @@ impl<K, V, V2, F: Fn(&K, &V, &EventId) -> V2> Downstream<K, V> for MapWithId<K, 
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.parts.children.read_ahead(rows, record.without_value());
+        self.parts.children.read_ahead(rows, without_value(record));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -71,7 +71,7 @@ struct Filter<K, V, F> {
 
 impl<K, V, F: Fn(&K, &V) -> Result<bool, BoxError>> Downstream<K, V> for Filter<K, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.try_user(&self.parts.name, || (self.keep)(record.key, record.value))? {
+        match operator::try_user(cx, &self.parts.name, || (self.keep)(record.key, record.value))? {
             Some(true) => self.parts.children.forward(cx, record),
             Some(false) | None => Ok(()),
         }

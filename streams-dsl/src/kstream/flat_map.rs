@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, TaskContext, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -76,12 +76,12 @@ impl<K, V, K2, V2, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> Result<I, 
     for FlatMap<K2, V2, F>
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let made = cx.try_user(&self.parts.name, || {
+        let made = operator::try_user(cx, &self.parts.name, || {
             (self.map)(record.key, record.value).map(I::into_iter)
         })?;
         let Some(mut made) = made else { return Ok(()) };
         // The iterator is user code too, so each `next` may panic.
-        while let Some(Some((key, value))) = cx.call_user(&self.parts.name, || made.next())? {
+        while let Some(Some((key, value))) = operator::call_user(cx, &self.parts.name, || made.next())? {
             self.parts
                 .children
                 .forward(cx, record.with_key(&key).with_value(&value))?;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator, without_value};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -71,18 +71,18 @@ impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>>
     for FlatMapValues<K, V2, F>
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let made = cx.try_user(&self.parts.name, || {
+        let made = operator::try_user(cx, &self.parts.name, || {
             (self.map)(record.key, record.value).map(I::into_iter)
         })?;
         let Some(mut made) = made else { return Ok(()) };
         // The iterator is user code too, so each `next` may panic.
-        while let Some(Some(value)) = cx.call_user(&self.parts.name, || made.next())? {
+        while let Some(Some(value)) = operator::call_user(cx, &self.parts.name, || made.next())? {
             self.parts.children.forward(cx, record.with_value(&value))?;
         }
         Ok(())
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.parts.children.read_ahead(rows, record.without_value());
+        self.parts.children.read_ahead(rows, without_value(record));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, TaskContext, operator};
 use streams_core::{ProcessResult, Record};
 
 use super::KStream;
@@ -42,7 +42,6 @@ struct ForEach<K, V, F> {
 
 impl<K, V, F: Fn(&K, &V)> Downstream<K, V> for ForEach<K, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        cx.call_user(&self.parts.name, || (self.action)(record.key, record.value))
-            .map(|_| ())
+        operator::call_user(cx, &self.parts.name, || (self.action)(record.key, record.value)).map(|_| ())
     }
 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, lose,
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, lose, operator,
+    without_value,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{ProcessResult, Record};
@@ -161,7 +162,7 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
         if self.value.is_null(record.value) {
             return lose(cx, Loss::new(&self.name, DropReason::NullValue));
         }
-        let selected = cx.call_user(&self.name, || (self.select)(record.key, record.value))?;
+        let selected = operator::call_user(cx, &self.name, || (self.select)(record.key, record.value))?;
         let Some(selected) = selected else { return Ok(()) };
         let null_key = self.selected.is_null(&selected);
         if null_key && !self.is_left {
@@ -176,13 +177,13 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
         } else {
             join_row(cx, &*self.rows, (&selected, record.timestamp_ms), &join)?
         };
-        match cx.try_user(&self.name, || joined)? {
+        match operator::try_user(cx, &self.name, || joined)? {
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
             Some(None) | None => Ok(()),
         }
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }

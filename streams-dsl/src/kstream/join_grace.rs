@@ -10,7 +10,8 @@ use std::sync::Arc;
 use streams_core::codec::{BufferedValue, MetadataKey, RecordContext as BufferedContext};
 use streams_core::error::catch_user;
 use streams_core::processor::{
-    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RecordContext, RowBytes, TaskContext, forward_released,
+    AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RowBytes, TaskContext, forward_released, kept_context,
+    operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
@@ -49,7 +50,7 @@ impl<K: 'static, V: 'static> Grace<K, V> {
         join: impl Downstream<K, V> + 'static,
     ) -> Result<AnyNode, TopologyError> {
         let name = builder.name();
-        let time = builder.context().operator_time(&clock(buffer));
+        let time = operator::operator_time(builder.context(), &clock(buffer));
         let node = GraceJoin {
             name,
             buffer: Buffer::open(builder, buffer)?,
@@ -60,7 +61,7 @@ impl<K: 'static, V: 'static> Grace<K, V> {
             join,
         };
         let node = Rc::new(node);
-        builder.context().follow_watermark(&node.name, time, Some(node.clone()));
+        operator::follow_watermark(builder.context(), &node.name, time, Some(node.clone()));
         Ok(AnyNode::new::<K, V>(node))
     }
 }
@@ -78,12 +79,12 @@ struct GraceJoin<K, V, J> {
 
 impl<K: 'static, V: 'static, J: Downstream<K, V>> Downstream<K, V> for GraceJoin<K, V, J> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let late = record.timestamp_ms < cx.observed(self.time).saturating_sub(self.grace_ms);
+        let late = record.timestamp_ms < operator::observed(cx, self.time).saturating_sub(self.grace_ms);
         // Waiting is pointless for nulls: the join drops a null value, and a null key never matches.
         if late || self.key.is_null(record.key) || self.value.is_null(record.value) {
             return self.join.process(cx, record);
         }
-        let observed_ms = cx.observe(self.time, record.timestamp_ms);
+        let observed_ms = operator::observe(cx, self.time, record.timestamp_ms);
         self.keep(cx, record)?;
         self.let_go(cx, observed_ms.saturating_sub(self.grace_ms))
     }
@@ -95,7 +96,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> EventTimer for GraceJoin<K, V,
     }
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
-        self.let_go(cx, cx.observed(self.time).saturating_sub(self.grace_ms))?;
+        self.let_go(cx, operator::observed(cx, self.time).saturating_sub(self.grace_ms))?;
         self.buffer.due_ms.set(self.first_held_ms(cx, 0)?.unwrap_or(i64::MAX));
         Ok(())
     }
@@ -125,7 +126,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
             partition: context.partition,
             headers: record.headers.clone(),
         };
-        cx.try_user(&self.name, || {
+        operator::try_user(cx, &self.name, || {
             let mut key = vec![0];
             key.extend_from_slice(&record.timestamp_ms.to_be_bytes());
             self.key.serialize(&self.name, record.key, &mut key)?;
@@ -158,14 +159,14 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
 
     fn join_kept(&self, cx: &mut TaskContext, key: &K, value: &V, context: BufferedContext) -> ProcessResult {
         let (timestamp_ms, headers) = (context.timestamp_ms, context.headers);
-        let place = RecordContext::of_kept(
+        let place = kept_context(
             context.topic.into(),
             context.partition,
             context.offset,
             timestamp_ms,
             headers.clone(),
         );
-        let outer = cx.exchange_record_context(place);
+        let outer = operator::exchange_record_context(cx, place);
         let record = Record {
             key,
             value,
@@ -175,7 +176,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
         let bytes = |_: &mut TaskContext| RowBytes::of(&self.name, &*self.key, key, &*self.value, Some(value));
         let joined = forward_released(cx, self.buffer.rows.name(), |cx| self.join.process(cx, record), bytes);
         if joined.is_ok() {
-            cx.exchange_record_context(outer);
+            operator::exchange_record_context(cx, outer);
         }
         joined
     }

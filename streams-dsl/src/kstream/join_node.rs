@@ -7,9 +7,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::codec::JoinSide;
+use streams_core::dead_letters::null_reason;
 use streams_core::processor::{
     AnyNode, Children, Counter, Downstream, DropReason, EventTimer, Loss, NodeBuilder, NodeFactory, OperatorTime,
-    ReadAhead, RowBytes, TaskContext, Upcoming, forward_released, keep_closed,
+    ReadAhead, RowBytes, TaskContext, Upcoming, forward_released, keep_closed, operator, without_value,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore, first_unmatched_ms};
@@ -72,13 +73,13 @@ impl<K: 'static, V: 'static> Storing<K, V> {
             let store = builder.store::<JoinWindowStore<K, V>>(&store)?;
             let cx = builder.context();
             store.start(cx, &clock);
-            let (other_time, side, windows) = (cx.operator_time(&other_clock), parts.side, parts.windows);
+            let (other_time, side, windows) = (operator::operator_time(cx, &other_clock), parts.side, parts.windows);
             let cutoff = move |time_ms| match side {
                 JoinSide::Left => windows.close_times(time_ms).left_ms,
                 JoinSide::Right => windows.close_times(time_ms).right_ms,
             };
             let open_from_ms = keep_closed(cx, other_time, cutoff);
-            cx.add_late_cutoff(other_time, move |time_ms| cutoff(time_ms).max(open_from_ms));
+            operator::add_late_cutoff(cx, other_time, move |time_ms| cutoff(time_ms).max(open_from_ms));
             let node = Rc::new(StoreAfter {
                 open_from_ms,
                 name: builder.name(),
@@ -125,7 +126,7 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
         // Matches can be missed in two ways: the other store has expired them, or this store hides the record from
         // later ones. Log time closes a window even while the other side is silent.
         let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
-        let reached_ms = cx.observed(self.other_time).max(own_ms);
+        let reached_ms = operator::observed(cx, self.other_time).max(own_ms);
         let is_closed = windows.is_closed(*side, time_ms, reached_ms) || time_ms < self.open_from_ms;
         let has_missed_match = matches!(outcome, Outcome::MissedMatch | Outcome::MissedMatchButKept);
         let is_late = is_closed || !self.store.sees(cx, time_ms) || has_missed_match;
@@ -193,7 +194,10 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
             let waiting = match &self.waiting {
                 None => None,
                 Some(waiting) => {
-                    let (clock, grace_ms) = (builder.context().operator_time(&waiting.clock), self.windows.grace_ms());
+                    let (clock, grace_ms) = (
+                        operator::operator_time(builder.context(), &waiting.clock),
+                        self.windows.grace_ms(),
+                    );
                     let closed_ms = keep_closed(builder.context(), clock, move |time_ms| {
                         time_ms.saturating_sub(grace_ms)
                     });
@@ -225,9 +229,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
             });
             if let Some(waiting) = &node.waiting {
                 // Either side emits the unmatched records of both.
-                builder
-                    .context()
-                    .follow_watermark(&node.name, waiting.clock, Some(node.clone()));
+                operator::follow_watermark(builder.context(), &node.name, waiting.clock, Some(node.clone()));
             }
             Ok(AnyNode::new::<K, V>(node))
         })
@@ -263,13 +265,13 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
         let stream_time = self
             .waiting
             .as_ref()
-            .map(|waiting| cx.observe(waiting.clock, record.timestamp_ms));
+            .map(|waiting| operator::observe(cx, waiting.clock, record.timestamp_ms));
         let (null_key, null_value) = (self.key.is_null(record.key), self.value.is_null(record.value));
         if self.keeps && null_key && !null_value {
             return self.emit_unstored(cx, record);
         }
         if null_key || null_value {
-            let loss = Loss::new(&self.name, DropReason::null(null_key));
+            let loss = Loss::new(&self.name, null_reason(null_key));
             return lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         if let (Some(waiting), Some(time)) = (&self.waiting, stream_time) {
@@ -297,7 +299,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
         let (from_ms, to_ms) = self.windows.match_range(self.side, record.timestamp_ms());
         self.other.read_ahead(rows, record.key(), from_ms, to_ms);
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }
 
@@ -318,7 +320,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> EventTimer for JoinNode<K
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
         let Some(waiting) = &self.waiting else { return Ok(()) };
-        self.emit_closed(cx, waiting, cx.observed(waiting.clock), Headers::empty())
+        self.emit_closed(cx, waiting, operator::observed(cx, waiting.clock), Headers::empty())
     }
 
     fn first_held_ms(&self, cx: &mut TaskContext, bound_ms: i64) -> ProcessResult<Option<i64>> {
@@ -347,7 +349,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
                     .store
                     .remove(cx, opposite(self.side), record.key, timestamp_ms)?;
             }
-            let joined = cx.call_user(&self.name, || {
+            let joined = operator::call_user(cx, &self.name, || {
                 (self.combine)(record.key, Some(record.value), Some(&partner))
             })?;
             let Some(joined) = joined else { return Ok(None) };
@@ -366,7 +368,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         self.windows.is_closed(
             opposite(self.side),
             partner_ms,
-            cx.observed(waiting.clock).max(waiting.earlier_time_ms),
+            operator::observed(cx, waiting.clock).max(waiting.earlier_time_ms),
         )
     }
 
@@ -383,7 +385,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         }
         let mut value = Vec::new();
         let written = self.value.serialize(waiting.store.topic(), record.value, &mut value);
-        match cx.try_user(&self.name, || written.map_err(BoxError::from))? {
+        match operator::try_user(cx, &self.name, || written.map_err(BoxError::from))? {
             Some(true) => waiting
                 .store
                 .add(cx, self.side, record.key, &value, record.timestamp_ms),
@@ -392,7 +394,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
     }
 
     fn emit_unstored(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let joined = cx.call_user(&self.name, || (self.combine)(record.key, Some(record.value), None))?;
+        let joined = operator::call_user(cx, &self.name, || (self.combine)(record.key, Some(record.value), None))?;
         forward_joined(cx, &self.name, &self.children, record, joined.flatten())
     }
 
@@ -422,7 +424,8 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
     ) -> ProcessResult {
         for (index, value) in (0_u64..).zip(&unmatched.values) {
             let emit = |cx: &mut TaskContext| {
-                let joined = cx.try_user(&self.name, || (waiting.emit)(&unmatched.key, unmatched.side, value))?;
+                let joined =
+                    operator::try_user(cx, &self.name, || (waiting.emit)(&unmatched.key, unmatched.side, value))?;
                 let Some(Some(joined)) = joined else { return Ok(()) };
                 let record = Record::new(&unmatched.key, &joined, unmatched.timestamp_ms);
                 self.children.forward(cx, record.with_headers(headers))
@@ -440,7 +443,12 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
                 identity.extend(index.to_be_bytes());
                 Some(identity)
             };
-            forward_released(cx, &self.name, |cx| cx.for_released(topic, identity, emit), bytes)?;
+            forward_released(
+                cx,
+                &self.name,
+                |cx| operator::for_released(cx, topic, identity, emit),
+                bytes,
+            )?;
         }
         Ok(())
     }
@@ -457,7 +465,7 @@ pub(super) fn forward_joined<K, V, V2>(
 ) -> ProcessResult {
     match joined {
         Some(Ok(value)) => children.forward(cx, record.with_value(&value)),
-        Some(Err(error)) => cx.user_code_failed(node, error),
+        Some(Err(error)) => operator::user_code_failed(cx, node, error),
         None => Ok(()),
     }
 }

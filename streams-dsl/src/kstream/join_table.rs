@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming,
+    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, operator,
+    without_value,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::TopologyError;
@@ -21,6 +22,7 @@ use crate::ktable::{KTable, TableView};
 use crate::names::NameKind;
 use crate::node::lose_record;
 use crate::windows::millis;
+use streams_core::dead_letters::null_reason;
 use streams_core::error::catch_user;
 
 /// Combines a record with its matching row, if any. A `None` result emits nothing.
@@ -257,7 +259,7 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let null_key = self.key.is_null(record.key);
         if self.value.is_null(record.value) || (null_key && !self.is_left) {
-            let loss = Loss::new(&self.name, DropReason::null(null_key));
+            let loss = Loss::new(&self.name, null_reason(null_key));
             return lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         let is_miss = Cell::new(false);
@@ -277,14 +279,14 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         };
         self.meter.joined(!is_miss.get());
         if let (Some(store), true) = (&self.history, is_miss.get())
-            && cx.is_before_history(store, record.timestamp_ms)?
+            && operator::is_before_history(cx, store, record.timestamp_ms)?
         {
             // A left join has a result for the record.
             let loss = Loss::new(&self.name, DropReason::Late).unless_kept(self.is_left || !self.late.is_empty());
             lose_record(cx, loss.counted(Counter::ByReason), &*self.key, &*self.value, record)?;
             self.late.forward(cx, record)?;
         }
-        match cx.try_user(&self.name, || joined)? {
+        match operator::try_user(cx, &self.name, || joined)? {
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
             Some(None) | None => Ok(()),
         }
@@ -292,7 +294,7 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
         self.rows.read_ahead(rows, TableKey::<KT>::table_key(record.key()));
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }
 

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, operator};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::VersionedStore;
+use streams_core::stores::{VersionedStore, on_expired};
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::KStream;
@@ -145,7 +145,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let factory = move |builder: &mut NodeBuilder<'_>| {
             let (name, children): (_, Children<K, VO>) = (builder.name(), builder.children()?);
             let listener = make(Parts { name, children });
-            builder.store::<VersionedStore<K, V>>(&store)?.on_expired(&listener);
+            let versions = builder.store::<VersionedStore<K, V>>(&store)?;
+            on_expired(&versions, &listener);
             Ok(AnyNode::new::<K, Change<V>>(Rc::new(ExpiredRows {
                 _listener: listener,
             })))
@@ -198,7 +199,7 @@ impl<K, V: 'static> Downstream<K, Option<V>> for NullForDeletion<K, V> {
         if let Some(value) = record.value {
             return children.forward(cx, record.with_value(value));
         }
-        match cx.try_user(name, || serde.deserialize(name, None).map_err(BoxError::from))? {
+        match operator::try_user(cx, name, || serde.deserialize(name, None).map_err(BoxError::from))? {
             Some(null) => children.forward(cx, record.with_value(&null)),
             None => Ok(()),
         }

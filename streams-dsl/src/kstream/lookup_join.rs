@@ -6,6 +6,7 @@ use std::sync::Arc;
 use streams_core::calls::Lookups;
 use streams_core::processor::{
     Answers, AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, ReadAhead, TaskContext, Upcoming, lose,
+    operator, without_value,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::{BoxError, ProcessResult, Record};
@@ -150,7 +151,7 @@ where
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.rows.with(cx, |cx, answer| {
             let row = answer.and_then(Option::as_ref);
-            match cx.call_user(&self.name, || (self.join)(record.key, record.value, row))? {
+            match operator::call_user(cx, &self.name, || (self.join)(record.key, record.value, row))? {
                 Some(Some(joined)) => self.children.forward(cx, record.with_value(&joined))?,
                 Some(None) if answer.is_none() => lose(cx, Loss::new(&self.name, DropReason::NullKey))?,
                 _ => {}
@@ -160,6 +161,6 @@ where
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext};
+use streams_core::processor::{Downstream, TaskContext, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -64,7 +64,7 @@ struct Map<K2, V2, F> {
 
 impl<K, V, K2, V2, F: Fn(&K, &V) -> Result<(K2, V2), BoxError>> Downstream<K, V> for Map<K2, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.try_user(&self.parts.name, || (self.map)(record.key, record.value))? {
+        match operator::try_user(cx, &self.parts.name, || (self.map)(record.key, record.value))? {
             Some((key, value)) => self
                 .parts
                 .children

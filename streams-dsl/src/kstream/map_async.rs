@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::calls::{AsyncCalls, Attempt};
+use streams_core::calls::{AsyncCalls, Attempt, mistake_of, name_of};
 use streams_core::processor::{
-    Answers, AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+    Answers, AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, without_value,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::{BoxError, Error, ProcessResult, Record};
@@ -176,13 +176,13 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             });
         let stream = match is_topic {
             true => self.clone(),
-            false => self.repartition_with(Repartitioned::named(calls.name())),
+            false => self.repartition_with(Repartitioned::named(name_of(calls))),
         };
         let node = self.builder.with(|graph| {
-            if let Some(mistake) = calls.mistake() {
+            if let Some(mistake) = mistake_of(calls) {
                 graph.found(mistake);
             }
-            let node = graph.add(calls.name().to_owned(), &[stream.node], Processor::stateless(factory));
+            let node = graph.add(name_of(calls).to_owned(), &[stream.node], Processor::stateless(factory));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.value_changing = true;
                 added.flags.takes_null_keys = true;
@@ -209,6 +209,6 @@ impl<K, V, V2: Send + 'static> Downstream<K, V> for MapAsync<K, V2> {
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }

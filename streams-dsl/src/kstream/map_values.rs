@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator, without_value};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -61,13 +61,13 @@ struct MapValues<K, V2, F> {
 
 impl<K, V, V2, F: Fn(&K, &V) -> Result<V2, BoxError>> Downstream<K, V> for MapValues<K, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.try_user(&self.parts.name, || (self.map)(record.key, record.value))? {
+        match operator::try_user(cx, &self.parts.name, || (self.map)(record.key, record.value))? {
             Some(value) => self.parts.children.forward(cx, record.with_value(&value)),
             None => Ok(()),
         }
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.parts.children.read_ahead(rows, record.without_value());
+        self.parts.children.read_ahead(rows, without_value(record));
     }
 }

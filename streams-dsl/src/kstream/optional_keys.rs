@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, DropReason, Loss, ReadAhead, TaskContext, Upcoming, lose};
+use streams_core::processor::{
+    Downstream, DropReason, Loss, ReadAhead, TaskContext, Upcoming, lose, operator, upcoming_key,
+};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -72,7 +74,7 @@ impl<K, V> Downstream<Option<K>, V> for DropNullKeys<K, V> {
         if let Some(key) = record.key() {
             self.0
                 .children
-                .read_ahead(rows, Upcoming::of_key(key, record.timestamp_ms()));
+                .read_ahead(rows, upcoming_key(key, record.timestamp_ms()));
         }
     }
 }
@@ -87,7 +89,7 @@ impl<K, V, F: Fn(&V) -> K> Downstream<Option<K>, V> for ReplaceNullKeys<K, V, F>
         if let Some(key) = record.key {
             return self.parts.children.forward(cx, record.with_key(key));
         }
-        match cx.call_user(&self.parts.name, || (self.replace)(record.value))? {
+        match operator::call_user(cx, &self.parts.name, || (self.replace)(record.value))? {
             Some(key) => self.parts.children.forward(cx, record.with_key(&key)),
             None => Ok(()),
         }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -43,7 +43,7 @@ struct Peek<K, V, F> {
 
 impl<K, V, F: Fn(&K, &V)> Downstream<K, V> for Peek<K, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.look)(record.key, record.value))? {
+        match operator::call_user(cx, &self.parts.name, || (self.look)(record.key, record.value))? {
             Some(()) => self.parts.children.forward(cx, record),
             None => Ok(()),
         }

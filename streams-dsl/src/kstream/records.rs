@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator, without_value};
 use streams_core::{Headers, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -252,7 +252,7 @@ struct Pass<K, V, F> {
 
 impl<K, V, F: Fn(&Record<'_, K, V>) -> bool> Downstream<K, V> for Pass<K, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.keep)(&record))? {
+        match operator::call_user(cx, &self.parts.name, || (self.keep)(&record))? {
             Some(true) => self.parts.children.forward(cx, record),
             Some(false) | None => Ok(()),
         }
@@ -274,16 +274,16 @@ where
     F: Fn(&Record<'_, K, V>) -> I,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let values = cx.call_user(&self.parts.name, || (self.map)(&record).into_iter())?;
+        let values = operator::call_user(cx, &self.parts.name, || (self.map)(&record).into_iter())?;
         let Some(mut values) = values else { return Ok(()) };
-        while let Some(Some(value)) = cx.call_user(&self.parts.name, || values.next())? {
+        while let Some(Some(value)) = operator::call_user(cx, &self.parts.name, || values.next())? {
             self.parts.children.forward(cx, record.with_value(&value))?;
         }
         Ok(())
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
-        self.parts.children.read_ahead(rows, record.without_value());
+        self.parts.children.read_ahead(rows, without_value(record));
     }
 }
 
@@ -294,7 +294,7 @@ struct SelectKey<K2, V, F> {
 
 impl<K, V, K2, F: Fn(&Record<'_, K, V>) -> K2> Downstream<K, V> for SelectKey<K2, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.select)(&record))? {
+        match operator::call_user(cx, &self.parts.name, || (self.select)(&record))? {
             Some(key) => self.parts.children.forward(cx, record.with_key(&key)),
             None => Ok(()),
         }
@@ -312,9 +312,9 @@ where
     F: Fn(&Record<'_, K, V>) -> I,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let made = cx.call_user(&self.parts.name, || (self.map)(&record).into_iter())?;
+        let made = operator::call_user(cx, &self.parts.name, || (self.map)(&record).into_iter())?;
         let Some(mut made) = made else { return Ok(()) };
-        while let Some(Some(made)) = cx.call_user(&self.parts.name, || made.next())? {
+        while let Some(Some(made)) = operator::call_user(cx, &self.parts.name, || made.next())? {
             if !check_time(cx, &self.parts.name, made.timestamp_ms)? {
                 continue;
             }
@@ -341,7 +341,7 @@ impl<K, V, F: Fn(&Record<'_, K, V>, &mut RecordMeta)> Downstream<K, V> for Updat
             timestamp_ms: record.timestamp_ms,
             headers: record.headers.clone(),
         };
-        let updated = cx.call_user(&self.parts.name, || (self.update)(&record, &mut meta))?;
+        let updated = operator::call_user(cx, &self.parts.name, || (self.update)(&record, &mut meta))?;
         if updated.is_none() || !check_time(cx, &self.parts.name, meta.timestamp_ms)? {
             return Ok(());
         }
@@ -357,7 +357,7 @@ impl<K, V, F: Fn(&Record<'_, K, V>, &mut RecordMeta)> Downstream<K, V> for Updat
 /// Treats a negative timestamp as a failure of the user code, as Java does. Returns `false` if the handler skipped the
 /// record.
 fn check_time(cx: &mut TaskContext, node: &str, timestamp_ms: i64) -> ProcessResult<bool> {
-    let checked = cx.try_user(node, || match timestamp_ms {
+    let checked = operator::try_user(cx, node, || match timestamp_ms {
         0.. => Ok(()),
         _ => Err(format!("invalid event time {timestamp_ms}: it must not be negative").into()),
     })?;

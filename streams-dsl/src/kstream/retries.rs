@@ -5,7 +5,7 @@ use std::sync::Arc;
 use streams_core::calls::Attempt;
 use streams_core::processor::{
     AnyNode, Children, DUE_HEADER, DelayedSource, Downstream, NodeBuilder, NodeFactory, OutputTopic, TaskContext,
-    Timestamps, TypedSource,
+    Timestamps, TypedSource, event_id_of, operator,
 };
 use streams_core::serde::{DefaultSerde, Format, SharedSerde};
 use streams_core::topology::{SinkTopic, SourceTopic, TopologyError};
@@ -88,7 +88,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let (key, value) = (Arc::clone(&key), Arc::clone(&value));
             move |builder: &mut NodeBuilder<'_>| {
                 let (done, again) = builder.children_of_two::<K, V2, Waiting, Waiting>()?;
-                let topics = Arc::clone(builder.context().topics());
+                let topics = Arc::clone(operator::topics(builder.context()));
                 Ok(AnyNode::new::<K, V>(std::rc::Rc::new(Attempts {
                     name: builder.name(),
                     done,
@@ -173,7 +173,7 @@ where
         let tier = self.tiers.iter().position(|tier| tier == topic).map_or(0, |at| at + 1);
         let Some(event_id) = event_id(cx, tier, record.headers) else {
             let error = "retries require an event id, but a record created by a punctuation has none; move this step upstream of the punctuation";
-            return cx.user_code_failed(&self.name, error.into());
+            return operator::user_code_failed(cx, &self.name, error.into());
         };
         let number = u32::try_from(tier + 1).unwrap_or(u32::MAX);
         let attempt = Attempt { event_id, number };
@@ -188,7 +188,7 @@ where
                 Some(delay_ms) if self.is_worth_it(&error) => {
                     self.try_later(cx, record, (tier, *delay_ms), &attempt, &error)
                 }
-                _ => cx.user_code_failed(&self.name, error),
+                _ => operator::user_code_failed(cx, &self.name, error),
             },
         }
     }
@@ -211,18 +211,18 @@ impl<K: 'static, V: 'static, V2, F> Attempts<K, V, V2, F> {
     ) -> ProcessResult {
         let (mut key, mut value) = (Vec::new(), Vec::new());
         let tier_topic = self.tiers.get(tier).map_or("", |topic| &**topic);
-        let written = cx.try_user(&self.name, || {
+        let written = operator::try_user(cx, &self.name, || {
             let has_key = self.key.serialize(tier_topic, record.key, &mut key)?;
             Ok((has_key, self.value.serialize(tier_topic, record.value, &mut value)?))
         })?;
         let Some((has_key, has_value)) = written else {
             return Ok(());
         };
-        cx.count_retried();
+        operator::count_retried(cx);
         let place = cx.record_context();
         tracing::debug!(
             topic = &*place.topic, partition = place.partition, offset = place.offset, event_id = %streams_core::text::Printable(&attempt.event_id),
-            trace_id = crate::traces::TraceContext::trace_id_of(record.headers), attempt = attempt.number, delay_ms,
+            trace_id = streams_core::trace::TraceContext::trace_id_of(record.headers), attempt = attempt.number, delay_ms,
             result = "retried", "record scheduled for retry"
         );
         let mut headers = without_retry_headers(record.headers);
@@ -241,7 +241,7 @@ fn event_id(cx: &TaskContext, tier: usize, headers: &Headers) -> Option<EventId>
     let header = headers.last(EVENT_HEADER).filter(|_| tier > 0);
     let text = header.and_then(|header| std::str::from_utf8(header.value.as_deref()?).ok());
     text.and_then(|text| text.parse().ok())
-        .or_else(|| EventId::of_record(cx.record_context()))
+        .or_else(|| event_id_of(cx.record_context()))
 }
 
 fn without_retry_headers(headers: &Headers) -> Headers {
@@ -260,9 +260,9 @@ struct TierSink {
 
 impl NodeFactory for TierSink {
     fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
-        let topic: Arc<str> = builder.context().topics().internal(&self.topic).into();
+        let topic: Arc<str> = operator::topics(builder.context()).internal(&self.topic).into();
         let partitions = builder.context().partitions(&topic);
-        let output = builder.context().output_topic(&topic);
+        let output = operator::output_topic(builder.context(), &topic);
         Ok(AnyNode::new(std::rc::Rc::new(Tier {
             topic,
             partitions,
@@ -300,6 +300,6 @@ impl Downstream<Waiting, Waiting> for Tier {
             .iter()
             .map(|header| (&*header.key, header.value.as_deref()));
         let (key, value) = (record.key.0.as_deref(), record.value.0.as_deref());
-        cx.emit_on(self.output, partition, record.timestamp_ms, key, value, headers)
+        operator::emit_on(cx, self.output, partition, record.timestamp_ms, key, value, headers)
     }
 }

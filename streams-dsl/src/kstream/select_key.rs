@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, NodeFactory, TaskContext};
+use streams_core::processor::{Downstream, NodeFactory, TaskContext, operator};
 use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -48,7 +48,7 @@ struct SelectKey<K2, V, F> {
 
 impl<K, V, K2, F: Fn(&K, &V) -> K2> Downstream<K, V> for SelectKey<K2, V, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        match cx.call_user(&self.parts.name, || (self.select)(record.key, record.value))? {
+        match operator::call_user(cx, &self.parts.name, || (self.select)(record.key, record.value))? {
             Some(key) => self.parts.children.forward(cx, record.with_key(&key)),
             None => Ok(()),
         }

@@ -6,8 +6,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::codec::JoinSide;
+use streams_core::dead_letters::null_reason;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
+    operator, without_value,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::JoinWindowStore;
@@ -65,7 +67,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let (null_key, null_value) = (self.key.is_null(record.key), self.value.is_null(record.value));
         if null_value || null_key && !self.join_type.keeps_left() {
-            let loss = Loss::new(&self.name, DropReason::null(null_key));
+            let loss = Loss::new(&self.name, null_reason(null_key));
             return crate::node::lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         if null_key {
@@ -115,7 +117,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
         let (from_ms, to_ms) = self.windows.match_range(JoinSide::Left, record.timestamp_ms());
         self.store.read_ahead(rows, record.key(), from_ms, to_ms);
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }
 
@@ -128,7 +130,7 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoinNode<K, V, V2> {
         left: Option<&V>,
         right: Option<&V>,
     ) -> ProcessResult {
-        let joined = cx.call_user(&self.name, || (self.combine)(record.key, left, right))?;
+        let joined = operator::call_user(cx, &self.name, || (self.combine)(record.key, left, right))?;
         let record = record.with_timestamp(record.timestamp_ms.max(partner_ms));
         forward_joined(cx, &self.name, &self.children, record, joined.flatten())
     }

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use streams_core::ProcessResult;
 use streams_core::Record;
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, ReadAhead, TaskContext, Upcoming, operator};
 
 use super::{KStream, Keys};
 use crate::graph::Processor;
@@ -135,7 +135,7 @@ impl<K, V> Downstream<K, V> for Split<K, V> {
         for (child, takes) in self.branches.iter().enumerate() {
             let taken = match takes {
                 None => true,
-                Some(takes) => match cx.call_user(&self.name, || takes(record.key, record.value))? {
+                Some(takes) => match operator::call_user(cx, &self.name, || takes(record.key, record.value))? {
                     Some(taken) => taken,
                     None => return Ok(()),
                 },

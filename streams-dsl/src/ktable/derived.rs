@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming,
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{StoredBytes, TableStore, Update};
@@ -191,7 +191,7 @@ impl<K, V, V2, F> DerivedView<K, V, V2, F> {
         match computed {
             None => read(None),
             Some((result, time)) => {
-                if let Some(value) = cx.try_user(&self.name, || result)? {
+                if let Some(value) = operator::try_user(cx, &self.name, || result)? {
                     read(value.as_ref().map(|value| (value, time)));
                 }
             }
@@ -247,7 +247,7 @@ impl<K: 'static, V, V2: Clone + 'static, F: Fn(&K, &V) -> Option<V2>> Downstream
         // A stored table reads its old row from the store. Recomputing it would cost a call and repeat any earlier
         // failure.
         let with_old = self.sends_old && self.store.is_none();
-        let rows = cx.call_user(&self.name, || {
+        let rows = operator::call_user(cx, &self.name, || {
             let old = if with_old { row(&change.old) } else { None };
             Change {
                 new: row(&change.new),

@@ -9,7 +9,8 @@ use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RowBytes, TaskContext, forward_released, repeat_user_code,
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RowBytes, TaskContext, forward_released, operator,
+    repeat_user_code,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::topology::TopologyError;
@@ -114,7 +115,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
         let store = self.left.view.stores.first().cloned().unwrap_or_default();
         let output = Output {
             node: builder.name(),
-            topic: builder.context().topics().internal(&format!("{store}-changelog")),
+            topic: operator::topics(builder.context()).internal(&format!("{store}-changelog")),
             children: builder.children()?,
             inputs,
         };
@@ -246,7 +247,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> Joining<K, V, VO,
         // The name distinguishes the join's result from those of its inputs.
         let identity = || Some([output.node.as_bytes(), key].concat());
         let key = parts.key.deserialize(&output.topic, Some(key));
-        let key = key.map_err(|error| cx.failed_for_good(&output.node, &error))?;
+        let key = key.map_err(|error| operator::failed_for_good(cx, &output.node, &error))?;
         let joined = JoinedView::new(&output.node, left, right, &parts.combine);
         let forward = |cx: &mut TaskContext| {
             let Some((Some(value), time_ms)) = joined.compute(cx, &key)? else {
@@ -264,7 +265,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> Joining<K, V, VO,
         forward_released(
             cx,
             &output.node,
-            |cx| cx.for_released(&output.topic, identity, forward),
+            |cx| operator::for_released(cx, &output.topic, identity, forward),
             |cx| rows(cx).unwrap_or_default(),
         )
     }
@@ -298,7 +299,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> AwaitsFinals for 
         };
         let mut bytes = Vec::new();
         let written = parts.key.serialize(&output.topic, key, &mut bytes);
-        written.map_err(|error| cx.failed_for_good(&output.node, &error))?;
+        written.map_err(|error| operator::failed_for_good(cx, &output.node, &error))?;
         self.waiting.borrow_mut().entry(end_ms).or_default().insert(bytes);
         Ok(())
     }

@@ -3,8 +3,9 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
+use streams_core::dead_letters::null_reason;
 use streams_core::processor::{
-    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, TaskContext, lose,
+    AnyNode, Children, Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, TaskContext, lose, operator,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{BoxError, Change, ProcessResult, Record, SerdeError};
@@ -111,7 +112,7 @@ impl<K: 'static, K2: 'static, V2: 'static, F> Select<K, K2, V2, F> {
         let (group, value) = (self.select)(key, row);
         let null_group = self.key.is_null(&group);
         match null_group || self.value.is_null(&value) {
-            true => Err(DropReason::null(null_group)),
+            true => Err(null_reason(null_group)),
             false => Ok((group, value)),
         }
     }
@@ -132,7 +133,7 @@ where
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         if self.from.is_null(record.key) {
             let error: BoxError = "cannot group a row with a null key".into();
-            return cx.user_code_failed(&self.name, error);
+            return operator::user_code_failed(cx, &self.name, error);
         }
         if !record.value.is_latest {
             // Groups use only the latest versions (KIP-914). Java does not count the skipped updates.
@@ -142,7 +143,7 @@ where
             )?;
             return Ok(());
         }
-        let groups = cx.try_user(&self.name, || {
+        let groups = operator::try_user(cx, &self.name, || {
             let change = record.value;
             let old = change.old.as_ref().and_then(|row| self.group(record.key, row).ok());
             let new = change.new.as_ref().map(|row| self.group(record.key, row)).transpose();

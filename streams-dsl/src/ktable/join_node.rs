@@ -7,7 +7,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
+    AnyNode, Children, Downstream, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose, operator,
+    without_value,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
@@ -15,6 +16,7 @@ use streams_core::{BoxError, Change, ProcessResult, Record};
 use super::source::TableFlags;
 use super::view::{TableView, View};
 use crate::graph::Lookups;
+use streams_core::dead_letters::null_or_outdated;
 use streams_core::error::catch_user;
 
 /// Combines two rows with the same key. `None` means no result.
@@ -83,13 +85,13 @@ impl<K: 'static, V, VO, V2> Downstream<K, Change<V>> for Side<K, V, VO, V2> {
         if self.key.is_null(record.key) || !record.value.is_latest {
             return lose(
                 cx,
-                Loss::new(&self.name, DropReason::null_or_outdated(self.key.is_null(record.key))),
+                Loss::new(&self.name, null_or_outdated(self.key.is_null(record.key))),
             );
         }
         let joined = RefCell::new(Ok(None));
         self.partner
             .read(cx, record.key, &mut |row| *joined.borrow_mut() = self.join(record, row))?;
-        match cx.try_user(&self.name, || joined.into_inner())? {
+        match operator::try_user(cx, &self.name, || joined.into_inner())? {
             Some(Some((change, time))) => self
                 .children
                 .forward(cx, record.with_value(&change).with_timestamp(time)),
@@ -99,7 +101,7 @@ impl<K: 'static, V, VO, V2> Downstream<K, Change<V>> for Side<K, V, VO, V2> {
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
         self.partner.read_ahead(rows, record.key());
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }
 
@@ -182,7 +184,7 @@ impl<K, V: Clone, VO, V2> JoinedView<K, V, VO, V2> {
             });
             *joined.borrow_mut() = result.map(|result| (result, time));
         })?;
-        cx.try_user(&self.name, || joined.into_inner())
+        operator::try_user(cx, &self.name, || joined.into_inner())
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
+    without_value,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{TableStore, Update};
@@ -78,7 +79,7 @@ impl<K: 'static, V: Clone> Downstream<K, Option<V>> for PassingTable<K, V> {
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Option<V>>) {
-        self.children.read_ahead(rows, record.without_value());
+        self.children.read_ahead(rows, without_value(record));
     }
 }
 

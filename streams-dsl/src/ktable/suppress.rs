@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use streams_core::codec::MetadataKey;
 use streams_core::metrics::meters::NodeMeter;
-use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext, operator,
+};
 use streams_core::processor::{EventTimer, Loss, RowBytes, forward_released, lose};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Released, StoredBytes, SuppressBuffer, Suppressor, first_suppressed_key};
@@ -219,7 +221,7 @@ impl<K: 'static> Parts<K> {
             let buffer = builder.store::<SuppressBuffer<K, V>>(&store)?;
             let finals = builder.shared::<Finals>(&clock);
             if let Hold::Window(window_of, closing) = self.hold {
-                let time = builder.context().operator_time(&clock);
+                let time = operator::operator_time(builder.context(), &clock);
                 finals.clock.get_or_init(|| WindowClock { time, closing });
                 // Until the buffer is loaded, any window can be overdue.
                 finals.set_overdue(Some(0));
@@ -237,7 +239,7 @@ impl<K: 'static> Parts<K> {
                 inputs,
                 link: builder.shared(&name),
                 finals,
-                emitted: emitted.map(|key| builder.context().operator_time(&key)),
+                emitted: emitted.map(|key| operator::operator_time(builder.context(), &key)),
                 name,
                 meter: builder.meter(),
                 children: builder.children::<K, Change<V>>()?,
@@ -245,7 +247,7 @@ impl<K: 'static> Parts<K> {
                 store: Arc::clone(&store),
                 key: Arc::clone(&self.key),
                 value: Arc::clone(&value),
-                clock: builder.context().operator_time(&clock),
+                clock: operator::operator_time(builder.context(), &clock),
                 hold: self.hold.clone(),
                 max_records: self.max_records,
                 max_bytes: self.max_bytes,
@@ -260,9 +262,7 @@ impl<K: 'static> Parts<K> {
                 input.add_suppressor(Weak::clone(&timer));
             }
             node.finals.timer.get_or_init(|| timer);
-            builder
-                .context()
-                .follow_watermark(&node.name, node.clock, Some(node.clone()));
+            operator::follow_watermark(builder.context(), &node.name, node.clock, Some(node.clone()));
             Ok(AnyNode::new::<K, Change<V>>(node))
         })
     }
@@ -300,7 +300,7 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
             self.observe(cx, record.timestamp_ms);
         }
         // In log-time order, a time limit counts from when the update was written.
-        let observed_ms = cx.observed(self.clock);
+        let observed_ms = operator::observed(cx, self.clock);
         let since_ms = cx.log_time_ms().map_or(record.timestamp_ms, |_| observed_ms);
         let time = self.hold.time_ms(record.key, since_ms);
         self.buffer.put(cx, time, record)?;
@@ -315,7 +315,7 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
 impl<K: 'static, V: 'static> Suppressor for Suppress<K, V> {
     fn observe(&self, cx: &mut TaskContext, timestamp_ms: i64) {
         if self.inputs.is_empty() {
-            cx.observe(self.clock, timestamp_ms);
+            operator::observe(cx, self.clock, timestamp_ms);
         }
     }
 
@@ -364,11 +364,11 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
             return Ok(true);
         }
         if let Some(emitted) = self.emitted {
-            cx.advance_clock(emitted, last_ms.saturating_add(1));
+            operator::advance_clock(cx, emitted, last_ms.saturating_add(1));
         }
         self.finals.advance(cx, last_ms)?;
         if let Some(time_ms) = self.inputs.iter().map(|input| input.time_ms(cx)).min() {
-            cx.advance_clock(self.clock, time_ms);
+            operator::advance_clock(cx, self.clock, time_ms);
             // An input's clock can be ahead of its results, so the stores must not go by this clock alone.
             self.finals.set_overdue(Some(last_ms.max(0)));
         }
@@ -380,26 +380,26 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
     /// The updates that are buffered at or before this time are due.
     fn last_due_ms(&self, cx: &TaskContext) -> i64 {
         let complete_ms = self.inputs.iter().map(|input| input.complete_end_ms(cx)).min();
-        complete_ms.unwrap_or_else(|| self.hold.last_due_ms(cx.observed(self.clock)))
+        complete_ms.unwrap_or_else(|| self.hold.last_due_ms(operator::observed(cx, self.clock)))
     }
 
     fn load(&self, cx: &mut TaskContext) -> ProcessResult {
         self.buffer.load(cx)?;
-        let is_overdue = |time_ms: &i64| *time_ms <= self.hold.last_due_ms(cx.observed(self.clock));
+        let is_overdue = |time_ms: &i64| *time_ms <= self.hold.last_due_ms(operator::observed(cx, self.clock));
         if self.inputs.is_empty() {
             self.finals.set_overdue(self.buffer.first_time_ms().filter(is_overdue));
         }
         if let (Hold::Window(_, closing), Some(emitted)) = (&self.hold, self.emitted) {
-            let mut open_from_ms = cx.observed(emitted);
+            let mut open_from_ms = operator::observed(cx, emitted);
             // The entry is missing before the first commit, and in the state of earlier releases.
             if open_from_ms < 0 {
-                let closed_ms = closing.last_closed_end_ms(cx.observed(self.clock));
+                let closed_ms = closing.last_closed_end_ms(operator::observed(cx, self.clock));
                 open_from_ms = closed_ms
                     .saturating_add(1)
                     .min(self.buffer.first_time_ms().unwrap_or(i64::MAX));
             }
             // The next start must not infer the entry again: the clock can pass a window that the join has yet to emit.
-            cx.advance_clock(emitted, open_from_ms.max(0));
+            operator::advance_clock(cx, emitted, open_from_ms.max(0));
             self.finals.resume(open_from_ms.max(0) - 1);
         }
         Ok(())
@@ -419,7 +419,7 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
             self.buffer.len(),
             self.buffer.bytes()
         );
-        Err(cx.failed_for_good(&self.name, &error))
+        Err(operator::failed_for_good(cx, &self.name, &error))
     }
 
     fn emit_first(&self, cx: &mut TaskContext) -> ProcessResult {
@@ -439,7 +439,7 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
         let (time, headers) = (context.timestamp_ms, context.headers.clone());
         self.meter.let_go();
         let record = Record::new(&key, &change, time).with_headers(&headers);
-        let forward = |cx: &mut TaskContext| cx.at_place(context, |cx| self.children.forward(cx, record));
+        let forward = |cx: &mut TaskContext| operator::at_place(cx, context, |cx| self.children.forward(cx, record));
         forward_released(cx, &self.store, forward, |cx| {
             self.row_bytes(cx, &key, change.new.as_ref())
         })?;
@@ -447,7 +447,7 @@ impl<K: 'static, V: 'static> Suppress<K, V> {
     }
 
     fn row_bytes(&self, cx: &TaskContext, key: &K, value: Option<&V>) -> Option<RowBytes> {
-        let topic = cx.topics().internal(&format!("{}-changelog", self.store));
+        let topic = operator::topics(cx).internal(&format!("{}-changelog", self.store));
         let mut row = RowBytes::of(&topic, &*self.key, key, &*self.value, value)?;
         if let Hold::Window(window_of, _) = self.hold {
             row.window = Some(window_of(key));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, without_value};
 use streams_core::serde::OptionSerde;
 use streams_core::{Change, ProcessResult, Record};
 
@@ -75,7 +75,7 @@ impl<K, V> Downstream<K, Change<V>> for ToStream<K, V> {
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Change<V>>) {
-        self.0.children.read_ahead(rows, record.without_value());
+        self.0.children.read_ahead(rows, without_value(record));
     }
 }
 
@@ -90,6 +90,6 @@ impl<K, V> Downstream<K, Option<V>> for Values<K, V> {
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, Option<V>>) {
-        self.0.children.read_ahead(rows, record.without_value());
+        self.0.children.read_ahead(rows, without_value(record));
     }
 }

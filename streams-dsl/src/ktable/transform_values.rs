@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, RecordContext, TaskContext, Upcoming,
+    AnyNode, Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, kept_context, operator,
 };
 use streams_core::serde::DefaultSerde;
 use streams_core::stores::{KeyValueStore, TableStore, TaskStores, Update};
@@ -223,7 +223,9 @@ impl<T: 'static> Transformer<T> {
             code: RefCell::new(supplier()),
         });
         let (init, close) = (Rc::clone(&transformer), Rc::clone(&transformer));
-        builder.on_init(move |cx| cx.init_user(&init.name, |cx| init.code.borrow_mut().init(&mut init.context(cx))));
+        builder.on_init(move |cx| {
+            operator::init_user(cx, &init.name, |cx| init.code.borrow_mut().init(&mut init.context(cx)))
+        });
         builder.on_close(move |_| close.code.borrow_mut().close());
         transformer
     }
@@ -235,7 +237,7 @@ impl<T: 'static> Transformer<T> {
         call: impl FnOnce(&mut T, &mut ValueTransformerContext<'_>) -> Result<R, BoxError>,
     ) -> ProcessResult<Option<R>> {
         let called = catch_user(|| call(&mut self.code.borrow_mut(), &mut self.context(cx)));
-        cx.try_user(&self.name, || called?)
+        operator::try_user(cx, &self.name, || called?)
     }
 
     fn context<'a>(&'a self, cx: &'a mut TaskContext) -> ValueTransformerContext<'a> {
@@ -355,12 +357,12 @@ impl<K: 'static, V: Clone + 'static, T: 'static> TransformedView<K, V, T> {
         T: ValueTransformer<K, V, V2>,
     {
         let (value, time_ms) = row.map_or((None, -1), |(value, time_ms)| (Some(value), time_ms));
-        let place = RecordContext::of_kept(Arc::from(""), -1, -1, time_ms, Headers::default());
-        let outer = cx.exchange_record_context(place);
+        let place = kept_context(Arc::from(""), -1, -1, time_ms, Headers::default());
+        let outer = operator::exchange_record_context(cx, place);
         let made = self
             .transformer
             .call(cx, |code, context| code.transform(context, key, value.as_ref()));
-        cx.exchange_record_context(outer);
+        operator::exchange_record_context(cx, outer);
         if let Some(made) = made? {
             read(made.as_ref().map(|made| (made, time_ms)));
         }

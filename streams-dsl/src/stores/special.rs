@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::query::StoreSerdes;
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{
-    LruStore, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TimerStore, timer_record_key,
+    ManagedStore, StoreBuilder, StoreFactory, StoreFormats, new_lru_store, new_timer_store, timer_record_key,
 };
 use streams_core::topology::Placement;
 
@@ -46,7 +46,7 @@ impl Stores {
     #[must_use]
     pub fn lru<K: DefaultSerde, V: DefaultSerde>(name: &str, max_rows: usize) -> StateStore<K, V> {
         let make: Special<K, V> = Arc::new(move |builder, key, value| -> Rc<dyn ManagedStore> {
-            Rc::new(LruStore::new(builder, key, value, max_rows))
+            Rc::new(new_lru_store(builder, key, value, max_rows))
         });
         StateStore::new(name, K::shared(), V::shared(), KeyValueShape).made_by(make)
     }
@@ -133,7 +133,7 @@ impl Stores {
     /// Java has no counterpart. Flink: `TimerService`.
     #[must_use]
     pub fn timers<K: DefaultSerde>(name: &str) -> StateStore<K, ()> {
-        let make: Special<K, ()> = Arc::new(|builder, key, _| Rc::new(TimerStore::new(builder, key)));
+        let make: Special<K, ()> = Arc::new(|builder, key, _| Rc::new(new_timer_store(builder, key)));
         let store = StateStore {
             placement: Placement::Key(Placement::key_part(&K::shared(), timer_record_key)),
             ..StateStore::new(name, K::shared(), <()>::shared(), KeyValueShape)

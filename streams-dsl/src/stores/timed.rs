@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use streams_core::query::StoreSerdes;
 use streams_core::serde::{DefaultSerde, SharedSerde};
-use streams_core::stores::{ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TtlStore, VersionedStore};
+use streams_core::stores::{
+    ManagedStore, StoreBuilder, StoreFactory, StoreFormats, new_ttl_store, new_versioned_store,
+};
 
 use super::{KeyValueShape, StateStore, Stores};
 use crate::windows::millis;
@@ -84,7 +86,7 @@ pub(super) struct VersionedFactory<K, V> {
 impl<K: 'static, V: 'static> StoreFactory for VersionedFactory<K, V> {
     fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
-        Rc::new(VersionedStore::new(builder, key, value))
+        Rc::new(new_versioned_store(builder, key, value))
     }
 
     fn serdes(&self) -> Option<StoreSerdes> {
@@ -109,7 +111,7 @@ struct TtlFactory<K, V> {
 impl<K: 'static, V: 'static> StoreFactory for TtlFactory<K, V> {
     fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
-        Rc::new(TtlStore::new(builder, key, value, self.ttl_ms))
+        Rc::new(new_ttl_store(builder, key, value, self.ttl_ms))
     }
 
     fn serdes(&self) -> Option<StoreSerdes> {

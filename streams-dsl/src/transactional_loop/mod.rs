@@ -10,7 +10,7 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use streams_core::processor::{NodeBuilder, NodeFactory, SinkTarget, TypedSink};
-use streams_core::topology::{SinkTopic, SourceTopic};
+use streams_core::topology::{Editor, SinkTopic, SourceTopic};
 
 use self::node::{Body, MakeQueue};
 pub use self::transaction::{LoopOutput, LoopTransaction};
@@ -79,7 +79,7 @@ impl TransactionalLoop {
     pub fn consume_with<K: 'static, V: 'static>(topics: &[&str], consumed: Consumed<K, V>) -> LoopBuilder<K, V> {
         let mut topology = Topology::default();
         let topics = topics.iter().copied().map(SourceTopic::external).collect();
-        topology.add_source(CONSUME, topics, consumed.reset, consumed.source());
+        Editor::of(&mut topology).add_source(CONSUME, topics, consumed.reset, consumed.source());
         LoopBuilder {
             topology,
             outputs: Vec::new(),
@@ -186,10 +186,10 @@ impl<K: 'static, V: 'static> LoopBuilder<K, V> {
     ) -> Result<TransactionalLoop, TopologyError> {
         let (mut topology, outputs, process) = (self.topology, self.outputs.clone(), Arc::new(process));
         let body = move |builder: &mut NodeBuilder<'_>| Body::<K, V>::build(builder, &outputs, process.clone());
-        topology.add_processor(PROCESS, &[CONSUME], Arc::new(body));
+        Editor::of(&mut topology).add_processor(PROCESS, &[CONSUME], Arc::new(body));
         for output in self.outputs {
             let topic = SinkTopic::Static(SourceTopic::external(&output.topic));
-            topology.add_sink(&output.node, &[PROCESS], topic, output.sink);
+            Editor::of(&mut topology).add_sink(&output.node, &[PROCESS], topic, output.sink);
         }
         topology.validate()?;
         Ok(TransactionalLoop { topology })

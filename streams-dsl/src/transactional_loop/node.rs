@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, in_generation, operator};
 
 use super::{Declared, LoopTransaction, PROCESS};
 use crate::{BoxError, EventId, NewRecord, ProcessResult, Record, TaskContext, TopologyError};
@@ -75,14 +75,16 @@ impl<K, V> Downstream<K, V> for Body<K, V> {
         let place = cx.record_context();
         let mut transaction = LoopTransaction {
             queues: &mut queues,
-            event_id: EventId::of(Arc::clone(&place.topic), place.partition, place.offset)
-                .in_generation(place.generation()),
+            event_id: in_generation(
+                &EventId::of(Arc::clone(&place.topic), place.partition, place.offset),
+                place.generation(),
+            ),
             timestamp_ms: record.timestamp_ms,
             headers: record.headers,
             wants_commit: false,
             mistake: None,
         };
-        let processed = cx.try_user(PROCESS, || {
+        let processed = operator::try_user(cx, PROCESS, || {
             (self.process)(record, &mut transaction)?;
             transaction.mistake.take().map_or(Ok(()), Err)
         })?;

@@ -10,6 +10,7 @@ use streams_core::Window;
 use streams_core::stores::{WindowEnds, WindowRule};
 
 use super::{UnknownZone, Zone};
+use crate::internal::zone_rules;
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -156,7 +157,7 @@ impl fmt::Debug for Rules {
 impl Rules {
     fn window_of(&self, timestamp_ms: i64) -> Window {
         match &self.zone {
-            Ok(zone) => self.unit.window_of(zone.rules(), timestamp_ms),
+            Ok(zone) => self.unit.window_of(zone_rules(zone), timestamp_ms),
             Err(_) => Window::new(timestamp_ms, timestamp_ms),
         }
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use streams_core::Window;
-use streams_core::serde::TimeWindowed;
+use streams_core::serde::{TimeWindowed, with_window_ends};
 use streams_core::stores::WindowEnds;
 
 use super::{Calendar, Closing, Enumerable, millis};
@@ -108,7 +108,7 @@ impl CalendarWindows {
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
     pub fn key_serde<S>(&self, key: S) -> TimeWindowed<S> {
-        TimeWindowed::with_ends(key, self.ends())
+        with_window_ends(key, self.ends())
     }
 
     pub(crate) fn ends(&self) -> WindowEnds {

@@ -5,7 +5,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Weak;
 
 use streams_core::ProcessResult;
-use streams_core::processor::{EventTimer, OperatorTime, TaskContext};
+use streams_core::processor::{EventTimer, OperatorTime, TaskContext, operator};
 
 use super::Closing;
 
@@ -65,13 +65,13 @@ impl Finals {
 
     /// Returns the operator's stream time.
     pub(crate) fn time_ms(&self, cx: &TaskContext) -> i64 {
-        self.clock.get().map_or(-1, |clock| cx.observed(clock.time))
+        self.clock.get().map_or(-1, |clock| operator::observed(cx, clock.time))
     }
 
     /// The operator forwards nothing more for the windows that end at or before this time.
     pub(crate) fn complete_end_ms(&self, cx: &TaskContext) -> i64 {
         match (self.timer.get(), self.clock.get()) {
-            (None, Some(clock)) => clock.closing.last_closed_end_ms(cx.observed(clock.time)),
+            (None, Some(clock)) => clock.closing.last_closed_end_ms(operator::observed(cx, clock.time)),
             _ => self.joined_end_ms.get(),
         }
     }
@@ -79,7 +79,7 @@ impl Finals {
     /// Advances the operator's stream time without a record, and emits the windows that this closes.
     pub(crate) fn close_until(&self, cx: &mut TaskContext, time_ms: i64) -> ProcessResult {
         if let Some(clock) = self.clock.get() {
-            cx.advance_clock(clock.time, time_ms);
+            operator::advance_clock(cx, clock.time, time_ms);
         }
         match self.timer.get().and_then(Weak::upgrade) {
             Some(timer) => timer.fire(cx),

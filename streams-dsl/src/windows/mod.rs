@@ -12,7 +12,7 @@ pub(crate) mod silent_inputs;
 mod sliding;
 mod time;
 mod unlimited;
-mod zone;
+pub(crate) mod zone;
 mod zoned;
 
 use std::time::Duration;

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{NodeBuilder, TaskContext};
+use streams_core::processor::{NodeBuilder, TaskContext, operator};
 
 use super::finals::Finals;
 
@@ -44,7 +44,7 @@ impl Readers {
         for finals in self.finals.borrow().iter() {
             let Some(clock) = finals.clock.get() else { continue };
             // The windows that close at exactly this time may not have been emitted yet.
-            let before_ms = cx.observed(clock.time).max(-1).saturating_sub(1);
+            let before_ms = operator::observed(cx, clock.time).max(-1).saturating_sub(1);
             end_ms = end_ms.min(clock.closing.last_closed_end_ms(before_ms));
             end_ms = end_ms.min(finals.first_waiting_end_ms().unwrap_or(i64::MAX));
         }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use streams_core::ProcessResult;
 use streams_core::config::ProcessingOrder;
-use streams_core::processor::{NodeBuilder, PunctuationType, TaskContext};
+use streams_core::processor::{NodeBuilder, PunctuationType, TaskContext, operator};
 use streams_core::topology::timing::Upstream;
 
 use super::finals::Finals;
@@ -54,11 +54,11 @@ pub(crate) fn watch(builder: &mut NodeBuilder<'_>, aggregations: &[Aggregation])
         for input in &inputs {
             input.finals.last_record_ms.set(cx.now_ms());
         }
-        cx.track_input_progress(CHECK_INTERVAL_MS / 2);
+        operator::track_input_progress(cx, CHECK_INTERVAL_MS / 2);
         let lead = Cell::new(Lead::of(cx, &inputs));
         cx.schedule(PunctuationType::WallClockTime, CHECK_INTERVAL_MS, move |cx, _, _| {
             // An input whose records are still in a backlog is not silent.
-            if cx.input_drained_at_ms() >= Some(lead.get().wall_clock_ms) {
+            if operator::input_drained_at_ms(cx) >= Some(lead.get().wall_clock_ms) {
                 lead.get().advance_silent(cx, &inputs)?;
                 lead.set(Lead::of(cx, &inputs));
             }

@@ -37,12 +37,12 @@ impl Zone {
     pub fn name(&self) -> &str {
         &self.name
     }
+}
 
-    /// Returns the zone for calculations with the `jiff` crate.
-    #[must_use]
-    pub fn rules(&self) -> &TimeZone {
-        &self.rules
-    }
+/// Returns the zone for calculations with the `jiff` crate.
+#[must_use]
+pub fn zone_rules(zone: &Zone) -> &TimeZone {
+    &zone.rules
 }
 
 impl FromStr for Zone {

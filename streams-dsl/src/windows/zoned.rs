@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use streams_core::Window;
-use streams_core::serde::{DefaultSerde, Serde, SerdeError, TimeWindowed};
+use streams_core::serde::{DefaultSerde, Serde, SerdeError, TimeWindowed, with_window_ends};
 use streams_core::stores::{WindowEnds, WindowRule};
 
 use super::calendar::{LAST_MS, Unit};
 use super::{Closing, Zone, millis};
+use crate::internal::zone_rules;
 
 /// A key and the time zone of its [`ZonedWindows`].
 ///
@@ -154,12 +155,12 @@ impl ZonedWindows {
     /// Returns the window in `zone` that contains an event time (ms since the Unix epoch).
     #[must_use]
     pub fn window_of(&self, zone: &Zone, timestamp_ms: i64) -> Window {
-        self.rule.0.window_of(zone.rules(), timestamp_ms.max(0))
+        self.rule.0.window_of(zone_rules(zone), timestamp_ms.max(0))
     }
 
     /// Returns a serde for windowed keys that restores each window's end.
     pub fn key_serde<S>(&self, key: S) -> TimeWindowed<ZonedSerde<S>> {
-        TimeWindowed::with_ends(ZonedSerde(key), self.ends())
+        with_window_ends(ZonedSerde(key), self.ends())
     }
 
     /// Returns an error message unless the keys are written by [`ZonedSerde`], in which stores find the zone.
@@ -191,7 +192,7 @@ impl WindowRule for ZonePerKey {
     }
 
     fn end_of_key_ms(&self, key: &[u8], start_ms: i64) -> i64 {
-        let window = split(key).map(|(zone, _)| self.0.window_of(zone.rules(), start_ms.max(0)));
+        let window = split(key).map(|(zone, _)| self.0.window_of(zone_rules(&zone), start_ms.max(0)));
         window.map_or_else(|| self.end_ms(start_ms), |window| window.end_ms)
     }
 

@@ -6,6 +6,7 @@ mod log_time;
 mod own_inputs;
 mod sources;
 
+use streams_core::test_driver::core_of;
 use streams_dsl::prelude::*;
 use streams_dsl::{Calendar, DropReason};
 
@@ -143,7 +144,7 @@ fn a_timestamp_whose_window_would_overflow_is_dropped_and_moves_no_clock() {
     {
         let mut driver = driver(order, 1, |b| operator(&b.stream("in")));
         pipe(&mut driver, &[("a", 1, 5), ("a", 1, time_ms), ("a", 1, 6)]).unwrap();
-        let task = driver.core().status().tasks.remove(0);
+        let task = core_of(&driver).status().tasks.remove(0);
         let dropped = (
             task.counters.dropped_records,
             task.counters.dropped_for(DropReason::InvalidTimestamp),

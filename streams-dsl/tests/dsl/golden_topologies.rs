@@ -4,10 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
+use streams_core::config::parse_optimization;
 use streams_core::serde::{Long, Utf8};
-use streams_core::topology::{InternalTopic, InternalTopicDefaults, SubtopologyPlan, TopologyPlan};
+use streams_core::topology::{InternalTopic, InternalTopicDefaults, SubtopologyPlan, TopologyPlan, plan_of};
 use streams_dsl::{
-    BoxError, Branched, Connect, Consumed, Grouped, HOUR, JoinWindows, Joined, Materialized, Optimization, Processor,
+    BoxError, Branched, Connect, Consumed, Grouped, HOUR, JoinWindows, Joined, Materialized, Processor,
     ProcessorContext, Produced, Record, Repartitioned, SECOND, SessionWindows, SlidingWindows, Stores, StreamJoined,
     StreamsBuilder, Suppressed, TableJoined, TimeWindows, TopologyConfig,
 };
@@ -344,7 +345,7 @@ fn our_topologies_equal_javas() {
         let Some(program) = programs.get(text(case, "name")) else {
             continue;
         };
-        let optimization = Optimization::parse(text(case, "topology.optimization")).unwrap();
+        let optimization = parse_optimization(text(case, "topology.optimization")).unwrap();
         let builder = StreamsBuilder::new();
         program(&builder);
         let topology = builder
@@ -354,7 +355,7 @@ fn our_topologies_equal_javas() {
             })
             .unwrap();
         assert_eq!(topology.describe(), text(case, "describe"), "{}", text(case, "name"));
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         // Java leaves out a sub-topology whose topics are not known yet, those of a pattern.
         let known = plan.subtopologies.iter().filter(|sub| !sub.source_topics.is_empty());
         let topics: Vec<Value> = known.map(topics_of).collect();

@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex};
 
 use streams_core::processor::{ErrorHandlers, LogAndContinue};
 use streams_core::serde::Utf8;
+use streams_core::test_driver::core_of;
 use streams_dsl::{
     Consumed, DAY, DriverOptions, HOUR, Headers, Json, Materialized, StreamsBuilder, TimeWindows, Topology,
     TopologyTestDriver,
@@ -166,7 +167,7 @@ fn warnings_about_old_records(materialized: Materialized<String, i64>, age_ms: i
                 .pipe("in", Some(b"k"), Some(b"v"), now_ms - age_ms + at, Headers::empty())
                 .unwrap();
         }
-        let warned = driver.core().status().totals.lagging_tasks;
+        let warned = core_of(&driver).status().totals.lagging_tasks;
         assert!(warned <= 1);
     });
     log.lines("older than their changelog's retention")

@@ -6,6 +6,7 @@ use std::time::Duration;
 use streams_core::metrics::RecordingLevel;
 use streams_core::metrics::meters::{Recording, TaskMeters};
 use streams_core::runtime::RuntimeSettings;
+use streams_core::test_driver::core_of;
 use streams_dsl::{
     DriverOptions, EmitStrategy, Materialized, StreamsBuilder, Suppressed, TimeWindows, TopologyTestDriver,
 };
@@ -42,7 +43,7 @@ fn pipe(driver: &mut TopologyTestDriver, key: &str, times: &[i64]) {
 }
 
 fn sum(driver: &TopologyTestDriver, of: impl Fn(&TaskMeters) -> u64) -> u64 {
-    driver.core().task_meters().map(|(_, meters)| of(meters)).sum()
+    core_of(driver).task_meters().map(|(_, meters)| of(meters)).sum()
 }
 
 #[test]

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use streams_core::config::parse_optimization;
 use streams_core::processor::{ErrorHandlers, LogAndContinue};
 use streams_core::serde::{Long, Utf8};
 use streams_dsl::{
-    Consumed, DriverOptions, HOUR, Headers, MILLISECOND, Materialized, Optimization, StreamsBuilder, TimeWindows,
-    TopologyError, TopologyTestDriver,
+    Consumed, DriverOptions, HOUR, Headers, MILLISECOND, Materialized, StreamsBuilder, TimeWindows, TopologyError,
+    TopologyTestDriver,
 };
 
 use crate::common::{cached, longs, pipe, start, start_with};
@@ -173,7 +174,7 @@ fn building_twice_gives_the_same_topology() {
         .map(|key, value| (value.clone(), key.clone()));
     mapped.group_by_key().count(Materialized::with(Utf8, Long));
     let config = streams_dsl::TopologyConfig {
-        optimization: Optimization::parse("all").unwrap(),
+        optimization: parse_optimization("all").unwrap(),
         ..streams_dsl::TopologyConfig::default()
     };
     let (first, second) = (
@@ -181,7 +182,7 @@ fn building_twice_gives_the_same_topology() {
         builder.build_with(&config).unwrap(),
     );
     assert_eq!(first.describe(), second.describe());
-    assert!(Optimization::parse("single.store.self.joins").is_err());
+    assert!(parse_optimization("single.store.self.joins").is_err());
 }
 
 #[test]

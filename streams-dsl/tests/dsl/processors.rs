@@ -2,12 +2,14 @@
 
 use std::sync::Arc;
 
+use streams_core::config::parse_optimization;
 use streams_core::processor::{ErrorHandlers, LogAndContinue};
 use streams_core::serde::Utf8;
+use streams_core::test_driver::core_of;
 use streams_dsl::{
-    BoxError, Connect, DriverOptions, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, Headers, KStream,
-    Optimization, Processor, ProcessorContext, Produced, PunctuationType, PunctuatorId, Record, SECOND, Serde,
-    SerdeError, Stores, StreamsBuilder, TopologyConfig, TopologyTestDriver,
+    BoxError, Connect, DriverOptions, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, Headers, KStream, Processor,
+    ProcessorContext, Produced, PunctuationType, PunctuatorId, Record, SECOND, Serde, SerdeError, Stores,
+    StreamsBuilder, TopologyConfig, TopologyTestDriver,
 };
 
 /// Counts records in a store, tags each with a header and a later time, and lets a schedule zero the count.
@@ -180,7 +182,7 @@ impl Processor<String, i64, String, String> for Spell {
 
 #[test]
 fn repartition_is_not_moved_above_value_changing_operators() {
-    let optimization = Optimization::parse("merge.repartition.topics").unwrap();
+    let optimization = parse_optimization("merge.repartition.topics").unwrap();
     type Make = fn(&StreamsBuilder, &KStream<String, i64>) -> KStream<String, String>;
     let makers: [Make; 3] = [
         |_, stream| stream.process_values(|| Spell),
@@ -249,10 +251,10 @@ fn requested_commit_follows_the_current_record() {
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
     // The entire backlog is one transaction, unless a commit is requested.
     let mut commits_of = |values: [&str; 3]| {
-        let before = driver.core().status().totals.commits;
+        let before = core_of(&driver).status().totals.commits;
         let records = values.map(|value| (Some(&b"k"[..]), Some(value.as_bytes()), 1));
         driver.pipe_all("in", records).unwrap();
-        driver.core().status().totals.commits - before
+        core_of(&driver).status().totals.commits - before
     };
     assert_eq!(commits_of(["a", "a", "a"]), 1);
     assert_eq!(

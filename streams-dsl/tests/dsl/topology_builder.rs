@@ -1,5 +1,6 @@
 //! Manually built topologies, on the test driver.
 
+use streams_core::test_driver::planned_topology;
 use streams_dsl::{
     BoxError, Consumed, DriverOptions, Partitions, Processor, ProcessorContext, Produced, Record, Stores,
     StreamsBuilder, TopologyBuilder, TopologyTestDriver,
@@ -171,7 +172,7 @@ fn a_read_only_store_has_its_topic_as_changelog() {
         .connect_processor_and_state_stores("times", ["factors"])
         .add_sink("out", "out", ["times"], Produced::<String, i64>::default());
     let mut driver = driver(&builder);
-    let changelogs = &driver.plan().subtopologies[0].changelogs;
+    let changelogs = &planned_topology(&driver).subtopologies[0].changelogs;
     assert_eq!(changelogs.len(), 1);
     assert!(changelogs[0].source_topic && &*changelogs[0].topic.name == "factors-topic");
     pipe(&mut driver, "factors-topic", "k", 3, 0);

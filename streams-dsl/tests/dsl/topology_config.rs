@@ -1,5 +1,6 @@
 //! Tests the settings that affect how a topology is built.
 
+use streams_core::topology::{check_config, store_names, store_spec};
 use streams_dsl::{
     Consumed, DriverOptions, DslStore, DslStoreFormat, Grouped, HOUR, Headers, JoinWindows, Materialized, Optimization,
     SessionWindows, StreamJoined, StreamsBuilder, StreamsConfig, Suppressed, TimeWindows, Topology, TopologyConfig,
@@ -52,17 +53,17 @@ fn a_setting_that_the_topology_was_built_without_is_told() {
     let builder = StreamsBuilder::new();
     builder.table::<String, i64>("in").to_stream().to("out");
     let asked = settings(&[("topology.optimization", "all"), ("dsl.store.format", "headers")]);
-    let error = builder.build().unwrap().check_config(&asked).unwrap_err();
+    let error = check_config(&builder.build().unwrap(), &asked).unwrap_err();
     assert_eq!(
         error.to_string(),
         "the topology was built without topology.optimization, dsl.store.format, which the configuration sets; build it with \
          `build_with(&TopologyConfig::of(&config))`, or remove the setting"
     );
     let topology = builder.build_with(&TopologyConfig::of(&asked)).unwrap();
-    assert_eq!(topology.check_config(&asked), Ok(()));
+    assert_eq!(check_config(&topology, &asked), Ok(()));
     // An option set only in code is not a conflict, and a manually built topology has no build options.
-    assert_eq!(topology.check_config(&settings(&[])), Ok(()));
-    assert_eq!(Topology::new().check_config(&asked), Ok(()));
+    assert_eq!(check_config(&topology, &settings(&[])), Ok(()));
+    assert_eq!(check_config(&Topology::new(), &asked), Ok(()));
 }
 
 #[test]
@@ -92,9 +93,7 @@ fn stores_that_do_not_say_where_are_where_the_settings_say() {
 
     let persistent = |config: &TopologyConfig| {
         let topology = builder.build_with(config).unwrap();
-        let on_disk = topology
-            .store_names()
-            .filter(|name| topology.store_spec(name).unwrap().persistent);
+        let on_disk = store_names(&topology).filter(|name| store_spec(&topology, name).unwrap().persistent);
         on_disk.map(|name| name.to_string()).collect::<Vec<_>>()
     };
     for (key, value) in [

@@ -6,6 +6,7 @@ use streams_core::config::ProcessingGuarantee;
 use streams_core::kafka::{Overview, ThreadFailure, ThreadOverview};
 use streams_core::metrics::{DroppedRecords, RecordFailure, TaskActivity};
 use streams_core::runtime::{AbortReason, TaskPhase, TaskStatus};
+use streams_core::topology::json_graph;
 
 use super::{FindingSource, findings};
 
@@ -37,7 +38,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value, othe
         })),
         "memory_bytes": overview.memory_bytes,
         "memory_limit_bytes": overview.memory_limit_bytes,
-        "topology": overview.topology.to_json_graph(),
+        "topology": json_graph(&overview.topology),
         "threads": list(&overview.threads, |of| thread(of, overview.at_ms)),
         "tasks": by_id(tasks),
         "standbys": by_id(standbys),

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use streams_core::inspect::doctor;
 use streams_core::kafka::{ConditionKind, Overview, State, ThreadOverview};
-use streams_core::metrics::{DroppedRecords, ProblemCount};
+use streams_core::metrics::{DroppedRecords, describe_problem, sum_problems};
 use streams_core::operations::{HandOver, OperationsStatus};
 use streams_core::runtime::TaskPhase;
 
@@ -159,8 +159,8 @@ impl Findings {
 
     fn of_problems(&mut self, overview: &Overview) {
         let tasks = overview.threads.iter().flat_map(|thread| thread.activity.values());
-        for count in ProblemCount::sum(tasks.flat_map(|task| task.problems.clone())) {
-            let (text, problem) = count.describe(attachments(&overview.topology), overview.at_ms);
+        for count in sum_problems(tasks.flat_map(|task| task.problems.clone())) {
+            let (text, problem) = describe_problem(&count, attachments(&overview.topology), overview.at_ms);
             let runbook = problem.runbook.map(|(title, _)| title);
             self.add(
                 Severity::Warning,

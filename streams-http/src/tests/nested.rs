@@ -2,6 +2,7 @@
 
 use axum::Router;
 use streams_core::query::read_task;
+use streams_core::test_driver::local_stores;
 
 use super::*;
 
@@ -29,7 +30,7 @@ fn assert_finds_the_key(server: &RunningServer, path: &str) {
 fn nested_routes_forward_to_the_same_path() {
     let driver = filled();
     for (pattern, path) in [("/streams", "/streams"), ("/api/{version}/state", "/api/v1/state")] {
-        let owner = nested(pattern, &routes(driver.queries()));
+        let owner = nested(pattern, &routes(local_stores(&driver)));
         let asked = nested(pattern, &routes(elsewhere(&host(&owner))));
         assert_finds_the_key(&asked, path);
     }
@@ -39,13 +40,13 @@ fn nested_routes_forward_to_the_same_path() {
 fn a_nested_application_forwards_to_the_same_path() {
     let driver = filled();
     let serve = |stores| nested("/streams", &StateServer::new().application("billing", routes(stores)));
-    let owner = serve(driver.queries());
+    let owner = serve(local_stores(&driver));
     assert_finds_the_key(&serve(elsewhere(&host(&owner))), "/streams/billing");
 }
 
 #[test]
 fn nested_routes_reach_an_owner_without_the_path() {
     let driver = filled();
-    let owner = routes(driver.queries()).listen_on_loopback(0).unwrap();
+    let owner = routes(local_stores(&driver)).listen_on_loopback(0).unwrap();
     assert_finds_the_key(&nested("/streams", &routes(elsewhere(&host(&owner)))), "/streams");
 }

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use serde_json::{Value, json};
 use streams_core::operations::{Change, Changed, Operations, OperationsStatus};
+use streams_core::test_driver::local_stores;
 use streams_core::{Error, ProcessResult};
 
 use super::{block_on, filled, host, request};
@@ -117,7 +118,7 @@ fn applications_of_one_process_share_a_port_and_its_probes() {
     let (first, second) = (filled(), filled());
     let of = |driver: &streams_core::test_driver::TopologyTestDriver, ready: bool| {
         StateServer::new()
-            .stores(driver.queries())
+            .stores(local_stores(driver))
             .health(|| true, move || ready)
     };
     let security = Security::default().bearer_token("secret");

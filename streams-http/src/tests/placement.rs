@@ -1,6 +1,8 @@
 //! Queries by key for stores whose rows are not in the partition that their key hashes to.
 
 use streams_core::murmur2::partition_for_key;
+use streams_core::test_driver::local_stores;
+use streams_core::topology::plan_of;
 
 use super::*;
 
@@ -71,7 +73,7 @@ fn filled() -> TopologyTestDriver {
 /// An instance without tasks. `owners` has the owner of each partition.
 fn front(owners: [&HostInfo; 3]) -> RunningServer {
     let (topology, board) = (Arc::new(topology()), Arc::new(QueryRegistry::default()));
-    let plan = Arc::new(topology.plan("app", &Default::default()).unwrap());
+    let plan = Arc::new(plan_of(&topology, "app", &Default::default()).unwrap());
     let mut topics = Topics::new("app");
     topics.set_partitions("in", PARTITIONS);
     board.know_topics(&plan, &topics);
@@ -131,7 +133,7 @@ fn local_queries_find_every_key_in_every_kind_of_store() {
             history.next().map(|row| row.unwrap().value),
         ];
         assert_eq!(found, [Some(n); 10], "{key}");
-        let partition = driver.queries().partition_of("declared", key.as_bytes()).unwrap();
+        let partition = local_stores(&driver).partition_of("declared", key.as_bytes()).unwrap();
         assert_eq!(partition, partition_for_key(format!("c{n}").as_bytes(), PARTITIONS));
     }
     assert_eq!(months.get(&"absent".to_owned()).unwrap().result, None);
@@ -140,7 +142,7 @@ fn local_queries_find_every_key_in_every_kind_of_store() {
 #[test]
 fn http_finds_every_key_on_the_owner_and_through_another_instance() {
     let driver = filled();
-    let owner = serve(driver.queries(), &Security::default());
+    let owner = serve(local_stores(&driver), &Security::default());
     let front = front([&host(&owner); 3]);
     for server in [&owner, &front] {
         for n in 0..CUSTOMERS {
@@ -191,7 +193,7 @@ fn the_windows_of_a_key_in_several_partitions_are_all_returned() {
     assert_eq!(fetched(Direction::Forward), all);
     assert!(fetched(Direction::Reverse).iter().eq(all.iter().rev()));
 
-    let owner = serve(driver.queries(), &Security::default());
+    let owner = serve(local_stores(&driver), &Security::default());
     let front = front([&host(&owner); 3]);
     assert_eq!(values(&get(&front, "/stores/regions?key=north").1), all);
     for limit in [1, 4, 13, 20] {
@@ -216,7 +218,7 @@ fn key_present_in_several_partitions_requires_an_explicit_partition() {
     assert!(error.contains("[0, 1, 2]") && error.contains("in_partition"), "{error}");
     assert!(totals.in_partition(1).get(&key).unwrap().result.is_some());
 
-    let server = serve(driver.queries(), &Security::default());
+    let server = serve(local_stores(&driver), &Security::default());
     assert_eq!(values(&get(&server, "/stores/totals?key=all").1).len(), 3);
     assert_eq!(values(&get(&server, "/stores/totals?key=all&partition=1").1).len(), 1);
     let client = StoresClient::new([host(&server)], &Security::default()).unwrap();
@@ -229,7 +231,7 @@ fn key_present_in_several_partitions_requires_an_explicit_partition() {
 #[test]
 fn an_unreachable_partition_is_an_error_and_never_an_empty_answer() {
     let driver = filled();
-    let owner = serve(driver.queries(), &Security::default());
+    let owner = serve(local_stores(&driver), &Security::default());
     // It has no stores to serve, and rejects every request.
     let broken = StateServer::new()
         .merge(axum::Router::new().fallback(|| async { axum::http::StatusCode::SERVICE_UNAVAILABLE }));

@@ -12,6 +12,8 @@ use openssl::x509::{X509, X509NameBuilder};
 
 use super::*;
 
+use streams_core::test_driver::local_stores;
+
 fn write_identity(certificate: &Path, key: &Path) {
     let pair = PKey::from_rsa(Rsa::generate(2048).unwrap()).unwrap();
     let mut name = X509NameBuilder::new().unwrap();
@@ -45,7 +47,7 @@ fn tls_connections_trust_only_configured_authorities() {
     write_identity(&certificate, &key);
     let security = Security::default().tls(&certificate, &key).authorities(&certificate);
     let driver = filled();
-    let owner = serve(driver.queries(), &security);
+    let owner = serve(local_stores(&driver), &security);
     let other = serve(elsewhere(&host(&owner)), &security);
     // A client that never starts its TLS session does not block others.
     let _silent = TcpStream::connect(other.address()).unwrap();

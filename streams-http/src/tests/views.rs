@@ -3,6 +3,7 @@
 use std::net::TcpListener;
 
 use streams_core::query::read_task;
+use streams_core::test_driver::local_stores;
 
 use super::*;
 use crate::internal::ViewError;
@@ -31,7 +32,7 @@ fn own_routes_come_before_those_of_the_library() {
     let own = axum::Router::new()
         .route("/both", text("own"))
         .fallback(async || "fallback");
-    let server = StateServer::new().stores(driver.queries()).merge(own);
+    let server = StateServer::new().stores(local_stores(&driver)).merge(own);
     let server = routes_with_views(server, &[crate::Scope::Read], move |_| {
         axum::Router::new()
             .route("/both", text("library"))
@@ -53,7 +54,7 @@ fn own_routes_come_before_those_of_the_library() {
 #[test]
 fn live_owner_is_preferred_over_its_standby() {
     let driver = filled();
-    let [owner, standby] = [(); 2].map(|()| serve_view(driver.queries()));
+    let [owner, standby] = [(); 2].map(|()| serve_view(local_stores(&driver)));
     let asked = serve_view(with_copy(&host(&owner), Some(&host(&standby))));
     assert_eq!(get(&asked, STALE), (200, json!({"stale": false})));
 }
@@ -63,7 +64,7 @@ fn a_standby_replaces_a_silent_owner_only_on_request() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     let owner = HostInfo::new("127.0.0.1", silent.local_addr().unwrap().port());
     let driver = filled();
-    let standby = serve_view(driver.queries());
+    let standby = serve_view(local_stores(&driver));
     let asked = serve_view(with_copy(&owner, Some(&host(&standby))));
     assert_eq!(get(&asked, STALE), (200, json!({"stale": true})));
     let (status, body) = request(asked.address(), "/sum/7", "x-streams-timeout-ms: 200\r\n");

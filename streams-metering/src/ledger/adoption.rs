@@ -8,6 +8,7 @@ use super::past_statements::statement_expiry;
 use super::rows::Table;
 use super::window::{PeriodRow, period_key};
 use super::{Fallible, Output};
+use crate::credits::drawn_credits;
 use crate::issued::{Approval, Approved, number_of};
 use crate::output::split_id;
 use crate::rating::{Extents, Legacy};
@@ -129,7 +130,7 @@ impl Book<'_> {
     }
 
     fn check_sums(&mut self, row: &PeriodRow, approval: &Approval) -> Fallible {
-        let (mut total, credits) = (Decimal::default(), row.drawn.credits());
+        let (mut total, credits) = (Decimal::default(), drawn_credits(&row.drawn));
         for (_, json) in self.tables.all(Table::Issued, &row.key())? {
             for line in serde_json::from_slice::<Vec<Line>>(&json)? {
                 total += &line.amount;

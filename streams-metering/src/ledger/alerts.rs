@@ -8,6 +8,7 @@ use super::book::Book;
 use super::window::PeriodRow;
 use crate::Alert;
 use crate::rating::{Balance, Contract, Rated};
+use crate::thresholds::crossed_levels;
 
 /// The `threshold` of a grant's alert.
 const LOW_BALANCE: &str = "low_balance";
@@ -20,7 +21,7 @@ impl Book<'_> {
             let value = meter.map_or(Some(&period.spend), |meter| period.quantities.get(meter));
             let value = value.cloned().unwrap_or_default();
             let mut peak = row.peaks.get(&threshold.name).cloned().unwrap_or_default();
-            for level in threshold.at.crossed(&peak, &value) {
+            for level in crossed_levels(&threshold.at, &peak, &value) {
                 peak = level.clone();
                 row.peaks.insert(threshold.name.clone(), level.clone());
                 self.output.push(Output::Alert(Alert {

@@ -10,6 +10,7 @@ use super::rows::{Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
 use super::{Fallible, STEP_INTERVAL_MS};
+use crate::credits::drawn_credits;
 use crate::rating::Contract;
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, Origin, RejectReason, StatementKind, Time, lines};
 
@@ -259,12 +260,14 @@ impl Book<'_> {
         };
         let (lines, credits) = (
             lines::difference(&old.lines, &new.lines),
-            &new.drawn.credits() - &old.drawn.credits(),
+            &drawn_credits(&new.drawn) - &drawn_credits(&old.drawn),
         );
         let (row, kind) = (PeriodRow::new(&old), (StatementKind::Preview, &*name));
         self.emit(&row, kind, &lines, &credits)?;
         let change = self.statement_of(&row, kind, &lines, &credits);
-        let total_before = self.statement_of(&row, kind, &old.lines, &old.drawn.credits()).total;
+        let total_before = self
+            .statement_of(&row, kind, &old.lines, &drawn_credits(&old.drawn))
+            .total;
         Ok(Preview {
             statement: change.id,
             currency: change.currency,

@@ -10,6 +10,7 @@ use super::book::Book;
 use super::rows::Table;
 use super::slices::Slice;
 use super::window::{PeriodRow, period_key};
+use crate::credits::drawn_credits;
 use crate::digest::{LineDigest, group_digest};
 use crate::meter::Aggregation;
 use crate::output::split_id;
@@ -128,7 +129,7 @@ impl Book<'_> {
             &PeriodRow::new(period),
             (StatementKind::Draft, "open"),
             &period.lines,
-            &period.drawn.credits(),
+            &drawn_credits(&period.drawn),
         );
         statement.lines.clone_from(&period.lines);
         let usage = self.explain((&statement, Some(&period.extents)), &[], is_wanted)?;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use streams_core::codec::MetadataKey;
+use streams_core::processor::operator;
 use streams_core::restore::restore_marks;
 use streams_dsl::{BoxError, TaskContext, partition_for_key};
 
@@ -99,11 +100,11 @@ pub(super) struct Guard {
 impl Guard {
     /// Returns `None` unless the task is behind the topic.
     pub(super) fn open(cx: &mut TaskContext, issued: Option<&Arc<Issued>>) -> Fallible<Option<Self>> {
-        let clock = cx.operator_time(COMPARED);
-        let Some(issued) = issued.filter(|_| cx.observed(clock) < Self::mark(cx)) else {
+        let clock = operator::operator_time(cx, COMPARED);
+        let Some(issued) = issued.filter(|_| operator::observed(cx, clock) < Self::mark(cx)) else {
             return Ok(None);
         };
-        cx.advance_clock(clock, 0);
+        operator::advance_clock(cx, clock, 0);
         let mut guard = Guard {
             issued: Arc::clone(issued),
             unexamined: BTreeSet::new(),
@@ -133,8 +134,8 @@ impl Guard {
         let is_done =
             self.unexamined.is_empty() && self.outstanding.values().all(is_foreign) && self.latest < Some(now);
         if is_done {
-            let clock = cx.operator_time(COMPARED);
-            cx.advance_clock(clock, Self::mark(cx));
+            let clock = operator::operator_time(cx, COMPARED);
+            operator::advance_clock(cx, clock, Self::mark(cx));
         }
         is_done
     }

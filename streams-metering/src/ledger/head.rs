@@ -8,7 +8,7 @@ use crate::Time;
 use crate::pipeline::wire::Binary;
 use crate::rating::Headroom;
 
-/// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+/// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::pipeline::ACCOUNTS_STORE).
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Head {
     pub(super) as_of: Time,
@@ -23,7 +23,7 @@ pub(crate) struct Head {
     pub(super) headroom: Headroom,
 }
 
-/// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+/// A row of [`ACCOUNTS_STORE`](crate::pipeline::ACCOUNTS_STORE).
 #[derive(Clone)]
 pub(crate) enum AccountRow {
     Head(Box<Head>),

@@ -43,7 +43,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::codec::MetadataKey;
-use streams_core::processor::restamp_rejected_outputs;
+use streams_core::processor::{operator, restamp_rejected_outputs};
 use streams_core::query::ComputedValues;
 use streams_dsl::internal::{set_computed_values, set_definitions};
 use streams_dsl::prelude::*;
@@ -75,10 +75,11 @@ pub use self::subscriptions::{Change, SubscriptionHistory};
 use self::unbilled::{PENDING_PREFIX, Pending};
 pub use self::usage::CORRECTION_DELAY_MS;
 use crate::meter::Reading;
+use crate::output::LinePage;
 use crate::pipeline::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Usage};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, RunMode, counter, now, revisions};
 use crate::rating::{Fact, FactKind};
-use crate::{Account, Alert, CountedUsage, Counts, LinePage, Period, Reject, Statement, Time, problems};
+use crate::{Account, Alert, CountedUsage, Counts, Period, Reject, Statement, Time, problems};
 
 pub(crate) const ALERTS: SideOutput<String, Alert> = SideOutput::new("metering-alerts");
 pub(crate) const REJECTS: SideOutput<String, Reject> = SideOutput::new("metering-rejects");
@@ -166,8 +167,8 @@ fn usage_clock(cx: &mut Context<'_>, time_ms: i64) -> Time {
     if cx.processing_order() != ProcessingOrder::Arrival {
         return Time::MAX;
     }
-    let clock = cx.operator_time(MetadataKey::MeteringUsage.text());
-    Time(cx.advance_clock(clock, time_ms))
+    let clock = operator::operator_time(cx, MetadataKey::MeteringUsage.text());
+    Time(operator::advance_clock(cx, clock, time_ms))
 }
 
 /// Returns the generation of a command's offset.

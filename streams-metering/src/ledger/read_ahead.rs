@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use streams_core::processor::is_timer;
 use streams_core::stores::{is_disk_slow, read_ahead_then};
 use streams_dsl::{ReadAhead, Upcoming};
 
@@ -17,7 +18,7 @@ pub(super) fn request_rows(stores: &Rc<Handles>, rows: &mut ReadAhead<'_>, recor
     let prefix = [customer.as_bytes(), &[0]].concat();
     let Some(time) = record.value().and_then(event_time) else {
         stores.accounts.read_ahead(rows, customer);
-        if record.is_timer() || record.value().is_some() {
+        if is_timer(&record) || record.value().is_some() {
             stores.ledger.read_prefix_ahead(rows, &prefix);
         }
         return;

@@ -7,9 +7,11 @@ use super::rows::Table;
 use super::window::{PeriodRow, Window, counts_in, period_id};
 use super::{Fallible, Output};
 use crate::account::{Detail, LineTotal};
+use crate::credits::drawn_credits;
 use crate::digest::digest;
+use crate::output::LinePage;
 use crate::rating::{Contract, Extents, Rated};
-use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, Time, lines};
+use crate::{Decimal, Drawn, Group, Line, Period, PeriodState, Statement, StatementKind, Time, lines};
 
 const MAX_DRAWS: usize = 250;
 
@@ -38,7 +40,7 @@ impl Book<'_> {
                 row,
                 (StatementKind::Draft, "draft"),
                 &period.lines,
-                &period.drawn.credits(),
+                &drawn_credits(&period.drawn),
             )?;
         }
         if !is_closed {
@@ -51,7 +53,7 @@ impl Book<'_> {
                 row,
                 (StatementKind::Final, "final"),
                 &period.lines,
-                &period.drawn.credits(),
+                &drawn_credits(&period.drawn),
             )?;
             self.put_issued(row, &[], &period.lines)?;
             note_draws(contract, row, &period.drawn);
@@ -109,7 +111,7 @@ impl Book<'_> {
         }
         let (changes, credits) = (
             lines::difference(&issued, lines),
-            &drawn.credits() - &row.drawn.credits(),
+            &drawn_credits(drawn) - &drawn_credits(&row.drawn),
         );
         if !changes.is_empty() || !credits.is_zero() {
             row.corrections += 1;

@@ -10,6 +10,7 @@ use super::Fallible;
 use super::book::Book;
 use super::rows::{Table, time_key};
 use super::slices::Slice;
+use crate::credits::drawn_credits;
 use crate::pipeline::RunMode;
 use crate::rating::{self, Balance, Contract, Facts, Opening, Rated, Span};
 use crate::{Counts, Decimal, Drawn, PeriodState, Rounding, Time};
@@ -174,7 +175,7 @@ impl Book<'_> {
         // A statement of a release that priced differently can have drawn another amount, and that is what the grants have lost.
         let issued = rated.0.iter().filter_map(|period| {
             let row = window.rows.get(&period_key(period.range.start, &period.subscription))?;
-            (window.keeps(row, period) && row.drawn.credits() != period.drawn.credits()).then_some(row)
+            (window.keeps(row, period) && drawn_credits(&row.drawn) != drawn_credits(&period.drawn)).then_some(row)
         });
         facts.paid.extend(issued.map(|row| (row.start, &*row.subscription)));
         if facts.paid.is_empty() {

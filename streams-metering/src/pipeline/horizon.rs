@@ -1,6 +1,7 @@
 //! Remembers that the horizon was shorter, because the ids of that time still expire early.
 
 use streams_core::codec::MetadataKey;
+use streams_core::processor::operator;
 use streams_core::stores::first_lifetime_ms;
 use streams_dsl::{ProcessResult, TaskContext, TtlStore};
 
@@ -12,15 +13,15 @@ const AHEAD_MS: i64 = 86_400_000;
 
 /// Reads a number from the task's committed clocks. Those only grow, so it is the difference of two.
 fn get(cx: &mut TaskContext, name: MetadataKey) -> i64 {
-    let [up, down] = ["+", "-"].map(|sign| cx.operator_time(&name.with(sign)));
-    cx.observed(up).max(0) - cx.observed(down).max(0)
+    let [up, down] = ["+", "-"].map(|sign| operator::operator_time(cx, &name.with(sign)));
+    operator::observed(cx, up).max(0) - operator::observed(cx, down).max(0)
 }
 
 fn set(cx: &mut TaskContext, name: MetadataKey, value: i64) {
     let change = value - get(cx, name);
-    let clock = cx.operator_time(&name.with(if change < 0 { "-" } else { "+" }));
+    let clock = operator::operator_time(cx, &name.with(if change < 0 { "-" } else { "+" }));
     if change != 0 {
-        cx.advance_clock(clock, cx.observed(clock).max(0) + change.abs());
+        operator::advance_clock(cx, clock, operator::observed(cx, clock).max(0) + change.abs());
     }
 }
 

@@ -32,7 +32,7 @@ use crate::{Alert, Conflict, CountedUsage, Error, Meter, Origin, Reject, Stateme
 pub const ACCOUNTS_STORE: &str = "metering-accounts";
 /// The store of final [`Period`](crate::Period)s by `CUSTOMER/START`, as in the ids of statements.
 pub const PERIODS_STORE: &str = "metering-periods";
-/// The store of the [`LinePage`](crate::LinePage)s of large statements, by the statement's id, a slash and the page's number
+/// The store of the [`LinePage`](crate::output::LinePage)s of large statements, by the statement's id, a slash and the page's number
 /// in six digits, from `000001`. A page is kept for two horizons.
 pub const LINES_STORE: &str = "metering-lines";
 
@@ -196,13 +196,6 @@ impl Metering {
         self
     }
 
-    /// Sets how many facts fill a slice of the ledger, so that a test can split slices with few events.
-    #[must_use]
-    pub fn slice_facts(mut self, facts: u16) -> Self {
-        self.slice_facts = facts.max(1).into();
-        self
-    }
-
     /// Adds the pipeline to `builder`. It reads events of type `E` from `usage_topic` and
     /// [`AccountCommand`](crate::AccountCommand)s from `accounts_topic`; both may have any keys and any number of partitions.
     /// A topology can have one pipeline.
@@ -331,6 +324,13 @@ impl Metering {
             Meter::warnings(&self.meters).for_each(|warning| tracing::warn!("{warning}"));
         });
     }
+}
+
+/// Sets how many facts fill a slice of the ledger, so that a test can split slices with few events.
+#[must_use]
+pub fn slice_facts(mut metering: Metering, facts: u16) -> Metering {
+    metering.slice_facts = facts.max(1).into();
+    metering
 }
 
 /// Declares the entries that the steps keep in the offset metadata, so that a store's clock cannot share one unnoticed.

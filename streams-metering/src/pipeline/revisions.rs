@@ -1,6 +1,7 @@
 //! Records when a setting last changed that a replay would apply to all input.
 
 use streams_core::codec::{CommitMetadata, MetadataKey};
+use streams_core::processor::operator;
 use streams_dsl::TaskContext;
 
 use super::Metering;
@@ -55,15 +56,15 @@ pub(crate) fn record(cx: &mut TaskContext, settings: &Metering) {
         (Setting::Rule, RULE_VERSION),
     ] {
         let value = i64::from(u32::from_be_bytes(digest([&*value.to_string()])) >> (u32::BITS - DIGEST_BITS));
-        let clock = cx.operator_time(setting.clock());
-        let recorded = cx.observed(clock);
+        let clock = operator::operator_time(cx, setting.clock());
+        let recorded = operator::observed(cx, clock);
         // Releases up to 0.1.3 have another rule, and do not record it.
         let had_other_rule = matches!(setting, Setting::Rule) && cx.stream_time_ms() >= 0;
         if recorded < 0 && !had_other_rule {
-            cx.advance_clock(clock, value);
+            operator::advance_clock(cx, clock, value);
         } else if recorded % (1 << DIGEST_BITS) != value {
             let seconds = (cx.now_ms() / 1_000).max(recorded >> DIGEST_BITS) + 1;
-            cx.advance_clock(clock, (seconds << DIGEST_BITS) | value);
+            operator::advance_clock(cx, clock, (seconds << DIGEST_BITS) | value);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Whether one price differs from another only in ways that make it cheaper.
 
 use super::shape::FINEST;
-use super::{Blocks, Price, Quantity, Tier, fill};
+use super::{Blocks, Price, Quantity, Tier, fill, tier_containing};
 use crate::Decimal;
 
 impl Price {
@@ -68,7 +68,7 @@ fn are_tiers_at_most(own: &[Tier], others: &[Tier], most: &Decimal) -> bool {
     let compared = reached(own).max(reached(others));
     let [own_fees, other_fees] = [own, others].map(|tiers| flat_fees(tiers).take(compared).map(|(_, fee)| fee));
     let is_no_dearer = |units: &Decimal| {
-        let [own, other] = [own, others].map(|tiers| Tier::containing(tiers, units).map(|tier| &tier.unit));
+        let [own, other] = [own, others].map(|tiers| tier_containing(tiers, units).map(|tier| &tier.unit));
         own <= other
     };
     own_fees.eq(other_fees) && starts(own, others, most).iter().all(is_no_dearer)

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::ratio::Ratio;
 use super::{Cycle, Terms};
+use crate::schedule::period_index;
 use crate::{PricePlan, Schedule, Time};
 
 /// The most that the clocks of two time zones differ by. A period after a kept one is prorated entirely if it is no longer.
@@ -195,6 +196,6 @@ impl<'c> Span<'c> {
 
 /// Returns the number of periods from a schedule's anchor to `time`.
 fn periods_until(schedule: &Schedule, time: Time) -> Ratio {
-    let (index, period) = (schedule.index_of(time), schedule.period_of(time));
+    let (index, period) = (period_index(schedule, time), schedule.period_of(time));
     &Ratio::new(index, 1) + &Ratio::new(time.0 - period.start.0, period.end.0 - period.start.0)
 }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::meter::{Aggregation, Reading};
 use crate::pipeline::wire::EventKey;
+use crate::price::percentage_fee;
 use crate::{Decimal, Group, OffsetRange, Percentage, Rounding, RoundingMode, Time};
 
 /// Something that the ledger has learned about a customer's usage.
@@ -180,7 +181,7 @@ impl Tally {
         for (bounds, sum) in &mut self.fees {
             *sum += &match &fact.kind {
                 FactKind::Opening { fees, .. } => fees.clone().unwrap_or_default(),
-                _ => signed(&bounds.fee(&reading.value)),
+                _ => signed(&percentage_fee(bounds, &reading.value)),
             };
         }
         match reading.aggregation {

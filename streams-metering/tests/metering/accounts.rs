@@ -1,6 +1,7 @@
 //! Pending usage, credits, thresholds and counts.
 
 use serde_json::json;
+use streams_metering::inspect::is_conserved;
 use streams_metering::*;
 
 use crate::harness::*;
@@ -46,7 +47,7 @@ fn every_event_of_a_period_has_one_outcome() {
     let counts = service.account().periods[0].counts;
     let outcomes = (counts.billed, counts.duplicate, counts.rejected, counts.voided);
     assert_eq!((counts.received, outcomes), (5, (1, 1, 2, 1)));
-    assert!(counts.is_conserved());
+    assert!(is_conserved(&counts));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use fastrand::Rng;
 use serde_json::{Value, json};
 use streams_dsl::prelude::*;
-use streams_metering::inspect::Memo;
+use streams_metering::inspect::{Memo, slice_facts};
 use streams_metering::*;
 
 use crate::harness::*;
@@ -28,7 +28,7 @@ fn each_level_is_reported_by_the_event_that_reaches_it() {
     for seed in 0..40 {
         let (mut random, (meter, quantity)) = (Rng::with_seed(seed), METERS[seed as usize % METERS.len()]);
         let metering = Metering::new().meter(meter("units", "units").group_by(["model"]));
-        let mut service = Service::new(metering.slice_facts(random.choice([4, 30_000]).unwrap()));
+        let mut service = Service::new(slice_facts(metering, random.choice([4, 30_000]).unwrap()));
         // At a price of 1, the amount is the quantity. Its rounding does not matter at whole levels with so few events.
         let watched = random.bool().then_some("units");
         let threshold = json!({"name": "n", "meter": watched, "at": {"levels": [7], "then_every": 7}});
@@ -182,7 +182,7 @@ fn headroom_from_an_earlier_release_misses_no_alert() {
         1
     );
     let config = StreamsConfig::new("billing", "localhost:9092").processing_order(ProcessingOrder::EventTime);
-    let upgraded = topology(Metering::new().meter(Meter::max("units", "units")).slice_facts(160));
+    let upgraded = topology(slice_facts(Metering::new().meter(Meter::max("units", "units")), 160));
     service
         .driver
         .restart_with(upgraded.with_time_settings(&config))

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fastrand::Rng;
 use serde_json::{Value, json};
 use streams_dsl::prelude::*;
+use streams_metering::inspect::period_boundary;
 use streams_metering::*;
 
 use crate::cases::*;
@@ -184,8 +185,8 @@ fn bill(random: &mut Rng, starts: &BTreeSet<i64>, charges: &[Vec<Value>]) -> Vec
         .choice(["UTC", "America/Los_Angeles", "Europe/Berlin", "+05:30"])
         .unwrap();
     let schedule = Schedule::new("2026-03-31T12:00:00", zone, 32, Unit::Day).unwrap();
-    let (start, end) = (random.choice([schedule.boundary(0), day(0)]).unwrap(), day(30));
-    let end = random.choice([schedule.boundary(1), end]).unwrap();
+    let (start, end) = (random.choice([period_boundary(&schedule, 0), day(0)]).unwrap(), day(30));
+    let end = random.choice([period_boundary(&schedule, 1), end]).unwrap();
     let customers = Vec::from_iter((0..=starts.len()).map(|number| format!("c{number}")));
     for (version, change) in starts.iter().enumerate() {
         let charges = Vec::from_iter(charges.iter().map(|own| &own[version]));

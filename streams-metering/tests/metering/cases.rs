@@ -1,7 +1,9 @@
 //! Plans as they are sold, and senders as they behave. Each case runs in log-time order and in event-time order.
 
 use serde_json::{Value, json};
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
+use streams_metering::inspect::{LINES_STORE, LinePage, PERIODS_STORE, drawn_credits, slice_facts};
 use streams_metering::*;
 
 use crate::harness::*;
@@ -381,7 +383,7 @@ fn a_period_draws_on_any_number_of_grants() {
     let grants = (0..260).map(|id| ("04-01", grant("04-01", 1, json!({"id": format!("{id:0250}")}))));
     let steps = Vec::from_iter([april(json!({}))].into_iter().chain(grants).chain([used("04-02", 300)]));
     // Small slices also make the parts of a stored row small.
-    let metering = Metering::new().meter(sum()).slice_facts(100);
+    let metering = slice_facts(Metering::new().meter(sum()), 100);
     let mut service = run(ProcessingOrder::LogTime, metering, &steps, "05-02");
     service.write(
         "usage",
@@ -394,7 +396,7 @@ fn a_period_draws_on_any_number_of_grants() {
     let id = format!("acme/{}", time("04-01"));
     let period = service.driver.ttl_value::<String, Period>(PERIODS_STORE, &id);
     let drawn = period.unwrap().unwrap().value.drawn;
-    assert_eq!((drawn.grants.len(), drawn.credits()), (251, number("260")));
+    assert_eq!((drawn.grants.len(), drawn_credits(&drawn)), (251, number("260")));
 }
 
 #[test]
@@ -411,7 +413,7 @@ fn a_large_backdated_change_takes_steps_and_keeps_the_order_of_commands() {
     ];
     steps.extend(commands.map(|command| ("05-02", command)));
     for order in [ProcessingOrder::LogTime, ProcessingOrder::EventTime] {
-        let metering = Metering::new().meter(sum()).slice_facts(3);
+        let metering = slice_facts(Metering::new().meter(sum()), 3);
         let mut service = run(order, metering, &steps, "05-02");
         let mut totals = service.totals();
         assert_eq!(totals.len() == 1, order == ProcessingOrder::LogTime, "{totals:?}");
@@ -634,7 +636,7 @@ fn many_lines(lines: usize, partitions: i32) {
             .unwrap()
     });
     assert_eq!(pages.map(|page| page.value.lines.len()).sum::<usize>(), lines);
-    let broker = service.driver.broker();
+    let broker = broker_of(&service.driver);
     for (_, record) in broker.topic_names().flat_map(|topic| broker.read_committed(topic)) {
         assert!(record.value.map_or(0, |value| value.len()) < 1_000_000);
     }

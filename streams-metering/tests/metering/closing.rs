@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
-use streams_core::test_driver::pass_time_to;
+use streams_core::test_driver::{broker_of, pass_time_to};
 use streams_dsl::lock::{LockVerdict, TopologyLock};
 use streams_dsl::prelude::*;
 use streams_metering::*;
@@ -30,7 +30,7 @@ fn wait_until(service: &mut Service, time: Time) {
 
 /// Returns each statement's id, and how long after the end of its period it was issued.
 fn delays(service: &Service) -> Vec<(String, i64)> {
-    let records = service.driver.broker().read_committed("statements").into_iter();
+    let records = broker_of(&service.driver).read_committed("statements").into_iter();
     let delays = records.map(|(_, record)| {
         let statement: Statement = serde_json::from_slice(&record.value.unwrap()).unwrap();
         (statement.id, record.timestamp_ms - statement.end.0)

@@ -1,6 +1,7 @@
 //! Command ids, commands that undo others, and the limits on backdating.
 
 use serde_json::{Value, json};
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
 use streams_metering::*;
 
@@ -43,7 +44,7 @@ fn an_id_of_an_earlier_release_ignores_any_content() {
     const CHANGELOG: &str = "billing-metering-ledger-changelog";
     let mut service = Service::partitioned(Metering::new().meter(sum()), ProcessingOrder::EventTime, 1);
     service.command("04-01", &with(april(json!({"fee": 30})).1, json!({"id": "start"})));
-    let rows = service.driver.broker().read_committed(CHANGELOG).into_iter();
+    let rows = broker_of(&service.driver).read_committed(CHANGELOG).into_iter();
     let key = rows
         .filter_map(|(_, row)| row.key)
         .find(|key| key.starts_with(b"acme\0d"));

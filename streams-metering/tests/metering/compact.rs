@@ -2,6 +2,7 @@
 
 use fastrand::Rng;
 use serde_json::json;
+use streams_core::test_driver::broker_of;
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::prelude::*;
 use streams_metering::*;
@@ -20,10 +21,7 @@ fn start(meters: &[Meter]) -> Service {
 }
 
 fn account_version(service: &Service) -> u8 {
-    let rows = service
-        .driver
-        .broker()
-        .read_committed("billing-metering-accounts-changelog");
+    let rows = broker_of(&service.driver).read_committed("billing-metering-accounts-changelog");
     let (_, row) = rows
         .iter()
         .rfind(|(_, row)| row.key.as_deref() == Some(b"acme".as_slice()))

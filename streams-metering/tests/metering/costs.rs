@@ -1,6 +1,8 @@
 //! Budgets for work that an event or a period must not cause. Allocations stand for time, because a rating allocates for each line.
 
 use serde_json::{Value, json};
+use streams_core::test_driver::broker_of;
+use streams_metering::inspect::{PERIODS_STORE, slice_facts};
 use streams_metering::*;
 
 use crate::harness::*;
@@ -76,13 +78,11 @@ fn retries_for_a_final_period_cause_no_rating() {
 
 #[test]
 fn an_earlier_event_does_not_rewrite_many_of_one_timestamp() {
-    let mut service = Service::new(Metering::new().meter(Meter::sum("units", "units")).slice_facts(20));
+    let mut service = Service::new(slice_facts(Metering::new().meter(Meter::sum("units", "units")), 20));
     service.command("01-01", &subscribe("01-01", per_unit("1")));
     (0..300).for_each(|id| service.send(&units(&id.to_string(), "01-15", 1)));
     let rows = |service: &Service| {
-        service
-            .driver
-            .broker()
+        broker_of(&service.driver)
             .read_committed("billing-metering-ledger-changelog")
             .len()
     };

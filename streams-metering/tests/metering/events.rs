@@ -1,6 +1,7 @@
 //! Formats, deduplication and rejects.
 
 use serde_json::json;
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
 use streams_metering::*;
 
@@ -91,7 +92,7 @@ fn expired_id_is_rejected_and_its_row_deleted() {
     }
     service.send(&units("a", "01-02", 1));
     assert_eq!(service.rejects(), [RejectReason::TooOld]);
-    let changelog = service.driver.broker().read_committed("billing-metering-ids-changelog");
+    let changelog = broker_of(&service.driver).read_committed("billing-metering-ids-changelog");
     assert_eq!(changelog.iter().filter(|(_, record)| record.value.is_none()).count(), 1);
 }
 
@@ -111,12 +112,8 @@ fn ids_are_logged_restored_and_expired_in_packs() {
         };
         service.driver.with_backlog(pipe).unwrap();
     };
-    let records = |service: &Service, topic| {
-        service
-            .driver
-            .broker()
-            .read_committed(&format!("billing-metering-{topic}"))
-    };
+    let records =
+        |service: &Service, topic| broker_of(&service.driver).read_committed(&format!("billing-metering-{topic}"));
     send_all(&mut service);
     let counts =
         ["by-id-repartition", "ids-changelog", "by-customer-repartition"].map(|topic| records(&service, topic).len());

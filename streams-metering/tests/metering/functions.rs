@@ -1,6 +1,9 @@
 //! Decimals, prices, schedules and levels, without a topology.
 
 use serde_json::json;
+use streams_metering::inspect::{
+    allocate, crossed_levels, item_amount, period_boundary, price_difference, share_in_days,
+};
 use streams_metering::*;
 
 use crate::harness::{number, time};
@@ -34,7 +37,7 @@ fn allocated_parts_add_up_and_round_within_one_unit() {
         let weights: Vec<Decimal> = (0..random.usize(1..6))
             .map(|at| random.i64(i64::from(at == 0)..9).into())
             .collect();
-        let parts = amount.allocate(&weights, 2).unwrap();
+        let parts = allocate(&amount, &weights, 2).unwrap();
         assert_eq!(parts.iter().sum::<Decimal>(), amount);
         let total: Decimal = weights.iter().sum();
         for (part, weight) in parts.iter().zip(&weights) {
@@ -46,11 +49,11 @@ fn allocated_parts_add_up_and_round_within_one_unit() {
         }
     }
     assert_eq!(
-        number("4").allocate(&[1.into(), 1.into(), 1.into()], 0),
+        allocate(&number("4"), &[1.into(), 1.into(), 1.into()], 0),
         Ok(vec![2.into(), 1.into(), 1.into()])
     );
-    assert!(number("1").allocate(&[0.into()], 2).is_err());
-    assert!(number("0.001").allocate(&[1.into()], 2).is_err());
+    assert!(allocate(&number("1"), &[0.into()], 2).is_err());
+    assert!(allocate(&number("0.001"), &[1.into()], 2).is_err());
 }
 
 #[test]
@@ -72,8 +75,8 @@ fn each_model_prices_its_boundaries() {
         let quantities = ["-1", "0", "4", "4.5"].map(|units| Quantity::of(number(units)));
         let amounts = quantities.each_ref().map(|quantity| price.amount(quantity).unwrap());
         assert_eq!(amounts, expected.map(number), "{price:?}");
-        let items = price.difference(&quantities[2], &quantities[3]).unwrap();
-        let change: Decimal = items.iter().map(Item::amount).collect::<Vec<_>>().iter().sum();
+        let items = price_difference(&price, &quantities[2], &quantities[3]).unwrap();
+        let change: Decimal = items.iter().map(item_amount).collect::<Vec<_>>().iter().sum();
         assert_eq!(change, &amounts[3] - &amounts[2], "{price:?}");
     }
     assert!(
@@ -87,7 +90,7 @@ fn each_model_prices_its_boundaries() {
 fn boundaries_are_computed_from_the_anchor_in_local_time() {
     let boundaries = |anchor, zone, unit| {
         let schedule = Schedule::new(anchor, zone, 1, unit).unwrap();
-        [-1, 1, 2, 4].map(|index| schedule.boundary(index).to_string()[..16].to_owned())
+        [-1, 1, 2, 4].map(|index| period_boundary(&schedule, index).to_string()[..16].to_owned())
     };
     let expected = [
         "2027-02-28T00:00",
@@ -155,7 +158,7 @@ fn every_time_is_in_its_period() {
 fn proration_counts_local_dates() {
     let schedule = Schedule::new("2026-01-15", "Europe/Berlin", 1, Unit::Month).unwrap();
     let part = time("2026-03-28T00:00:00+01:00")..time("2026-03-31T00:00:00+02:00");
-    assert_eq!(schedule.share_in_days(&part), (3, 31));
+    assert_eq!(share_in_days(&schedule, &part), (3, 31));
 }
 
 #[test]
@@ -164,7 +167,7 @@ fn a_huge_step_reports_a_bounded_number_of_levels() {
         levels: vec![5.into()],
         then_every: Some(1.into()),
     };
-    let crossed = levels.crossed(&0.into(), &number("1e20"));
+    let crossed = crossed_levels(&levels, &0.into(), &number("1e20"));
     assert_eq!((crossed.len(), crossed.last()), (1_001, Some(&number("1e20"))));
 }
 

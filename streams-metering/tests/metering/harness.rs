@@ -1,9 +1,9 @@
 //! A metering pipeline on the test driver.
 
 use serde_json::{Value, json};
-use streams_core::test_driver::read_tasks;
+use streams_core::test_driver::{broker_of, read_tasks};
 use streams_dsl::prelude::*;
-use streams_metering::inspect::{AccountReader, Pipeline};
+use streams_metering::inspect::{ACCOUNTS_STORE, AccountReader, Pipeline};
 use streams_metering::*;
 
 pub(crate) struct Service {
@@ -231,7 +231,7 @@ impl Service {
 
     /// Returns all final statements and corrections so far.
     pub(crate) fn statements(&self) -> Vec<Statement> {
-        let records = self.driver.broker().read_committed("statements").into_iter();
+        let records = broker_of(&self.driver).read_committed("statements").into_iter();
         let statements =
             records.map(|(_, record)| serde_json::from_slice::<Statement>(&record.value.unwrap()).unwrap());
         let is_billed =

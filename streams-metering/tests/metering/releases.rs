@@ -1,5 +1,6 @@
 //! Releases of an application that change its meters or its horizon.
 
+use streams_core::test_driver::broker_of;
 use streams_dsl::lock::{LockVerdict, TopologyLock};
 use streams_dsl::prelude::*;
 use streams_metering::*;
@@ -109,13 +110,13 @@ fn an_older_instance_books_the_levels_that_a_newer_one_has_read() {
     old.command("01-01", &subscribe("01-01", per_unit("1")));
     new.send(&units("a", "01-02", 500));
     new.send(&units("b", "01-03", 21));
-    for (_, record) in new.driver.broker().read_committed(TOPIC) {
+    for (_, record) in broker_of(&new.driver).read_committed(TOPIC) {
         let (key, value) = (record.key.as_deref(), record.value.as_deref());
         let written = old.driver.pipe(TOPIC, key, value, record.timestamp_ms, &record.headers);
         written.unwrap();
     }
     old.pass("01-04");
-    let rows = old.driver.broker().read_committed("billing-metering-ledger-changelog");
+    let rows = broker_of(&old.driver).read_committed("billing-metering-ledger-changelog");
     let level = rows
         .iter()
         .rfind(|(_, row)| row.key.as_ref().unwrap().starts_with(b"acme\0l"));

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
-use streams_metering::inspect::{self, Approval, Issued, Pipeline, Remembered, number_of};
+use streams_metering::inspect::{self, ACCOUNTS_STORE, Approval, Issued, Pipeline, Remembered, number_of};
 use streams_metering::*;
 
 use crate::harness::*;
@@ -251,7 +252,7 @@ fn unknown_customers_keep_a_ledger_behind_for_a_day() {
             "billing-metering-by-customer-repartition",
             streams_dsl::partition_for_key(b"acme", 2),
         );
-        let (_, metadata) = service.driver.broker().committed(&at).unwrap();
+        let (_, metadata) = broker_of(&service.driver).committed(&at).unwrap();
         assert_eq!(
             streams_core::codec::CommitMetadata::decode(metadata).unwrap().entries[inspect::COMPARED],
             mark

@@ -137,7 +137,7 @@ fn allowance_reports_remaining_quota_and_grant_balance() {
 #[test]
 fn usage_by_day_follows_the_zone_in_any_page_size() {
     for slice_facts in [1, 2, 30_000] {
-        let mut service = Service::new(metering().slice_facts(slice_facts));
+        let mut service = Service::new(streams_metering::inspect::slice_facts(metering(), slice_facts));
         service.command("01-01", &subscribe("01-01", per_unit("1")));
         let times = ["01-01T22:00", "01-01T23:00", "01-02T22:59", "01-02T23:00", "01-09"];
         for (at, model) in times.iter().flat_map(|at| [(at, "a"), (at, "b")]) {

@@ -4,6 +4,8 @@ use std::fmt::Write;
 
 use base64::prelude::*;
 use serde_json::{Value, json};
+use streams_core::test_driver::broker_of;
+use streams_core::topology::plan_of;
 use streams_dsl::prelude::*;
 use streams_metering::*;
 
@@ -28,7 +30,7 @@ fn the_internal_topics_keep_their_format() {
     service.send(&correction("1", time("02-02"), &first, Some(&amended)));
 
     let mut text = String::new();
-    let broker = service.driver.broker();
+    let broker = broker_of(&service.driver);
     for topic in broker
         .topic_names()
         .filter(|topic| topic.starts_with("billing-metering"))
@@ -90,7 +92,7 @@ fn the_usage_time_keeps_its_metadata_entry() {
         let mut service = Service::in_order(Metering::new().meter(Meter::sum("units", "units")), order);
         service.send(&units("a", "01-02", 1));
         service.pass("01-03");
-        let broker = service.driver.broker();
+        let broker = broker_of(&service.driver);
         let has_entry = (broker.topic_names())
             .filter_map(|topic| broker.committed(&streams_dsl::TopicPartition::new(topic, 0)))
             .map(|(_, metadata)| BASE64_STANDARD.decode(metadata).unwrap())
@@ -106,10 +108,7 @@ fn headers_keep_their_names() {
         "01-01",
         &json!({"customer": "acme", "action": "upgrade", "id": "first"}),
     );
-    let records = service
-        .driver
-        .broker()
-        .read_committed("billing-metering-by-customer-repartition");
+    let records = broker_of(&service.driver).read_committed("billing-metering-by-customer-repartition");
     let ids = records
         .iter()
         .filter_map(|(_, record)| record.headers.last("metering-command")?.value.as_deref());
@@ -150,7 +149,7 @@ fn equal_offsets_of_two_generations_stay_apart() {
     let preview = json!({"customer": "acme", "action": "rerate", "period": time("01-02"), "plan": per_unit("2")});
     service.command("01-03", &preview);
     let headers = Headers::from_iter([("metering-generation", Some(&7_i64.to_be_bytes()[..]))]);
-    for (_, record) in service.driver.broker().read_committed(TOPIC) {
+    for (_, record) in broker_of(&service.driver).read_committed(TOPIC) {
         let (key, value) = (record.key.as_deref(), record.value.as_deref());
         service
             .driver
@@ -296,7 +295,7 @@ fn a_window_named_like_a_metering_entry_is_reported() {
             .for_each(|_, _| {});
         let config = StreamsConfig::new("app", "").processing_order(order);
         let topology = builder.build().unwrap().with_time_settings(&config);
-        let refusal = topology.plan("app", &Default::default()).err();
+        let refusal = plan_of(&topology, "app", &Default::default()).err();
         refusal.map_or(0, |error| error.to_string().matches("would share the entry").count())
     };
     assert_eq!(collisions("usage", ProcessingOrder::Arrival), 1);

@@ -2,6 +2,7 @@
 
 use serde_json::json;
 use streams_core::codec::CommitMetadata;
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
 use streams_metering::inspect::{Pipeline, RunMode, Setting};
 use streams_metering::*;
@@ -134,7 +135,7 @@ fn only_an_upgrade_records_a_changed_rule() {
         service.driver.restart_with(release(true)).unwrap();
         service.pass("04-02");
         let input = streams_dsl::TopicPartition::new("billing-metering-by-customer-repartition", 0);
-        let broker = service.driver.broker();
+        let broker = broker_of(&service.driver);
         let metadata = CommitMetadata::decode(&broker.committed(&input).unwrap().1).unwrap();
         assert!(metadata.entries.contains_key("~set-rule"));
         assert_eq!(Setting::Rule.changed_at(&metadata).is_some(), is_upgrade);

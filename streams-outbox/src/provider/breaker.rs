@@ -41,7 +41,7 @@ pub enum BreakerState {
 ///
 /// # Example
 /// ```
-/// use streams_outbox::{Breaker, BreakerSettings, BreakerState};
+/// use streams_outbox::{BreakerSettings, BreakerState, internal::Breaker};
 /// let mut breaker = Breaker::new(BreakerSettings { window: 4, failures: 2, open_ms: 100, longest_open_ms: 1_000 });
 /// for _ in 0..2 {
 ///     assert_eq!(breaker.ask(0), Ok(()));

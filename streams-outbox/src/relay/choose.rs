@@ -21,7 +21,7 @@ pub struct Candidate {
 ///
 /// # Example
 /// ```
-/// use streams_outbox::relay::choose::{Candidate, choose};
+/// use streams_outbox::internal::choose::{Candidate, choose};
 /// let row = |seq, aggregate: &str| Candidate { seq, aggregate: Some(aggregate.into()), bytes: 10 };
 /// let rows = [row(1, "a"), row(3, "b"), row(4, "a")];
 /// let another_relay_sends = [("a".to_owned(), 2)].into(); // row 2
@@ -90,12 +90,12 @@ impl Retry {
     /// Returns the backoff in milliseconds after `attempts` rejections, or `None` if the row is stuck.
     ///
     /// ```
-    /// use streams_outbox::relay::choose::Retry;
+    /// use streams_outbox::Retry;
     /// let retry = Retry { attempts: 4, first_ms: 1_000, longest_ms: 3_000 };
     /// assert_eq!([1, 2, 3, 4].map(|attempts| retry.pause_ms(attempts)), [Some(1_000), Some(2_000), Some(3_000), None]);
     /// ```
     #[must_use]
-    pub fn pause_ms(&self, attempts: i32) -> Option<i64> {
+    pub(crate) fn pause_ms(&self, attempts: i32) -> Option<i64> {
         let doublings = u32::try_from(attempts.saturating_sub(1)).unwrap_or(0).min(32);
         let pause_ms = self.first_ms.saturating_mul(1_i64 << doublings).min(self.longest_ms);
         (attempts < self.attempts).then_some(pause_ms)

@@ -10,7 +10,7 @@ mod log;
 mod model;
 mod rows;
 #[cfg(feature = "kafka")]
-mod settings;
+pub(crate) mod settings;
 mod source;
 pub mod steps;
 #[cfg(feature = "kafka")]
@@ -21,7 +21,7 @@ pub use log::EVENT_ID_HEADER;
 pub(crate) use rows::delete_sent;
 pub use rows::{MAX_RELAYS, PostgresSource};
 #[cfg(feature = "kafka")]
-pub use settings::RelayConfig;
+pub use settings::{RelayConfig, relay_config_with_source};
 pub use source::{ClaimedEvent, Measures, OutboxSource, SourceSettings};
 #[cfg(feature = "kafka")]
 pub use worker::{Relay, RelayWorker};

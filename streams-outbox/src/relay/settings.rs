@@ -66,37 +66,7 @@ impl RelayConfig {
     /// cluster.
     pub fn new(outbox: impl Into<String>, database: Database, bootstrap_servers: impl Into<String>) -> Self {
         let source = move |settings| PostgresSource::new(database.clone(), settings);
-        Self::with_source(outbox, source, bootstrap_servers)
-    }
-
-    /// Creates a configuration like [`new`](Self::new), for any [`OutboxSource`]. `source` creates one per relay.
-    ///
-    /// # Example
-    /// ```
-    /// use streams_outbox::{Database, RelayConfig, relay::PostgresSource};
-    /// let database = Database::new("host=localhost user=shop dbname=shop")?;
-    /// let config = RelayConfig::with_source("shop", move |settings| PostgresSource::new(database.clone(), settings), "localhost:9092");
-    /// # drop(config);
-    /// # Ok::<(), streams_outbox::OutboxError>(())
-    /// ```
-    pub fn with_source<S: OutboxSource + 'static>(
-        outbox: impl Into<String>,
-        source: impl Fn(SourceSettings) -> S + Send + Sync + 'static,
-        bootstrap_servers: impl Into<String>,
-    ) -> Self {
-        RelayConfig {
-            outbox: outbox.into(),
-            source: MakeSource(Arc::new(move |settings| Box::new(source(settings)))),
-            properties: vec![("bootstrap.servers".to_owned(), bootstrap_servers.into())],
-            tokens: None,
-            batch_rows: BATCH_ROWS,
-            batch_bytes: BATCH_BYTES,
-            retention: RETENTION,
-            lease: LEASE,
-            call_timeout: CALL_TIMEOUT,
-            retry: Retry::default(),
-            after_restore: false,
-        }
+        relay_config_with_source(outbox, source, bootstrap_servers)
     }
 
     /// Sets a librdkafka property, such as for TLS, authentication or the producer.
@@ -178,5 +148,36 @@ impl RelayConfig {
             most_bytes: self.batch_bytes,
             after_restore: self.after_restore,
         })
+    }
+}
+
+/// Creates a configuration like [`new`](RelayConfig::new), for any [`OutboxSource`]. `source` creates one per relay.
+///
+/// # Example
+/// ```
+/// use streams_outbox::Database;
+/// use streams_outbox::internal::{PostgresSource, relay_config_with_source};
+/// let database = Database::new("host=localhost user=shop dbname=shop")?;
+/// let config = relay_config_with_source("shop", move |settings| PostgresSource::new(database.clone(), settings), "localhost:9092");
+/// # drop(config);
+/// # Ok::<(), streams_outbox::OutboxError>(())
+/// ```
+pub fn relay_config_with_source<S: OutboxSource + 'static>(
+    outbox: impl Into<String>,
+    source: impl Fn(SourceSettings) -> S + Send + Sync + 'static,
+    bootstrap_servers: impl Into<String>,
+) -> RelayConfig {
+    RelayConfig {
+        outbox: outbox.into(),
+        source: MakeSource(Arc::new(move |settings| Box::new(source(settings)))),
+        properties: vec![("bootstrap.servers".to_owned(), bootstrap_servers.into())],
+        tokens: None,
+        batch_rows: BATCH_ROWS,
+        batch_bytes: BATCH_BYTES,
+        retention: RETENTION,
+        lease: LEASE,
+        call_timeout: CALL_TIMEOUT,
+        retry: Retry::default(),
+        after_restore: false,
     }
 }

@@ -132,7 +132,7 @@ impl State {
 ///
 /// # Example
 /// ```
-/// use streams_outbox::relay::steps::{Effect, Outcome, RelayCore, Slot};
+/// use streams_outbox::internal::steps::{Effect, Outcome, RelayCore, Slot};
 /// let mut core = RelayCore::new(500, 1_000);
 /// assert_eq!(core.next(0), Effect::TakeSlot);
 /// let slot = Slot { number: 0, epoch: 1, receipt: None };

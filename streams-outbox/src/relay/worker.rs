@@ -11,7 +11,7 @@ use super::log::Log;
 use super::settings::RelayConfig;
 use super::source::{ClaimedEvent, OutboxSource};
 use super::steps::{Effect, Outcome, RelayCore};
-use crate::error::OutboxError;
+use crate::error::{OutboxError, needs_a_decision};
 use streams_core::error::catch_user;
 
 /// The interval for renewing the lease, deleting old rows and updating gauges. Renewal and deletion run at least three
@@ -72,7 +72,7 @@ impl RelayWorker {
         let effect = self.core.next(now_ms);
         match guarded(|| self.execute(&effect)) {
             Ok(outcome) => self.core.on(self.now_ms(), outcome),
-            Err(error) if error.needs_a_decision() => return Err(error),
+            Err(error) if needs_a_decision(&error) => return Err(error),
             Err(error) => {
                 tracing::warn!(outbox = self.outbox, %error, "the outbox relay failed; restarting it");
                 metrics::counter!("kafka_streams_outbox_failures_total", "outbox" => self.outbox.clone()).increment(1);

@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core::config::is_ordered;
 use streams_core::runtime::{ResetTo, TaskPhase};
 use streams_core::test_driver::Log;
 use streams_core::{Error, TaskId, TopicPartition};
@@ -384,7 +385,7 @@ impl World<'_> {
         let committed = self.broker.committed(&topic_partition).map_or(0, |(offset, _)| *offset);
         let log = self.broker.log(&topic_partition);
         let time = self.scenario.topology.time;
-        let may_wait = time.max_input_delay_ms == i64::MAX || (time.order.is_ordered() && !reported.is_empty());
+        let may_wait = time.max_input_delay_ms == i64::MAX || (is_ordered(time.order) && !reported.is_empty());
         let waits_earlier = may_wait && log.is_some_and(|log| committed < log.last_stable_offset());
         if !reported.contains(&topic_partition) && !waits_earlier {
             let what = format!(

@@ -1,6 +1,8 @@
 //! Injects damage, only to data that the first instance has on its disk, so that the instance can detect it.
 
+use streams_core::record::GLOBAL_TASK;
 use streams_core::test_driver::{Log, LogRecord};
+use streams_core::topology::find_store;
 use streams_core::{Headers, TaskId, TopicPartition};
 use streams_state::{MemoryDisk, TaskState};
 
@@ -31,7 +33,7 @@ impl World<'_> {
     /// Returns a task's state as stored on a disk. It must not be open.
     pub(super) fn state_on(&self, disk: &MemoryDisk, task: TaskId) -> Option<TaskState> {
         let topology = &self.scenario.topology;
-        let names: Vec<_> = if task == TaskId::GLOBAL {
+        let names: Vec<_> = if task == GLOBAL_TASK {
             self.scenario.plan.global.iter().map(|global| &global.store).collect()
         } else {
             self.scenario
@@ -41,7 +43,7 @@ impl World<'_> {
                 .iter()
                 .collect()
         };
-        let stores = names.into_iter().filter_map(|name| topology.store(name));
+        let stores = names.into_iter().filter_map(|name| find_store(topology, name));
         let specs: Vec<_> = stores.map(|store| store.spec.clone()).collect();
         if specs.is_empty() {
             return None;
@@ -155,7 +157,7 @@ impl World<'_> {
     }
 
     fn damage_global(&mut self, harm: &mut Damage, disk: &MemoryDisk) {
-        let Some(state) = self.state_on(disk, TaskId::GLOBAL) else {
+        let Some(state) = self.state_on(disk, GLOBAL_TASK) else {
             return;
         };
         for ((topic, partition), applied) in state.input_offsets() {
@@ -166,7 +168,7 @@ impl World<'_> {
             if let Some(log) = self.broker.log_mut(&topic_partition) {
                 harm.logs.insert(topic_partition, log.clone());
                 log.truncate(applied - 1);
-                harm.tasks.insert(TaskId::GLOBAL);
+                harm.tasks.insert(GLOBAL_TASK);
             }
         }
     }

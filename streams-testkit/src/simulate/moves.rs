@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use streams_core::membership::MembershipEvent;
 use streams_core::restore::{positions_of, replays};
 use streams_core::runtime::TaskPhase;
+use streams_core::topology::find_store;
 use streams_core::{TaskId, TopicPartition};
 use streams_state::MemoryDisk;
 
@@ -207,7 +208,7 @@ impl World<'_> {
     fn is_on_disk(&self, task: TaskId) -> bool {
         let plan = self.scenario.plan.subtopology(task.subtopology);
         let names = plan.into_iter().flat_map(|plan| &plan.stores);
-        let mut stores = names.filter_map(|name| self.scenario.topology.store(name));
+        let mut stores = names.filter_map(|name| find_store(&self.scenario.topology, name));
         stores.all(|store| store.spec.persistent)
     }
 

@@ -9,6 +9,7 @@ use streams_core::codec::row_pack;
 use streams_core::fetch::{FetchedRecord, PartitionId};
 use streams_core::processor::DropReason;
 use streams_core::test_driver::{LogRecord, batch_of};
+use streams_core::topology::{find_store, store_spec};
 use streams_state::{Cleanup, StoreKind, StoreSpec};
 
 use super::scenario::{APPLICATION_ID, Compare, InputRecord, Scenario};
@@ -56,7 +57,7 @@ impl Written {
             let mut records = Vec::from_iter(history(world, &topic).into_iter().flat_map(unpacked));
             let mut logs = scenario.changelogs.iter();
             if logs.any(|log| log.topic == topic && log.cleanup == Cleanup::Delete)
-                && scenario.topology.store_spec(&store).is_some_and(is_numbered)
+                && store_spec(&scenario.topology, &store).is_some_and(is_numbered)
             {
                 separate_reused_numbers(&mut records);
             }
@@ -71,10 +72,7 @@ impl Written {
                     .flatten()
                     .for_each(|value| without_instruction(value));
             }
-            let numbered = scenario
-                .topology
-                .store(&store)
-                .is_some_and(|store| is_numbered(&store.spec));
+            let numbered = find_store(&scenario.topology, &store).is_some_and(|store| is_numbered(&store.spec));
             (topic, if numbered { without_numbers(latest) } else { latest })
         });
         let deletions = self::changelogs(scenario).map(|(_, _, topic)| {

@@ -8,7 +8,7 @@ use streams_core::dead_letters::dropped_records_topic;
 use streams_core::membership::classic::TaskLayout;
 use streams_core::processor::ErrorHandlers;
 use streams_core::topics::Topics;
-use streams_core::topology::{InternalTopicDefaults, Topology, TopologyPlan};
+use streams_core::topology::{InternalTopicDefaults, Topology, TopologyPlan, plan_of, store_spec};
 use streams_core::{Error, Headers, TaskId};
 use streams_state::{Cleanup, StoreKind};
 
@@ -132,9 +132,7 @@ impl Scenario {
         mut handlers: ErrorHandlers,
         guarantee: ProcessingGuarantee,
     ) -> Result<Self, Box<Error>> {
-        let plan = topology
-            .plan(APPLICATION_ID, &InternalTopicDefaults::default())
-            .map_err(Error::from)?;
+        let plan = plan_of(topology, APPLICATION_ID, &InternalTopicDefaults::default()).map_err(Error::from)?;
         let mut topics = Topics::new(APPLICATION_ID);
         let external = plan
             .subtopologies
@@ -233,7 +231,7 @@ fn changelogs_of(topology: &Topology, plan: &TopologyPlan) -> Vec<ChangelogTopic
         own.map(|changelog| {
             let config = |key: &str| changelog.topic.configs.get(key).map(String::as_str);
             let retention_ms: i64 = config("retention.ms").and_then(|ms| ms.parse().ok()).unwrap_or(0);
-            let spec = topology.store_spec(&changelog.store);
+            let spec = store_spec(topology, &changelog.store);
             ChangelogTopic {
                 topic: changelog.topic.name.to_string(),
                 store: changelog.store.to_string(),

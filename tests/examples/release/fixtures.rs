@@ -5,9 +5,10 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use streams_core::StoredTask;
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::upgrade::{Event, Upgrade};
-use streams_dsl::{KafkaStreams, StoredTask, StreamsConfig};
+use streams_dsl::{KafkaStreams, StreamsConfig};
 use streams_outbox::{CallSettings, Calls, Database, Inbox, OffsetSink, OutboxEvent, Provider, ProviderError};
 use streams_snapshots::ObjectSnapshots;
 use streams_testkit::wait_until;

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use streams_core::Error;
+use streams_core::kafka::apply_change;
 use streams_core::operations::Change;
 use streams_dsl::{KafkaStreams, State, StreamsBuilder, StreamsConfig};
 use streams_testkit::{NewRecord, wait_until};
@@ -144,7 +145,7 @@ fn handler_changed_at_runtime_applies_to_global_tables() {
         key: "deserialization.exception.handler".to_owned(),
         value: "LogAndContinueExceptionHandler".to_owned(),
     };
-    streams.change(&change).unwrap();
+    apply_change(&streams, &change).unwrap();
     let rows = [NewRecord::new("no text", [0xff]), NewRecord::new("c", "new")];
     broker().produce(&app.prices, rows).unwrap();
     let is_priced = || {

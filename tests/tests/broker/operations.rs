@@ -1,7 +1,8 @@
 //! Changes that operators make at runtime: pauses, threads, throttling and handlers.
 
+use streams_core::kafka::{Applications, apply_change, control_handle};
 use streams_core::operations::{Change, Operations as _};
-use streams_dsl::{Applications, KafkaStreams, StreamsBuilder, StreamsConfig};
+use streams_dsl::{KafkaStreams, StreamsBuilder, StreamsConfig};
 use streams_http::{Security, StateServer};
 use streams_testkit::wait_until;
 use streams_tests::broker;
@@ -77,17 +78,20 @@ fn paused_application_keeps_tasks_without_processing_or_open_transactions() {
 
     // Pause one sub-topology. The other continues, and its results wait in the repartition topic.
     let pause = |paused| Change::SubtopologyPaused { subtopology: 1, paused };
-    let changed = streams.change(&pause(true)).unwrap();
+    let changed = apply_change(&streams, &pause(true)).unwrap();
     assert_eq!((&*changed.old, &*changed.new), ("false", "true"));
     feed(&app, 50);
     wait("the first half to go on", &streams, || app.records("copy").len() == 150);
     assert_eq!(app.records("out").len(), 100);
-    streams.change(&pause(false)).unwrap();
+    apply_change(&streams, &pause(false)).unwrap();
     wait("the second half to go on", &streams, || app.records("out").len() == 150);
-    let unknown = streams.change(&Change::SubtopologyPaused {
-        subtopology: 7,
-        paused: true,
-    });
+    let unknown = apply_change(
+        &streams,
+        &Change::SubtopologyPaused {
+            subtopology: 7,
+            paused: true,
+        },
+    );
     assert!(unknown.unwrap_err().to_string().contains("the sub-topologies are 0, 1"));
     stop(&streams);
 }
@@ -96,7 +100,7 @@ fn paused_application_keeps_tasks_without_processing_or_open_transactions() {
 fn threads_rate_and_handlers_can_change_at_runtime() {
     let app = app("operated");
     let streams = app.start_running();
-    let operator = streams.operator();
+    let operator = control_handle(&streams);
     assert_eq!(operator.change("ann", &Change::StreamThreads(3)).unwrap().new, "3");
     assert_eq!(operator.status().stream_threads, 3);
     assert_eq!(operator.change("ann", &Change::StreamThreads(1)).unwrap().old, "3");
@@ -205,12 +209,10 @@ fn operator_changes_are_logged_at_warn_level() {
         .with_ansi(false)
         .with_max_level(tracing::Level::WARN);
     tracing::subscriber::with_default(log.with_writer(file.reopen().unwrap()).finish(), || {
-        streams
-            .operator()
+        control_handle(&streams)
             .change("ann", &Change::RecordsPerSecond(Some(7)))
             .unwrap();
-        streams
-            .operator()
+        control_handle(&streams)
             .change("bob", &Change::RecordsPerSecond(Some(0)))
             .unwrap_err();
     });

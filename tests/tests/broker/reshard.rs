@@ -10,8 +10,8 @@ use std::sync::LazyLock;
 use std::time::UNIX_EPOCH;
 
 use rdkafka::admin::{AdminOptions, NewPartitions};
+use streams_core::kafka::reshard::{Reshard, ReshardBlocker, ReshardError};
 use streams_core::murmur2::partition_for_key;
-use streams_dsl::reshard::{Reshard, ReshardBlocker, ReshardError};
 use streams_dsl::{
     Connect, DuplicatesWithin, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized,
     RunUntil, SECOND, SessionWindows, SlidingWindows, Stores, StreamsBuilder, StreamsConfig, Suppressed, TimeWindows,

@@ -14,6 +14,7 @@ use std::sync::OnceLock;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use base64_url::encode;
+use streams_core::config;
 use streams_core::config::{OAuthBearerToken, OAuthBearerTokenCallback};
 use streams_core::kafka::group::{GroupTarget, describe_group};
 use streams_core::kafka::security::Security;
@@ -128,7 +129,7 @@ impl Secured {
         let required = [("application.id", "asked"), ("bootstrap.servers", "127.0.0.1:1")];
         let config = StreamsConfig::from_properties(required.into_iter().chain(pairs)).map_err(|e| e.to_string())?;
         let ids = streams_core::config::ClientIds::new(&config, "asking");
-        let properties = config.main_consumer_properties(&ids, 1);
+        let properties = config::main_consumer_properties(&config, &ids, 1);
         let mut target = GroupTarget::new(self.address(way), "asked");
         target.security = Security::from_properties(&properties, tokens.as_ref()).map_err(|e| e.to_string())?;
         match describe_group(&target) {

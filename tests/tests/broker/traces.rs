@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use opentelemetry::trace::{SpanId, SpanKind, Status, Tracer as _, TracerProvider as _};
 use opentelemetry_sdk::error::OTelSdkResult;
 use opentelemetry_sdk::trace::{Sampler, SdkTracerProvider, SpanData, SpanExporter};
-use streams_dsl::traces::{TRACEPARENT, TRACESTATE, TraceContext};
+use streams_core::trace::{TRACEPARENT, TRACESTATE, TraceContext};
 use streams_dsl::{
     BoxError, DriverOptions, Headers, OnError, ProcessingGuarantee, Processor, ProcessorContext, Record, Retries,
     SECOND, StreamsBuilder, StreamsConfig, TopologyTestDriver,

@@ -10,6 +10,7 @@ use std::os::unix::ffi::OsStrExt as _;
 
 use serde_json::Value;
 use streams_http::Scope::{self, ManageAccounts, Operate, Read, SendEvents};
+use streams_http::internal::SCOPES;
 use streams_testkit::{ChildApp, Exit, is_child_of_test, wait_until};
 use streams_tests::broker;
 
@@ -61,7 +62,7 @@ fn valid_tokens(setup: Setup) -> BTreeMap<&'static str, &'static [Scope]> {
         Code::Nothing | Code::NewServer => {}
         Code::BearerToken => {
             tokens.remove("INSTANCE_TOKEN");
-            tokens.insert("code", Scope::ALL);
+            tokens.insert("code", SCOPES);
         }
         Code::ScopedTokens => {
             tokens.insert("code", &[Read]);

@@ -28,6 +28,7 @@ use std::sync::LazyLock;
 
 use saas_billing::sample;
 use serde_json::{Value, json};
+use streams_metering::inspect::{period_boundary, period_index};
 use streams_metering::{Schedule, Statement, StatementKind, Time, Unit};
 use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, wait_until};
 use streams_tests::log_time::{APPEND_TIME, now_ms};
@@ -89,7 +90,7 @@ impl<'a> Service<'a> {
             kafka,
             id: unique("bills"),
             state: TempDir::new().unwrap(),
-            last_month: MONTHS.boundary(MONTHS.index_of(Time(now_ms())) - 1),
+            last_month: period_boundary(&MONTHS, period_index(&MONTHS, Time(now_ms())) - 1),
         }
     }
 

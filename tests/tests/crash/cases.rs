@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use streams_core::topology::find_store;
 use streams_state::{Direction, StateDirectory, StateDirectoryConfig, TaskState};
 use streams_testkit::{NewRecord, wait_until};
 
@@ -85,7 +86,7 @@ fn case_mem_window_segments() {
 fn stored_windows(group: &Group) -> BTreeSet<i64> {
     let directory = StateDirectory::open(StateDirectoryConfig::new(group.directory("A"), &group.id)).unwrap();
     let topology = instances::topology(Work::Windows, "A", &group.input, &group.output);
-    let spec = topology.store("counts").unwrap().spec.clone();
+    let spec = find_store(&topology, "counts").unwrap().spec.clone();
     let mut state = TaskState::open(&directory, "0_0", vec![spec]).unwrap();
     let store = state.store_id("counts").unwrap();
     // The store itself hides nothing.

@@ -5,9 +5,9 @@ use std::net::TcpListener;
 use std::time::Duration;
 
 use streams_dsl::BoxError;
+use streams_outbox::internal::{RelayWorker, needs_a_decision};
 use streams_outbox::{
     BlockingDatabase, BlockingInbox, Database, Inbox, OffsetSink, Once, Outbox, OutboxError, OutboxEvent, RelayConfig,
-    RelayWorker,
 };
 use streams_tests::certificates::Authority;
 use streams_tests::postgres::{PgBouncer, Postgres, postgres};
@@ -236,6 +236,6 @@ fn an_event_that_the_database_can_never_store_needs_a_decision() {
         let appended = books
             .blocking
             .run(async |client| OutboxEvent::new(id, "t").append(client).await);
-        assert!(appended.unwrap_err().needs_a_decision());
+        assert!(needs_a_decision(&appended.unwrap_err()));
     }
 }

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use streams_core::TaskId;
 use streams_core::kafka::group::{GroupTarget, describe_group};
 use streams_core::membership::codec::describe::DescribedGroup;
+use streams_core::{TaskId, config};
 use streams_dsl::{
     BoxError, KafkaStreams, MINUTE, Processor, ProcessorContext, PunctuationType, PunctuatorId, Record, State,
     StreamsBuilder, StreamsConfig, TimeWindows, Topology,
@@ -400,7 +400,7 @@ fn run(topology: Topology, config: StreamsConfig) {
         .enable_all()
         .build()
         .unwrap();
-    let port = config.application_endpoint().map(|(_, port)| port);
+    let port = config::application_endpoint(&config).map(|(_, port)| port);
     let streams = KafkaStreams::new(topology, config).unwrap();
     let _server = port.map(|port| StateServer::of(&streams).listen(([127, 0, 0, 1], port).into()).unwrap());
     let total = |of: fn(&streams_core::runtime::CoreTotals) -> u64| -> u64 {

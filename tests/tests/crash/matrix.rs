@@ -10,12 +10,13 @@ use std::path::PathBuf;
 use async_trait::async_trait;
 use payment_capture::{Capture, StubProvider};
 use streams_dsl::{BoxError, TransactionalLoop};
-use streams_outbox::relay::choose::Refusal;
-use streams_outbox::relay::steps::{Outcome, Receipt, Slot};
-use streams_outbox::relay::{ClaimedEvent, Measures, PostgresSource};
+use streams_outbox::internal::choose::Refusal;
+use streams_outbox::internal::relay_config_with_source;
+use streams_outbox::internal::steps::{Outcome, Receipt, Slot};
+use streams_outbox::internal::{ClaimedEvent, Measures, OutboxSource, PostgresSource};
 use streams_outbox::{
-    BlockingDatabase, BlockingInbox, CallSettings, Calls, Database, Inbox, OutboxError, OutboxEvent, OutboxSource,
-    Provider, ProviderError, Relay, RelayConfig,
+    BlockingDatabase, BlockingInbox, CallSettings, Calls, Database, Inbox, OutboxError, OutboxEvent, Provider,
+    ProviderError, Relay,
 };
 use streams_testkit::{Exit, Isolation, Record, is_child_of_test, wait_until};
 use streams_tests::broker;
@@ -187,7 +188,7 @@ fn payments_process() {
         claimed: Vec::new(),
         faults: faults.clone(),
     };
-    let _relay = Relay::start(&RelayConfig::with_source(&service.id, source, &service.bootstrap)).unwrap();
+    let _relay = Relay::start(&relay_config_with_source(&service.id, source, &service.bootstrap)).unwrap();
     run_until_killed(&payments.start(service.config_without_timed_commits()).unwrap());
 }
 

@@ -9,6 +9,7 @@ use saas_billing::{offline, sample};
 use serde_json::Value;
 use streams_dsl::{KafkaStreams, ProcessingOrder, State, StreamsConfig};
 use streams_http::StateServer;
+use streams_metering::inspect::is_conserved;
 use streams_metering::{Account, Alert, Period, Statement, StatementKind, Time};
 use streams_outbox::{BlockingDatabase, Database, OutboxError};
 use streams_testkit::{ChildApp, Exit, NewRecord, Seeded, is_child_of_test, wait_until};
@@ -131,7 +132,7 @@ fn statements_equal_those_of_a_live_run_on_two_instances_under_sigkills() {
     let period: Period = serde_json::from_value(period).unwrap();
     assert!(account.balance.is_zero(), "the trial credit is used up: {account:?}");
     assert!(
-        period.counts.duplicate > 0 && period.counts.is_conserved(),
+        period.counts.duplicate > 0 && is_conserved(&period.counts),
         "{period:?}"
     );
 }

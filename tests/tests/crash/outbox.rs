@@ -6,9 +6,10 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_outbox::relay::choose::Retry;
-use streams_outbox::relay::steps::Effect;
-use streams_outbox::{Database, Outbox, OutboxError, OutboxEvent, Relay, RelayConfig, RelayWorker};
+use streams_outbox::Retry;
+use streams_outbox::internal::RelayWorker;
+use streams_outbox::internal::steps::Effect;
+use streams_outbox::{Database, Outbox, OutboxError, OutboxEvent, Relay, RelayConfig};
 use streams_testkit::{ChildApp, Exit, Kafka, Link, Seeded, is_child_of_test, wait_until};
 use streams_tests::postgres::{Postgres, postgres};
 use streams_tests::{broker, unique};

@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use streams_dsl::BoxError;
 use streams_http::{PrometheusOptions, PrometheusRecorder};
+use streams_outbox::internal::RelayWorker;
 use streams_outbox::{
     BlockingDatabase, BlockingInbox, CallError, CallSettings, Calls, Inbox, InboxError, InboxStore, Once, OutboxError,
-    OutboxEvent, Provider, ProviderError, Relay, RelayConfig, RelayWorker,
+    OutboxEvent, Provider, ProviderError, Relay, RelayConfig,
 };
 use streams_testkit::wait_until;
 

@@ -172,5 +172,5 @@ fn billing() -> ExitCode {
     let topology = topology::build(&options.names, topology::counting(Default::default())).unwrap();
     let arguments = set("BILLING_ARGUMENTS");
     let arguments = arguments.lines().map(Into::into);
-    streams_cli::commands_with(arguments, &config(&options).unwrap(), &topology).unwrap()
+    streams_cli::internal::commands_with(arguments, &config(&options).unwrap(), &topology).unwrap()
 }

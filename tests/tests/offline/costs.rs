@@ -1,6 +1,7 @@
 //! Budgets for each operator's allocations and instructions per record. They cover the engine with in-memory stores and
 //! the test driver, in the unoptimized test build. After a deliberate change, copy the figures that `--nocapture` shows.
 
+use streams_core::test_driver::broker_of;
 use streams_dsl::{DriverOptions, ProcessingOrder, StreamsConfig, TopologyTestDriver};
 
 /// The benchmark's mode, allocations per record, and instructions per record as a multiple of those of `copy`. Unlike
@@ -110,7 +111,7 @@ fn a_sparse_customer_writes_one_page_for_several_events() {
     let (mut driver, input) = prepare("metering");
     let written = |driver: &TopologyTestDriver| {
         let topics = ["app-metering-accounts-changelog", "app-metering-ledger-changelog"];
-        let rows = Vec::from_iter(topics.iter().flat_map(|topic| driver.broker().read_committed(topic)));
+        let rows = Vec::from_iter(topics.iter().flat_map(|topic| broker_of(driver).read_committed(topic)));
         let bytes = rows.iter().flat_map(|(_, row)| [&row.key, &row.value]).flatten();
         (rows.len(), bytes.map(Vec::len).sum::<usize>())
     };

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use serde_json::json;
 use streams_core::runtime::{CoreParts, Effect, GroupIdentity, RuntimeSettings, StreamThreadCore};
-use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell};
+use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell, broker_of};
 use streams_core::topics::Topics;
-use streams_core::topology::InternalTopicDefaults;
+use streams_core::topology::{InternalTopicDefaults, plan_of};
 use streams_core::{TaskId, TopicPartition};
 use streams_dsl::prelude::*;
 use streams_dsl::{DriverOptions, TopologyTestDriver};
@@ -25,11 +25,11 @@ fn start() -> (StreamThreadCore, MemoryBroker) {
     let topology = topology.with_time_settings(&config);
     let (mut broker, mut topics) = (MemoryBroker::default(), Topics::new("app"));
     let driver = TopologyTestDriver::new(&topology, DriverOptions::default()).unwrap();
-    for topic in driver.broker().topic_names() {
+    for topic in broker_of(&driver).topic_names() {
         broker.create_topic(topic, 1);
         topics.set_partitions(topic, 1);
     }
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
     let parts = CoreParts {
         settings: RuntimeSettings {
             commit_adaptive: true,

@@ -332,8 +332,8 @@ pub(crate) const ALL: [Mutant; 35] = [
         rule: "9",
         what: "windows are closed as idle while a backlog waits",
         file: "streams-dsl/src/grouped/emission.rs",
-        old: "= cx.input_drained_at_ms() else",
-        new: "= BROKEN.then_some(cx.now_ms()).or(cx.input_drained_at_ms()) else",
+        old: "= operator::input_drained_at_ms(cx) else",
+        new: "= BROKEN.then_some(cx.now_ms()).or(operator::input_drained_at_ms(cx)) else",
         tests: &[Tests::OwnCrate],
     },
     Mutant {

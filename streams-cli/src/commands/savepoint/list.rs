@@ -1,7 +1,7 @@
 //! `streams savepoint list`.
 
 use serde_json::json;
-use streams_core::kafka::savepoint::expired_savepoints;
+use streams_core::kafka::savepoint::{expired_savepoints, on_cluster_of};
 use streams_dsl::StreamsConfig;
 use streams_dsl::savepoint::{SavepointKind, Savepoints};
 
@@ -11,7 +11,9 @@ use crate::table::table;
 
 /// Also works without brokers, as after the loss of the cluster.
 pub(super) fn run(savepoints: &Savepoints, config: Option<StreamsConfig>) -> Result<Report, Failure> {
-    let connected = config.as_ref().and_then(|config| savepoints.on_cluster_of(config).ok());
+    let connected = config
+        .as_ref()
+        .and_then(|config| on_cluster_of(savepoints, config).ok());
     let (savepoints, config) = (connected.as_ref().unwrap_or(savepoints), connected.as_ref().and(config));
     let expired = expired_savepoints(savepoints, config.as_ref()).or_else(|_| expired_savepoints(savepoints, None))?;
     let (mut unusable, complete) = (savepoints.names()?, savepoints.list()?);

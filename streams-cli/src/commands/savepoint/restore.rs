@@ -1,6 +1,8 @@
 //! `streams savepoint restore`.
 
 use streams_core::kafka::dropped_records::repeated_drops_note;
+use streams_core::kafka::savepoint::on_cluster_of;
+use streams_core::savepoint::STOPPING_RISKS;
 use streams_dsl::TopicPartition;
 use streams_dsl::savepoint::{Progress, Restore, RestoreReport, RiskKind, SavepointKind, Savepoints};
 
@@ -75,8 +77,8 @@ fn chosen_offset(text: &str) -> Result<ChosenOffset, &'static str> {
 }
 
 fn risk(name: &str) -> Result<RiskKind, String> {
-    let names = Vec::from_iter(RiskKind::STOPPING.iter().map(|kind| kind.name()));
-    let kind = RiskKind::STOPPING.iter().find(|kind| kind.name() == name);
+    let names = Vec::from_iter(STOPPING_RISKS.iter().map(|kind| kind.name()));
+    let kind = STOPPING_RISKS.iter().find(|kind| kind.name() == name);
     kind.copied()
         .ok_or_else(|| format!("only these risks stop a restore: {}", names.join(", ")))
 }
@@ -93,7 +95,7 @@ pub(super) fn run(
     if let Some(id) = &args.id {
         config.application_id.clone_from(id);
     }
-    let savepoints = &savepoints.on_cluster_of(&config)?;
+    let savepoints = &on_cluster_of(savepoints, &config)?;
     let mut restore = Restore::new(
         savepoints,
         &name_or_newest(args.name.as_deref(), savepoints)?,

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use streams_core::config;
 use streams_core::config::ClientIds;
 use streams_core::kafka::ConditionKind;
 use streams_core::kafka::app_defaults::{prefer_rolling_deploys, prefer_short_session};
@@ -178,7 +179,7 @@ impl<'t> Steps<'t> {
     /// Returns the producer, whose transaction is open. All rounds have the same transactional id.
     fn send_a_round(&self) -> Result<TransactionalProducer, BoxError> {
         let config = &self.temporary.config;
-        let properties = config.producer_properties(&ClientIds::new(config, "sender"), 1);
+        let properties = config::producer_properties(config, &ClientIds::new(config, "sender"), 1);
         let mut producer = TransactionalProducer::new(self.temporary.client(properties))?;
         if self.temporary.is_exactly_once() {
             producer.init_transactions(REQUEST_MS)?;

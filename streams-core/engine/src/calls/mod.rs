@@ -22,7 +22,7 @@ use std::time::Duration;
 
 use crate::{BoxError, EventId};
 
-pub use settings::{AsyncCalls, Lookups};
+pub use settings::{AsyncCalls, Lookups, mistake_of, name_of};
 pub(crate) use step::CallStep;
 
 /// A call in flight. Dropping it cancels the call.

@@ -17,7 +17,6 @@ use crate::error::catch_user;
 ///     .timeout(Duration::from_secs(2))
 ///     .retries([100, 1_000, 10_000].map(Duration::from_millis))
 ///     .retry_only_if(|error| !error.to_string().contains("invalid card"));
-/// assert_eq!((calls.name(), calls.mistake()), ("charge", None));
 /// ```
 ///
 /// Not in Java.
@@ -84,27 +83,6 @@ impl AsyncCalls {
         self
     }
 
-    /// Returns the step's name.
-    #[must_use]
-    pub fn name(&self) -> &str {
-        &self.name
-    }
-
-    /// Returns why no call could ever complete with these settings, or `None` if they are valid.
-    #[must_use]
-    pub fn mistake(&self) -> Option<String> {
-        let zeros = [
-            ("concurrency", self.concurrency == 0),
-            ("look_ahead", self.look_ahead_records == 0),
-            ("timeout", millis(self.timeout) == 0),
-        ];
-        let (setting, _) = zeros.into_iter().find(|(_, is_zero)| *is_zero)?;
-        Some(format!(
-            "async calls `{}`: `{setting}` must be greater than 0",
-            self.name
-        ))
-    }
-
     /// Returns the delay before a retry, given that `failed_before` earlier attempts failed. Returns `None` if this was
     /// the last attempt.
     pub(crate) fn delay_ms(&self, failed_before: usize, error: &BoxError) -> Option<i64> {
@@ -114,6 +92,27 @@ impl AsyncCalls {
         let is_worth_it = worth.is_none_or(|worth| catch_user(|| worth(error)).unwrap_or(true));
         is_worth_it.then_some(delay_ms)
     }
+}
+
+/// Returns the step's name.
+#[must_use]
+pub fn name_of(calls: &AsyncCalls) -> &str {
+    &calls.name
+}
+
+/// Returns why no call could ever complete with these settings, or `None` if they are valid.
+#[must_use]
+pub fn mistake_of(calls: &AsyncCalls) -> Option<String> {
+    let zeros = [
+        ("concurrency", calls.concurrency == 0),
+        ("look_ahead", calls.look_ahead_records == 0),
+        ("timeout", millis(calls.timeout) == 0),
+    ];
+    let (setting, _) = zeros.into_iter().find(|(_, is_zero)| *is_zero)?;
+    Some(format!(
+        "async calls `{}`: `{setting}` must be greater than 0",
+        calls.name
+    ))
 }
 
 impl From<&str> for AsyncCalls {

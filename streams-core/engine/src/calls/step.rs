@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::{Attempt, Call, Lookups};
+use super::{Attempt, Call, Lookups, mistake_of};
 use crate::error::BoxError;
 
 /// Returns the serialized key that a record looks up, or `None` for null.
@@ -28,6 +28,6 @@ pub(crate) struct CallStep {
 
 impl CallStep {
     pub(crate) fn mistake(&self) -> Option<String> {
-        self.settings.calls.mistake()
+        mistake_of(&self.settings.calls)
     }
 }

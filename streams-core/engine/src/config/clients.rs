@@ -123,102 +123,10 @@ pub(super) fn is_secret(key: &str) -> bool {
 }
 
 impl StreamsConfig {
-    /// Returns the librdkafka properties of a stream thread's consumer. Threads are numbered from 1.
-    ///
-    /// The consumer uses `assign()` with explicit offsets: it never commits or resets offsets, and it reports partition
-    /// EOF. Properties that [`validate`](Self::validate) rejects are omitted.
-    #[must_use]
-    pub fn main_consumer_properties(&self, ids: &ClientIds, thread: usize) -> Vec<(String, String)> {
-        self.build(Client::Main, ids, thread).into_properties()
-    }
-
-    /// Returns the librdkafka properties of a restore consumer. See
-    /// [`main_consumer_properties`](Self::main_consumer_properties).
-    #[must_use]
-    pub fn restore_consumer_properties(&self, ids: &ClientIds, thread: usize) -> Vec<(String, String)> {
-        self.build(Client::Restore, ids, thread).into_properties()
-    }
-
-    /// Returns the librdkafka properties of the global consumer. See
-    /// [`main_consumer_properties`](Self::main_consumer_properties).
-    #[must_use]
-    pub fn global_consumer_properties(&self, ids: &ClientIds) -> Vec<(String, String)> {
-        self.build(Client::Global, ids, 1).into_properties()
-    }
-
-    /// Returns the librdkafka properties of a stream thread's producer, including its transactional id under
-    /// exactly-once. Threads are numbered from 1.
-    #[must_use]
-    pub fn producer_properties(&self, ids: &ClientIds, thread: usize) -> Vec<(String, String)> {
-        self.build(Client::Producer, ids, thread).into_properties()
-    }
-
     /// Returns the librdkafka properties of the admin client.
     #[must_use]
     pub fn admin_properties(&self, ids: &ClientIds) -> Vec<(String, String)> {
         self.build(Client::Admin, ids, 1).into_properties()
-    }
-
-    /// Returns `max.poll.records`, the maximum number of records per poll of the main consumer. Default 1,000.
-    #[must_use]
-    pub fn max_poll_records(&self) -> i32 {
-        self.own(Client::Main, "max.poll.records").unwrap_or(1000)
-    }
-
-    /// Returns `max.poll.interval.ms`, the longest time between polls before a stream thread is considered failed.
-    /// Default 300,000.
-    #[must_use]
-    pub fn max_poll_interval_ms(&self) -> i64 {
-        self.own(Client::Main, "max.poll.interval.ms").unwrap_or(300_000)
-    }
-
-    /// Returns `auto.offset.reset`: where to start without a committed offset, unless the source overrides it. Default
-    /// `earliest`.
-    #[must_use]
-    pub fn offset_reset(&self) -> OffsetReset {
-        self.own(Client::Main, "auto.offset.reset").unwrap_or_default()
-    }
-
-    /// Returns `transaction.timeout.ms`, after which the broker aborts an open transaction. Default 30,000.
-    #[must_use]
-    pub fn transaction_timeout_ms(&self) -> i64 {
-        self.own(Client::Producer, "transaction.timeout.ms").unwrap_or(30_000)
-    }
-
-    /// Returns `client.rack`, which is reported to the group.
-    #[must_use]
-    pub fn client_rack(&self) -> Option<&str> {
-        self.given(Client::Main, "client.rack").filter(|rack| !rack.is_empty())
-    }
-
-    /// Returns `group.instance.id`, the static member id, if set. Each stream thread appends its number.
-    #[must_use]
-    pub fn group_instance_id(&self) -> Option<&str> {
-        self.given(Client::Main, "group.instance.id")
-            .filter(|id| !id.is_empty())
-    }
-
-    /// Returns `session.timeout.ms`, after which a classic group removes a member that sends no heartbeats. Default
-    /// 45,000.
-    #[must_use]
-    pub fn session_timeout_ms(&self) -> i32 {
-        self.own(Client::Main, "session.timeout.ms").unwrap_or(45_000)
-    }
-
-    /// Returns `heartbeat.interval.ms`, the interval at which a member of a classic group checks for a rebalance.
-    /// Default 1,000, because a rebalance starts only once every member has noticed it.
-    #[must_use]
-    pub fn heartbeat_interval_ms(&self) -> i64 {
-        self.own(Client::Main, "heartbeat.interval.ms").unwrap_or(1_000)
-    }
-
-    /// Returns the host and port of `application.server`, or `None` if it is unset or malformed.
-    #[must_use]
-    pub fn application_endpoint(&self) -> Option<(String, u16)> {
-        let (host, port) = self.application_server.as_ref()?.rsplit_once(':')?;
-        let host = host.trim_start_matches('[').trim_end_matches(']');
-        let port = port.parse::<u16>().ok().filter(|port| *port > 0)?;
-        (!host.is_empty()).then(|| (host.to_owned(), port))
     }
 
     /// Returns the value of a client's property, if it is set and can be parsed.
@@ -247,7 +155,7 @@ impl StreamsConfig {
     pub(super) fn build(&self, client: Client, ids: &ClientIds, thread: usize) -> Built {
         let mut built = translate(client, &self.effective(client));
         if client == Client::Producer && self.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 {
-            built.bound_by_transaction(self.transaction_timeout_ms());
+            built.bound_by_transaction(transaction_timeout_ms(self));
         }
         if client == Client::Producer && self.processing_guarantee != ProcessingGuarantee::ExactlyOnceV2 {
             built.leave_out("transactional.id", "only `exactly_once_v2` uses transactions");
@@ -303,12 +211,101 @@ impl StreamsConfig {
     }
 }
 
+/// Returns the librdkafka properties of a stream thread's consumer. Threads are numbered from 1.
+///
+/// The consumer uses `assign()` with explicit offsets: it never commits or resets offsets, and it reports partition
+/// EOF. Properties that [`validate`](StreamsConfig::validate) rejects are omitted.
+#[must_use]
+pub fn main_consumer_properties(config: &StreamsConfig, ids: &ClientIds, thread: usize) -> Vec<(String, String)> {
+    config.build(Client::Main, ids, thread).into_properties()
+}
+
+/// Returns the librdkafka properties of a restore consumer. See
+/// [`main_consumer_properties`].
+#[must_use]
+pub fn restore_consumer_properties(config: &StreamsConfig, ids: &ClientIds, thread: usize) -> Vec<(String, String)> {
+    config.build(Client::Restore, ids, thread).into_properties()
+}
+
+/// Returns the librdkafka properties of the global consumer. See
+/// [`main_consumer_properties`].
+#[must_use]
+pub fn global_consumer_properties(config: &StreamsConfig, ids: &ClientIds) -> Vec<(String, String)> {
+    config.build(Client::Global, ids, 1).into_properties()
+}
+
+/// Returns the librdkafka properties of a stream thread's producer, including its transactional id under
+/// exactly-once. Threads are numbered from 1.
+#[must_use]
+pub fn producer_properties(config: &StreamsConfig, ids: &ClientIds, thread: usize) -> Vec<(String, String)> {
+    config.build(Client::Producer, ids, thread).into_properties()
+}
+
+/// Returns `max.poll.interval.ms`, the longest time between polls before a stream thread is considered failed.
+/// Default 300,000.
+#[must_use]
+pub fn max_poll_interval_ms(config: &StreamsConfig) -> i64 {
+    config.own(Client::Main, "max.poll.interval.ms").unwrap_or(300_000)
+}
+
+/// Returns `auto.offset.reset`: where to start without a committed offset, unless the source overrides it. Default
+/// `earliest`.
+#[must_use]
+pub fn offset_reset(config: &StreamsConfig) -> OffsetReset {
+    config.own(Client::Main, "auto.offset.reset").unwrap_or_default()
+}
+
+/// Returns `transaction.timeout.ms`, after which the broker aborts an open transaction. Default 30,000.
+#[must_use]
+pub fn transaction_timeout_ms(config: &StreamsConfig) -> i64 {
+    config.own(Client::Producer, "transaction.timeout.ms").unwrap_or(30_000)
+}
+
+/// Returns `client.rack`, which is reported to the group.
+#[must_use]
+pub fn client_rack(config: &StreamsConfig) -> Option<&str> {
+    config
+        .given(Client::Main, "client.rack")
+        .filter(|rack| !rack.is_empty())
+}
+
+/// Returns `group.instance.id`, the static member id, if set. Each stream thread appends its number.
+#[must_use]
+pub fn group_instance_id(config: &StreamsConfig) -> Option<&str> {
+    config
+        .given(Client::Main, "group.instance.id")
+        .filter(|id| !id.is_empty())
+}
+
+/// Returns `session.timeout.ms`, after which a classic group removes a member that sends no heartbeats. Default
+/// 45,000.
+#[must_use]
+pub fn session_timeout_ms(config: &StreamsConfig) -> i32 {
+    config.own(Client::Main, "session.timeout.ms").unwrap_or(45_000)
+}
+
+/// Returns `heartbeat.interval.ms`, the interval at which a member of a classic group checks for a rebalance.
+/// Default 1,000, because a rebalance starts only once every member has noticed it.
+#[must_use]
+pub fn heartbeat_interval_ms(config: &StreamsConfig) -> i64 {
+    config.own(Client::Main, "heartbeat.interval.ms").unwrap_or(1_000)
+}
+
+/// Returns the host and port of `application.server`, or `None` if it is unset or malformed.
+#[must_use]
+pub fn application_endpoint(config: &StreamsConfig) -> Option<(String, u16)> {
+    let (host, port) = config.application_server.as_ref()?.rsplit_once(':')?;
+    let host = host.trim_start_matches('[').trim_end_matches(']');
+    let port = port.parse::<u16>().ok().filter(|port| *port > 0)?;
+    (!host.is_empty()).then(|| (host.to_owned(), port))
+}
+
 /// Returns whether a session timeout of `timeout_ms` may replace the default. A static member needs the time for its
 /// restart, and without transactions only a session that outlasts `delivery.timeout.ms` fences a paused process.
 #[must_use]
 pub fn allows_short_session(config: &StreamsConfig, timeout_ms: i32) -> bool {
     config.given(Client::Main, "session.timeout.ms").is_none()
-        && config.group_instance_id().is_none()
+        && group_instance_id(config).is_none()
         && config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2
-        && config.heartbeat_interval_ms() <= i64::from(timeout_ms) * 2 / 5
+        && heartbeat_interval_ms(config) <= i64::from(timeout_ms) * 2 / 5
 }

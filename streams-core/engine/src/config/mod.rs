@@ -25,13 +25,17 @@ use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-pub use clients::allows_short_session;
+pub use clients::{
+    allows_short_session, application_endpoint, client_rack, global_consumer_properties, group_instance_id,
+    heartbeat_interval_ms, main_consumer_properties, max_poll_interval_ms, offset_reset, producer_properties,
+    restore_consumer_properties, session_timeout_ms, transaction_timeout_ms,
+};
 pub use docs::render_documentation;
 pub use ids::ClientIds;
 pub use oauthbearer::{OAuthBearerToken, OAuthBearerTokenCallback};
 pub use properties::{Properties, env_properties};
-pub use settings::{GroupProtocol, OffsetReset, OnError, ProcessingGuarantee, ProcessingOrder};
-pub use topology::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
+pub use settings::{GroupProtocol, OffsetReset, OnError, ProcessingGuarantee, ProcessingOrder, is_ordered};
+pub use topology::{DslStore, DslStoreFormat, Optimization, TopologyConfig, parse_optimization};
 pub use validate::{ConfigError, ConfigProblem, ConfigWarning};
 
 use crate::dead_letters::details::dropped_records_topic;
@@ -249,17 +253,8 @@ impl StreamsConfig {
         self.commit_interval_ms.unwrap_or(match self.processing_guarantee {
             ProcessingGuarantee::ExactlyOnceV2 => 100,
             // Tasks downstream wait for commits.
-            _ if self.processing_order.is_ordered() => 100,
+            _ if is_ordered(self.processing_order) => 100,
             ProcessingGuarantee::AtLeastOnce | ProcessingGuarantee::AtMostOnce => 30_000,
-        })
-    }
-
-    /// Returns `max.time.ahead.ms`, or its default for the processing order.
-    #[must_use]
-    pub fn effective_max_time_ahead_ms(&self) -> i64 {
-        self.max_time_ahead_ms.unwrap_or(match self.processing_order {
-            ProcessingOrder::Arrival => i64::MAX,
-            ProcessingOrder::EventTime | ProcessingOrder::LogTime => 300_000,
         })
     }
 
@@ -269,13 +264,6 @@ impl StreamsConfig {
     pub fn effective_dead_letter_topic(&self) -> String {
         let configured = self.errors_dead_letter_queue_topic_name.clone();
         configured.unwrap_or_else(|| dropped_records_topic(&self.application_id))
-    }
-
-    /// Returns `log.time.cutover` in milliseconds since the Unix epoch.
-    #[must_use]
-    pub fn log_time_cutover_ms(&self) -> Option<i64> {
-        let since = self.log_time_cutover?.duration_since(std::time::UNIX_EPOCH);
-        Some(i64::try_from(since.unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
     }
 
     /// Sets the tracer, which creates spans for polling, processing, sending and committing, linked by the
@@ -288,18 +276,34 @@ impl StreamsConfig {
         });
         self
     }
+}
 
-    /// Returns the configs that apply to all internal topics, without their `topic.` prefix.
-    #[must_use]
-    pub fn topic_configs(&self) -> &BTreeMap<String, String> {
-        &self.topic_configs
-    }
+/// Returns `max.time.ahead.ms`, or its default for the processing order.
+#[must_use]
+pub fn effective_max_time_ahead_ms(config: &StreamsConfig) -> i64 {
+    config.max_time_ahead_ms.unwrap_or(match config.processing_order {
+        ProcessingOrder::Arrival => i64::MAX,
+        ProcessingOrder::EventTime | ProcessingOrder::LogTime => 300_000,
+    })
+}
 
-    /// Returns this client's tags, without their `client.tag.` prefix.
-    #[must_use]
-    pub fn client_tags(&self) -> &BTreeMap<String, String> {
-        &self.client_tags
-    }
+/// Returns `log.time.cutover` in milliseconds since the Unix epoch.
+#[must_use]
+pub fn log_time_cutover_ms(config: &StreamsConfig) -> Option<i64> {
+    let since = config.log_time_cutover?.duration_since(std::time::UNIX_EPOCH);
+    Some(i64::try_from(since.unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
+}
+
+/// Returns the configs that apply to all internal topics, without their `topic.` prefix.
+#[must_use]
+pub fn topic_configs(config: &StreamsConfig) -> &BTreeMap<String, String> {
+    &config.topic_configs
+}
+
+/// Returns this client's tags, without their `client.tag.` prefix.
+#[must_use]
+pub fn client_tags(config: &StreamsConfig) -> &BTreeMap<String, String> {
+    &config.client_tags
 }
 
 /// Returns the set that all clients of this configuration join.

@@ -7,6 +7,7 @@ use jiff::fmt::temporal::{SpanParser, SpanPrinter};
 use jiff::{SpanRelativeTo, Timestamp};
 
 use super::{DslStore, DslStoreFormat, Optimization};
+use crate::config::parse_optimization;
 use crate::metrics::RecordingLevel;
 
 /// The guarantee for outputs and state after a crash.
@@ -128,17 +129,17 @@ pub enum ProcessingOrder {
 }
 
 impl ProcessingOrder {
-    /// Returns whether tasks sort their records by source time.
-    #[must_use]
-    pub fn is_ordered(self) -> bool {
-        self != ProcessingOrder::Arrival
-    }
-
     /// Returns its value in a settings file.
     #[must_use]
     pub fn name(self) -> String {
         self.to_text()
     }
+}
+
+/// Returns whether tasks sort their records by source time.
+#[must_use]
+pub fn is_ordered(order: ProcessingOrder) -> bool {
+    order != ProcessingOrder::Arrival
 }
 
 #[allow(clippy::disallowed_types, reason = "the value of a setting, and no clock")]
@@ -355,7 +356,7 @@ impl Setting for OffsetReset {
 
 impl Setting for Optimization {
     fn from_text(text: &str) -> Result<Self, String> {
-        Optimization::parse(text).map_err(|error| error.to_string())
+        parse_optimization(text).map_err(|error| error.to_string())
     }
 
     fn to_text(&self) -> String {

@@ -8,6 +8,7 @@ use super::clients::Client;
 use super::parse::RENAMED;
 use super::table::{Class, TABLE};
 use super::*;
+use crate::config;
 
 const GOLDEN: &str = include_str!("../golden-formats.json");
 
@@ -336,15 +337,15 @@ fn settings_used_by_the_library_are_parsed() {
         ),
     ])
     .unwrap();
-    assert_eq!((config.max_poll_records(), config.max_poll_interval_ms()), (7, 8));
-    assert_eq!(config.offset_reset(), OffsetReset::Latest);
+    assert_eq!(config::max_poll_interval_ms(&config), 8);
+    assert_eq!(config::offset_reset(&config), OffsetReset::Latest);
     assert_eq!(config.processing_exception_handler, OnError::Continue);
     assert!(parsed(&[("production.exception.handler", "com.example.Mine")]).is_err());
 }
 
 #[test]
 fn reset_by_duration_accepts_java_durations() {
-    let reset = |text| parsed(&[("consumer.auto.offset.reset", text)]).map(|config| config.offset_reset());
+    let reset = |text| parsed(&[("consumer.auto.offset.reset", text)]).map(|config| config::offset_reset(&config));
     for (text, ms) in [
         ("by_duration:PT1H", 3_600_000),
         ("by_duration:P2DT3M", 172_980_000),

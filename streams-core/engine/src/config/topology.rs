@@ -24,38 +24,38 @@ impl Optimization {
         merge_repartition_topics: true,
         single_store_self_join: true,
     };
+}
 
-    /// Parses `topology.optimization`: `none`, `all`, or a comma-separated list of the three names above.
-    ///
-    /// # Errors
-    /// Fails on an unknown name, or on `none` or `all` in a list.
-    pub fn parse(text: &str) -> Result<Self, TopologyError> {
-        match text.trim() {
-            "none" | "" => return Ok(Optimization::default()),
-            "all" => return Ok(Optimization::ALL),
-            _ => {}
-        }
-        let mut optimization = Optimization::default();
-        for name in text.split(',').map(str::trim) {
-            match name {
-                "reuse.ktable.source.topics" => optimization.reuse_source_topics = true,
-                "merge.repartition.topics" => optimization.merge_repartition_topics = true,
-                "single.store.self.join" => optimization.single_store_self_join = true,
-                "none" | "all" => {
-                    return Err(TopologyError::Invalid(format!(
-                        "invalid topology.optimization `{text}`: `{name}` cannot be combined with other values"
-                    )));
-                }
-                other => {
-                    return Err(TopologyError::Invalid(format!(
-                        "invalid topology.optimization `{other}`; use none, all, reuse.ktable.source.topics, \
-                         merge.repartition.topics or single.store.self.join"
-                    )));
-                }
+/// Parses `topology.optimization`: `none`, `all`, or a comma-separated list of the three names above.
+///
+/// # Errors
+/// Fails on an unknown name, or on `none` or `all` in a list.
+pub fn parse_optimization(text: &str) -> Result<Optimization, TopologyError> {
+    match text.trim() {
+        "none" | "" => return Ok(Optimization::default()),
+        "all" => return Ok(Optimization::ALL),
+        _ => {}
+    }
+    let mut optimization = Optimization::default();
+    for name in text.split(',').map(str::trim) {
+        match name {
+            "reuse.ktable.source.topics" => optimization.reuse_source_topics = true,
+            "merge.repartition.topics" => optimization.merge_repartition_topics = true,
+            "single.store.self.join" => optimization.single_store_self_join = true,
+            "none" | "all" => {
+                return Err(TopologyError::Invalid(format!(
+                    "invalid topology.optimization `{text}`: `{name}` cannot be combined with other values"
+                )));
+            }
+            other => {
+                return Err(TopologyError::Invalid(format!(
+                    "invalid topology.optimization `{other}`; use none, all, reuse.ktable.source.topics, \
+                     merge.repartition.topics or single.store.self.join"
+                )));
             }
         }
-        Ok(optimization)
     }
+    Ok(optimization)
 }
 
 impl fmt::Display for Optimization {

@@ -4,6 +4,8 @@ use std::fmt;
 
 use super::clients::Client;
 use super::{ClientIds, GroupProtocol, OffsetReset, ProcessingGuarantee, ProcessingOrder, Setting, StreamsConfig};
+use crate::config;
+use crate::config::is_ordered;
 
 /// An invalid setting that prevents start-up.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -136,7 +138,7 @@ impl StreamsConfig {
         }
         if let Some(server) = &self.application_server {
             findings.problem_if(
-                self.application_endpoint().is_none(),
+                config::application_endpoint(self).is_none(),
                 "application.server",
                 format!("`{server}` is not `host:port`"),
             );
@@ -252,7 +254,7 @@ impl StreamsConfig {
             |ms| *ms >= 1,
             "must be at least 1",
         );
-        let session_ms = i64::from(self.session_timeout_ms());
+        let session_ms = i64::from(config::session_timeout_ms(self));
         self.check_value::<i32>(
             findings,
             Client::Main,
@@ -304,8 +306,8 @@ impl StreamsConfig {
 
     fn check_order(&self, findings: &mut Findings) {
         findings.at_least("max.input.delay.ms", self.max_input_delay_ms, 0);
-        findings.at_least("max.time.ahead.ms", self.effective_max_time_ahead_ms(), 0);
-        let (is_ordered, order) = (self.processing_order.is_ordered(), self.processing_order.to_text());
+        findings.at_least("max.time.ahead.ms", config::effective_max_time_ahead_ms(self), 0);
+        let (is_ordered, order) = (is_ordered(self.processing_order), self.processing_order.to_text());
         findings.problem_if(
             self.log_time_cutover.is_some() && self.processing_order != ProcessingOrder::LogTime,
             "log.time.cutover",
@@ -324,7 +326,10 @@ impl StreamsConfig {
     }
 
     fn check_relations(&self, findings: &mut Findings) {
-        let (commit, transaction) = (self.effective_commit_interval_ms(), self.transaction_timeout_ms());
+        let (commit, transaction) = (
+            self.effective_commit_interval_ms(),
+            config::transaction_timeout_ms(self),
+        );
         findings.problem_if(
             self.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 && commit >= transaction,
             "commit.interval.ms",

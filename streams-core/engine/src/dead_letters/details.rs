@@ -1,6 +1,7 @@
 //! The headers that say where and why a record was dropped. They follow those of KIP-1034, and are a stored format.
 
 use super::{DropReason, FailedRecord};
+use crate::dead_letters::DROP_REASONS;
 use crate::{Headers, Window};
 
 /// The exception of a record that was dropped without a failure, such as a late one.
@@ -76,7 +77,7 @@ impl FailedRecord {
         let name = text(REASON)?;
         Some(DropDetails {
             operator: text(OPERATOR),
-            reason: DropReason::ALL.into_iter().find(|reason| reason.name() == name),
+            reason: DROP_REASONS.into_iter().find(|reason| reason.name() == name),
             window: text(WINDOW).as_deref().and_then(parse_window),
             released_by: text(RELEASED_BY),
         })

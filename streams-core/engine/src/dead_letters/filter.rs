@@ -54,17 +54,17 @@ impl LetterFilter {
         self.redrives_drops = true;
         self
     }
+}
 
-    /// Returns `true` if the record matches.
-    #[must_use]
-    pub fn takes(&self, letter: &FailedRecord) -> bool {
-        let topic = self.topics.is_empty() || self.topics.iter().any(|topic| **topic == *letter.place.topic);
-        let says = |text: &String| letter.message.contains(text) || letter.exception.contains(text);
-        topic
-            && self.error.as_ref().is_none_or(says)
-            && self.from_ms.is_none_or(|from_ms| letter.timestamp_ms >= from_ms)
-            && self.to_ms.is_none_or(|to_ms| letter.timestamp_ms < to_ms)
-    }
+/// Returns `true` if the record matches.
+#[must_use]
+pub fn filter_takes(filter: &LetterFilter, letter: &FailedRecord) -> bool {
+    let topic = filter.topics.is_empty() || filter.topics.iter().any(|topic| **topic == *letter.place.topic);
+    let says = |text: &String| letter.message.contains(text) || letter.exception.contains(text);
+    topic
+        && filter.error.as_ref().is_none_or(says)
+        && filter.from_ms.is_none_or(|from_ms| letter.timestamp_ms >= from_ms)
+        && filter.to_ms.is_none_or(|to_ms| letter.timestamp_ms < to_ms)
 }
 
 #[cfg(test)]
@@ -76,18 +76,18 @@ mod tests {
     fn every_condition_has_to_hold_and_of_several_topics_one() {
         let timeout = letter("orders", 0, 1, "the gateway timed out");
         let all = LetterFilter::default();
-        assert!(all.takes(&timeout));
+        assert!(filter_takes(&all, &timeout));
         let filter = all
             .topic("orders")
             .topic("refunds")
             .error("timed out")
             .from_ms(5)
             .to_ms(6);
-        assert!(filter.takes(&timeout));
-        assert!(filter.takes(&letter("refunds", 0, 1, "timed out")));
-        assert!(!filter.takes(&letter("bills", 0, 1, "timed out")));
-        assert!(!filter.takes(&letter("orders", 0, 1, "no such account")));
-        assert!(!filter.clone().from_ms(6).takes(&timeout));
-        assert!(!filter.to_ms(5).takes(&timeout));
+        assert!(filter_takes(&filter, &timeout));
+        assert!(filter_takes(&filter, &letter("refunds", 0, 1, "timed out")));
+        assert!(!filter_takes(&filter, &letter("bills", 0, 1, "timed out")));
+        assert!(!filter_takes(&filter, &letter("orders", 0, 1, "no such account")));
+        assert!(!filter_takes(&filter.clone().from_ms(6), &timeout));
+        assert!(!filter_takes(&filter.to_ms(5), &timeout));
     }
 }

@@ -13,13 +13,14 @@ pub(crate) mod redriven;
 mod sort;
 
 pub use details::{DETAIL_HEADERS, DropDetails, dropped_records_topic};
-pub use filter::LetterFilter;
+pub use filter::{LetterFilter, filter_takes};
 pub use generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use letter::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
-pub use reason::{DropReason, ErrorStage};
+pub use reason::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage, null_or_outdated, null_reason};
 pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
 pub use sort::{RedriveDecision, RedrivePlanner};
 
+use crate::processor::in_generation;
 use crate::{EventId, Headers, TopicPartition};
 
 /// The header of a dead-letter record that was truncated to fit its topic. Its value is the original length of the key
@@ -125,12 +126,14 @@ impl FailedRecord {
     /// Returns the id of the original record, which is the same for all of its dead-letter records.
     #[must_use]
     pub fn origin(&self) -> EventId {
-        EventId::of(
-            std::sync::Arc::clone(&self.place.topic),
-            self.place.partition,
-            self.offset,
+        in_generation(
+            &EventId::of(
+                std::sync::Arc::clone(&self.place.topic),
+                self.place.partition,
+                self.offset,
+            ),
+            generation::generation_of(self).unwrap_or(0),
         )
-        .in_generation(generation::generation_of(self).unwrap_or(0))
     }
 }
 

@@ -33,40 +33,22 @@ pub enum DropReason {
     Outdated,
 }
 
+/// All reasons, in numeric order.
+pub const DROP_REASONS: [DropReason; 11] = [
+    DropReason::NullKey,
+    DropReason::NullValue,
+    DropReason::Late,
+    DropReason::Expired,
+    DropReason::InvalidTimestamp,
+    DropReason::Unreadable,
+    DropReason::Failed,
+    DropReason::Unwritable,
+    DropReason::TooLarge,
+    DropReason::NoPartition,
+    DropReason::Outdated,
+];
+
 impl DropReason {
-    /// All reasons, in numeric order.
-    pub const ALL: [DropReason; 11] = [
-        DropReason::NullKey,
-        DropReason::NullValue,
-        DropReason::Late,
-        DropReason::Expired,
-        DropReason::InvalidTimestamp,
-        DropReason::Unreadable,
-        DropReason::Failed,
-        DropReason::Unwritable,
-        DropReason::TooLarge,
-        DropReason::NoPartition,
-        DropReason::Outdated,
-    ];
-
-    /// Returns `NullKey` if the key is null, otherwise `NullValue`. For steps that need both.
-    #[must_use]
-    pub fn null(key_is_null: bool) -> Self {
-        match key_is_null {
-            true => DropReason::NullKey,
-            false => DropReason::NullValue,
-        }
-    }
-
-    /// Returns `NullKey` if the key is null, otherwise `Outdated`. For table updates.
-    #[must_use]
-    pub fn null_or_outdated(key_is_null: bool) -> Self {
-        match key_is_null {
-            true => DropReason::NullKey,
-            false => DropReason::Outdated,
-        }
-    }
-
     /// Returns the reason's label in metrics and logs.
     #[must_use]
     pub fn name(self) -> &'static str {
@@ -83,6 +65,24 @@ impl DropReason {
             DropReason::NoPartition => "no-partition",
             DropReason::Outdated => "outdated",
         }
+    }
+}
+
+/// Returns `NullKey` if the key is null, otherwise `NullValue`. For steps that need both.
+#[must_use]
+pub fn null_reason(key_is_null: bool) -> DropReason {
+    match key_is_null {
+        true => DropReason::NullKey,
+        false => DropReason::NullValue,
+    }
+}
+
+/// Returns `NullKey` if the key is null, otherwise `Outdated`. For table updates.
+#[must_use]
+pub fn null_or_outdated(key_is_null: bool) -> DropReason {
+    match key_is_null {
+        true => DropReason::NullKey,
+        false => DropReason::Outdated,
     }
 }
 
@@ -103,14 +103,14 @@ pub enum ErrorStage {
     Production,
 }
 
-impl ErrorStage {
-    /// All stages, in processing order.
-    pub const ALL: [ErrorStage; 3] = [
-        ErrorStage::Deserialization,
-        ErrorStage::Processing,
-        ErrorStage::Production,
-    ];
+/// All stages, in processing order.
+pub const ERROR_STAGES: [ErrorStage; 3] = [
+    ErrorStage::Deserialization,
+    ErrorStage::Processing,
+    ErrorStage::Production,
+];
 
+impl ErrorStage {
     /// Returns the stage's metric label.
     #[must_use]
     pub fn name(self) -> &'static str {

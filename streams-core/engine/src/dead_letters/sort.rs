@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::generation::place_in_generation;
 use super::{FailedRecord, LetterFilter, Redriven};
+use crate::dead_letters::filter_takes;
 use crate::murmur2::partition_for_key;
 use crate::output::ANY_PARTITION;
 
@@ -49,7 +50,7 @@ impl<'f> RedrivePlanner<'f> {
         if self.sent.holds_letter(letter) {
             return RedriveDecision::Sent;
         }
-        if !self.filter.takes(letter) || (letter.is_drop() && !self.filter.redrives_drops) {
+        if !filter_takes(self.filter, letter) || (letter.is_drop() && !self.filter.redrives_drops) {
             return RedriveDecision::LeftOut;
         }
         let Some(count) = self.topics.get(&*letter.place.topic).copied() else {

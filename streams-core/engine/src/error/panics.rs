@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use super::BoxError;
 
 /// Calls user code where no context is available, such as inside a store read. Pass the result to
-/// [`TaskContext::try_user`](crate::processor::TaskContext::try_user) afterwards.
+/// [`operator::try_user`](crate::processor::operator::try_user) afterwards.
 ///
 /// # Errors
 /// Returns the panic message if the code panicked.

@@ -1,6 +1,6 @@
 //! A task's counters. They are single-threaded; the runtime publishes them under Kafka Streams' metric names.
 
-use crate::dead_letters::{DropReason, ErrorStage};
+use crate::dead_letters::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage};
 
 /// The counters of one task, since it was created.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub struct TaskCounters {
     /// `dropped-records-total`.
     pub dropped_records: u64,
     /// The same by [`DropReason`] (`dropped-records-total`), plus the records that Java's operators lose without counting them.
-    pub dropped_by: [u64; DropReason::ALL.len()],
+    pub dropped_by: [u64; DROP_REASONS.len()],
     /// Records with a null key that were dropped before a repartition topic. They are not in `dropped_records`, because
     /// Java drops them silently.
     pub unpartitioned_records: u64,
@@ -24,7 +24,7 @@ pub struct TaskCounters {
     /// Records written to changelogs.
     pub changelog_records: u64,
     /// Records that failed, whatever the handler decided, by [`ErrorStage`].
-    pub record_errors: [u64; ErrorStage::ALL.len()],
+    pub record_errors: [u64; ERROR_STAGES.len()],
     /// Dead-letter records written.
     pub dead_letters: u64,
     /// Failed records written to a topic where they wait for another attempt (`retried-records-total`).

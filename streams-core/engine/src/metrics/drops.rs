@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Severity, TaskCounters};
-use crate::dead_letters::DropReason;
+use crate::dead_letters::{DROP_REASONS, DropReason};
 
 /// The reason of records with a null key that were dropped before a repartition topic.
 pub(crate) const UNPARTITIONED: &str = "unpartitioned";
@@ -30,10 +30,7 @@ impl DroppedRecords {
 
     /// Returns the non-zero counts of a task by reason.
     pub fn by_reason(counters: &TaskCounters) -> impl Iterator<Item = (&'static str, u64)> {
-        let dropped = DropReason::ALL
-            .map(DropReason::name)
-            .into_iter()
-            .zip(counters.dropped_by);
+        let dropped = DROP_REASONS.map(DropReason::name).into_iter().zip(counters.dropped_by);
         let all = dropped.chain([(UNPARTITIONED, counters.unpartitioned_records)]);
         all.filter(|(_, records)| *records > 0)
     }

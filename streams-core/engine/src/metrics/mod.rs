@@ -28,7 +28,7 @@ pub use describe::describe;
 pub use docs::render_documentation;
 pub use drops::DroppedRecords;
 pub use failures::RecordFailure;
-pub use problems::{Problem, ProblemCount};
+pub use problems::{Problem, ProblemCount, describe_problem, problem_count, sum_problems};
 pub use samples::Samples;
 pub use severity::Severity;
 pub use table::*;
@@ -49,7 +49,7 @@ pub enum RecordingLevel {
 impl RecordingLevel {
     /// Returns Java's name for the level.
     #[must_use]
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             RecordingLevel::Info => "INFO",
             RecordingLevel::Debug => "DEBUG",

@@ -54,50 +54,54 @@ pub struct ProblemCount {
 }
 
 impl ProblemCount {
-    /// Returns a task's count, which is 0 if its last case is too old.
-    #[must_use]
-    pub fn new(name: &str, count: i64, last_ms: Option<i64>, now_ms: i64) -> Self {
-        ProblemCount {
-            name: name.to_owned(),
-            count: Self::recent(count, last_ms, now_ms),
-            last_ms,
-        }
-    }
-
     pub(crate) fn recent(count: i64, last_ms: Option<i64>, now_ms: i64) -> u64 {
         let is_recent = last_ms.is_none_or(|last_ms| now_ms.saturating_sub(last_ms) < DroppedRecords::RECENT_MS);
         u64::try_from(count).ok().filter(|_| is_recent).unwrap_or(0)
     }
+}
 
-    /// Adds up the counts of tasks by name, and leaves out the problems without cases.
-    pub fn sum(counts: impl IntoIterator<Item = Self>) -> Vec<Self> {
-        let mut sums = Vec::<Self>::new();
-        for one in counts.into_iter().filter(|one| one.count > 0) {
-            match sums.iter_mut().find(|sum| sum.name == one.name) {
-                Some(sum) => (sum.count, sum.last_ms) = (sum.count + one.count, sum.last_ms.max(one.last_ms)),
-                None => sums.push(one),
-            }
+/// Returns a task's count, which is 0 if its last case is too old.
+#[must_use]
+pub fn problem_count(name: &str, count: i64, last_ms: Option<i64>, now_ms: i64) -> ProblemCount {
+    ProblemCount {
+        name: name.to_owned(),
+        count: ProblemCount::recent(count, last_ms, now_ms),
+        last_ms,
+    }
+}
+
+/// Adds up the counts of tasks by name, and leaves out the problems without cases.
+pub fn sum_problems(counts: impl IntoIterator<Item = ProblemCount>) -> Vec<ProblemCount> {
+    let mut sums = Vec::<ProblemCount>::new();
+    for one in counts.into_iter().filter(|one| one.count > 0) {
+        match sums.iter_mut().find(|sum| sum.name == one.name) {
+            Some(sum) => (sum.count, sum.last_ms) = (sum.count + one.count, sum.last_ms.max(one.last_ms)),
+            None => sums.push(one),
         }
-        sums
     }
+    sums
+}
 
-    /// Returns its text and its declaration. A problem that is not among `declared` is shown by its name.
-    #[must_use]
-    pub fn describe<'p>(&self, declared: impl IntoIterator<Item = &'p Problem>, now_ms: i64) -> (String, Problem) {
-        let problem = declared.into_iter().find(|problem| problem.name == self.name).copied();
-        let what = problem.map_or_else(|| format!("Cases of `{}`", self.name), |it| it.description.to_owned());
-        let last = self
-            .last_ms
-            .map(|last_ms| match now_ms.saturating_sub(last_ms).max(0) / 60_000 {
-                minutes @ ..120 => format!(", the last one {minutes} min ago"),
-                minutes => format!(", the last one {} h ago", minutes / 60),
-            });
-        let unknown = Problem::new(
-            "",
-            "",
-            "run `streams doctor` with the application's own binary for details",
-        );
-        let text = format!("{what}: {}{}", self.count, last.unwrap_or_default());
-        (text, problem.unwrap_or(unknown))
-    }
+/// Returns its text and its declaration. A problem that is not among `declared` is shown by its name.
+#[must_use]
+pub fn describe_problem<'p>(
+    count: &ProblemCount,
+    declared: impl IntoIterator<Item = &'p Problem>,
+    now_ms: i64,
+) -> (String, Problem) {
+    let problem = declared.into_iter().find(|problem| problem.name == count.name).copied();
+    let what = problem.map_or_else(|| format!("Cases of `{}`", count.name), |it| it.description.to_owned());
+    let last = count
+        .last_ms
+        .map(|last_ms| match now_ms.saturating_sub(last_ms).max(0) / 60_000 {
+            minutes @ ..120 => format!(", the last one {minutes} min ago"),
+            minutes => format!(", the last one {} h ago", minutes / 60),
+        });
+    let unknown = Problem::new(
+        "",
+        "",
+        "run `streams doctor` with the application's own binary for details",
+    );
+    let text = format!("{what}: {}{}", count.count, last.unwrap_or_default());
+    (text, problem.unwrap_or(unknown))
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::Placed;
 use crate::error::catch_user;
 use crate::processor::{NodeFactory, SourceFactory};
-use crate::topology::{KeyedJoin, NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan};
+use crate::topology::{KeyedJoin, NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan, nodes_of};
 
 pub(super) struct Side {
     /// The full name.
@@ -30,7 +30,7 @@ impl Side {
         operands: &[Vec<SourceTopic>],
     ) -> Vec<Side> {
         let mut sides = Vec::new();
-        for node in topology.nodes() {
+        for node in nodes_of(topology) {
             let NodeKind::Source {
                 topics,
                 factory,
@@ -110,7 +110,7 @@ impl Side {
 }
 
 fn sink_of<'t>(topology: &'t Topology, topic: &SourceTopic) -> Option<&'t Arc<dyn NodeFactory>> {
-    topology.nodes().iter().find_map(|node| match &node.kind {
+    nodes_of(topology).iter().find_map(|node| match &node.kind {
         NodeKind::Sink {
             topic: SinkTopic::Static(written),
             factory,
@@ -120,8 +120,7 @@ fn sink_of<'t>(topology: &'t Topology, topic: &SourceTopic) -> Option<&'t Arc<dy
 }
 
 fn is_read_as_table(topology: &Topology, source: &NodeDefinition) -> bool {
-    let mut children = topology
-        .nodes()
+    let mut children = nodes_of(topology)
         .iter()
         .filter(|node| node.parents.contains(&source.name));
     children.any(|child| matches!(&child.kind, NodeKind::Processor { factory } if factory.makes_table()))

@@ -6,14 +6,14 @@ use std::marker::PhantomData;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::{NodeBuilder, TaskContext};
+use super::{NodeBuilder, TaskContext, operator};
 use crate::calls::running::failed;
 use crate::calls::step::LookupKey;
 use crate::calls::{AsyncCalls, Attempt, Call, CallStep, Lookups};
-use crate::error::{BoxError, Error, ProcessResult};
+use crate::error::{BoxError, ProcessResult, bug};
 
 /// The results of a node's calls. The task starts only if the node's sole parent is a source with keys `K` and values
-/// `V`, and its settings have no [mistake](AsyncCalls::mistake).
+/// `V`, and its settings have no [mistake](crate::calls::mistake_of).
 pub struct Answers<A> {
     step: Rc<CallStep>,
     answer: PhantomData<A>,
@@ -105,8 +105,8 @@ impl<A: Send + 'static> Answers<A> {
         match outcome {
             Some(Ok(None)) => go_on(cx, None),
             Some(Ok(Some(answer))) if answer.is::<A>() => go_on(cx, answer.downcast_ref()),
-            Some(Err(error)) => cx.user_code_failed(node, error),
-            _ => Err(Error::bug(format!(
+            Some(Err(error)) => operator::user_code_failed(cx, node, error),
+            _ => Err(bug(format!(
                 "{}-{} at offset {} reached `{node}` without the result of its call",
                 at.topic, at.partition, at.offset
             ))),

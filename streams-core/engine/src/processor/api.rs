@@ -13,7 +13,7 @@ use std::time::Duration;
 use super::dropped::loss::Loss;
 use super::dropped::released::Origin;
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
-use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming};
+use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming, is_timer, operator, upcoming_key};
 use crate::dead_letters::DropReason;
 use crate::error::{BoxError, Error, ProcessResult, TopologyError, catch_user};
 use crate::stores::{KeyValueStore, SessionStore, TaskStores, Timer, TtlStore, VersionedStore, WindowStore};
@@ -347,7 +347,12 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
         self.cx.task()
     }
 
-    /// Returns the event time up to which this processor's input is complete; see [`TaskContext::watermark_of`].
+    /// Returns the event time (ms since the Unix epoch) up to which this processor's input is complete: later records are older
+    /// only if they were out of order in their own source partition, or reached it after `max.input.delay.ms`. In log-time order,
+    /// it is the log time up to which the input has been processed.
+    ///
+    /// Returns `None` in arrival order, before the task's first record, and downstream of a processor or a stream of late
+    /// records, which can forward any timestamp.
     #[must_use]
     pub fn watermark_ms(&self) -> Option<i64> {
         self.cx.watermark_of(&self.node.name)
@@ -435,8 +440,8 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         }
         match caught {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(error)) => cx.user_code_failed(&self.parts.name, error),
-            Err(panic) => cx.user_code_failed(&self.parts.name, crate::error::panic_message(&*panic).into()),
+            Ok(Err(error)) => operator::user_code_failed(cx, &self.parts.name, error),
+            Err(panic) => operator::user_code_failed(cx, &self.parts.name, crate::error::panic_message(&*panic).into()),
         }
     }
 }
@@ -452,7 +457,7 @@ where
 {
     fn init(&self, cx: &mut TaskContext) -> ProcessResult {
         let (node, mut failure) = (&self.node, None);
-        let begun = cx.init_user(&node.parts.name, |cx| {
+        let begun = operator::init_user(cx, &node.parts.name, |cx| {
             node.processor.borrow_mut().init(&mut node.context(cx, &mut failure))
         });
         failure.map_or(begun, Err)
@@ -481,11 +486,11 @@ where
         // Only a processor that keeps the key has stores below it, unless the topology was built by hand.
         if let Some(key) = (record.key() as &dyn std::any::Any)
             .downcast_ref()
-            .filter(|_| !record.is_timer())
+            .filter(|_| !is_timer(&record))
         {
             self.node
                 .children
-                .read_ahead(rows, Upcoming::of_key(key, record.timestamp_ms()));
+                .read_ahead(rows, upcoming_key(key, record.timestamp_ms()));
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::dropped::loss::{Counter, Failure};
 use super::dropped::released::{RowBytes, forward_released};
-use super::{Children, DeadLetter, ErrorStage, RecordContext, TaskContext};
+use super::{Children, DeadLetter, ErrorStage, RecordContext, TaskContext, operator};
 use crate::Record;
 use crate::error::ProcessResult;
 
@@ -31,19 +31,6 @@ pub(crate) struct BadRecords {
 }
 
 impl TaskContext {
-    /// Routes the records of `topics` that fail to deserialize or process to `children`, bypassing the handlers. They
-    /// have the dead-letter format of KIP-1034: the source record's bytes, with headers that describe the failure.
-    pub fn take_bad_records(
-        &mut self,
-        topics: impl IntoIterator<Item = Arc<str>>,
-        children: Children<RawBytes, RawBytes>,
-    ) {
-        self.bad_records.outlets.push(Outlet {
-            topics: topics.into_iter().collect(),
-            children: Rc::new(children),
-        });
-    }
-
     /// Passes the current record to the streams of bad records, and returns whether there are any. The failure is counted,
     /// unless the topology reports its bad records itself.
     pub(crate) fn route_failure(
@@ -61,7 +48,7 @@ impl TaskContext {
 
     /// Returns whether a failure can be skipped, by a handler or as a bad record.
     pub(crate) fn may_resume(&self) -> bool {
-        self.handlers().processing.may_resume() || !self.bad_records.outlets.is_empty()
+        operator::handlers(self).processing.may_resume() || !self.bad_records.outlets.is_empty()
     }
 
     /// Returns the numbers of the streams that accept the current record if it fails.
@@ -111,11 +98,24 @@ impl TaskContext {
                     window: None,
                 })
             };
-            let forward = |cx: &mut Self| cx.at_place(place, |cx| children.forward(cx, record));
+            let forward = |cx: &mut Self| operator::at_place(cx, place, |cx| children.forward(cx, record));
             self.without_bad_records(|cx| forward_released(cx, "bad_records", forward, row))?;
         }
         Ok(())
     }
+}
+
+/// Routes the records of `topics` that fail to deserialize or process to `children`, bypassing the handlers. They
+/// have the dead-letter format of KIP-1034: the source record's bytes, with headers that describe the failure.
+pub fn take_bad_records(
+    cx: &mut TaskContext,
+    topics: impl IntoIterator<Item = Arc<str>>,
+    children: Children<RawBytes, RawBytes>,
+) {
+    cx.bad_records.outlets.push(Outlet {
+        topics: topics.into_iter().collect(),
+        children: Rc::new(children),
+    });
 }
 
 /// Declares that the task reports its bad records itself, so that they count neither as failures nor as dropped.

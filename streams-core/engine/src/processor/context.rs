@@ -2,7 +2,7 @@
 
 pub(crate) mod clocks;
 mod failures;
-mod output;
+pub(crate) mod output;
 mod problems;
 pub(crate) mod progress;
 pub(crate) mod source_time;
@@ -20,6 +20,7 @@ use super::{
     ErrorContext, ErrorHandlers, PunctuationQueue, PunctuationType, PunctuatorId, RecordContext, TaskCounters,
 };
 use crate::codec::RestoreMarks;
+use crate::config::is_ordered;
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::metrics::meters::TaskMeters;
 use crate::order::Timeline;
@@ -133,12 +134,6 @@ impl TaskContext {
         self.task
     }
 
-    /// Returns the application's error handlers.
-    #[must_use]
-    pub fn handlers(&self) -> &Arc<ErrorHandlers> {
-        &self.handlers
-    }
-
     pub(crate) fn set_handlers(&mut self, handlers: &Arc<ErrorHandlers>) {
         self.handlers = Arc::clone(handlers);
     }
@@ -147,48 +142,6 @@ impl TaskContext {
     #[must_use]
     pub fn record_context(&self) -> &RecordContext {
         &self.current
-    }
-
-    /// Makes a buffered record the current one. Returns the previous context, which the caller must restore afterwards.
-    pub fn exchange_record_context(&mut self, context: RecordContext) -> RecordContext {
-        std::mem::replace(&mut self.current, context)
-    }
-
-    /// Runs `work` with `place`, the context of a buffered record, as the current context.
-    pub fn at_place<R>(&mut self, place: RecordContext, work: impl FnOnce(&mut Self) -> R) -> R {
-        let outer = std::mem::replace(&mut self.current, place);
-        let result = work(self);
-        self.current = outer;
-        result
-    }
-
-    /// Runs `work` for a result whose window has closed. If a record closed it, a failure reports that record's position
-    /// but not its bytes, because redriving it would count it twice.
-    ///
-    /// In arrival order, the result's [id](EventId) is the next part of that record's. Otherwise, and if no record closed the
-    /// window, it is derived from `identity`: bytes that distinguish the result from all others of the store's `changelog`.
-    pub fn for_released<R>(
-        &mut self,
-        changelog: &str,
-        identity: impl FnOnce() -> Option<Vec<u8>>,
-        work: impl FnOnce(&mut Self) -> R,
-    ) -> R {
-        let outer = (
-            self.current.raw.take(),
-            self.current.part,
-            self.current.result_id.take(),
-        );
-        self.current.released = self.current.released.saturating_add(1);
-        self.current.part = self.current.released;
-        if (self.processing_order().is_ordered() || self.current.offset < 0)
-            && let Some(identity) = identity()
-        {
-            let id = EventId::of_result(changelog, self.task.partition, &identity);
-            self.current.result_id = Some(Rc::new(id));
-        }
-        let result = work(self);
-        (self.current.raw, self.current.part, self.current.result_id) = outer;
-        result
     }
 
     /// Returns the highest event time (ms since the Unix epoch) read from the task's inputs, or -1 before the first
@@ -282,15 +235,9 @@ impl TaskContext {
         self.topics.partitions(topic)
     }
 
-    /// Returns the application's topics, with their full names and partition counts.
-    #[must_use]
-    pub fn topics(&self) -> &Arc<Topics> {
-        &self.topics
-    }
-
     /// Returns the global stores.
     #[must_use]
-    pub fn globals(&self) -> &GlobalStores {
+    pub(crate) fn globals(&self) -> &GlobalStores {
         &self.globals
     }
 
@@ -320,7 +267,7 @@ impl TaskContext {
 
     /// Returns the record or punctuation being processed.
     #[must_use]
-    pub fn place(&self) -> FailurePlace {
+    pub(crate) fn place(&self) -> FailurePlace {
         if self.current.partition < 0 {
             return FailurePlace::Punctuation {
                 time_ms: self.current.timestamp_ms,
@@ -331,4 +278,54 @@ impl TaskContext {
             offset: self.current.offset,
         }
     }
+}
+
+/// Returns the application's error handlers.
+#[must_use]
+pub fn handlers(cx: &TaskContext) -> &Arc<ErrorHandlers> {
+    &cx.handlers
+}
+
+/// Makes a buffered record the current one. Returns the previous context, which the caller must restore afterwards.
+pub fn exchange_record_context(cx: &mut TaskContext, context: RecordContext) -> RecordContext {
+    std::mem::replace(&mut cx.current, context)
+}
+
+/// Runs `work` with `place`, the context of a buffered record, as the current context.
+pub fn at_place<R>(cx: &mut TaskContext, place: RecordContext, work: impl FnOnce(&mut TaskContext) -> R) -> R {
+    let outer = std::mem::replace(&mut cx.current, place);
+    let result = work(cx);
+    cx.current = outer;
+    result
+}
+
+/// Runs `work` for a result whose window has closed. If a record closed it, a failure reports that record's position
+/// but not its bytes, because redriving it would count it twice.
+///
+/// In arrival order, the result's [id](EventId) is the next part of that record's. Otherwise, and if no record closed the
+/// window, it is derived from `identity`: bytes that distinguish the result from all others of the store's `changelog`.
+pub fn for_released<R>(
+    cx: &mut TaskContext,
+    changelog: &str,
+    identity: impl FnOnce() -> Option<Vec<u8>>,
+    work: impl FnOnce(&mut TaskContext) -> R,
+) -> R {
+    let outer = (cx.current.raw.take(), cx.current.part, cx.current.result_id.take());
+    cx.current.released = cx.current.released.saturating_add(1);
+    cx.current.part = cx.current.released;
+    if (is_ordered(cx.processing_order()) || cx.current.offset < 0)
+        && let Some(identity) = identity()
+    {
+        let id = EventId::of_result(changelog, cx.task.partition, &identity);
+        cx.current.result_id = Some(Rc::new(id));
+    }
+    let result = work(cx);
+    (cx.current.raw, cx.current.part, cx.current.result_id) = outer;
+    result
+}
+
+/// Returns the application's topics, with their full names and partition counts.
+#[must_use]
+pub fn topics(cx: &TaskContext) -> &Arc<Topics> {
+    &cx.topics
 }

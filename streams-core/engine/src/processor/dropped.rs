@@ -1,7 +1,7 @@
 //! Dropped records. Each is counted by reason, logged, and added to the totals that the task commits. [`loss`] also writes it.
 
-mod deduplication;
-mod history_start;
+pub(crate) mod deduplication;
+pub(crate) mod history_start;
 pub(crate) mod loss;
 pub(crate) mod released;
 
@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use self::loss::{Counter, DropRules, Loss, lose};
 use self::released::{Origin, Unwritten};
-use super::{OperatorTime, TaskContext};
-use crate::TaskId;
+use super::{OperatorTime, TaskContext, operator};
 use crate::codec::reports::drop_keys;
-use crate::dead_letters::DropReason;
+use crate::dead_letters::{DROP_REASONS, DropReason};
 use crate::metrics::drops::{SKIPPED_INPUT, UNPARTITIONED};
+use crate::record::GLOBAL_TASK;
 
 /// Each reason is logged once immediately, then once a minute with a count, so that late records cannot fill a disk.
 const LOG_INTERVAL_MS: i64 = 60_000;
@@ -40,7 +40,7 @@ pub(crate) struct DropLog {
     /// The drops that wait for the bytes of a released row.
     unwritten: Vec<Unwritten>,
     /// Those that have not been logged yet.
-    reasons: [UnloggedDrops; DropReason::ALL.len()],
+    reasons: [UnloggedDrops; DROP_REASONS.len()],
     /// Records dropped before repartition topics, which `dropped-records-total` does not count.
     unpartitioned: UnloggedDrops,
     waits: bool,
@@ -138,9 +138,13 @@ impl TaskContext {
         for count in [&self.meters.skipped_input, &self.meters.unreported_skipped_input] {
             count.set(count.get().saturating_add(offsets.unsigned_abs()));
         }
-        let [total, last] = drop_keys(self.task(), SKIPPED_INPUT).map(|key| self.operator_time(&key));
-        self.advance_clock(total, self.observed(total).max(0).saturating_add(offsets));
-        self.advance_clock(last, self.now_ms);
+        let [total, last] = drop_keys(self.task(), SKIPPED_INPUT).map(|key| operator::operator_time(self, &key));
+        operator::advance_clock(
+            self,
+            total,
+            operator::observed(self, total).max(0).saturating_add(offsets),
+        );
+        operator::advance_clock(self, last, self.now_ms);
     }
 
     fn note_dropped(&mut self, reason: Option<DropReason>) {
@@ -157,14 +161,14 @@ impl TaskContext {
         (untold.partition, untold.offset) = (self.current.partition, self.current.offset);
         let committed = untold.committed;
         self.drops.waits |= untold.log_drops(name, self.now_ms);
-        if self.task() == TaskId::GLOBAL {
+        if self.task() == GLOBAL_TASK {
             return;
         }
         let [total, last] =
-            committed.unwrap_or_else(|| drop_keys(self.task(), name).map(|key| self.operator_time(&key)));
+            committed.unwrap_or_else(|| drop_keys(self.task(), name).map(|key| operator::operator_time(self, &key)));
         self.drops.of(reason).committed = Some([total, last]);
-        self.advance_clock(total, self.observed(total).max(0).saturating_add(1));
-        self.advance_clock(last, self.now_ms);
+        operator::advance_clock(self, total, operator::observed(self, total).max(0).saturating_add(1));
+        operator::advance_clock(self, last, self.now_ms);
     }
 
     /// Logs the drops of each reason whose previous line is a minute old, or of all reasons if `at_the_end` is set.
@@ -174,7 +178,7 @@ impl TaskContext {
         }
         let now_ms = if at_the_end { i64::MAX } else { self.now_ms };
         let mut waits = self.drops.unpartitioned.log_drops(UNPARTITIONED, now_ms);
-        for (untold, reason) in self.drops.reasons.iter_mut().zip(DropReason::ALL) {
+        for (untold, reason) in self.drops.reasons.iter_mut().zip(DROP_REASONS) {
             waits |= untold.log_drops(reason.name(), now_ms);
         }
         self.drops.waits = waits;
@@ -187,10 +191,10 @@ mod tests {
 
     #[test]
     fn each_reason_has_its_own_number_and_name() {
-        for (number, reason) in DropReason::ALL.into_iter().enumerate() {
+        for (number, reason) in DROP_REASONS.into_iter().enumerate() {
             assert_eq!(reason as usize, number, "{reason}");
             assert_eq!(
-                DropReason::ALL
+                DROP_REASONS
                     .iter()
                     .filter(|other| other.name() == reason.name())
                     .count(),

@@ -10,6 +10,7 @@ mod failure_log;
 mod fixed_key;
 mod handlers;
 mod node;
+pub mod operator;
 mod punctuation;
 mod read_ahead;
 pub(crate) mod record_context;
@@ -21,6 +22,7 @@ mod too_large;
 mod user;
 
 pub use crate::dead_letters::{DEAD_LETTER_HEADERS, DeadLetter, DropReason, EVENT_ID_HEADER, ErrorStage};
+pub use crate::event_id::in_generation;
 pub use crate::metrics::TaskCounters;
 pub use answers::Answers;
 pub use api::{ForwardFailed, Processor, ProcessorContext, ProcessorNode, ProcessorSupplier, SideOutput};
@@ -42,8 +44,8 @@ pub use node::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RawRecor
 pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
 pub(crate) use read_ahead::{Lookahead, SOON_MS};
-pub use read_ahead::{ReadAhead, Upcoming};
-pub use record_context::{RecordContext, stored_topic};
+pub use read_ahead::{ReadAhead, Upcoming, is_timer, upcoming_key, without_value};
+pub use record_context::{RecordContext, event_id_of, kept_context, stored_topic};
 pub use rejected::cause_of;
 pub use rows::{RowReader, SourceRow};
 pub use sink::{Partitions, SinkPartitioner, SinkTarget, TypedSink};

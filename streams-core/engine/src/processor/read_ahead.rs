@@ -78,16 +78,6 @@ impl<'a, K, V> Upcoming<'a, K, V> {
         }
     }
 
-    /// Describes a record whose value is not known yet.
-    #[must_use]
-    pub fn of_key(key: &'a K, timestamp_ms: i64) -> Self {
-        Upcoming {
-            key,
-            value: Value::Unknown,
-            timestamp_ms,
-        }
-    }
-
     /// Returns the key.
     #[must_use]
     pub fn key(&self) -> &'a K {
@@ -109,18 +99,28 @@ impl<'a, K, V> Upcoming<'a, K, V> {
     pub fn timestamp_ms(&self) -> i64 {
         self.timestamp_ms
     }
+}
 
-    /// Returns whether this is one of the processor's timers.
-    #[must_use]
-    pub fn is_timer(&self) -> bool {
-        matches!(self.value, Value::Timer)
-    }
+/// Returns the record as a step that computes another value will forward it.
+#[must_use]
+pub fn without_value<'a, K, V, V2>(upcoming: Upcoming<'a, K, V>) -> Upcoming<'a, K, V2> {
+    upcoming_key(upcoming.key, upcoming.timestamp_ms)
+}
 
-    /// Returns the record as a step that computes another value will forward it.
-    #[must_use]
-    pub fn without_value<V2>(self) -> Upcoming<'a, K, V2> {
-        Upcoming::of_key(self.key, self.timestamp_ms)
+/// Describes a record whose value is not known yet.
+#[must_use]
+pub fn upcoming_key<'a, K, V>(key: &'a K, timestamp_ms: i64) -> Upcoming<'a, K, V> {
+    Upcoming {
+        key,
+        value: Value::Unknown,
+        timestamp_ms,
     }
+}
+
+/// Returns whether this is one of the processor's timers.
+#[must_use]
+pub fn is_timer<'a, K, V>(upcoming: &Upcoming<'a, K, V>) -> bool {
+    matches!(upcoming.value, Value::Timer)
 }
 
 impl TaskContext {

@@ -30,7 +30,7 @@ pub struct RecordContext {
     pub(crate) result_id: Option<Rc<EventId>>,
 }
 
-/// Returns the topic as a buffer stores it, for [`RecordContext::of_kept`].
+/// Returns the topic as a buffer stores it, for [`kept_context`].
 #[must_use]
 pub fn stored_topic(context: &RecordContext) -> String {
     with_generation(&context.topic, context.generation)
@@ -100,28 +100,6 @@ impl RecordContext {
         }
     }
 
-    /// Creates the context for forwarding a buffered record. Its source bytes are no longer available. To keep a
-    /// [generation](Self::generation) other than 0, pass `<topic>@<generation>` as the topic.
-    #[must_use]
-    pub fn of_kept(topic: Arc<str>, partition: i32, offset: i64, timestamp_ms: i64, headers: Headers) -> Self {
-        let (topic, generation) = match topic.split_once('@').map(|(name, number)| (name, number.parse())) {
-            Some((name, Ok(generation))) => (Arc::from(name), generation),
-            _ => (topic, 0),
-        };
-        RecordContext {
-            topic,
-            generation,
-            partition,
-            offset,
-            timestamp_ms,
-            headers,
-            raw: None,
-            part: 0,
-            released: 0,
-            result_id: None,
-        }
-    }
-
     pub(crate) fn of_punctuation(timestamp_ms: i64) -> Self {
         let headers = Headers::default();
         RecordContext {
@@ -139,22 +117,48 @@ impl RecordContext {
     }
 }
 
-impl EventId {
-    /// Returns the id of the current record, or `None` in a punctuation.
-    #[must_use]
-    pub fn of_record(context: &RecordContext) -> Option<Self> {
-        if let Some(id) = &context.result_id {
-            return Some(EventId::clone(id));
-        }
-        if context.partition < 0 || context.offset < 0 {
-            return None;
-        }
-        Some(EventId {
-            topic: Arc::clone(&context.topic),
-            partition: context.partition,
-            generation: context.generation(),
-            offset: context.offset,
-            part: context.part,
-        })
+/// Creates the context for forwarding a buffered record. Its source bytes are no longer available. To keep a
+/// [generation](RecordContext::generation) other than 0, pass `<topic>@<generation>` as the topic.
+#[must_use]
+pub fn kept_context(
+    topic: Arc<str>,
+    partition: i32,
+    offset: i64,
+    timestamp_ms: i64,
+    headers: Headers,
+) -> RecordContext {
+    let (topic, generation) = match topic.split_once('@').map(|(name, number)| (name, number.parse())) {
+        Some((name, Ok(generation))) => (Arc::from(name), generation),
+        _ => (topic, 0),
+    };
+    RecordContext {
+        topic,
+        generation,
+        partition,
+        offset,
+        timestamp_ms,
+        headers,
+        raw: None,
+        part: 0,
+        released: 0,
+        result_id: None,
     }
+}
+
+/// Returns the id of the current record, or `None` in a punctuation.
+#[must_use]
+pub fn event_id_of(context: &RecordContext) -> Option<EventId> {
+    if let Some(id) = &context.result_id {
+        return Some(EventId::clone(id));
+    }
+    if context.partition < 0 || context.offset < 0 {
+        return None;
+    }
+    Some(EventId {
+        topic: Arc::clone(&context.topic),
+        partition: context.partition,
+        generation: context.generation(),
+        offset: context.offset,
+        part: context.part,
+    })
 }

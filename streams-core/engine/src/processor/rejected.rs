@@ -5,7 +5,7 @@ use std::fmt;
 use super::dropped::loss::Failure;
 use super::too_large::{TOO_LARGE, TooLarge};
 use super::user::ask_handler;
-use super::{Decision, DropReason, ErrorStage, HandlerResponse, ProductionDecision, TaskContext};
+use super::{Decision, DropReason, ErrorStage, HandlerResponse, ProductionDecision, TaskContext, operator};
 use crate::TopicPartition;
 use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::topics::alter_command;
@@ -146,7 +146,7 @@ impl TaskContext {
         self.note_failure(ErrorStage::Production, None, rejected);
         let place = self.place();
         let (topic, message) = (&rejected.topic_partition().topic, rejected.message(&place));
-        let handlers = std::sync::Arc::clone(self.handlers());
+        let handlers = std::sync::Arc::clone(operator::handlers(self));
         let ask = || handlers.production.handle_send(topic, rejected.code(), &message, false);
         let decision = match ask_handler(ask, ProductionDecision::Fail) {
             ProductionDecision::Resume => Decision::Resume,

@@ -10,7 +10,7 @@ use super::dropped::loss::{Failure, Loss, lose};
 use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
-use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming};
+use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming, operator};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult, TopologyError, catch_user};
 use crate::fetch::FetchedRecord;
 use crate::serde::{Format, SerdeError, SharedSerde};
@@ -216,7 +216,7 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
                     Some(extractor) => extractor(&key, &value, &raw.record.headers.clone().collect(), times),
                     None => Ok(extractor(&key, &value, times)),
                 };
-                let Some(time) = cx.try_user(&self.name, extract)? else {
+                let Some(time) = operator::try_user(cx, &self.name, extract)? else {
                     return Ok(None);
                 };
                 let Some(time) = usable(cx, &self.name, Some(time))? else {
@@ -387,7 +387,7 @@ fn handle_unreadable(
     if cx.route_failure(failure, ErrorStage::Deserialization, Some(node))? {
         return Ok(());
     }
-    let handlers = Arc::clone(cx.handlers());
+    let handlers = Arc::clone(operator::handlers(cx));
     let context = cx.error_context(Some(node));
     let ask = || handlers.deserialization.handle(&context, what, &source);
     let response = ask_handler(ask, Decision::Fail.into());

@@ -3,127 +3,129 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::dropped::loss::Failure;
-use super::{Decision, DropReason, ErrorStage, TaskContext};
+use super::{Decision, DropReason, ErrorStage, TaskContext, operator};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult, catch_user, panic_message};
 use crate::serde::{Serde, SerdeError};
 
-impl TaskContext {
-    /// Calls user code of `node`. Returns `Ok(None)` if it failed and the processing handler returned `Resume`. The
-    /// record then ends at this node and its earlier effects remain, as in Java.
-    ///
-    /// # Errors
-    /// Fails if the code failed and the handler returned `Fail`.
-    #[inline]
-    pub fn call_user<R>(&mut self, node: &str, code: impl FnOnce() -> R) -> ProcessResult<Option<R>> {
-        match catch_unwind(AssertUnwindSafe(code)) {
-            Ok(result) => Ok(Some(result)),
-            Err(panic) => self
-                .user_code_failed(node, panic_message(&*panic).into())
-                .map(|()| None),
-        }
+/// Calls user code of `node`. Returns `Ok(None)` if it failed and the processing handler returned `Resume`. The
+/// record then ends at this node and its earlier effects remain, as in Java.
+///
+/// # Errors
+/// Fails if the code failed and the handler returned `Fail`.
+#[inline]
+pub fn call_user<R>(cx: &mut TaskContext, node: &str, code: impl FnOnce() -> R) -> ProcessResult<Option<R>> {
+    match catch_unwind(AssertUnwindSafe(code)) {
+        Ok(result) => Ok(Some(result)),
+        Err(panic) => user_code_failed(cx, node, panic_message(&*panic).into()).map(|()| None),
     }
+}
 
-    /// Like [`call_user`](Self::call_user), for user code that returns a `Result`.
-    ///
-    /// # Errors
-    /// Fails if the code failed and the handler returned `Fail`.
-    #[inline]
-    pub fn try_user<R>(&mut self, node: &str, code: impl FnOnce() -> Result<R, BoxError>) -> ProcessResult<Option<R>> {
-        match catch_unwind(AssertUnwindSafe(code)) {
-            Ok(Ok(result)) => Ok(Some(result)),
-            Ok(Err(error)) => self.user_code_failed(node, error).map(|()| None),
-            Err(panic) => self
-                .user_code_failed(node, panic_message(&*panic).into())
-                .map(|()| None),
-        }
+/// Like [`call_user`], for user code that returns a `Result`.
+///
+/// # Errors
+/// Fails if the code failed and the handler returned `Fail`.
+#[inline]
+pub fn try_user<R>(
+    cx: &mut TaskContext,
+    node: &str,
+    code: impl FnOnce() -> Result<R, BoxError>,
+) -> ProcessResult<Option<R>> {
+    match catch_unwind(AssertUnwindSafe(code)) {
+        Ok(Ok(result)) => Ok(Some(result)),
+        Ok(Err(error)) => user_code_failed(cx, node, error).map(|()| None),
+        Err(panic) => user_code_failed(cx, node, panic_message(&*panic).into()).map(|()| None),
     }
+}
 
-    /// Counts a failure of the current record that will be retried later. The handler is not called yet.
-    pub fn count_retried(&mut self) {
-        self.counters.count_error(ErrorStage::Processing);
-        self.counters.retried_records += 1;
+/// Counts a failure of the current record that will be retried later. The handler is not called yet.
+pub fn count_retried(cx: &mut TaskContext) {
+    cx.counters.count_error(ErrorStage::Processing);
+    cx.counters.retried_records += 1;
+}
+
+/// Passes a node's failure to the processing handler. `Ok` means continue without the record.
+///
+/// # Errors
+/// Fails if the handler returns `Fail`. Store failures and unavailable serdes or databases fail without calling it.
+#[cold]
+pub fn user_code_failed(cx: &mut TaskContext, node: &str, error: BoxError) -> ProcessResult {
+    if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &*error) {
+        return Err(stop);
     }
-
-    /// Passes a node's failure to the processing handler. `Ok` means continue without the record.
-    ///
-    /// # Errors
-    /// Fails if the handler returns `Fail`. Store failures and unavailable serdes or databases fail without calling it.
-    #[cold]
-    pub fn user_code_failed(&mut self, node: &str, error: BoxError) -> ProcessResult {
-        if let Some(stop) = Error::if_unavailable(self.task(), self.place(), &*error) {
-            return Err(stop);
-        }
-        if Error::is_of_a_store(&*error) || crate::external::has_report() {
-            return Err(self.failed_for_good(node, &error));
-        }
-        if self.repeats_user_code() {
-            return Ok(());
-        }
-        let message = error.to_string();
-        let failure = Failure {
-            node: Some(node),
-            reason: DropReason::Failed,
-            class: "ProcessingException",
-            message: &message,
-        };
-        if self.route_failure(failure, ErrorStage::Processing, Some(node))? {
-            return Ok(());
-        }
-        let handlers = std::sync::Arc::clone(self.handlers());
-        let context = self.error_context(Some(node));
-        let response = ask_handler(|| handlers.processing.handle(&context, &*error), Decision::Fail.into());
-        self.follow_handler(failure, &response)?;
-        match response.decision {
-            Decision::Resume => Ok(()),
-            Decision::Fail => Err(Box::new(Error::Processing {
-                node: node.to_owned(),
-                task: self.task(),
-                place: self.place(),
-                message,
-            })),
-        }
+    if Error::is_of_a_store(&*error) || crate::external::has_report() {
+        return Err(failed_for_good(cx, node, &error));
     }
+    if cx.repeats_user_code() {
+        return Ok(());
+    }
+    let message = error.to_string();
+    let failure = Failure {
+        node: Some(node),
+        reason: DropReason::Failed,
+        class: "ProcessingException",
+        message: &message,
+    };
+    if cx.route_failure(failure, ErrorStage::Processing, Some(node))? {
+        return Ok(());
+    }
+    let handlers = std::sync::Arc::clone(operator::handlers(cx));
+    let context = cx.error_context(Some(node));
+    let response = ask_handler(|| handlers.processing.handle(&context, &*error), Decision::Fail.into());
+    cx.follow_handler(failure, &response)?;
+    match response.decision {
+        Decision::Resume => Ok(()),
+        Decision::Fail => Err(Box::new(Error::Processing {
+            node: node.to_owned(),
+            task: cx.task(),
+            place: cx.place(),
+            message,
+        })),
+    }
+}
 
-    /// Returns the error for a failure that skipping the current record cannot fix. No handler is called.
-    ///
-    /// ```
-    /// use streams_core::{ProcessResult, processor::TaskContext};
-    /// fn has_room(cx: &mut TaskContext, rows: usize) -> ProcessResult {
-    ///     if rows > 1_000 { Err(cx.failed_for_good("buffer", &"it is full")) } else { Ok(()) }
-    /// }
-    /// ```
-    #[cold]
-    pub fn failed_for_good(&mut self, node: &str, error: &dyn std::fmt::Display) -> Box<Error> {
-        self.note_failure(ErrorStage::Processing, Some(node), error);
+/// Returns the error for a failure that skipping the current record cannot fix. No handler is called.
+///
+/// ```
+/// use streams_core::{ProcessResult, processor::TaskContext};
+/// fn has_room(cx: &mut TaskContext, rows: usize) -> ProcessResult {
+///     if rows > 1_000 { Err(streams_core::processor::operator::failed_for_good(cx, "buffer", &"it is full")) } else { Ok(()) }
+/// }
+/// ```
+#[cold]
+pub fn failed_for_good(cx: &mut TaskContext, node: &str, error: &dyn std::fmt::Display) -> Box<Error> {
+    cx.note_failure(ErrorStage::Processing, Some(node), error);
+    Box::new(Error::Processing {
+        node: node.to_owned(),
+        task: cx.task(),
+        place: cx.place(),
+        message: format!("{error}; no handler can skip this error"),
+    })
+}
+
+/// Calls the `init` of `node`. Failures bypass the handlers: partly initialized code must not receive records.
+///
+/// ```
+/// use streams_core::processor::NodeBuilder;
+/// fn connect(builder: &mut NodeBuilder<'_>) {
+///     builder.on_init(|cx| streams_core::processor::operator::init_user(cx, "rates", |_cx| Err("the file of rates is missing".into())));
+/// }
+/// ```
+///
+/// # Errors
+/// Fails if `init` fails or panics.
+pub fn init_user(
+    cx: &mut TaskContext,
+    node: &str,
+    init: impl FnOnce(&mut TaskContext) -> Result<(), BoxError>,
+) -> ProcessResult {
+    catch_user(|| init(cx)).and_then(|result| result).map_err(|error| {
         Box::new(Error::Processing {
             node: node.to_owned(),
-            task: self.task(),
-            place: self.place(),
-            message: format!("{error}; no handler can skip this error"),
+            task: cx.task(),
+            place: FailurePlace::Init,
+            message: error.to_string(),
         })
-    }
-
-    /// Calls the `init` of `node`. Failures bypass the handlers: partly initialized code must not receive records.
-    ///
-    /// ```
-    /// use streams_core::processor::NodeBuilder;
-    /// fn connect(builder: &mut NodeBuilder<'_>) {
-    ///     builder.on_init(|cx| cx.init_user("rates", |_cx| Err("the file of rates is missing".into())));
-    /// }
-    /// ```
-    ///
-    /// # Errors
-    /// Fails if `init` fails or panics.
-    pub fn init_user(&mut self, node: &str, init: impl FnOnce(&mut Self) -> Result<(), BoxError>) -> ProcessResult {
-        catch_user(|| init(self)).and_then(|result| result).map_err(|error| {
-            Box::new(Error::Processing {
-                node: node.to_owned(),
-                task: self.task(),
-                place: FailurePlace::Init,
-                message: error.to_string(),
-            })
-        })
-    }
+    })
 }
 
 /// Calls a serde, and treats a panic as an error.

@@ -8,16 +8,17 @@ use super::database::DatabaseMetrics;
 use super::stores::scoped;
 use super::task::dropped_totals;
 use super::{Labels, Total};
-use crate::TaskId;
+use crate::dead_letters::DROP_REASONS;
 use crate::metrics::{RecordingLevel, table};
-use crate::processor::{DropReason, TaskCounters};
+use crate::processor::TaskCounters;
+use crate::record::GLOBAL_TASK;
 use crate::runtime::GlobalCore;
 use crate::task::scope_of;
 
 /// The counters of the thread that fills the global stores.
 pub struct GlobalMetrics {
     processed: Total,
-    dropped: [Total; DropReason::ALL.len()],
+    dropped: [Total; DROP_REASONS.len()],
     labels: Labels,
     reads: BTreeMap<StoreId, (Labels, DatabaseMetrics)>,
 }
@@ -26,7 +27,7 @@ impl GlobalMetrics {
     /// Registers the metrics of the global thread.
     pub fn new(thread: &str) -> Self {
         let labels = Labels::new(RecordingLevel::Info, &[("thread_id", thread)]);
-        let labels = labels.and("task_id", &TaskId::GLOBAL.to_string());
+        let labels = labels.and("task_id", &GLOBAL_TASK.to_string());
         GlobalMetrics {
             processed: Total::new(&labels, &table::TASK_PROCESS_TOTAL),
             dropped: dropped_totals(&labels),

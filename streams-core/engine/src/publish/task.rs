@@ -12,9 +12,10 @@ use super::stores::{PropertyPass, StoreMetrics};
 use super::thread::MS;
 use super::{Labels, LogEnds, Total, float, float_of, hand_over};
 use crate::TaskId;
+use crate::dead_letters::{DROP_REASONS, ERROR_STAGES};
 use crate::metrics::meters::{Direction, NodeMeter, StoreMeter, TaskMeters, TopicMeter};
 use crate::metrics::{Metric, table};
-use crate::processor::{DropReason, ErrorStage, TaskCounters};
+use crate::processor::TaskCounters;
 use crate::runtime::{RestoreProgress, TaskStatus};
 
 /// A task's counters, each with the accessor for its total.
@@ -44,8 +45,8 @@ pub(super) struct TaskMetrics {
     /// The task has left, its final counts are published, and it holds no series.
     released: bool,
     totals: Vec<(Total, fn(&TaskCounters) -> u64)>,
-    errors: [Total; ErrorStage::ALL.len()],
-    dropped: [Total; DropReason::ALL.len()],
+    errors: [Total; ERROR_STAGES.len()],
+    dropped: [Total; DROP_REASONS.len()],
     inputs: BTreeMap<String, InputMetrics>,
     restored: Total,
     skipped_input: Total,
@@ -177,10 +178,10 @@ impl TaskMetrics {
     fn again(&mut self) {
         let labels = &self.labels;
         self.totals.iter_mut().for_each(|(total, _)| total.again(labels));
-        for (total, stage) in self.errors.iter_mut().zip(ErrorStage::ALL) {
+        for (total, stage) in self.errors.iter_mut().zip(ERROR_STAGES) {
             total.again(&labels.and("stage", stage.name()));
         }
-        for (total, reason) in self.dropped.iter_mut().zip(DropReason::ALL) {
+        for (total, reason) in self.dropped.iter_mut().zip(DROP_REASONS) {
             total.again(&labels.and("reason", reason.name()));
         }
         self.restored.again(labels);
@@ -299,12 +300,12 @@ impl TaskMetrics {
     }
 }
 
-pub(super) fn dropped_totals(task: &Labels) -> [Total; DropReason::ALL.len()] {
-    DropReason::ALL.map(|reason| Total::new(&task.and("reason", reason.name()), &table::DROPPED_RECORDS_TOTAL))
+pub(super) fn dropped_totals(task: &Labels) -> [Total; DROP_REASONS.len()] {
+    DROP_REASONS.map(|reason| Total::new(&task.and("reason", reason.name()), &table::DROPPED_RECORDS_TOTAL))
 }
 
-fn error_totals(task: &Labels) -> [Total; ErrorStage::ALL.len()] {
-    ErrorStage::ALL.map(|stage| Total::new(&task.and("stage", stage.name()), &table::RECORD_ERRORS_TOTAL))
+fn error_totals(task: &Labels) -> [Total; ERROR_STAGES.len()] {
+    ERROR_STAGES.map(|stage| Total::new(&task.and("stage", stage.name()), &table::RECORD_ERRORS_TOTAL))
 }
 
 /// Pairs each meter with its publisher. Both lists are append-only.

@@ -5,7 +5,7 @@ use streams_state::StoreKind;
 use super::local::Place;
 use super::{HostInfo, KeyQueryMetadata, LocalStores, QueryError};
 use crate::TaskId;
-use crate::topology::{StoreDefinition, Topology};
+use crate::topology::{StoreDefinition, Topology, stores_of};
 
 /// A description of a store, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl LocalStores {
     pub fn infos(&self) -> Vec<StoreInfo> {
         let info =
             |definition: &StoreDefinition| Self::info_of(definition, self.known_partitions(&definition.spec.name));
-        self.topology.stores().map(info).collect()
+        stores_of(&self.topology).map(info).collect()
     }
 
     /// Returns a store's description, including its partition count.

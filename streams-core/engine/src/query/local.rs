@@ -13,8 +13,10 @@ use super::{
     RowSerdes, StoreAnswer, StoreRequest, StoreRole, StoreView,
 };
 use crate::TaskId;
+use crate::codec::first_missing;
+use crate::record::GLOBAL_TASK;
 use crate::serde::short_type_name;
-use crate::topology::{StoreDefinition, SubtopologyPlan, Topology, TopologyPlan};
+use crate::topology::{StoreDefinition, SubtopologyPlan, Topology, TopologyPlan, find_store, stores_of};
 
 /// The services that queries need from their host: a running instance or a test driver.
 pub trait QueryEnvironment: Send + Sync {
@@ -188,13 +190,13 @@ impl LocalStores {
     }
 
     pub(super) fn place(&self, store: &str) -> Result<Place<'_>, QueryError> {
-        let definition = self.topology.store(store);
+        let definition = find_store(&self.topology, store);
         let sub = self.sub_of(store);
         match definition.filter(|definition| definition.global || sub.is_some()) {
             Some(definition) => Ok(Place { definition, sub }),
             None => Err(QueryError::NoSuchStore {
                 store: store.to_owned(),
-                known: self.topology.stores().map(|store| store.spec.name.clone()).collect(),
+                known: stores_of(&self.topology).map(|store| store.spec.name.clone()).collect(),
             }),
         }
     }
@@ -325,7 +327,7 @@ impl LocalStores {
     ) -> Result<HeldPartition, QueryError> {
         let (place, partition) = (self.place(store)?, held.source.partition);
         let counts = |topic: &str, at: i32| self.is_input(place, partition, topic, at);
-        match held.source.position.missing(bound, counts) {
+        match first_missing(&held.source.position, bound, counts) {
             None => Ok(held.clone()),
             Some((topic, at, offset)) => Err(QueryError::Invalid {
                 store: store.to_owned(),
@@ -343,7 +345,7 @@ impl LocalStores {
         freshness: &Freshness,
         take: impl Fn(&Served) -> Result<(R, Position), StateError>,
     ) -> Result<(R, AnswerSource), QueryError> {
-        let task = place.sub.map_or(TaskId::GLOBAL, |sub| TaskId::new(sub.id, partition));
+        let task = place.sub.map_or(GLOBAL_TASK, |sub| TaskId::new(sub.id, partition));
         let owner = || self.board.hosts().active(task).cloned();
         let counts = |topic: &str, at: i32| self.is_input(place, partition, topic, at);
         let behind = |owner: Option<HostInfo>, reason: String| QueryError::Behind {
@@ -365,7 +367,7 @@ impl LocalStores {
             });
         } else if let Some(served) = self.board.active(task) {
             match take(&served) {
-                Ok((result, position)) => match position.missing(&freshness.position, counts) {
+                Ok((result, position)) => match first_missing(&position, &freshness.position, counts) {
                     None => {
                         let role = place.sub.map_or(StoreRole::Global, |_| StoreRole::Active);
                         let source = AnswerSource {
@@ -391,7 +393,7 @@ impl LocalStores {
         {
             let (lag, current_ms) = copy.get();
             let age_ms = self.around.now_ms().saturating_sub(current_ms).max(0);
-            if Position::default().missing(&freshness.position, counts).is_some() {
+            if first_missing(&Position::default(), &freshness.position, counts).is_some() {
                 let reason = "a standby replica does not track which input records it contains".to_owned();
                 refused.get_or_insert_with(|| behind(owner(), reason));
             } else if freshness.max_staleness_ms.is_some_and(|max_ms| age_ms > max_ms)
@@ -417,10 +419,10 @@ impl LocalStores {
     fn absent(&self, store: &str, task: TaskId) -> QueryError {
         let moving = |reason: &str| QueryError::Moving {
             store: store.to_owned(),
-            partition: (task != TaskId::GLOBAL).then_some(task.partition),
+            partition: (task != GLOBAL_TASK).then_some(task.partition),
             reason: reason.to_owned(),
         };
-        if task == TaskId::GLOBAL {
+        if task == GLOBAL_TASK {
             return moving("it is still being loaded");
         }
         if self.board.is_assigned(task) {

@@ -6,7 +6,8 @@ use std::sync::Arc;
 use super::{LocalStores, QueryError};
 use crate::murmur2::partition_for_key;
 use crate::topology::{
-    NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPlan, TopicPattern, Topology, TopologyPlan,
+    NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPlan, TopicPattern, Topology, TopologyPlan, nodes_of,
+    source_patterns,
 };
 
 /// The topics whose records reach each store. Its tasks may also read other topics with more partitions.
@@ -28,7 +29,7 @@ pub(super) fn store_sources(topology: &Topology, plan: &TopologyPlan) -> StoreSo
 }
 
 fn upstream(topology: &Topology, sub: &SubtopologyPlan, store: &Arc<str>) -> Sources {
-    let node = |at: &usize| topology.nodes().get(*at);
+    let node = |at: &usize| nodes_of(topology).get(*at);
     let mut above = BTreeSet::new();
     // Children before their parents.
     for node in sub.nodes.iter().rev().filter_map(node) {
@@ -40,7 +41,7 @@ fn upstream(topology: &Topology, sub: &SubtopologyPlan, store: &Arc<str>) -> Sou
     let sources = sub.source_topics.iter();
     let sources = sources.filter(|(_, at)| node(at).is_some_and(|source| above.contains(&source.name)));
     let is_above = |source: &str| above.iter().any(|name| ***name == *source);
-    let patterns = topology.source_patterns().filter(|(source, _)| is_above(source));
+    let patterns = source_patterns(topology).filter(|(source, _)| is_above(source));
     Sources {
         topics: sources.map(|(topic, _)| Arc::clone(topic)).collect(),
         patterns: patterns.map(|(_, pattern)| pattern.clone()).collect(),
@@ -54,14 +55,14 @@ pub(super) fn custom_partitioned(
     sources: &StoreSources,
 ) -> BTreeSet<Arc<str>> {
     let is_custom = |topic: &SourceTopic| {
-        topology.nodes().iter().any(|node| {
+        nodes_of(topology).iter().any(|node| {
             matches!(&node.kind, NodeKind::Sink { topic: SinkTopic::Static(written), factory }
                 if written == topic && factory.has_partitioner())
         })
     };
     let reads_custom = |name: &Arc<str>| {
         let source = plan.subtopologies.iter().find_map(|sub| sub.source_topics.get(name));
-        let source = source.and_then(|at| topology.nodes().get(*at));
+        let source = source.and_then(|at| nodes_of(topology).get(*at));
         source.is_some_and(|node| matches!(&node.kind, NodeKind::Source { topics, .. } if topics.iter().any(is_custom)))
     };
     let stores = sources
@@ -138,7 +139,7 @@ impl LocalStores {
 
     /// Returns whether one of a sub-topology's patterns matches a topic.
     pub(super) fn matches_pattern(&self, sub: &SubtopologyPlan, topic: &str) -> bool {
-        let mut nodes = sub.nodes.iter().filter_map(|at| self.topology.nodes().get(*at));
+        let mut nodes = sub.nodes.iter().filter_map(|at| nodes_of(&self.topology).get(*at));
         !self.plan.reads_repartition(topic)
             && nodes.any(
                 |node| matches!(&node.kind, NodeKind::Source { pattern: Some(pattern), .. } if pattern.matches(topic)),

@@ -8,6 +8,7 @@ use streams_state::{HeldSnapshot, StateError, StateReader, StateSnapshot};
 
 use super::{HostInfo, HostMap, Position, StandbyFreshness};
 use crate::TaskId;
+use crate::codec::advance_position;
 use crate::topics::Topics;
 use crate::topology::TopologyPlan;
 
@@ -68,7 +69,7 @@ impl Served {
         let mut position = Position::clone(&self.begun);
         if self.copy.is_none() {
             for ((topic, partition), next) in offsets {
-                position.include(topic, *partition, next - 1);
+                advance_position(&mut position, topic, *partition, next - 1);
             }
         }
         position

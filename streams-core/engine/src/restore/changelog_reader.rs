@@ -14,7 +14,7 @@ use tracing::Span;
 
 use super::{CheckTimer, StallDetector, StallEvent};
 use crate::TaskId;
-use crate::error::Error;
+use crate::error::bug;
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionBatch, PartitionId};
 use crate::membership::grant_text;
 use crate::restore::job::{
@@ -255,7 +255,7 @@ impl ChangelogReader {
                     false => running.apply(now_ms, &mut self.restore_events, &mut moved),
                 })) {
                     Ok(applied) => applied.err(),
-                    Err(panic) => Some(Error::bug(crate::error::panic_message(&*panic)).into()),
+                    Err(panic) => Some(bug(crate::error::panic_message(&*panic)).into()),
                 },
             };
             running.check_ends(&self.paused, now_ms);

@@ -18,7 +18,7 @@ use super::effect::{Effect, Outcome};
 use super::slot::Slot;
 use super::status::meter::CommitSample;
 use super::step::Step;
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::record::CommittedOffset;
 use crate::task::TaskEpoch;
 use crate::{TaskId, TopicPartition};
@@ -237,7 +237,7 @@ impl StreamThreadCore {
             Step::SendOffsets => {
                 let offsets = self.closed_offsets()?;
                 if offsets.is_empty() {
-                    return Err(Error::bug(
+                    return Err(bug(
                         "attempted to commit a transaction without offsets, which would bypass fencing",
                     ));
                 }
@@ -249,7 +249,7 @@ impl StreamThreadCore {
             }
             Step::Commit => Effect::CommitTransaction { epoch },
             Step::Apply => Effect::Apply { epoch },
-            _ => return Err(Error::bug(format!("{step:?} is not a commit step"))),
+            _ => return Err(bug(format!("{step:?} is not a commit step"))),
         }))
     }
 
@@ -258,7 +258,7 @@ impl StreamThreadCore {
             .commit
             .closed
             .as_ref()
-            .ok_or_else(|| Error::bug("requested the offsets of a commit epoch that is not closed"))?;
+            .ok_or_else(|| bug("requested the offsets of a commit epoch that is not closed"))?;
         let offsets = closed.tasks.iter().flat_map(|(_, task)| task.offsets.iter().cloned());
         Ok(offsets.collect())
     }
@@ -295,7 +295,7 @@ impl StreamThreadCore {
             (Step::Apply, Outcome::Done) => self.epoch_ended(now_ms),
             (Step::CommitOffsets, Outcome::Done) => self.offsets_committed(now_ms),
             (Step::Send | Step::SendOffsets, Outcome::Done) => {}
-            (step, outcome) => return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
+            (step, outcome) => return Err(bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
     }
@@ -366,7 +366,7 @@ impl StreamThreadCore {
         let span = self.commit_span();
         let _commit = span.enter();
         let Some(closed) = &self.commit.closed else {
-            return Err(Error::bug("no closed commit epoch to apply"));
+            return Err(bug("no closed commit epoch to apply"));
         };
         let acked = |slot: u32| closed.reports.highest.get(&slot).copied();
         let applied = self.applied();

@@ -60,6 +60,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::topology::InternalTopicDefaults;
+    use crate::topology::plan_of;
     use crate::topology::test_support::topology;
 
     #[test]
@@ -72,7 +73,7 @@ mod tests {
             "sink l: loop < s2",
             "sink o: out < s2",
         ]);
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         let inputs = EndingInputs::of(&plan);
         assert_eq!(inputs.given, BTreeSet::from(["in".into()]));
         assert_eq!(inputs.drained, BTreeSet::from(["app-r".into(), "loop".into()]));

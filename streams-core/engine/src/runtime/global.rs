@@ -9,19 +9,20 @@ use std::sync::Arc;
 use streams_state::{StateReader, TaskState};
 
 use super::settings::CoreParts;
+use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionId};
 use crate::query::{Position, QueryRegistry, ServedTask, StoreSerdes};
+use crate::record::GLOBAL_TASK;
 use crate::restore::{CheckTimer, LogCheck, LogStatus, LogsNow};
 use crate::runtime::Assignment;
 use crate::stores::{CacheBudget, GlobalStores};
 use crate::task::{Applied, Task, TaskInput, TaskLimits, TaskSeed};
-use crate::topology::{SubtopologyPlan, TopologyPlan};
-use crate::{TaskId, TopicPartition};
+use crate::topology::{SubtopologyPlan, TopologyPlan, find_store};
 use age::remade;
 
 /// The sub-topology number of the global task, which no sub-topology can have.
-const GLOBAL: u32 = TaskId::GLOBAL.subtopology;
+const GLOBAL: u32 = GLOBAL_TASK.subtopology;
 
 /// The global stores' bytes, opened before anything reads them.
 pub struct GlobalState {
@@ -39,23 +40,19 @@ impl GlobalState {
             .plan
             .global
             .iter()
-            .filter_map(|global| parts.topology.store(&global.store));
+            .filter_map(|global| find_store(&parts.topology, &global.store));
         let specs: Vec<_> = stores.map(|store| store.spec.clone()).collect();
         if specs.is_empty() {
             return Ok(None);
         }
-        let task = TaskId::GLOBAL;
+        let task = GLOBAL_TASK;
         let state = parts.opener.open(task, specs).map_err(|source| Error::State {
             task: "the global stores".to_owned(),
             source,
         })?;
         let mut serdes = BTreeMap::new();
         for global in &parts.plan.global {
-            if let Some(found) = parts
-                .topology
-                .store(&global.store)
-                .and_then(|store| store.factory.serdes())
-            {
+            if let Some(found) = find_store(&parts.topology, &global.store).and_then(|store| store.factory.serdes()) {
                 serdes.insert(Arc::clone(&global.store), found);
             }
         }
@@ -108,7 +105,7 @@ impl GlobalCore {
             let start_offset = state.input_offsets().get(&key).copied().unwrap_or(*start).max(*start);
             if start_offset > *end {
                 return Err(Box::new(Error::TaskCorrupted {
-                    task: TaskId::GLOBAL,
+                    task: GLOBAL_TASK,
                     store: topic_partition.topic.to_string(),
                     reason: format!(
                         "the global store has applied {topic_partition} up to offset {start_offset}, but the topic \
@@ -151,7 +148,7 @@ impl GlobalCore {
             order: None,
             cutover_ms: None,
             known_restores: &std::collections::BTreeMap::new(),
-            id: TaskId::GLOBAL,
+            id: GLOBAL_TASK,
             // Every instance reads these records, again at each restore.
             tracing: None,
             topology: &parts.topology,
@@ -194,7 +191,7 @@ impl GlobalCore {
     fn serve(&mut self) {
         if self.served.is_none() && self.is_restored() {
             let reader = self.task.state().reader();
-            let served = self.queries.serve(TaskId::GLOBAL, reader, Position::default());
+            let served = self.queries.serve(GLOBAL_TASK, reader, Position::default());
             self.served = Some(served);
         }
     }

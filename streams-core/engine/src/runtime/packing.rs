@@ -10,7 +10,7 @@ use super::core::StreamThreadCore;
 use super::step::Step;
 use crate::TaskId;
 use crate::codec::pack::{self, PackWriter};
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::order::OrderPlan;
 use crate::output::{ANY_PARTITION, OutRecord, OutputBuffer};
 use crate::task::Task;
@@ -89,7 +89,7 @@ fn close((writer, first): &mut (PackWriter, Option<OutRecord<'_>>), out: &mut Ou
                 [pack::HEADER],
                 0,
             );
-            pushed.map_err(|error| Error::bug(error.to_string()))?;
+            pushed.map_err(|error| bug(error.to_string()))?;
         }
     }
     writer.clear();
@@ -107,7 +107,7 @@ fn copy(record: &OutRecord<'_>, out: &mut OutputBuffer) -> ProcessResult {
         headers,
         record.slot,
     );
-    pushed.map_err(|error| Error::bug(error.to_string()))
+    pushed.map_err(|error| bug(error.to_string()))
 }
 
 impl StreamThreadCore {
@@ -158,7 +158,7 @@ impl StreamThreadCore {
             );
             for record in task.outbox().iter() {
                 let found = topics.get(record.topic as usize);
-                let &(topic, max_bytes) = found.ok_or_else(|| Error::bug("an output record has no topic"))?;
+                let &(topic, max_bytes) = found.ok_or_else(|| bug("an output record has no topic"))?;
                 let record = OutRecord { topic, ..record };
                 match max_bytes {
                     Some(max_bytes) => packs.add(record, max_bytes)?,

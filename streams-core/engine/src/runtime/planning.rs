@@ -3,7 +3,7 @@
 use super::core::StreamThreadCore;
 use super::effect::{Effect, Outcome};
 use super::step::Step;
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 
 impl StreamThreadCore {
     /// Returns the next effect for the shell to execute, or `None` if there is none now. The outcome must be reported
@@ -51,7 +51,7 @@ impl StreamThreadCore {
     pub fn on_outcome(&mut self, outcome: Outcome, now_ms: i64) -> ProcessResult {
         self.commit.observe_time(now_ms);
         let Some(step) = self.in_flight.take() else {
-            return Err(Error::bug("received an outcome while no effect was in flight"));
+            return Err(bug("received an outcome while no effect was in flight"));
         };
         let span = match step.is_of_commit() {
             true => self.commit_span(),

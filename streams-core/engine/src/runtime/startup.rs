@@ -21,7 +21,7 @@ use super::settings::StateOpener;
 use super::slot::Slot;
 use super::step::Step;
 use crate::codec::offset_copy;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::partitioning::JoinChecks;
 use crate::stores::GlobalStores;
 use crate::task::lineage::KnownRestores;
@@ -244,7 +244,7 @@ impl StreamThreadCore {
             }
             Step::Restore(task) => Ok(self.start_restore(*task)),
             Step::Assign(task) => self.start_task(*task, now_ms),
-            _ => Err(Error::bug(format!("{step:?} is not a startup step"))),
+            _ => Err(bug(format!("{step:?} is not a startup step"))),
         }
     }
 
@@ -257,7 +257,7 @@ impl StreamThreadCore {
                 self.changelogs_known(&facts.into_iter().collect(), now_ms)
             }
             (Step::Assign(_), Outcome::Done) => Ok(()),
-            (step, outcome) => Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
+            (step, outcome) => Err(bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
     }
 
@@ -296,7 +296,7 @@ impl StreamThreadCore {
     fn subtopology(&self, task: TaskId) -> ProcessResult<&SubtopologyPlan> {
         self.plan
             .subtopology(task.subtopology)
-            .ok_or_else(|| Error::bug(format!("task {task} belongs to no sub-topology")))
+            .ok_or_else(|| bug(format!("task {task} belongs to no sub-topology")))
     }
 }
 

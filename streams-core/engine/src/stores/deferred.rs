@@ -13,8 +13,8 @@ use super::cache::Held;
 use super::layout::{Layout, session_of};
 use super::pending::InWindows;
 use super::typed::TypedStore;
-use crate::error::{Error, ProcessResult};
-use crate::processor::TaskContext;
+use crate::error::{ProcessResult, bug};
+use crate::processor::{TaskContext, operator};
 
 /// The `suppress` that reads a store. It must release nothing while it receives a row.
 pub trait Suppressor {
@@ -122,7 +122,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         mut timestamp_ms: i64,
     ) -> ProcessResult {
         let Some(suppressor) = deferral.suppressor.upgrade() else {
-            return Err(Error::bug("a store is updated after its `suppress` was dropped"));
+            return Err(bug("a store is updated after its `suppress` was dropped"));
         };
         let mut starts_limit = false;
         if let Some(slot) = self.cache.borrow_mut().slot_mut(at) {
@@ -156,7 +156,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         key.clear();
         key.extend_from_slice(&slot.key);
         drop(cache);
-        let held = cx.at_place(context, |cx| self.forward(cx, &key, held, old.as_deref()))?;
+        let held = operator::at_place(cx, context, |cx| self.forward(cx, &key, held, old.as_deref()))?;
         self.key_buffer.replace(key);
         if let Some(slot) = self.cache.borrow_mut().slot_mut(at) {
             slot.held = held;

@@ -14,7 +14,7 @@ use super::managed::ValueAndTimestamp;
 use super::typed::TypedStore;
 use super::window_rows::WindowRows;
 use crate::Windowed;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::metrics::meters::StoreOp;
 use crate::processor::{Lookahead, ReadAhead, TaskContext};
 
@@ -254,7 +254,7 @@ impl ClosedWindows {
         self.lookahead.pop();
         let bytes = &self.bytes;
         let (Some(key), Some(value)) = (bytes.get(row.key), bytes.get(row.value)) else {
-            return Err(Error::bug("a copied row is outside its buffer"));
+            return Err(bug("a copied row is outside its buffer"));
         };
         let key = store.layout.decode(&store.base.topic, key);
         let key = key.map_err(|source| store.unreadable(cx, &source))?;

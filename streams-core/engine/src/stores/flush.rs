@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::cache::{Cache, Held};
 use super::layout::Layout;
 use super::typed::TypedStore;
-use crate::error::{Error, ProcessResult, catch_user};
+use crate::error::{Error, ProcessResult, bug, catch_user};
 use crate::processor::context::clocks::may_repeat;
 use crate::processor::dropped::released::{RowBytes, forward_released, serialized};
 use crate::processor::{Lookahead, RecordContext, TaskContext};
@@ -82,7 +82,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let taken = {
             let mut cache = self.cache.borrow_mut();
             let Some(slot) = cache.slot_mut(at) else {
-                return Err(Error::bug("a dirty cache slot is missing"));
+                return Err(bug("a dirty cache slot is missing"));
             };
             let Some(context) = slot.context.take() else {
                 return Ok(());
@@ -150,7 +150,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 }
                 Ok(existed)
             }
-            Held::Out => Err(Error::bug(format!(
+            Held::Out => Err(bug(format!(
                 "store {}: a dirty value is still borrowed",
                 self.base.name
             ))),

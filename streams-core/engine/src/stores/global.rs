@@ -8,11 +8,10 @@ use std::sync::Arc;
 use streams_state::{Direction, RangeIter, StateError, StateReader, StateSnapshot, StoreId};
 
 use super::decode::Decoder;
-use super::{Rows, ValueAndTimestamp};
-use crate::error::{Error, ProcessResult};
+use super::{Rows, StoreSerdes, ValueAndTimestamp};
+use crate::error::{Error, ProcessResult, bug};
 use crate::processor::TaskContext;
 use crate::serde::{SerdeError, SharedSerde};
-use crate::stores::StoreSerdes;
 
 /// An application's global stores, readable from any thread. Reads see the last applied update. As in Java, those
 /// updates are not ordered relative to a stream's records.
@@ -136,7 +135,7 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
         let task = cx.task();
         let snapshot = self.reader.snapshot().map_err(|source| Error::state(task, source))?;
         let Some(id) = snapshot.store_id(&self.name) else {
-            return Err(Error::bug(format!("the global state has no store {}", self.name)));
+            return Err(bug(format!("the global state has no store {}", self.name)));
         };
         Ok(Rows {
             rows: open(&snapshot, id).map_err(|source| Error::state(task, source))?,

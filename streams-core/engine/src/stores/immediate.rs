@@ -6,7 +6,7 @@ use super::flush::Row;
 use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::Headers;
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::processor::TaskContext;
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
@@ -59,9 +59,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let mut buffer = self.value_buffer.take();
         let is_present = self.encode_row(cx, row, &mut buffer)?;
         let mut cache = self.cache.borrow_mut();
-        let slot = cache
-            .slot_mut(at)
-            .ok_or_else(|| Error::bug("a cache slot is missing"))?;
+        let slot = cache.slot_mut(at).ok_or_else(|| bug("a cache slot is missing"))?;
         if slot.context.is_none() {
             slot.existed = matches!(slot.held, Held::Bytes(..));
         }

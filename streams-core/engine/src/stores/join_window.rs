@@ -18,7 +18,7 @@ use crate::codec::WindowKey;
 use crate::error::ProcessResult;
 use crate::metrics::meters::{OpenIterator, StoreOp};
 use crate::processor::dropped::loss::{Loss, lose};
-use crate::processor::{DropReason, OperatorTime, ReadAhead, TaskContext};
+use crate::processor::{DropReason, OperatorTime, ReadAhead, TaskContext, operator};
 use crate::serde::SharedSerde;
 
 /// The retention and late-record policy of a join window store.
@@ -91,7 +91,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
     /// Initializes the store's clock, which is committed under `key` in the offset metadata. Every node that uses the
     /// store must call this before its first record.
     pub fn start(&self, cx: &mut TaskContext, key: &str) {
-        self.clock.set(Some(cx.operator_time(key)));
+        self.clock.set(Some(operator::operator_time(cx, key)));
         let width = cx.state_ref().specs().find_map(|(id, spec)| match spec.kind {
             StoreKind::Window {
                 segment_interval_ms, ..
@@ -104,7 +104,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
     /// Returns the highest timestamp written to the store (ms since the Unix epoch), or -1 if there is none.
     #[must_use]
     pub fn observed_ms(&self, cx: &TaskContext) -> i64 {
-        self.clock.get().map_or(-1, |clock| cx.observed(clock))
+        self.clock.get().map_or(-1, |clock| operator::observed(cx, clock))
     }
 
     /// Returns `true` if a row with this timestamp would be visible now.
@@ -136,7 +136,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             return Ok(());
         };
         if let Some(clock) = self.clock.get() {
-            cx.observe(clock, record.timestamp_ms);
+            operator::observe(cx, clock, record.timestamp_ms);
         }
         if self.is_too_late(cx, record.timestamp_ms) {
             // The record has been joined, and the join reports it if that gave no result.

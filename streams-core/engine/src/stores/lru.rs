@@ -56,19 +56,6 @@ pub struct LruStore<K: 'static, V> {
 }
 
 impl<K: 'static, V: 'static> LruStore<K, V> {
-    /// Creates a store for a task that holds up to `max_rows` rows (at least one).
-    pub fn new(base: StoreBuilder, key: SharedSerde<K>, value: SharedSerde<V>, max_rows: usize) -> Self {
-        let options = StoreOptions {
-            caching: false,
-            timestamped: true,
-        };
-        LruStore {
-            rows: TypedStore::new(base, KeyValueLayout::new(key), value, options),
-            max_rows: max_rows.max(1),
-            order: RefCell::new(None),
-        }
-    }
-
     /// Returns the store's name.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -177,6 +164,24 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
         let (_, key) = order.by_use.pop_first()?;
         order.by_key.remove(&key);
         Some(key)
+    }
+}
+
+/// Creates a store for a task that holds up to `max_rows` rows (at least one).
+pub fn new_lru_store<K: 'static, V: 'static>(
+    base: StoreBuilder,
+    key: SharedSerde<K>,
+    value: SharedSerde<V>,
+    max_rows: usize,
+) -> LruStore<K, V> {
+    let options = StoreOptions {
+        caching: false,
+        timestamped: true,
+    };
+    LruStore {
+        rows: TypedStore::new(base, KeyValueLayout::new(key), value, options),
+        max_rows: max_rows.max(1),
+        order: RefCell::new(None),
     }
 }
 

@@ -8,12 +8,11 @@ use std::sync::Arc;
 
 use streams_state::StoreId;
 
-use super::{CacheBudget, Changelog};
-use crate::error::{Error, ProcessResult};
+use super::{CacheBudget, Changelog, StoreSerdes};
+use crate::error::{Error, ProcessResult, bug};
 use crate::metrics::meters::StoreMeter;
 use crate::processor::{ReadAhead, TaskContext, Upcoming};
 use crate::serde::{Format, Serde, SerdeError, SharedSerde};
-use crate::stores::StoreSerdes;
 use crate::{Change, Headers, Record};
 
 /// A value with the event time (ms since the Unix epoch) of its last update. Java: `ValueAndTimestamp`.
@@ -323,7 +322,7 @@ impl TaskStores {
                 return Ok(());
             }
         }
-        Err(crate::Error::bug(format!(
+        Err(bug(format!(
             "the stores of task {} are still dirty after {ROUNDS} flushes",
             cx.task()
         )))

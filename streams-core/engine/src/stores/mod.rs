@@ -53,7 +53,7 @@ pub use global::{GlobalStore, GlobalStores};
 pub use join_unmatched::{CloseTimes, Unmatched, UnmatchedStore, first_unmatched_ms};
 pub use join_window::{JoinRows, JoinWindowOptions, JoinWindowStore};
 pub use layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
-pub use lru::LruStore;
+pub use lru::{LruStore, new_lru_store};
 pub use managed::{
     FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores, ValueAndTimestamp,
 };
@@ -63,12 +63,12 @@ pub use serdes::StoreSerdes;
 pub use streams_core_record::{WindowEnds, WindowRule};
 pub use suppress::{Released, SuppressBuffer, first_suppressed_key};
 pub use table::TableStore;
-pub use timers::{Timer, TimerStore, timer_record_key, timers_before, timers_reached_ms};
+pub use timers::{Timer, TimerStore, new_timer_store, timer_record_key, timers_before, timers_reached_ms};
 pub(crate) use ttl::dies_at;
-pub use ttl::{DIES_AT_HEADER, TtlIter, TtlStore, first_lifetime_ms, put_packed};
+pub use ttl::{DIES_AT_HEADER, TtlIter, TtlStore, first_lifetime_ms, new_ttl_store, put_packed};
 pub use typed::{StoreOptions, TypedStore, Update, put_uncached};
 pub(crate) use versioned::valid_from;
-pub use versioned::{VersionedStore, VersionedValue, take_expired_updates};
+pub use versioned::{VersionedStore, VersionedValue, new_versioned_store, on_expired, take_expired_updates};
 pub use window_rows::{StoredWindow, WindowRows, values_between};
 
 pub use deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};

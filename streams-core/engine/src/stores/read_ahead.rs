@@ -7,7 +7,7 @@ use super::cache::{Held, Slot};
 use super::layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 use super::managed::StoreBuilder;
 use super::typed::TypedStore;
-use crate::processor::{GuardedSerde, ReadAhead, TaskContext, Upcoming};
+use crate::processor::{GuardedSerde, ReadAhead, TaskContext, upcoming_key};
 use crate::serde::{SerdeError, SharedSerde};
 
 impl StoreBuilder {
@@ -75,7 +75,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             let key = self.layout.decode(&self.base.topic, &slot.key);
             drop(cache);
             if let Ok(key) = key {
-                listener.read_ahead(&mut ReadAhead { cx }, Upcoming::of_key(&key, timestamp_ms));
+                listener.read_ahead(&mut ReadAhead { cx }, upcoming_key(&key, timestamp_ms));
             }
         }
     }

@@ -7,7 +7,7 @@ use super::deferred::Deferral;
 use super::flush::Row;
 use super::layout::{SessionLayout, append_session};
 use super::typed::TypedStore;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::metrics::meters::StoreOp;
 use crate::processor::GuardedSerde;
 use crate::processor::TaskContext;
@@ -59,7 +59,7 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         self.index_key(cx, key, from_end_ms, to_start_ms)?;
         match self.cache.borrow().sessions.find(key, from_end_ms, i64::MAX) {
             Some(windows) => Ok(read(windows)),
-            None => Err(Error::bug("a scanned key is missing from the session index")),
+            None => Err(bug("a scanned key is missing from the session index")),
         }
     }
 

@@ -14,7 +14,7 @@ use super::{
     Changelog, JoinWindowOptions, JoinWindowStore, KeyValueLayout, KeyValueStore, ManagedStore, SessionLayout,
     SessionStore, StoreBuilder, StoreOptions, SuppressBuffer, ValueAndTimestamp,
 };
-use crate::processor::TaskContext;
+use crate::processor::{TaskContext, operator};
 use crate::serde::{DefaultSerde, Serde, SerdeError};
 use crate::{Change, Record, Window, Windowed};
 
@@ -23,7 +23,7 @@ pub(super) const STEP_MS: i64 = 15_000;
 
 pub(super) fn logged(cx: &mut TaskContext, cache_bytes: usize) -> StoreBuilder {
     let changelog = Changelog {
-        topic: cx.output_topic("app-s-changelog"),
+        topic: operator::output_topic(cx, "app-s-changelog"),
         partition: 0,
         slot: 0,
     };

@@ -20,7 +20,7 @@ use super::managed::StoreBuilder;
 use super::own_writes::OwnWrites;
 use crate::codec::{BufferedValue, RecordContext as StoredContext};
 use crate::error::ProcessResult;
-use crate::processor::{RecordContext, TaskContext};
+use crate::processor::{RecordContext, TaskContext, kept_context};
 use crate::serde::SharedSerde;
 use crate::{Change, Record};
 
@@ -335,7 +335,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         Ok(Some(Released {
             key: typed_key,
             change,
-            context: RecordContext::of_kept(topic.as_str().into(), partition, offset, timestamp_ms, headers),
+            context: kept_context(topic.as_str().into(), partition, offset, timestamp_ms, headers),
         }))
     }
 

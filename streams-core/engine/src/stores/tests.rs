@@ -12,7 +12,7 @@ use super::{
     TypedStore,
 };
 use crate::error::ProcessResult;
-use crate::processor::TaskContext;
+use crate::processor::{TaskContext, operator};
 use crate::serde::DefaultSerde;
 use crate::{Change, Headers, Record, TaskId};
 
@@ -144,7 +144,7 @@ fn a_delete_is_logged_although_a_scan_has_already_written_it() {
         slot: 1,
     };
     let (store, mut cx) = logged_store(1 << 20, Some(changelog));
-    cx.output_topic("app-s-changelog");
+    operator::output_topic(&mut cx, "app-s-changelog");
     put(&store, &mut cx, "k", Some(1));
     put(&store, &mut cx, "never-flushed", Some(2));
     put(&store, &mut cx, "never-flushed", None);

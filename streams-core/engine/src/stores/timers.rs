@@ -15,7 +15,7 @@ use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder};
 use crate::Headers;
 use crate::error::{BoxError, ProcessResult};
-use crate::processor::{Lookahead, PunctuationType, PunctuatorId, ReadAhead, SOON_MS, TaskContext};
+use crate::processor::{Lookahead, PunctuationType, PunctuatorId, ReadAhead, SOON_MS, TaskContext, operator};
 use crate::serde::SharedSerde;
 
 /// The length of `clock ++ time`, and of `0 ++ id`.
@@ -112,18 +112,6 @@ struct Alarm {
 }
 
 impl<K: 'static> TimerStore<K> {
-    /// Creates the store of a task. `base` must name a key-value store without timestamps.
-    pub fn new(base: StoreBuilder, key: SharedSerde<K>) -> Self {
-        TimerStore {
-            key,
-            keys: KeyCheck::of::<K>(),
-            rows: ByteRows::new(base),
-            alarms: RefCell::default(),
-            firing: Cell::default(),
-            reached_ms: Cell::new(0),
-        }
-    }
-
     /// Sets a timer for `key`, replacing the one with the same id. A timer whose time has passed fires after the current record.
     ///
     /// # Errors
@@ -146,7 +134,7 @@ impl<K: 'static> TimerStore<K> {
         let Some(alarm) = alarms.iter_mut().find(|alarm| alarm.clock == timer.clock) else {
             let reason =
                 format!("the timers of {name} would never fire: its key type must be that of the processor's input");
-            return Err(cx.failed_for_good(name, &reason));
+            return Err(operator::failed_for_good(cx, name, &reason));
         };
         let (old, due) = (self.rows.get(cx, &row)?, timer.due());
         if old.as_ref() == Some(&due) {
@@ -367,6 +355,18 @@ impl<K: 'static> TimerStore<K> {
         self.rows.put(cx, key, value)?;
         // Brokers reject the timer's own time if it is far ahead.
         self.rows.log(cx, key, value, cx.now_ms(), Headers::empty())
+    }
+}
+
+/// Creates the store of a task. `base` must name a key-value store without timestamps.
+pub fn new_timer_store<K: 'static>(base: StoreBuilder, key: SharedSerde<K>) -> TimerStore<K> {
+    TimerStore {
+        key,
+        keys: KeyCheck::of::<K>(),
+        rows: ByteRows::new(base),
+        alarms: RefCell::default(),
+        firing: Cell::default(),
+        reached_ms: Cell::new(0),
     }
 }
 

@@ -60,25 +60,6 @@ pub struct TtlStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> TtlStore<K, V> {
-    /// Creates a store for a task, with a default TTL of `ttl_ms` in event time. `base` must refer to an expiring
-    /// store.
-    pub fn new(base: StoreBuilder, key: SharedSerde<K>, value: SharedSerde<V>, ttl_ms: i64) -> Self {
-        TtlStore {
-            key,
-            keys: KeyCheck::of::<K>(),
-            value,
-            base,
-            ttl_ms,
-            buffer: RefCell::default(),
-            earliest_ms: Cell::new(0),
-            due_ms: Cell::new(0),
-            written: Cell::new(0),
-            absent: Cell::new(None),
-            open_pack: RefCell::default(),
-            earliest_pack_ms: Cell::new(0),
-        }
-    }
-
     /// Returns the store's name.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -263,6 +244,30 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
 
     fn bound(&self, cx: &TaskContext, key: Option<&K>) -> ProcessResult<Option<Vec<u8>>> {
         key.map_or(Ok(None), |key| self.base.encode_key(cx, &self.key, key))
+    }
+}
+
+/// Creates a store for a task, with a default TTL of `ttl_ms` in event time. `base` must refer to an expiring
+/// store.
+pub fn new_ttl_store<K: 'static, V: 'static>(
+    base: StoreBuilder,
+    key: SharedSerde<K>,
+    value: SharedSerde<V>,
+    ttl_ms: i64,
+) -> TtlStore<K, V> {
+    TtlStore {
+        key,
+        keys: KeyCheck::of::<K>(),
+        value,
+        base,
+        ttl_ms,
+        buffer: RefCell::default(),
+        earliest_ms: Cell::new(0),
+        due_ms: Cell::new(0),
+        written: Cell::new(0),
+        absent: Cell::new(None),
+        open_pack: RefCell::default(),
+        earliest_pack_ms: Cell::new(0),
     }
 }
 

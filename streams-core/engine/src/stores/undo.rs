@@ -6,7 +6,7 @@ use super::cache::Held;
 use super::layout::Layout;
 use super::managed::ValueAndTimestamp;
 use super::typed::{TypedStore, Update};
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::metrics::meters::StoreOp;
 use crate::processor::TaskContext;
 use crate::{Headers, Record};
@@ -108,7 +108,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let mut cache = self.cache.borrow_mut();
         let can_fail = !std::mem::take(&mut cache.skips_backup);
         let Some(slot) = cache.slot_mut(at) else {
-            return Err(Error::bug("a cache slot is missing"));
+            return Err(bug("a cache slot is missing"));
         };
         let dirty = slot.context.is_some();
         if !dirty {

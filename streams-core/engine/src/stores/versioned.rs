@@ -60,20 +60,6 @@ pub struct VersionedStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> VersionedStore<K, V> {
-    /// Creates the store for a task. `base` must refer to a versioned store in the task's state.
-    pub fn new(base: StoreBuilder, key: SharedSerde<K>, value: SharedSerde<V>) -> Self {
-        VersionedStore {
-            key,
-            keys: KeyCheck::of::<K>(),
-            value,
-            base,
-            send_old: Cell::new(false),
-            value_buffer: RefCell::default(),
-            on_expired: RefCell::default(),
-            has_late_stream: Cell::new(false),
-        }
-    }
-
     /// Returns the store's name.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -91,13 +77,6 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     /// Sets whether changes include the previous latest value.
     pub(crate) fn set_send_old(&self, send_old: bool) {
         self.send_old.set(send_old);
-    }
-
-    /// Passes the updates that [`put`](Self::put) and [`update`](Self::update) reject as older than the history to `listener`,
-    /// for as long as the caller keeps it alive.
-    pub fn on_expired(&self, listener: &Rc<dyn Downstream<K, Option<V>>>) {
-        take_expired_updates(self);
-        self.on_expired.borrow_mut().push(Rc::downgrade(listener));
     }
 
     /// Adds a version that is valid from `from_ms` until the next one. `None` is a tombstone. A version older than the
@@ -391,6 +370,31 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             to_ms: row.to_ms,
         })
     }
+}
+
+/// Creates the store for a task. `base` must refer to a versioned store in the task's state.
+pub fn new_versioned_store<K: 'static, V: 'static>(
+    base: StoreBuilder,
+    key: SharedSerde<K>,
+    value: SharedSerde<V>,
+) -> VersionedStore<K, V> {
+    VersionedStore {
+        key,
+        keys: KeyCheck::of::<K>(),
+        value,
+        base,
+        send_old: Cell::new(false),
+        value_buffer: RefCell::default(),
+        on_expired: RefCell::default(),
+        has_late_stream: Cell::new(false),
+    }
+}
+
+/// Passes the updates that [`put`](VersionedStore::put) and [`update`](VersionedStore::update) reject as older than the history to `listener`,
+/// for as long as the caller keeps it alive.
+pub fn on_expired<K: 'static, V: 'static>(store: &VersionedStore<K, V>, listener: &Rc<dyn Downstream<K, Option<V>>>) {
+    take_expired_updates(store);
+    store.on_expired.borrow_mut().push(Rc::downgrade(listener));
 }
 
 /// Declares that a stream receives the updates which `store` rejects, so that they are not written as dropped records.

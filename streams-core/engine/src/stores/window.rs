@@ -9,7 +9,7 @@ use super::managed::ValueAndTimestamp;
 use super::recent_rows::RecentRows;
 use super::typed::{TypedStore, Update};
 use crate::error::{Error, ProcessResult};
-use crate::processor::{OperatorTime, TaskContext};
+use crate::processor::{OperatorTime, TaskContext, operator};
 use crate::{Record, Window};
 
 /// The earliest time for which a user of the store needs rows.
@@ -64,9 +64,12 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 
     pub(super) fn open_retention(&self, cx: &mut TaskContext) {
         let Some(retention) = &self.retention else { return };
-        let (clock, retention_ms) = (cx.operator_time(&retention.clock_key), retention.retention_ms);
+        let (clock, retention_ms) = (
+            operator::operator_time(cx, &retention.clock_key),
+            retention.retention_ms,
+        );
         retention.clock.set(Some(clock));
-        self.keep_from(move |cx| Some(cx.observed(clock).saturating_sub(retention_ms)));
+        self.keep_from(move |cx| Some(operator::observed(cx, clock).saturating_sub(retention_ms)));
     }
 
     /// Finds the time after which the store has no rows yet. If that fails, every cache miss reads the storage and
@@ -110,7 +113,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)
         {
-            cx.observe(clock, time_ms);
+            operator::observe(cx, clock, time_ms);
         }
     }
 

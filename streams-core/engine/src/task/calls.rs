@@ -11,7 +11,7 @@ use super::queue::PartitionQueue;
 use crate::calls::{CallRunner, CallStep};
 use crate::error::{Error, ProcessResult};
 use crate::processor::SourceNode;
-use crate::topology::{NodeKind, SubtopologyPlan, Topology};
+use crate::topology::{NodeKind, SubtopologyPlan, Topology, nodes_of};
 
 /// The calls for one queue. A record needs the results of all steps downstream of its source.
 pub(super) struct QueueCalls {
@@ -58,7 +58,7 @@ pub(super) fn connect(
 
 /// Returns the index of the step's source in the topology. Only a manually built topology can fail here.
 fn source_of(topology: &Topology, step: &CallStep) -> ProcessResult<usize> {
-    let nodes = topology.nodes();
+    let nodes = nodes_of(topology);
     let parents = nodes
         .iter()
         .find(|node| node.name == step.node)

@@ -5,18 +5,19 @@ use std::sync::Arc;
 use crate::TaskId;
 use crate::dead_letters::details::dropped_records_topic;
 use crate::processor::dropped::loss::DropRules;
+use crate::record::GLOBAL_TASK;
 use crate::topics::Topics;
-use crate::topology::{NodeKind, SinkTopic, Topology};
+use crate::topology::{NodeKind, SinkTopic, Topology, nodes_of};
 
 pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> DropRules {
     let mut rules = DropRules::default();
     // Every instance reads the input of a global store, and none writes for it.
-    if task == TaskId::GLOBAL {
+    if task == GLOBAL_TASK {
         return rules;
     }
     rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
     rules.unskippable.clone_from(&topology.unskippable);
-    for node in topology.nodes() {
+    for node in nodes_of(topology) {
         if let NodeKind::Sink {
             topic: SinkTopic::Static(topic),
             ..

@@ -8,9 +8,9 @@ use super::purge::WindowTimes;
 use super::queue::PartitionQueue;
 use crate::TopicPartition;
 use crate::codec::{CodecError, CommitMetadata, MetadataKey};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::fetch::PartitionId;
-use crate::processor::Schedules;
+use crate::processor::{Schedules, operator};
 use crate::record::CommittedOffset;
 use crate::stores::postponed::Batches;
 use crate::topology::STANDING;
@@ -70,9 +70,9 @@ impl Task {
             .iter()
             .any(|queue| queue.committed != Some(queue.position()));
         if !moved && outcome_counts {
-            let standing = self.cx.operator_time(STANDING);
-            let epochs = self.cx.observed(standing) + 1;
-            self.cx.advance_clock(standing, epochs);
+            let standing = operator::operator_time(&mut self.cx, STANDING);
+            let epochs = operator::observed(&self.cx, standing) + 1;
+            operator::advance_clock(&mut self.cx, standing, epochs);
             moved = true;
         }
         let operator_times: Vec<(String, i64)> = self
@@ -172,7 +172,7 @@ impl Task {
     }
 
     fn bad_metadata(&self, error: &CodecError) -> Box<Error> {
-        Error::bug(format!("offset-commit metadata of task {}: {error}", self.id))
+        bug(format!("offset-commit metadata of task {}: {error}", self.id))
     }
 
     /// Records the topic id and the end of each changelog, so that an instance without local state notices their loss.
@@ -397,7 +397,7 @@ impl Task {
     /// Closes a task that has nothing uncommitted and returns its state.
     pub(crate) fn close(self) -> ProcessResult<TaskState> {
         if self.cx.state.is_dirty() || self.cx.state.has_frozen() {
-            return Err(Error::bug(format!("task {} was closed with uncommitted work", self.id)));
+            return Err(bug(format!("task {} was closed with uncommitted work", self.id)));
         }
         Ok(self.into_committed().0)
     }

@@ -15,19 +15,20 @@ use super::purge::ChangelogPurge;
 use super::queue::PartitionQueue;
 use super::{Task, TaskLimits};
 use crate::calls::CallRunner;
-use crate::codec::CommitMetadata;
-use crate::error::{Error, ProcessResult};
+use crate::codec::{CommitMetadata, advance_position};
+use crate::error::{Error, ProcessResult, bug};
 use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
 use crate::order::OrderPlan;
 use crate::partitioning::JoinChecks;
 use crate::processor::context::clocks::may_repeat;
 use crate::processor::context::progress::held::report_held;
-use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext};
+use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext, operator};
 use crate::query::{Position, QueryRegistry};
+use crate::record::GLOBAL_TASK;
 use crate::stores::{CacheBudget, Changelog, GlobalStores, StoreBuilder, TaskStores};
 use crate::topics::Topics;
-use crate::topology::{NodeDefinition, NodeKind, SubtopologyPlan, Topology, TopologyPlan};
+use crate::topology::{NodeDefinition, NodeKind, SubtopologyPlan, Topology, TopologyPlan, find_store, nodes_of};
 use crate::{TaskId, TopicPartition};
 
 /// The offsets at which the reading of inputs ends.
@@ -164,9 +165,9 @@ impl Task {
                 queue.end_at(*end);
             }
             queue.partition_check =
-                join_checks.and_then(|checks| checks.of_partition(&queue.topic_partition, cx.topics()));
+                join_checks.and_then(|checks| checks.of_partition(&queue.topic_partition, operator::topics(&cx)));
             let topic = &queue.topic_partition.topic;
-            let is_input = id != TaskId::GLOBAL && !plan.reads_repartition(topic);
+            let is_input = id != GLOBAL_TASK && !plan.reads_repartition(topic);
             queue.checks_future = is_input && topology.time.max_time_ahead_ms < i64::MAX;
             queue.is_changelog = source_changelogs.iter().any(|(_, changelog)| changelog == topic);
             if order.is_none() && topology.history.loaded_first.contains(topic) {
@@ -174,10 +175,10 @@ impl Task {
             }
             // In event-time order, a table is waited for like any other input.
             let mut loaded_first = topology.joins.loaded_first.iter().filter(|_| order.is_none());
-            queue.is_loaded_first = loaded_first.any(|first| cx.topics().internal(first) == **topic);
+            queue.is_loaded_first = loaded_first.any(|first| operator::topics(&cx).internal(first) == **topic);
         }
         if queues.iter().any(|queue| queue.is_loaded_first) {
-            cx.track_input_progress(LOAD_FIRST_POLL_MS);
+            operator::track_input_progress(&mut cx, LOAD_FIRST_POLL_MS);
             let others = queues.iter_mut().filter(|queue| !queue.is_loaded_first);
             others.for_each(|queue| queue.held_from = Some(0));
         }
@@ -230,7 +231,7 @@ fn begun(inputs: &[TaskInput]) -> Position {
     let mut position = Position::default();
     for input in inputs {
         let at = &input.topic_partition;
-        position.include(&at.topic, at.partition, input.start_offset - 1);
+        advance_position(&mut position, &at.topic, at.partition, input.start_offset - 1);
     }
     position
 }
@@ -282,14 +283,13 @@ pub(super) fn make_stores(
     let mut changelogs = Vec::new();
     let mut source_changelogs = Vec::new();
     for (slot, name) in (first_slot..).zip(&plan.stores) {
-        let definition = topology
-            .store(name)
-            .ok_or_else(|| Error::bug(format!("store {name} is planned but not defined")))?;
+        let definition =
+            find_store(topology, name).ok_or_else(|| bug(format!("store {name} is planned but not defined")))?;
         let id = cx
             .state
             .store_id(name)
-            .ok_or_else(|| Error::bug(format!("store {name} is not in the task's state")))?;
-        let own_topic = cx.topics().internal(&format!("{name}-changelog"));
+            .ok_or_else(|| bug(format!("store {name} is not in the task's state")))?;
+        let own_topic = operator::topics(cx).internal(&format!("{name}-changelog"));
         let topic: Arc<str> = match &definition.changelog {
             Some(changelog) => changelog.source_topic.clone().unwrap_or_else(|| own_topic.into()),
             None => Arc::clone(name),
@@ -312,7 +312,7 @@ pub(super) fn make_stores(
                 cx.postponed.add_store(Arc::clone(name), slot);
             }
             Changelog {
-                topic: cx.output_topic(&topic),
+                topic: operator::output_topic(cx, &topic),
                 partition: cx.task().partition,
                 slot,
             }
@@ -360,16 +360,16 @@ pub(super) fn make_nodes(
     cx: &mut TaskContext,
     graph: &mut BuiltGraph,
 ) -> ProcessResult<Vec<Rc<dyn SourceNode>>> {
-    let definitions: Vec<&NodeDefinition> = plan.nodes.iter().filter_map(|at| topology.nodes().get(*at)).collect();
+    let definitions: Vec<&NodeDefinition> = plan.nodes.iter().filter_map(|at| nodes_of(topology).get(*at)).collect();
     let mut made: BTreeMap<Arc<str>, AnyNode> = BTreeMap::new();
     let mut sources: Vec<Rc<dyn SourceNode>> = Vec::new();
-    cx.drops.rules = drop_rules(topology, cx.topics(), cx.task());
+    cx.drops.rules = drop_rules(topology, operator::topics(cx), cx.task());
     cx.progress.holders.waits = topology.wall_clock_waits();
     for node in definitions.iter().rev() {
         let children = definitions.iter().filter(|child| child.parents.contains(&node.name));
         // Children run in wiring order, which is the order in which they were added.
         let mut children: Vec<_> = children.collect();
-        children.sort_by_key(|child| topology.nodes().iter().position(|n| n.name == child.name));
+        children.sort_by_key(|child| nodes_of(topology).iter().position(|n| n.name == child.name));
         let children = children
             .into_iter()
             .filter_map(|child| Some((Arc::clone(&child.name), made.get(&child.name)?.clone())));
@@ -406,7 +406,7 @@ fn make_queues(
 ) -> ProcessResult<Vec<PartitionQueue>> {
     let is_source = |at: &&usize| {
         matches!(
-            topology.nodes().get(**at).map(|node| &node.kind),
+            nodes_of(topology).get(**at).map(|node| &node.kind),
             Some(NodeKind::Source { .. })
         )
     };
@@ -416,8 +416,8 @@ fn make_queues(
         let topic = &*input.topic_partition.topic;
         let node = plan.source_topics.get(topic);
         let source = node.and_then(|node| sources.iter().position(|source| source == node));
-        let source = source.ok_or_else(|| Error::bug(format!("no source reads {topic}")))?;
-        let node = node.and_then(|node| topology.nodes().get(*node));
+        let source = source.ok_or_else(|| bug(format!("no source reads {topic}")))?;
+        let node = node.and_then(|node| nodes_of(topology).get(*node));
         let name = node.map_or("", |node| &*node.name);
         let meters = (meters.node(name), meters.topic(name, topic, Direction::Consumed));
         let is_repartition = plan.reads_repartition(topic);

@@ -12,7 +12,7 @@ use crate::error::{Error, ProcessResult};
 use crate::processor::{BuiltGraph, ErrorHandlers, TaskContext};
 use crate::stores::{CacheBudget, GlobalStores};
 use crate::topics::Topics;
-use crate::topology::{SubtopologyPlan, Topology};
+use crate::topology::{SubtopologyPlan, Topology, find_store};
 
 /// The inputs that determine how long rows are needed.
 pub(crate) struct Lifetimes<'a> {
@@ -35,7 +35,11 @@ impl Lifetimes<'_> {
     /// Returns the time from which each store's rows are needed. Only the operators know that, so they are created over
     /// an empty state and dropped before they are initialized.
     pub(crate) fn needed_from(self, state: &TaskState) -> ProcessResult<BTreeMap<Arc<str>, i64>> {
-        let stores = self.plan.stores.iter().filter_map(|name| self.topology.store(name));
+        let stores = self
+            .plan
+            .stores
+            .iter()
+            .filter_map(|name| find_store(self.topology, name));
         let specs: Vec<StoreSpec> = stores.map(|store| store.spec.clone().in_memory()).collect();
         let has_buckets = |spec: &StoreSpec| matches!(spec.kind, StoreKind::Window { .. } | StoreKind::Session { .. });
         if !specs.iter().any(has_buckets) {

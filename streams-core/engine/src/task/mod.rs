@@ -24,7 +24,7 @@ mod unpack;
 use std::rc::Rc;
 
 use crate::TaskId;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::fetch::{FetchedRecord, PartitionBatch, PartitionId};
 use crate::metrics::RecordingLevel;
 use crate::metrics::meters::{TaskMeters, header_bytes};
@@ -156,7 +156,7 @@ impl Task {
         self.order.iter_mut().for_each(order::Order::unblock);
         let queue = self.queues.iter_mut().find(|queue| queue.id == partition);
         queue.ok_or_else(|| {
-            Error::bug(format!(
+            bug(format!(
                 "task {task} received records for a partition that it does not own"
             ))
         })
@@ -519,10 +519,10 @@ fn measure(cx: &TaskContext, queue: &PartitionQueue, time_ms: i64, record: &Fetc
 
 #[cold]
 fn no_record() -> Box<Error> {
-    Error::bug("a queue has a head without a record")
+    bug("a queue has a head without a record")
 }
 
 #[cold]
 fn no_source() -> Box<Error> {
-    Error::bug("a queue belongs to a source that the task does not have")
+    bug("a queue belongs to a source that the task does not have")
 }

@@ -7,8 +7,9 @@ use super::{Task, TaskInput};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{CopyWriter, SavedOffset};
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::external::with_sink_marks;
+use crate::processor::operator;
 use crate::record::CommittedOffset;
 
 /// The topic that receives the copies.
@@ -76,10 +77,10 @@ impl Task {
             let saved = SavedOffset::new(offset.offset, metadata, rows);
             let saved = saved.of_topic(copy.topic.input_ids.get(&*offset.topic_partition.topic).copied());
             let (key, value) = writer.encode(&offset.topic_partition, saved);
-            self.cx.output_topic(&copy.topic.name);
+            operator::output_topic(&mut self.cx, &copy.topic.name);
             let (topic, outbox) = (self.cx.outbox.topic(&copy.topic.name), &mut self.cx.outbox);
             let pushed = outbox.push(topic, 0, self.cx.now_ms, Some(key.as_bytes()), Some(&value), [], 0);
-            pushed.map_err(|error| Error::bug(error.to_string()))?;
+            pushed.map_err(|error| bug(error.to_string()))?;
         }
         Ok(())
     }

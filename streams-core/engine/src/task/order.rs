@@ -16,7 +16,7 @@ use super::reorder::{Polled, ReorderBuffer};
 use crate::codec::{CommitMetadata, TaskProgress, Written, task_progress};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::order::{MaxLeads, OrderPlan, Timeline};
-use crate::processor::TaskContext;
+use crate::processor::{TaskContext, operator};
 use crate::topology::{Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
@@ -188,7 +188,7 @@ impl Order {
         queues: &mut [PartitionQueue],
     ) {
         let Some(order) = &cx.source.plan else { return };
-        self.alignment = Alignment::new(order.peers_of(cx.task(), plan, cx.topics()));
+        self.alignment = Alignment::new(order.peers_of(cx.task(), plan, operator::topics(cx)));
         let written = plan
             .subtopology(cx.task().subtopology)
             .map(|sub| &sub.repartition_sinks);
@@ -237,7 +237,7 @@ impl Order {
             if order.ordered_topics.contains(topic) {
                 let committed = input.committed.as_ref().zip(input.metadata());
                 let cursor = committed.and_then(|((offset, _), metadata)| metadata.processed(*offset));
-                let writers = OrderPlan::writers_of(topic, plan, cx.topics());
+                let writers = OrderPlan::writers_of(topic, plan, operator::topics(cx));
                 queue.reorder = Some(Box::new(ReorderBuffer::new(input.start_offset, cursor, writers)));
             }
         }

@@ -7,7 +7,7 @@ use super::{Task, TaskInput};
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, MetadataKey};
 use crate::error::{Error, ProcessResult};
-use crate::processor::TaskContext;
+use crate::processor::{TaskContext, operator};
 
 /// The number of marks within the time for which a changelog keeps a row.
 const MARKS: i64 = 100;
@@ -113,7 +113,7 @@ impl Task {
             }
             let expired = marks.iter().take_while(|(_, time_ms)| *time_ms < kept_ms).count();
             if let Some((end, _)) = marks.drain(..expired).next_back() {
-                let topic = self.cx.topics().internal(&format!("{store}-changelog"));
+                let topic = operator::topics(&self.cx).internal(&format!("{store}-changelog"));
                 self.purge
                     .purgeable
                     .insert(TopicPartition::new(topic, self.id.partition), end);

@@ -15,7 +15,7 @@ use self::runs::Runs;
 use crate::TaskId;
 use crate::codec::pack::Address;
 use crate::codec::{Pending, Processed, SOURCE_TIME_HEADER, SourceTime};
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::fetch::{MAX_BATCH_BYTES, PartitionBatch, PartitionId};
 
 /// Released records are copied into batches of this size, so that their memory is freed as they are processed.
@@ -383,7 +383,7 @@ fn copy(records: &[Stored], keeps_header: bool) -> ProcessResult<Vec<PartitionBa
         if !batches.last_mut().is_some_and(push) {
             batches.push(PartitionBatch::new(PartitionId(0), 0));
             if !batches.last_mut().is_some_and(push) {
-                return Err(Error::bug("a fetched record does not fit into an empty batch"));
+                return Err(bug("a fetched record does not fit into an empty batch"));
             }
         }
     }

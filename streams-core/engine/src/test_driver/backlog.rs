@@ -1,12 +1,13 @@
 //! Processes a backlog that need not fit in memory.
 
-use super::LogRecord;
 use super::broker::MemoryBroker;
 use super::driver::TopologyTestDriver;
+use super::{LogRecord, planned_topology};
 use crate::TopicPartition;
 use crate::config::ProcessingOrder;
 use crate::error::{BoxError, Error, ProcessResult};
 use crate::runtime::TaskPhase;
+use crate::topology::dynamic_sinks;
 
 /// The records per partition that a round of the driver fetches.
 pub(super) const FETCH_RECORDS: usize = 100;
@@ -38,11 +39,11 @@ fn failed(error: BoxError) -> Box<Error> {
 impl TopologyTestDriver {
     /// Returns whether only the backlog writes a topic, and only tasks read it.
     fn can_defer(&self, topic: &str) -> bool {
-        let (plan, handlers) = (self.plan(), &self.process.handlers);
+        let (plan, handlers) = (planned_topology(self), &self.process.handlers);
         plan.global.iter().all(|global| *global.topic != *topic)
             && plan.subtopologies.iter().all(|sub| !sub.sink_topics.contains(topic))
             && handlers.dead_letter_topic.as_deref() != Some(topic)
-            && self.process.topology.dynamic_sinks().next().is_none()
+            && dynamic_sinks(&self.process.topology).next().is_none()
     }
 
     /// Loads more than the next fetch reads, so that it does not see an end.
@@ -71,10 +72,10 @@ impl TopologyTestDriver {
         }
         self.can_restart = false;
         for topic in Vec::from_iter(self.broker.topic_names().map(str::to_owned)) {
-            let mut subs = self.plan().subtopologies.iter();
+            let mut subs = planned_topology(self).subtopologies.iter();
             let is_read = subs.any(|sub| sub.source_topics.contains_key(&*topic));
             let is_changelog = !is_read && topic.ends_with("-changelog") && self.can_defer(&topic);
-            let is_input = is_read && (self.plan().reads_repartition(&topic) || self.can_defer(&topic));
+            let is_input = is_read && (planned_topology(self).reads_repartition(&topic) || self.can_defer(&topic));
             for partition in 0..self.broker.partitions(&topic).unwrap_or(0) {
                 let at = TopicPartition::new(&*topic, partition);
                 let committed = self.broker.committed(&at).map(|(offset, _)| *offset);

@@ -7,6 +7,8 @@ use crate::TaskId;
 use crate::error::{BoxError, Error, ProcessResult};
 use crate::query::{ComputedValues, QueryRow, RowSerdes, StoreRequest, TaskRows};
 use crate::stores::ValueAndTimestamp;
+use crate::test_driver::planned_topology;
+use crate::topology::find_store;
 
 pub(super) fn query_failed(error: impl ToString) -> Box<Error> {
     let message = error.to_string();
@@ -15,7 +17,7 @@ pub(super) fn query_failed(error: impl ToString) -> Box<Error> {
 
 impl TopologyTestDriver {
     fn computed(&self, store: &str) -> Option<&ComputedValues> {
-        self.process.topology.store(store)?.factory.computed_values()
+        find_store(&self.process.topology, store)?.factory.computed_values()
     }
 
     /// Returns the serdes of a store if its values are computed and have these types.
@@ -71,7 +73,7 @@ pub fn read_tasks(
     mut read: impl FnMut(&mut TaskRows<'_>) -> Result<(), BoxError>,
 ) -> Result<(), BoxError> {
     let mut tasks: Vec<TaskId> = driver.core.status().tasks.iter().map(|task| task.id).collect();
-    let subs = driver.plan().subtopologies.iter();
+    let subs = planned_topology(driver).subtopologies.iter();
     let owners = subs.filter(|sub| sub.stores.iter().any(|name| **name == *store));
     tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
     tasks.into_iter().try_for_each(|task| {

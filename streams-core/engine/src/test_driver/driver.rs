@@ -11,14 +11,14 @@ use super::restart::{Crashes, ProcessSeed};
 use super::shell::MemoryShell;
 use crate::config::{ProcessingOrder, StreamsConfig, tracing_of};
 use crate::dead_letters::details::dropped_records_topic;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::fetch::{Fetched, PartitionBatch};
-use crate::metrics::ProblemCount;
+use crate::metrics::{ProblemCount, sum_problems};
 use crate::murmur2::partition_for_key;
 use crate::processor::ErrorHandlers;
 use crate::runtime::{Effect, GlobalCore, GlobalState, RuntimeSettings, StreamThreadCore};
 use crate::topics::Topics;
-use crate::topology::{InternalTopicDefaults, TimeSettings, Topology, TopologyPlan};
+use crate::topology::{InternalTopicDefaults, TimeSettings, Topology, TopologyPlan, plan_of};
 use crate::{Headers, TopicPartition};
 
 /// The options of a test driver. The defaults are those of [`StreamsConfig`], with no record cache, the clock at 0 and one
@@ -145,9 +145,7 @@ impl TopologyTestDriver {
             topology.time.max_time_ahead_ms = i64::MAX;
         }
         let plan = Arc::new(
-            topology
-                .plan(&options.application_id, &InternalTopicDefaults::default())
-                .map_err(Error::from)?,
+            plan_of(&topology, &options.application_id, &InternalTopicDefaults::default()).map_err(Error::from)?,
         );
         let mut broker = MemoryBroker::default();
         let topics = Arc::new(make_topics(&plan, &options, &mut broker)?);
@@ -271,7 +269,7 @@ impl TopologyTestDriver {
         let log = self
             .broker
             .log_mut(&topic_partition)
-            .ok_or_else(|| Error::bug("a partition of the topic is missing"))?;
+            .ok_or_else(|| bug("a partition of the topic is missing"))?;
         let offset = log.append(record.clone(), None);
         if let Some(global) = &mut self.global {
             let id = global
@@ -286,7 +284,7 @@ impl TopologyTestDriver {
                     .iter()
                     .map(|header| (&*header.key, header.value.as_deref()));
                 if !batch.push(offset, timestamp_ms, -1, key, value, headers) {
-                    return Err(Error::bug("a record does not fit into a batch"));
+                    return Err(bug("a record does not fit into a batch"));
                 }
                 let now_ms = match self.process.topology.time.order {
                     ProcessingOrder::LogTime => self.now_ms.max(timestamp_ms),
@@ -406,35 +404,11 @@ impl TopologyTestDriver {
     /// seconds of the wall clock.
     #[must_use]
     pub fn problems(&self) -> Vec<ProblemCount> {
-        ProblemCount::sum(
+        sum_problems(
             self.core
                 .task_meters()
                 .flat_map(|(_, meters)| meters.problems.borrow().clone()),
         )
-    }
-
-    /// Returns how many stream records found no row in a table join (`join-misses-total`, summed over all joins).
-    #[must_use]
-    pub fn join_misses(&self) -> u64 {
-        self.core.join_misses()
-    }
-
-    /// Returns the stream thread's core, for inspection.
-    #[must_use]
-    pub fn core(&self) -> &StreamThreadCore {
-        &self.core
-    }
-
-    /// Returns the in-memory broker, for inspection.
-    #[must_use]
-    pub fn broker(&self) -> &MemoryBroker {
-        &self.broker
-    }
-
-    /// Returns the topology's plan.
-    #[must_use]
-    pub fn plan(&self) -> &TopologyPlan {
-        &self.process.plan
     }
 
     pub(super) fn no_topic(&self, topic: &str) -> Box<Error> {
@@ -499,7 +473,7 @@ impl TopologyTestDriver {
                 return Ok(());
             }
         }
-        Err(Error::bug(
+        Err(bug(
             "the topology is still busy after a million iterations; check whether it writes to its own input",
         ))
     }
@@ -518,6 +492,30 @@ impl TopologyTestDriver {
         }
         Ok(())
     }
+}
+
+/// Returns how many stream records found no row in a table join (`join-misses-total`, summed over all joins).
+#[must_use]
+pub fn join_misses(driver: &TopologyTestDriver) -> u64 {
+    driver.core.join_misses()
+}
+
+/// Returns the stream thread's core, for inspection.
+#[must_use]
+pub fn core_of(driver: &TopologyTestDriver) -> &StreamThreadCore {
+    &driver.core
+}
+
+/// Returns the in-memory broker, for inspection.
+#[must_use]
+pub fn broker_of(driver: &TopologyTestDriver) -> &MemoryBroker {
+    &driver.broker
+}
+
+/// Returns the topology's plan.
+#[must_use]
+pub fn planned_topology(driver: &TopologyTestDriver) -> &TopologyPlan {
+    &driver.process.plan
 }
 
 /// Fires the event-time timers up to `time_ms`, as a record of that time would. It has no effect in arrival order.

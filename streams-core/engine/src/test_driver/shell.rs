@@ -8,7 +8,7 @@ use super::LogRecord;
 use super::batch_of;
 use super::broker::{MemoryBroker, ProducerSession, TransactionError};
 use super::consumer::MemoryConsumer;
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::fetch::{Fetched, PartitionId};
 use crate::murmur2::partition_for_key;
 use crate::output::{ANY_PARTITION, OutRecord};
@@ -240,7 +240,7 @@ impl MemoryShell {
                 core.on_epoch(core.group().clone());
                 Outcome::Done
             }
-            Effect::Restore(_) => return Err(Error::bug("a restore was executed as an ordinary effect")),
+            Effect::Restore(_) => return Err(bug("a restore was executed as an ordinary effect")),
         })
     }
 

@@ -17,6 +17,7 @@ use crate::runtime::GlobalCore;
 use crate::stores::{
     KeyValueStore, SessionStore, TtlStore, ValueAndTimestamp, VersionedStore, VersionedValue, WindowStore,
 };
+use crate::test_driver::planned_topology;
 use crate::{TaskId, Window, Windowed};
 
 impl TopologyTestDriver {
@@ -35,7 +36,7 @@ impl TopologyTestDriver {
     /// # Errors
     /// Fails if there is no store with this name and these types.
     pub fn store<K: 'static, V: 'static>(&self, name: &str) -> Result<ReadOnlyKeyValueStore<K, V>, QueryError> {
-        self.queries().store(name)
+        local_stores(self).store(name)
     }
 
     /// Returns a window store, like [`store`](Self::store).
@@ -43,7 +44,7 @@ impl TopologyTestDriver {
     /// # Errors
     /// Fails if there is no store with this name and these types.
     pub fn window_store<K: 'static, V: 'static>(&self, name: &str) -> Result<ReadOnlyWindowStore<K, V>, QueryError> {
-        self.queries().store(name)
+        local_stores(self).store(name)
     }
 
     /// Returns a session store, like [`store`](Self::store).
@@ -51,7 +52,7 @@ impl TopologyTestDriver {
     /// # Errors
     /// Fails if there is no store with this name and these types.
     pub fn session_store<K: 'static, V: 'static>(&self, name: &str) -> Result<ReadOnlySessionStore<K, V>, QueryError> {
-        self.queries().store(name)
+        local_stores(self).store(name)
     }
 
     /// Returns a versioned store, like [`store`](Self::store).
@@ -62,19 +63,7 @@ impl TopologyTestDriver {
         &self,
         name: &str,
     ) -> Result<ReadOnlyVersionedStore<K, V>, QueryError> {
-        self.queries().store(name)
-    }
-
-    /// Returns the byte-level query interface, for example for a server.
-    #[must_use]
-    pub fn queries(&self) -> Arc<LocalStores> {
-        let process = &self.process;
-        Arc::new(LocalStores::new(
-            Arc::clone(&process.topology),
-            Arc::clone(&process.plan),
-            Arc::clone(&process.queries),
-            Box::new(HandMovedClock(self.now_ms)),
-        ))
+        local_stores(self).store(name)
     }
 
     /// Returns a key's row from whichever task has it, or `None`. Java: `getKeyValueStore(name).get(key)`.
@@ -176,32 +165,6 @@ impl TopologyTestDriver {
         self.first_in(store, &kind, |typed: &TtlStore<K, V>, cx| typed.get(cx, key))
     }
 
-    /// Calls `ask` with the store of each task in turn, or with the global store, until it returns `Some`. Its writes
-    /// are committed with the next record. Java: `getStateStore(name)`.
-    ///
-    /// ```
-    /// # use streams_core::test_driver::TopologyTestDriver;
-    /// # use streams_core::ProcessResult;
-    /// use streams_core::stores::{Direction, KeyValueStore};
-    /// /// The highest key.
-    /// fn last(driver: &mut TopologyTestDriver) -> ProcessResult<Option<String>> {
-    ///     driver.ask_store("counts", |counts: &KeyValueStore<String, i64>, cx| {
-    ///         counts.range(cx, None, None, Direction::Reverse)?.next().map(|row| Ok(row?.0)).transpose()
-    ///     })
-    /// }
-    /// ```
-    ///
-    /// # Errors
-    /// Fails if there is no store with this name and type, or if `ask` fails.
-    pub fn ask_store<S: 'static, R>(
-        &mut self,
-        store: &str,
-        ask: impl FnMut(&S, &mut TaskContext) -> ProcessResult<Option<R>>,
-    ) -> ProcessResult<Option<R>> {
-        let kind = format!("store of type `{}`", std::any::type_name::<S>());
-        self.first_in(store, &kind, ask)
-    }
-
     /// Returns the version of a key that was valid at `as_of_ms` (ms since the Unix epoch; `i64::MAX` for the latest),
     /// from whichever task has it. Java: `getVersionedKeyValueStore(name).get(key, time)`.
     ///
@@ -253,12 +216,11 @@ impl TopologyTestDriver {
     }
 
     fn no_store(&self, store: &str, kind: &str) -> Box<Error> {
-        let stores: Vec<&str> = self
-            .plan()
+        let stores: Vec<&str> = planned_topology(self)
             .subtopologies
             .iter()
             .flat_map(|sub| &sub.stores)
-            .chain(self.plan().global.iter().map(|global| &global.store))
+            .chain(planned_topology(self).global.iter().map(|global| &global.store))
             .map(|name| &**name)
             .collect();
         Box::new(Error::Topics {
@@ -268,6 +230,44 @@ impl TopologyTestDriver {
             ),
         })
     }
+}
+
+/// Returns the byte-level query interface, for example for a server.
+#[must_use]
+pub fn local_stores(driver: &TopologyTestDriver) -> Arc<LocalStores> {
+    let process = &driver.process;
+    Arc::new(LocalStores::new(
+        Arc::clone(&process.topology),
+        Arc::clone(&process.plan),
+        Arc::clone(&process.queries),
+        Box::new(HandMovedClock(driver.now_ms)),
+    ))
+}
+
+/// Calls `ask` with the store of each task in turn, or with the global store, until it returns `Some`. Its writes
+/// are committed with the next record. Java: `getStateStore(name)`.
+///
+/// ```
+/// # use streams_core::test_driver::TopologyTestDriver;
+/// # use streams_core::ProcessResult;
+/// use streams_core::stores::{Direction, KeyValueStore};
+/// /// The highest key.
+/// fn last(driver: &mut TopologyTestDriver) -> ProcessResult<Option<String>> {
+///     streams_core::test_driver::ask_store(driver, "counts", |counts: &KeyValueStore<String, i64>, cx| {
+///         counts.range(cx, None, None, Direction::Reverse)?.next().map(|row| Ok(row?.0)).transpose()
+///     })
+/// }
+/// ```
+///
+/// # Errors
+/// Fails if there is no store with this name and type, or if `ask` fails.
+pub fn ask_store<S: 'static, R>(
+    driver: &mut TopologyTestDriver,
+    store: &str,
+    ask: impl FnMut(&S, &mut TaskContext) -> ProcessResult<Option<R>>,
+) -> ProcessResult<Option<R>> {
+    let kind = format!("store of type `{}`", std::any::type_name::<S>());
+    driver.first_in(store, &kind, ask)
 }
 
 /// The driver's clock at the time the stores were requested.

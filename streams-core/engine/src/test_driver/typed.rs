@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::LogRecord;
 use super::driver::TopologyTestDriver;
+use super::{LogRecord, broker_of};
 use crate::error::{Error, ProcessResult};
 use crate::serde::{DefaultSerde, Serde, SerdeError, SharedSerde};
 use crate::{Headers, TaskId, TopicPartition};
@@ -177,7 +177,7 @@ impl<K: 'static, V: 'static> TestOutput<K, V> {
     /// # Errors
     /// Fails if the topic does not exist or the record fails to deserialize. That record still counts as read.
     pub fn read_record(&self, driver: &mut TopologyTestDriver) -> ProcessResult<Option<TestRecord<K, V>>> {
-        if driver.broker().partitions(&self.topic).is_none() {
+        if broker_of(driver).partitions(&self.topic).is_none() {
             return Err(driver.no_topic(&self.topic));
         }
         let next = driver.read_next(&self.topic);

@@ -15,6 +15,22 @@ impl Topology {
         Self::default()
     }
 
+    /// Returns the global stores in insertion order.
+    #[must_use]
+    pub(crate) fn global_stores(&self) -> &[GlobalStoreDefinition] {
+        &self.global_stores
+    }
+}
+
+/// Adds untyped nodes, stores and topics to a topology. Users have the DSL and `TopologyBuilder` for that.
+pub struct Editor<'t>(pub(super) &'t mut Topology);
+
+impl<'t> Editor<'t> {
+    /// Starts to edit `topology`.
+    pub fn of(topology: &'t mut Topology) -> Self {
+        Editor(topology)
+    }
+
     /// Adds a node that reads topics. Java: `Topology.addSource`.
     pub fn add_source(
         &mut self,
@@ -36,7 +52,7 @@ impl Topology {
         )
     }
 
-    /// Adds a node that reads all topics that match a pattern; [`with_topics`](Self::with_topics) resolves them. Java:
+    /// Adds a node that reads all topics that match a pattern; [`with_topics`](Topology::with_topics) resolves them. Java:
     /// `Topology.addSource` with a `Pattern`.
     pub fn add_pattern_source(
         &mut self,
@@ -78,16 +94,16 @@ impl Topology {
     /// (which Java never creates). Java: `Topology.addStateStore`.
     pub fn add_store(&mut self, store: StoreDefinition) -> &mut Self {
         let name: Arc<str> = store.spec.name.as_str().into();
-        match self.stores.get(&name) {
+        match self.0.stores.get(&name) {
             Some(known) if !Arc::ptr_eq(&known.factory, &store.factory) => {
-                self.problems.push(TopologyError::Duplicate {
+                self.0.problems.push(TopologyError::Duplicate {
                     what: "store",
                     name: name.to_string(),
                 });
             }
             Some(_) => {}
             None => {
-                self.stores.insert(name, store);
+                self.0.stores.insert(name, store);
             }
         }
         self
@@ -98,8 +114,8 @@ impl Topology {
     /// A global store may be connected too, but merges nothing because every node can read it. Java:
     /// `Topology.connectProcessorAndStateStores`, which rejects global stores because they need no connection.
     pub fn connect_store(&mut self, node: &str, store: &str) -> &mut Self {
-        let Some(definition) = self.nodes.iter_mut().find(|definition| &*definition.name == node) else {
-            self.problems.push(TopologyError::Unknown {
+        let Some(definition) = self.0.nodes.iter_mut().find(|definition| &*definition.name == node) else {
+            self.0.problems.push(TopologyError::Unknown {
                 node: store.to_owned(),
                 what: "node",
                 name: node.to_owned(),
@@ -134,16 +150,16 @@ impl Topology {
             source_factory,
         );
         self.add_processor(processor_name, &[source_name], processor_factory);
-        if self.stores.contains_key(&name) {
-            self.problems.push(TopologyError::Duplicate {
+        if self.0.stores.contains_key(&name) {
+            self.0.problems.push(TopologyError::Duplicate {
                 what: "store",
                 name: name.to_string(),
             });
         } else {
-            self.stores.insert(Arc::clone(&name), store);
+            self.0.stores.insert(Arc::clone(&name), store);
         }
         self.connect_store(processor_name, &name);
-        self.global_stores.push(GlobalStoreDefinition {
+        self.0.global_stores.push(GlobalStoreDefinition {
             store: name,
             source: source_name.into(),
             processor: processor_name.into(),
@@ -157,70 +173,31 @@ impl Topology {
     /// Java: `InternalTopologyBuilder.copartitionSources`, which takes the sources' node names.
     pub fn copartition(&mut self, topics: Vec<SourceTopic>) -> &mut Self {
         if !topics.is_empty() {
-            self.copartition_groups.push(topics);
+            self.0.copartition_groups.push(topics);
         }
         self
-    }
-
-    /// Returns the names of all stores, including global ones.
-    pub fn store_names(&self) -> impl Iterator<Item = &Arc<str>> {
-        self.stores.keys()
-    }
-
-    /// Returns a store's kind and storage backend.
-    #[must_use]
-    pub fn store_spec(&self, name: &str) -> Option<&streams_state::StoreSpec> {
-        self.stores.get(name).map(|store| &store.spec)
-    }
-
-    /// Returns the names of the repartition topics, without the application id.
-    pub fn repartition_topic_names(&self) -> impl Iterator<Item = &Arc<str>> {
-        self.repartition_topics.keys()
     }
 
     /// Declares an internal repartition topic, named without the application id. Without `partitions`, its count
     /// follows the sources that feed it. Java: `InternalTopologyBuilder.addInternalTopic`.
     pub fn repartition_topic(&mut self, name: &str, partitions: Option<i32>) -> &mut Self {
-        if let Some(known) = self.repartition_topics.get(name)
+        if let Some(known) = self.0.repartition_topics.get(name)
             && *known != partitions
         {
-            self.problems.push(TopologyError::Invalid(format!(
+            self.0.problems.push(TopologyError::Invalid(format!(
                 "repartition topic `{name}` is declared with conflicting partition counts ({} and {}); use the same \
                  count",
                 count_text(*known),
                 count_text(partitions)
             )));
         }
-        self.repartition_topics.insert(name.into(), partitions);
+        self.0.repartition_topics.insert(name.into(), partitions);
         self
-    }
-
-    /// Returns the nodes in insertion order, parents before children.
-    #[must_use]
-    pub fn nodes(&self) -> &[NodeDefinition] {
-        &self.nodes
-    }
-
-    /// Returns the store with this name.
-    #[must_use]
-    pub fn store(&self, name: &str) -> Option<&StoreDefinition> {
-        self.stores.get(name)
-    }
-
-    /// Returns all stores, including global ones, sorted by name.
-    pub fn stores(&self) -> impl Iterator<Item = &StoreDefinition> {
-        self.stores.values()
-    }
-
-    /// Returns the global stores in insertion order.
-    #[must_use]
-    pub(crate) fn global_stores(&self) -> &[GlobalStoreDefinition] {
-        &self.global_stores
     }
 
     fn add_node(&mut self, name: &str, parents: &[&str], kind: NodeKind) -> &mut Self {
         let parents = parents.iter().map(|parent| Arc::from(*parent)).collect();
-        self.nodes.push(NodeDefinition {
+        self.0.nodes.push(NodeDefinition {
             name: name.into(),
             parents,
             stores: Vec::new(),
@@ -228,6 +205,39 @@ impl Topology {
         });
         self
     }
+}
+
+/// Returns the names of all stores, including global ones.
+pub fn store_names(topology: &Topology) -> impl Iterator<Item = &Arc<str>> {
+    topology.stores.keys()
+}
+
+/// Returns a store's kind and storage backend.
+#[must_use]
+pub fn store_spec<'t>(topology: &'t Topology, name: &str) -> Option<&'t streams_state::StoreSpec> {
+    topology.stores.get(name).map(|store| &store.spec)
+}
+
+/// Returns the names of the repartition topics, without the application id.
+pub fn repartition_topic_names(topology: &Topology) -> impl Iterator<Item = &Arc<str>> {
+    topology.repartition_topics.keys()
+}
+
+/// Returns the nodes in insertion order, parents before children.
+#[must_use]
+pub fn nodes_of(topology: &Topology) -> &[NodeDefinition] {
+    &topology.nodes
+}
+
+/// Returns the store with this name.
+#[must_use]
+pub fn find_store<'t>(topology: &'t Topology, name: &str) -> Option<&'t StoreDefinition> {
+    topology.stores.get(name)
+}
+
+/// Returns all stores, including global ones, sorted by name.
+pub fn stores_of(topology: &Topology) -> impl Iterator<Item = &StoreDefinition> {
+    topology.stores.values()
 }
 
 fn count_text(partitions: Option<i32>) -> String {

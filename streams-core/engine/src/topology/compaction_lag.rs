@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::topology::{ChangelogKind, Topology, TopologyLock, TopologyPlan};
+use crate::topology::{ChangelogKind, Topology, TopologyLock, TopologyPlan, find_store, locked_stores};
 
 const LOWER_LAG_CONFIG: &str = "min.compaction.lag.ms";
 const UPPER_LAG_CONFIG: &str = "max.compaction.lag.ms";
@@ -17,7 +17,7 @@ const UPPER_LAG_CONFIG: &str = "max.compaction.lag.ms";
 pub fn versioned_changelogs(topology: &Topology, plan: &TopologyPlan) -> BTreeSet<Arc<str>> {
     let mut topics = BTreeSet::new();
     for planned in plan.subtopologies.iter().flat_map(|sub| &sub.changelogs) {
-        if let Some(store) = topology.store(&planned.store)
+        if let Some(store) = find_store(topology, &planned.store)
             && let Some(changelog) = &store.changelog
             && matches!(changelog.kind, ChangelogKind::Versioned { .. })
             && !changelog.configs.contains_key(LOWER_LAG_CONFIG)
@@ -33,7 +33,7 @@ pub fn versioned_changelogs(topology: &Topology, plan: &TopologyPlan) -> BTreeSe
 #[must_use]
 pub fn locked_versioned_changelogs(lock: &TopologyLock, application_id: &str) -> BTreeSet<Arc<str>> {
     let mut topics = BTreeSet::new();
-    for store in lock.stores_of(application_id) {
+    for store in locked_stores(lock, application_id) {
         if lock.has_derived_lag(&store.name) {
             topics.extend(store.changelog.map(Arc::from));
         }

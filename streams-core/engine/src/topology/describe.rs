@@ -86,6 +86,7 @@ fn names(nodes: &[&str]) -> String {
 mod tests {
     use super::super::test_support::{node, topology};
     use super::*;
+    use crate::topology::Editor;
 
     #[test]
     fn empty_topology_description_is_only_the_header() {
@@ -95,7 +96,7 @@ mod tests {
     #[test]
     fn description_keeps_topic_order_and_shows_the_dynamic_sink_extractor() {
         let mut topology = topology(&["source s: b a"]);
-        topology.add_sink("k", &["s"], SinkTopic::Dynamic("by_country".into()), node());
+        Editor::of(&mut topology).add_sink("k", &["s"], SinkTopic::Dynamic("by_country".into()), node());
         let expected = "Topologies:\n   Sub-topology: 0\n    Source: s (topics: [b, a])\n      --> k\n    \
                         Sink: k (extractor class: by_country)\n      <-- s\n\n";
         assert_eq!(topology.describe(), expected);

@@ -12,8 +12,8 @@ use serde_json::Value;
 
 use super::test_support::{node, source, store};
 use super::{
-    AutoOffsetReset, ChangelogDefinition, ChangelogKind, InternalTopicDefaults, SinkTopic, SourceTopic,
-    StoreDefinition, Topology, TopologyPlan,
+    AutoOffsetReset, ChangelogDefinition, ChangelogKind, Editor, InternalTopicDefaults, SinkTopic, SourceTopic,
+    StoreDefinition, Topology, TopologyPlan, find_store, plan_of,
 };
 
 const GOLDEN: &str = include_str!("../golden-formats.json");
@@ -179,7 +179,7 @@ fn rebuild(case: &Case<'_>) -> Topology {
     };
     let mut topology = Topology::new();
     for name in &internal {
-        topology.repartition_topic(name, (name == "rp-repartition").then_some(5));
+        Editor::of(&mut topology).repartition_topic(name, (name == "rp-repartition").then_some(5));
     }
     for group in groups {
         let nodes = writing_order(group.nodes);
@@ -191,7 +191,12 @@ fn rebuild(case: &Case<'_>) -> Topology {
                 changelog: None,
                 ..store(&to.items[0])
             };
-            topology.add_global_store(store, &from.items[0], (&from.name, source()), (&to.name, node()));
+            Editor::of(&mut topology).add_global_store(
+                store,
+                &from.items[0],
+                (&from.name, source()),
+                (&to.name, node()),
+            );
             continue;
         }
         for parsed in nodes {
@@ -199,10 +204,10 @@ fn rebuild(case: &Case<'_>) -> Topology {
             match parsed.kind.as_str() {
                 "Source" => {
                     let topics = parsed.items.iter().map(|name| topic(name)).collect();
-                    topology.add_source(&parsed.name, topics, AutoOffsetReset::Configured, source());
+                    Editor::of(&mut topology).add_source(&parsed.name, topics, AutoOffsetReset::Configured, source());
                 }
                 "Sink" => {
-                    topology.add_sink(
+                    Editor::of(&mut topology).add_sink(
                         &parsed.name,
                         &parents,
                         SinkTopic::Static(topic(&parsed.items[0])),
@@ -210,10 +215,10 @@ fn rebuild(case: &Case<'_>) -> Topology {
                     );
                 }
                 _ => {
-                    topology.add_processor(&parsed.name, &parents, node());
+                    Editor::of(&mut topology).add_processor(&parsed.name, &parents, node());
                     for name in &parsed.items {
                         add_store(&mut topology, case, name);
-                        topology.connect_store(&parsed.name, name);
+                        Editor::of(&mut topology).connect_store(&parsed.name, name);
                     }
                 }
             }
@@ -221,7 +226,7 @@ fn rebuild(case: &Case<'_>) -> Topology {
     }
     for group in case.value["copartition_groups"].as_array().unwrap() {
         let names = group.as_array().unwrap().iter().map(|name| name.as_str().unwrap());
-        topology.copartition(
+        Editor::of(&mut topology).copartition(
             names
                 .map(|name| topic(name.strip_prefix("app-").unwrap_or(name)))
                 .collect(),
@@ -231,12 +236,12 @@ fn rebuild(case: &Case<'_>) -> Topology {
 }
 
 fn add_store(topology: &mut Topology, case: &Case<'_>, name: &str) {
-    if topology.store(name).is_none() {
+    if find_store(topology, name).is_none() {
         let mut changelog = ChangelogDefinition::new(changelog_kind(case.name, name));
         if let Some(topic) = reused_source(case.name, case.optimization, name) {
             changelog = changelog.in_source_topic(topic);
         }
-        topology.add_store(StoreDefinition {
+        Editor::of(topology).add_store(StoreDefinition {
             changelog: Some(changelog),
             ..store(name)
         });
@@ -271,7 +276,7 @@ fn topics_configs_and_groups_equal_javas() {
     let golden: Value = serde_json::from_str(GOLDEN).unwrap();
     let (mut subtopologies, mut groups) = (0, 0);
     for case in offered(&golden) {
-        let plan = rebuild(&case).plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&rebuild(&case), "app", &InternalTopicDefaults::default()).unwrap();
         let expected = case.value["topics"].as_array().unwrap();
         assert_eq!(plan.subtopologies.len(), expected.len(), "{}", case.name);
         for (planned, expected) in plan.subtopologies.iter().zip(expected) {

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
+use super::{ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan, source_patterns};
 use crate::TaskId;
 use crate::topics::Topics;
 
@@ -48,7 +48,7 @@ pub fn resolve_existing(
                 .any(|topic| !sub.reads_repartition(topic))
     };
     // Inputs never shrink, so a count above the derived one is wrong, unless a pattern has lost its largest topic.
-    let may_shrink = topology.source_patterns().next().is_some();
+    let may_shrink = source_patterns(topology).next().is_some();
     let may_keep = |topic: &str, actual: i32| {
         let writes = |sub: &SubtopologyPlan| sub.repartition_sinks.contains(topic);
         let upstream = plan.feeding(writes);
@@ -106,6 +106,7 @@ impl TopologyPlan {
 mod tests {
     use super::*;
     use crate::topology::InternalTopicDefaults;
+    use crate::topology::plan_of;
     use crate::topology::test_support::topology;
 
     /// `in` reaches the store through `r`. `side` is merged in after the store.
@@ -121,7 +122,7 @@ mod tests {
 
     /// Returns the task counts. Topics that are not listed have two partitions.
     fn tasks(topology: &Topology, grown: &[(&str, i32)]) -> Result<Vec<i32>, String> {
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(topology, "app", &InternalTopicDefaults::default()).unwrap();
         let count = |topic: &str| Some(grown.iter().find(|(name, _)| *name == topic).map_or(2, |it| it.1));
         let resolved = resolve_existing(topology, &plan, count);
         let resolved = resolved.map_err(|error| error.to_string())?;

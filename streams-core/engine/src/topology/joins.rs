@@ -3,14 +3,14 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan};
+use super::{Editor, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan};
 use crate::Windowed;
 use crate::serde::SharedSerde;
 
 /// Serializes a key for the named topic and returns the bytes that choose its partition. Returns `None` for a key of another type.
 type KeyWriter = dyn Fn(&str, &dyn Any) -> Option<Vec<u8>> + Send + Sync;
 
-/// A join or cogroup whose inputs must agree on the partition of every key. See [`Topology::join_by_key`].
+/// A join or cogroup whose inputs must agree on the partition of every key. See [`Editor::join_by_key`].
 #[derive(Clone)]
 pub struct KeyedJoin {
     /// A store that holds the keys.
@@ -59,14 +59,6 @@ pub(crate) struct Joins {
 }
 
 impl Topology {
-    /// Declares an operation that matches the records of several operands by key. `name` identifies it in errors, and
-    /// `operands` lists the topics of each operand. The application stops when it finds that two operands put a key in
-    /// different partitions. The DSL declares its own joins.
-    pub fn join_by_key(&mut self, name: &str, join: KeyedJoin, operands: Vec<Vec<SourceTopic>>) -> &mut Self {
-        self.joins.keyed.push((name.into(), join, operands));
-        self
-    }
-
     /// Turns off the check that `topic` is partitioned like the topics it is joined with. Records whose match is in another
     /// partition then miss it. Name a repartition topic without the application id.
     ///
@@ -76,14 +68,7 @@ impl Topology {
         self
     }
 
-    /// Makes the tasks that read the repartition topic `topic` hold each record of their other inputs until everything that
-    /// was written upstream of `topic` before that record has arrived and been processed.
-    pub fn load_first(&mut self, topic: &str) -> &mut Self {
-        self.joins.loaded_first.push(topic.into());
-        self
-    }
-
-    /// Returns whether `topic`, a full name, is [loaded first](Self::load_first).
+    /// Returns whether `topic`, a full name, is [loaded first](Editor::load_first).
     pub(crate) fn is_loaded_first(&self, application_id: &str, topic: &str) -> bool {
         let name = topic
             .strip_prefix(application_id)
@@ -112,5 +97,22 @@ impl Topology {
             feeders.extend(feeding.map(|(source, _)| &**source));
         }
         feeders
+    }
+}
+
+impl Editor<'_> {
+    /// Declares an operation that matches the records of several operands by key. `name` identifies it in errors, and
+    /// `operands` lists the topics of each operand. The application stops when it finds that two operands put a key in
+    /// different partitions. The DSL declares its own joins.
+    pub fn join_by_key(&mut self, name: &str, join: KeyedJoin, operands: Vec<Vec<SourceTopic>>) -> &mut Self {
+        self.0.joins.keyed.push((name.into(), join, operands));
+        self
+    }
+
+    /// Makes the tasks that read the repartition topic `topic` hold each record of their other inputs until everything that
+    /// was written upstream of `topic` before that record has arrived and been processed.
+    pub fn load_first(&mut self, topic: &str) -> &mut Self {
+        self.0.joins.loaded_first.push(topic.into());
+        self
     }
 }

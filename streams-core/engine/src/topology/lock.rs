@@ -5,7 +5,7 @@
 //! replication, `topic.` settings), so one file fits all deployments.
 
 mod compare;
-mod contents;
+pub(crate) mod contents;
 mod facts;
 mod families;
 mod file;
@@ -13,7 +13,7 @@ mod pairs;
 mod report;
 pub(super) mod rolling;
 mod rules;
-mod stored;
+pub(crate) mod stored;
 
 use std::collections::BTreeMap;
 

@@ -1,10 +1,11 @@
 //! Decides which of a cluster's topics the pattern sources of an application read.
 
-use super::{NodeKind, Topology, TopologyError, TopologyPlan, is_repartition_name};
+use super::{
+    NodeKind, Topology, TopologyError, TopologyPlan, is_repartition_name, outputs_of, source_patterns, store_inputs,
+};
 use crate::codec::offset_copy;
 use crate::config::StreamsConfig;
 use crate::dead_letters::details::dropped_records_topic;
-use crate::topology::store_inputs;
 
 /// Returns the patterns that have no topics.
 pub fn unmatched_patterns(topology: &Topology) -> Vec<&str> {
@@ -17,7 +18,7 @@ pub fn unmatched_patterns(topology: &Topology) -> Vec<&str> {
 
 /// Returns whether a topic matches one of the patterns.
 pub fn matches_pattern(topology: &Topology, topic: &str) -> bool {
-    topology.source_patterns().any(|(_, pattern)| pattern.matches(topic))
+    source_patterns(topology).any(|(_, pattern)| pattern.matches(topic))
 }
 
 /// Returns the topic in which `streams savepoint create` records an application's newest savepoint.
@@ -43,7 +44,7 @@ pub fn is_reserved(topology: &Topology, config: &StreamsConfig, topic: &str) -> 
         || topic == dropped_records_topic(id)
         || topic.starts_with("__")
         || config.errors_dead_letter_queue_topic_name.as_deref() == Some(topic)
-        || topology.outputs().contains(topic)
+        || outputs_of(topology).contains(topic)
 }
 
 /// Returns the topology as it would run on a cluster with these topics. Patterns that were given their topics keep them.
@@ -101,6 +102,7 @@ mod tests {
     use super::super::test_support::{source, topology};
     use super::super::{AutoOffsetReset, InternalTopicDefaults, TopicPattern, TopologyLock};
     use super::*;
+    use crate::topology::plan_of;
     use crate::topology::resolve_existing;
     use crate::topology::rolling_hazards;
 
@@ -117,7 +119,7 @@ mod tests {
     }
 
     fn plan(topology: &Topology) -> TopologyPlan {
-        topology.plan("app", &InternalTopicDefaults::default()).unwrap()
+        plan_of(topology, "app", &InternalTopicDefaults::default()).unwrap()
     }
 
     const REPARTITIONED: [&str; 5] = [

@@ -45,12 +45,17 @@ pub use crate::config::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use crate::error::TopologyError;
 pub use crate::topics::SourceTopic;
 pub use attachments::{Attachment, attach, attachments};
+pub use build::{Editor, find_store, nodes_of, repartition_topic_names, store_names, store_spec, stores_of};
 pub(crate) use clock_size::STANDING;
 pub use collisions::ReservedKey;
 pub use compaction_lag::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
 pub use growth::{resolve_existing, store_inputs};
 pub use joins::KeyedJoin;
+pub use lock::contents::{
+    fate_word, fates_of_repartitions, fates_of_stores, locked_changelogs, locked_repartitions, outline_of, takes_over,
+};
 pub use lock::rolling::rolling_hazards;
+pub use lock::stored::locked_stores;
 pub use lock::{Fate, LockedChangelog, LockedRepartition, LockedStore, LockedTopic};
 pub use lock::{LockError, LockFinding, LockReport, LockVerdict, TopologyLock};
 pub use matching::{
@@ -61,12 +66,15 @@ pub use model::{
     StoreDefinition, Topology,
 };
 pub use old_records::{cumulative_input, cumulative_inputs, inputs_of_state, load_history_first, required_history};
+pub use options::check_config;
 pub use order::outputs::{declare_key_change, unordered_output_warning};
 pub use order::stores::declare_partial_results;
 pub use order::{TimeSettings, describe_order, order_warning};
-pub use pattern::TopicPattern;
+pub use outputs::{dynamic_sinks, outputs_of, table_inputs, with_outputs};
+pub use pattern::{TopicPattern, check_for_streams_group, source_patterns};
 pub use placement::{KeyPart, Placement};
-pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, TopologyPlan};
+pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, TopologyPlan, plan_of};
+pub use render::json_graph;
 pub use resolve::ResolvedTopics;
 pub use start_checks::Refusal;
 pub use topic_config::InternalTopicDefaults;

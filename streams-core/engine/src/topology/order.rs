@@ -17,12 +17,12 @@ use super::{
     InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyError,
     TopologyPlan,
 };
-use crate::TaskId;
 use crate::codec::MetadataKey;
-use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
+use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig, is_ordered};
 use crate::membership::ORDER_MARK;
 use crate::order::OrderPlan;
 use crate::topics::Topics;
+use crate::{TaskId, config};
 
 /// Source time never gets further ahead than this, so that it cannot overflow a window downstream.
 const CENTURY_MS: i64 = 36_525 * 86_400_000;
@@ -79,7 +79,7 @@ impl TimeSettings {
     /// # Errors
     /// Fails for at-most-once in event-time or log-time order.
     pub fn check_guarantee(&self, guarantee: ProcessingGuarantee) -> Result<(), TopologyError> {
-        if self.order.is_ordered() && guarantee == ProcessingGuarantee::AtMostOnce {
+        if is_ordered(self.order) && guarantee == ProcessingGuarantee::AtMostOnce {
             return Err(TopologyError::Invalid(format!(
                 "`processing.order={}` cannot be combined with `at_most_once`, which commits before it processes; use \
                  another guarantee or `processing.order=arrival`",
@@ -93,13 +93,13 @@ impl TimeSettings {
         TimeSettings {
             order: config.processing_order,
             max_input_delay_ms: config.max_input_delay_ms,
-            max_time_ahead_ms: match config.processing_order.is_ordered() {
-                true => config.effective_max_time_ahead_ms().min(CENTURY_MS),
-                false => config.effective_max_time_ahead_ms(),
+            max_time_ahead_ms: match is_ordered(config.processing_order) {
+                true => config::effective_max_time_ahead_ms(config).min(CENTURY_MS),
+                false => config::effective_max_time_ahead_ms(config),
             },
             changelog_margin_ms: config.windowstore_changelog_additional_retention_ms,
             max_buffer_bytes: usize::MAX,
-            cutover_ms: config.log_time_cutover_ms(),
+            cutover_ms: config::log_time_cutover_ms(config),
             is_packing: config.repartition_packing,
             is_configured: true,
         }
@@ -157,7 +157,7 @@ impl Topology {
 
     /// Returns `None` in arrival order.
     pub(crate) fn order_plan(&self, plan: &TopologyPlan) -> Option<OrderPlan> {
-        self.time.order.is_ordered().then_some(())?;
+        is_ordered(self.time.order).then_some(())?;
         let cyclic_topics = cyclic_topics(plan);
         let repartitions = plan.subtopologies.iter().flat_map(|sub| &sub.repartition_sources);
         let ordered = repartitions.filter(|topic| !cyclic_topics.contains(&topic.name));

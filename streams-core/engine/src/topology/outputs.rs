@@ -5,102 +5,100 @@ use std::sync::Arc;
 
 use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyError};
 
-impl Topology {
-    /// Returns the statically known external topics that the sinks write to.
-    #[must_use]
-    pub fn outputs(&self) -> BTreeSet<Arc<str>> {
-        let sinks = self.nodes.iter().filter_map(|node| match &node.kind {
-            NodeKind::Sink {
-                topic: SinkTopic::Static(topic),
-                ..
-            } if !topic.internal => Some(Arc::clone(&topic.name)),
-            _ => None,
-        });
-        sinks.collect()
-    }
+/// Returns the statically known external topics that the sinks write to.
+#[must_use]
+pub fn outputs_of(topology: &Topology) -> BTreeSet<Arc<str>> {
+    let sinks = topology.nodes.iter().filter_map(|node| match &node.kind {
+        NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            ..
+        } if !topic.internal => Some(Arc::clone(&topic.name)),
+        _ => None,
+    });
+    sinks.collect()
+}
 
-    /// Returns the names of the sinks that choose a topic for each record.
-    pub fn dynamic_sinks(&self) -> impl Iterator<Item = &str> {
-        self.nodes.iter().filter_map(|node| match &node.kind {
-            NodeKind::Sink {
-                topic: SinkTopic::Dynamic(_),
-                ..
-            } => Some(&*node.name),
-            _ => None,
-        })
-    }
+/// Returns the names of the sinks that choose a topic for each record.
+pub fn dynamic_sinks(topology: &Topology) -> impl Iterator<Item = &str> {
+    topology.nodes.iter().filter_map(|node| match &node.kind {
+        NodeKind::Sink {
+            topic: SinkTopic::Dynamic(_),
+            ..
+        } => Some(&*node.name),
+        _ => None,
+    })
+}
 
-    /// Returns the external topics that are read only as tables.
-    #[must_use]
-    pub fn table_inputs(&self) -> BTreeSet<Arc<str>> {
-        let mut tables = BTreeSet::new();
-        for source in &self.nodes {
-            let NodeKind::Source { topics, .. } = &source.kind else {
-                continue;
-            };
-            let mut children = self
-                .nodes
-                .iter()
-                .filter(|node| node.parents.contains(&source.name))
-                .peekable();
-            let is_table = |kind: &NodeKind| matches!(kind, NodeKind::Processor { factory } if factory.makes_table());
-            if children.peek().is_some() && children.all(|child| is_table(&child.kind)) {
-                tables.extend(
-                    topics
-                        .iter()
-                        .filter(|topic| !topic.internal)
-                        .map(|topic| Arc::clone(&topic.name)),
-                );
-            }
+/// Returns the external topics that are read only as tables.
+#[must_use]
+pub fn table_inputs(topology: &Topology) -> BTreeSet<Arc<str>> {
+    let mut tables = BTreeSet::new();
+    for source in &topology.nodes {
+        let NodeKind::Source { topics, .. } = &source.kind else {
+            continue;
+        };
+        let mut children = topology
+            .nodes
+            .iter()
+            .filter(|node| node.parents.contains(&source.name))
+            .peekable();
+        let is_table = |kind: &NodeKind| matches!(kind, NodeKind::Processor { factory } if factory.makes_table());
+        if children.peek().is_some() && children.all(|child| is_table(&child.kind)) {
+            tables.extend(
+                topics
+                    .iter()
+                    .filter(|topic| !topic.internal)
+                    .map(|topic| Arc::clone(&topic.name)),
+            );
         }
-        tables
     }
+    tables
+}
 
-    /// Returns a copy of the topology with its outputs redirected. `other` maps old topic names to new ones. The names
-    /// of nodes, stores and internal topics are unchanged.
-    ///
-    /// # Errors
-    /// Fails if no sink writes to an old name, if a sink was built manually without a
-    /// [`TypedSink`](crate::processor::TypedSink), or if the topology also reads the output, which would be left unfed.
-    pub fn with_outputs(&self, other: &BTreeMap<String, String>) -> Result<Topology, TopologyError> {
-        let (outputs, mut findings, mut changed) = (self.outputs(), Vec::new(), self.clone());
-        let read: BTreeSet<&str> = self.named_sources().map(|topic| &*topic.name).collect();
-        for old in other.keys() {
-            if !outputs.contains(&**old) {
-                let known: Vec<&str> = outputs.iter().map(|topic| &**topic).collect();
-                findings.push(TopologyError::Invalid(format!(
-                    "no sink writes to `{old}`; the outputs are {}",
-                    known.join(", ")
-                )));
-            } else if read.contains(&**old) {
-                findings.push(TopologyError::Invalid(format!(
-                    "cannot redirect `{old}`: it is also an input, and nothing would write to it any more"
-                )));
-            }
+/// Returns a copy of the topology with its outputs redirected. `other` maps old topic names to new ones. The names
+/// of nodes, stores and internal topics are unchanged.
+///
+/// # Errors
+/// Fails if no sink writes to an old name, if a sink was built manually without a
+/// [`TypedSink`](crate::processor::TypedSink), or if the topology also reads the output, which would be left unfed.
+pub fn with_outputs(topology: &Topology, other: &BTreeMap<String, String>) -> Result<Topology, TopologyError> {
+    let (outputs, mut findings, mut changed) = (outputs_of(topology), Vec::new(), topology.clone());
+    let read: BTreeSet<&str> = topology.named_sources().map(|topic| &*topic.name).collect();
+    for old in other.keys() {
+        if !outputs.contains(&**old) {
+            let known: Vec<&str> = outputs.iter().map(|topic| &**topic).collect();
+            findings.push(TopologyError::Invalid(format!(
+                "no sink writes to `{old}`; the outputs are {}",
+                known.join(", ")
+            )));
+        } else if read.contains(&**old) {
+            findings.push(TopologyError::Invalid(format!(
+                "cannot redirect `{old}`: it is also an input, and nothing would write to it any more"
+            )));
         }
-        for node in &mut changed.nodes {
-            let NodeKind::Sink {
-                topic: SinkTopic::Static(topic),
-                factory,
-            } = &mut node.kind
-            else {
-                continue;
-            };
-            let Some(new) = other.get(&*topic.name).filter(|_| !topic.internal) else {
-                continue;
-            };
-            *topic = SourceTopic::external(new);
-            match factory.writing_to(topic) {
-                Some(other) => *factory = other,
-                None => findings.push(TopologyError::Invalid(format!(
-                    "cannot redirect sink `{}` to another topic, because it is a custom sink",
-                    node.name
-                ))),
-            }
-        }
-        TopologyError::all(findings)?;
-        Ok(changed)
     }
+    for node in &mut changed.nodes {
+        let NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            factory,
+        } = &mut node.kind
+        else {
+            continue;
+        };
+        let Some(new) = other.get(&*topic.name).filter(|_| !topic.internal) else {
+            continue;
+        };
+        *topic = SourceTopic::external(new);
+        match factory.writing_to(topic) {
+            Some(other) => *factory = other,
+            None => findings.push(TopologyError::Invalid(format!(
+                "cannot redirect sink `{}` to another topic, because it is a custom sink",
+                node.name
+            ))),
+        }
+    }
+    TopologyError::all(findings)?;
+    Ok(changed)
 }
 
 #[cfg(test)]
@@ -109,17 +107,18 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::super::test_support::topology;
+    use super::{outputs_of, with_outputs};
 
     #[test]
     fn outputs_that_are_none_or_are_read_again_are_refused() {
         let topology = topology(&["source s: in loop", "sink l: loop < s", "sink o: out < s"]);
-        let outputs: Vec<_> = topology.outputs().into_iter().collect();
+        let outputs: Vec<_> = outputs_of(&topology).into_iter().collect();
         assert_eq!(outputs, ["loop".into(), "out".into()]);
-        let with = |old: &str| topology.with_outputs(&BTreeMap::from([(old.to_owned(), "x".to_owned())]));
+        let with = |old: &str| with_outputs(&topology, &BTreeMap::from([(old.to_owned(), "x".to_owned())]));
         let refused = |old| with(old).err().unwrap().to_string();
         assert!(refused("other").contains("the outputs are loop, out"));
         assert!(refused("loop").contains("also an input"));
         assert!(refused("out").contains("custom sink"), "these sinks are no typed ones");
-        assert!(topology.with_outputs(&BTreeMap::new()).is_ok());
+        assert!(with_outputs(&topology, &BTreeMap::new()).is_ok());
     }
 }

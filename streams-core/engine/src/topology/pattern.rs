@@ -69,16 +69,6 @@ impl PartialEq for TopicPattern {
 impl Eq for TopicPattern {}
 
 impl Topology {
-    /// Returns the name and pattern of each pattern source, in source order.
-    pub fn source_patterns(&self) -> impl Iterator<Item = (&str, &TopicPattern)> {
-        self.nodes.iter().filter_map(|node| match &node.kind {
-            NodeKind::Source {
-                pattern: Some(pattern), ..
-            } => Some((&*node.name, pattern)),
-            _ => None,
-        })
-    }
-
     /// Returns a copy of the topology whose pattern sources read the matching `topics`, sorted by name. Topics that a
     /// source reads by name are excluded. An instance of the result reads only these topics, whereas a pattern without topics
     /// follows the cluster. Java: `InternalTopologyBuilder.setSubscriptionUpdates`.
@@ -104,29 +94,6 @@ impl Topology {
         bound
     }
 
-    /// Checks the topology for a streams group, whose members must list their topics (KIP-1071), as in Java.
-    ///
-    /// # Errors
-    /// Reports each pattern source that was not [given](Self::with_topics) any topics.
-    pub fn check_for_streams_group(&self) -> Result<(), TopologyError> {
-        let unbound = self.nodes.iter().filter_map(|node| match &node.kind {
-            NodeKind::Source {
-                topics,
-                pattern: Some(pattern),
-                ..
-            } if topics.is_empty() => Some((&node.name, pattern)),
-            _ => None,
-        });
-        let findings = unbound.map(|(node, pattern)| {
-            TopologyError::Invalid(format!(
-                "source `{node}` subscribes to the pattern `{}`, but a streams group (KIP-1071) or a consumer group \
-                 (KIP-848) requires explicit topic names; set group.protocol=classic, or list the topics with `stream_of`",
-                pattern.as_str()
-            ))
-        });
-        TopologyError::all(findings.collect())
-    }
-
     /// Returns the external topics that sources read by name.
     pub(crate) fn named_sources(&self) -> impl Iterator<Item = &SourceTopic> {
         let topics = self.nodes.iter().filter_map(|node| match &node.kind {
@@ -140,7 +107,7 @@ impl Topology {
 
     /// Reports named topics that also match a pattern, because they would be read twice.
     pub(super) fn check_patterns(&self, findings: &mut Vec<TopologyError>) {
-        for (source, pattern) in self.source_patterns() {
+        for (source, pattern) in source_patterns(self) {
             for topic in self.named_sources().filter(|topic| pattern.matches(&topic.name)) {
                 findings.push(TopologyError::Invalid(format!(
                     "topic `{}` is read by name and also by source `{source}`, whose pattern `{}` matches it; read it \
@@ -153,21 +120,56 @@ impl Topology {
     }
 }
 
+/// Returns the name and pattern of each pattern source, in source order.
+pub fn source_patterns(topology: &Topology) -> impl Iterator<Item = (&str, &TopicPattern)> {
+    topology.nodes.iter().filter_map(|node| match &node.kind {
+        NodeKind::Source {
+            pattern: Some(pattern), ..
+        } => Some((&*node.name, pattern)),
+        _ => None,
+    })
+}
+
+/// Checks the topology for a streams group, whose members must list their topics (KIP-1071), as in Java.
+///
+/// # Errors
+/// Reports each pattern source that was not [given](Topology::with_topics) any topics.
+pub fn check_for_streams_group(topology: &Topology) -> Result<(), TopologyError> {
+    let unbound = topology.nodes.iter().filter_map(|node| match &node.kind {
+        NodeKind::Source {
+            topics,
+            pattern: Some(pattern),
+            ..
+        } if topics.is_empty() => Some((&node.name, pattern)),
+        _ => None,
+    });
+    let findings = unbound.map(|(node, pattern)| {
+        TopologyError::Invalid(format!(
+            "source `{node}` subscribes to the pattern `{}`, but a streams group (KIP-1071) or a consumer group \
+             (KIP-848) requires explicit topic names; set group.protocol=classic, or list the topics with `stream_of`",
+            pattern.as_str()
+        ))
+    });
+    TopologyError::all(findings.collect())
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::test_support::{source, topology};
     use super::super::{AutoOffsetReset, InternalTopicDefaults};
     use super::*;
+    use crate::topology::Editor;
+    use crate::topology::plan_of;
 
     fn by_pattern(text: &str) -> Topology {
         let mut topology = topology(&["source named: other"]);
         let pattern = TopicPattern::new(text).unwrap();
-        topology.add_pattern_source("all", pattern, AutoOffsetReset::Configured, source());
+        Editor::of(&mut topology).add_pattern_source("all", pattern, AutoOffsetReset::Configured, source());
         topology
     }
 
     fn read(topology: &Topology) -> Vec<String> {
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(topology, "app", &InternalTopicDefaults::default()).unwrap();
         let topics = plan.subtopologies.iter().flat_map(|sub| sub.source_topics.keys());
         topics.map(ToString::to_string).collect()
     }
@@ -195,7 +197,7 @@ mod tests {
     fn topic_matching_two_patterns_is_rejected_once_it_exists() {
         let mut topology = by_pattern("in-.*");
         let more = TopicPattern::new(".*-a").unwrap();
-        topology.add_pattern_source("more", more, AutoOffsetReset::Configured, source());
+        Editor::of(&mut topology).add_pattern_source("more", more, AutoOffsetReset::Configured, source());
         assert_eq!(topology.validate(), Ok(()));
         let found = topology.with_topics(["in-a"]).validate().unwrap_err();
         assert!(matches!(found, TopologyError::TopicReadTwice { .. }), "{found}");
@@ -213,11 +215,11 @@ mod tests {
 
     #[test]
     fn a_streams_group_rejects_patterns_with_a_remedy() {
-        let refused = by_pattern("in-.*").check_for_streams_group().unwrap_err().to_string();
+        let refused = check_for_streams_group(&by_pattern("in-.*")).unwrap_err().to_string();
         assert!(refused.contains("`all`") && refused.contains("stream_of"), "{refused}");
-        assert_eq!(topology(&["source named: other"]).check_for_streams_group(), Ok(()));
+        assert_eq!(check_for_streams_group(&topology(&["source named: other"])), Ok(()));
         assert_eq!(
-            by_pattern("in-.*").with_topics(["in-a"]).check_for_streams_group(),
+            check_for_streams_group(&by_pattern("in-.*").with_topics(["in-a"])),
             Ok(())
         );
     }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::copartition::CopartitionGroup;
 use super::groups::NodeGroup;
 use super::validate::{check_name, topics_of};
-use super::{ChangelogDefinition, InternalTopicDefaults, NodeKind, SourceTopic, Topology, TopologyError};
+use super::{ChangelogDefinition, InternalTopicDefaults, NodeKind, SourceTopic, Topology, TopologyError, find_store};
 
 /// An internal topic to create for the application.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub struct ChangelogPlan {
 pub struct SubtopologyPlan {
     /// The number, which is the first part of its task ids.
     pub id: u32,
-    /// The nodes' indices in [`Topology::nodes`], parents before children.
+    /// The nodes' indices in [`nodes_of`](super::nodes_of), parents before children.
     pub nodes: Vec<usize>,
     /// The full names of all input topics, including repartition topics, each with the index of its source node.
     pub source_topics: BTreeMap<Arc<str>, usize>,
@@ -80,7 +80,7 @@ pub struct GlobalPlan {
     pub store: Arc<str>,
     /// The topic, which is its changelog too.
     pub topic: Arc<str>,
-    /// The indices of the source and the processor in [`Topology::nodes`].
+    /// The indices of the source and the processor in [`nodes_of`](super::nodes_of).
     pub nodes: Vec<usize>,
 }
 
@@ -147,35 +147,37 @@ impl TopologyPlan {
     }
 }
 
-impl Topology {
-    /// Validates the topology and plans it for an application.
-    ///
-    /// Java counterparts: `InternalTopologyBuilder.rewriteTopology` and `subtopologyToTopicsInfo`.
-    ///
-    /// # Errors
-    /// Returns all problems that [`validate`](Self::validate) finds, or names too long with the application id prefix.
-    pub fn plan(&self, application_id: &str, defaults: &InternalTopicDefaults) -> Result<TopologyPlan, TopologyError> {
-        self.validate()?;
-        check_name(application_id)?;
-        let planner = Planner {
-            topology: self,
-            application_id,
-            defaults,
-        };
-        let mut plan = planner.plan();
-        if self.time.is_configured {
-            let mut problems = Vec::from_iter(self.apply_order(&mut plan, defaults).err());
-            problems.extend(self.start_problems(&plan));
-            TopologyError::all(problems)?;
-        }
-        TopologyError::all(
-            plan.internal_topics()
-                .iter()
-                .filter_map(|topic| check_name(&topic.name).err())
-                .collect(),
-        )?;
-        Ok(plan)
+/// Validates the topology and plans it for an application.
+///
+/// Java counterparts: `InternalTopologyBuilder.rewriteTopology` and `subtopologyToTopicsInfo`.
+///
+/// # Errors
+/// Returns all problems that [`validate`](Topology::validate) finds, or names too long with the application id prefix.
+pub fn plan_of(
+    topology: &Topology,
+    application_id: &str,
+    defaults: &InternalTopicDefaults,
+) -> Result<TopologyPlan, TopologyError> {
+    topology.validate()?;
+    check_name(application_id)?;
+    let planner = Planner {
+        topology,
+        application_id,
+        defaults,
+    };
+    let mut plan = planner.plan();
+    if topology.time.is_configured {
+        let mut problems = Vec::from_iter(topology.apply_order(&mut plan, defaults).err());
+        problems.extend(topology.start_problems(&plan));
+        TopologyError::all(problems)?;
     }
+    TopologyError::all(
+        plan.internal_topics()
+            .iter()
+            .filter_map(|topic| check_name(&topic.name).err())
+            .collect(),
+    )?;
+    Ok(plan)
 }
 
 struct Planner<'a> {
@@ -294,7 +296,7 @@ impl Planner<'_> {
 
     fn changelogs(&self, stores: &[Arc<str>]) -> Vec<ChangelogPlan> {
         let logged = stores.iter().filter_map(|name| {
-            let changelog = self.topology.store(name)?.changelog.as_ref()?;
+            let changelog = find_store(self.topology, name)?.changelog.as_ref()?;
             Some(self.changelog(name, changelog))
         });
         let mut changelogs: Vec<ChangelogPlan> = logged.collect();

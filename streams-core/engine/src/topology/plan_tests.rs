@@ -3,6 +3,7 @@
 
 use super::super::test_support::{store, topology};
 use super::*;
+use crate::topology::{Editor, plan_of};
 
 fn names(topics: impl IntoIterator<Item = Arc<str>>) -> Vec<String> {
     topics.into_iter().map(|topic| topic.to_string()).collect()
@@ -28,7 +29,7 @@ fn plan_prefixes_internal_topics_and_separates_global_stores() {
         replication_factor: 3,
         ..InternalTopicDefaults::default()
     };
-    let plan = topology.plan("app", &defaults).unwrap();
+    let plan = plan_of(&topology, "app", &defaults).unwrap();
     assert_eq!(
         (
             plan.global[0].id,
@@ -64,8 +65,8 @@ fn source_topic_changelog_needs_no_internal_topic() {
     topology.stores.get_mut("unlogged").unwrap().changelog = None;
     let mut table = store("table");
     table.changelog = table.changelog.map(|changelog| changelog.in_source_topic("t"));
-    topology.add_store(table).connect_store("p", "table");
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    Editor::of(&mut topology).add_store(table).connect_store("p", "table");
+    let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
     let changelogs = &plan.subtopologies[0].changelogs;
     assert_eq!(
         (changelogs.len(), &*changelogs[0].topic.name, changelogs[0].source_topic),
@@ -78,15 +79,15 @@ fn source_topic_changelog_needs_no_internal_topic() {
 fn prefixed_topic_name_that_is_too_long_is_rejected() {
     let store_name = "s".repeat(236);
     let topology = topology(&["source s: t", &format!("proc p < s [{store_name}]")]);
-    assert!(topology.plan("ap", &InternalTopicDefaults::default()).is_ok());
-    let error = topology.plan("app", &InternalTopicDefaults::default()).unwrap_err();
+    assert!(plan_of(&topology, "ap", &InternalTopicDefaults::default()).is_ok());
+    let error = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap_err();
     assert_eq!(
         error,
         TopologyError::InvalidName {
             name: format!("app-{store_name}-changelog")
         }
     );
-    assert!(topology.plan("my app", &InternalTopicDefaults::default()).is_err());
+    assert!(plan_of(&topology, "my app", &InternalTopicDefaults::default()).is_err());
 }
 
 #[test]
@@ -99,7 +100,7 @@ fn copartition_group_spanning_subtopologies_belongs_only_to_the_plan() {
         "copartition ta tb",
         "copartition tc",
     ]);
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
     assert_eq!(plan.copartition_groups.len(), 2);
     assert_eq!(plan.subtopologies[0].copartition_groups, [[Arc::from("tc")]]);
     assert!(plan.subtopologies[1].copartition_groups.is_empty());

@@ -36,18 +36,18 @@ impl Topology {
     pub fn to_dot(&self) -> String {
         dot::text(&Drawing::of(self))
     }
+}
 
-    /// Returns the diagram of [`to_mermaid`](Self::to_mermaid) as JSON: `topics`, `frames` (the sub-topologies, with
-    /// their nodes and stores as `shapes`), and `lines` between their ids.
-    ///
-    /// ```
-    /// # use streams_core::topology::Topology;
-    /// assert_eq!(Topology::new().to_json_graph()["frames"].to_string(), "[]");
-    /// ```
-    #[must_use]
-    pub fn to_json_graph(&self) -> serde_json::Value {
-        json::value(&Drawing::of(self))
-    }
+/// Returns the diagram of [`to_mermaid`](Topology::to_mermaid) as JSON: `topics`, `frames` (the sub-topologies, with
+/// their nodes and stores as `shapes`), and `lines` between their ids.
+///
+/// ```
+/// # use streams_core::topology::Topology;
+/// assert_eq!(streams_core::topology::json_graph(&Topology::new())["frames"].to_string(), "[]");
+/// ```
+#[must_use]
+pub fn json_graph(topology: &Topology) -> serde_json::Value {
+    json::value(&Drawing::of(topology))
 }
 
 #[cfg(test)]

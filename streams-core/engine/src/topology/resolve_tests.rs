@@ -4,11 +4,12 @@
 use super::super::InternalTopicDefaults;
 use super::super::test_support::{TopologyText, topology};
 use super::*;
+use crate::topology::plan_of;
 
 type Cluster<'a> = &'a [(&'a str, i32)];
 
 fn resolve(lines: TopologyText<'_>, cluster: Cluster<'_>) -> Result<ResolvedTopics, TopologyError> {
-    let plan = topology(lines).plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(&topology(lines), "app", &InternalTopicDefaults::default()).unwrap();
     plan.resolve(|topic| partitions(cluster, topic))
 }
 
@@ -181,7 +182,7 @@ fn a_source_topic_as_changelog_gets_no_count() {
     let mut topology = topology(&["source s: t", "proc p < s [st]"]);
     let store = topology.stores.get_mut("st").unwrap();
     store.changelog = store.changelog.take().map(|changelog| changelog.in_source_topic("t"));
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
     assert!(plan.resolve(|_| Some(2)).unwrap().changelogs.is_empty());
 }
 

@@ -9,7 +9,8 @@ use streams_state::StoreSpec;
 use crate::processor::{AnyNode, NodeBuilder, NodeFactory, SourceFactory, SourceNode};
 use crate::stores::{ManagedStore, StoreBuilder, StoreFactory};
 use crate::topology::{
-    AutoOffsetReset, ChangelogDefinition, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError,
+    AutoOffsetReset, ChangelogDefinition, Editor, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError,
+    find_store,
 };
 
 struct NeverBuilt;
@@ -93,31 +94,36 @@ fn add(topology: &mut Topology, line: &str) {
     match kind {
         "source" => {
             let topics = words.iter().map(|word| topic(word)).collect();
-            topology.add_source(name, topics, AutoOffsetReset::Configured, source());
+            Editor::of(topology).add_source(name, topics, AutoOffsetReset::Configured, source());
         }
         "proc" => {
-            topology.add_processor(name, &parents, node());
+            Editor::of(topology).add_processor(name, &parents, node());
             for store_name in stores.split_whitespace() {
-                if topology.store(store_name).is_none() {
-                    topology.add_store(store(store_name));
+                if find_store(topology, store_name).is_none() {
+                    Editor::of(topology).add_store(store(store_name));
                 }
-                topology.connect_store(name, store_name);
+                Editor::of(topology).connect_store(name, store_name);
             }
         }
         "sink" => {
-            topology.add_sink(name, &parents, SinkTopic::Static(topic(words[0])), node());
+            Editor::of(topology).add_sink(name, &parents, SinkTopic::Static(topic(words[0])), node());
         }
         "global" => {
-            topology.add_global_store(global_store(name), words[0], (words[1], source()), (words[2], node()));
+            Editor::of(topology).add_global_store(
+                global_store(name),
+                words[0],
+                (words[1], source()),
+                (words[2], node()),
+            );
         }
         "repartition" => {
             let (name, count) = name
                 .split_once(' ')
                 .map_or((name, None), |(n, count)| (n, count.parse().ok()));
-            topology.repartition_topic(name, count);
+            Editor::of(topology).repartition_topic(name, count);
         }
         "copartition" => {
-            topology.copartition(name.split_whitespace().map(topic).collect());
+            Editor::of(topology).copartition(name.split_whitespace().map(topic).collect());
         }
         _ => panic!("{line}"),
     }

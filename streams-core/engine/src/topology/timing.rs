@@ -4,7 +4,7 @@ pub(crate) mod delays;
 
 use std::sync::Arc;
 
-use super::{NodeDefinition, Topology};
+use super::{Editor, NodeDefinition, Topology};
 use crate::order::UNBOUNDED;
 use crate::processor::NodeFactory;
 
@@ -189,7 +189,7 @@ pub fn add_operator(
     factory: Arc<dyn NodeFactory>,
     timing: Timing,
 ) {
-    topology.add_processor(name, parents, factory);
+    Editor::of(topology).add_processor(name, parents, factory);
     topology.timings.insert(name.into(), timing);
 }
 

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::clock_size::{MAX_METADATA_CHARACTERS, STANDING, metadata_characters};
-use super::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyError};
-use crate::topology::required_history;
+use super::{
+    NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, required_history, source_patterns,
+};
 
 /// The longest name of a node, store or topic.
 const MAX_NAME_CHARACTERS: usize = 249;
@@ -224,7 +225,7 @@ impl Topology {
             .filter(|node| matches!(node.kind, NodeKind::Source { .. }));
         let read: BTreeSet<&SourceTopic> = sources.flat_map(topics_of).collect();
         for group in &self.copartition_groups {
-            let by_pattern = |topic: &SourceTopic| self.source_patterns().any(|(_, it)| *it.as_str() == *topic.name);
+            let by_pattern = |topic: &SourceTopic| source_patterns(self).any(|(_, it)| *it.as_str() == *topic.name);
             for topic in group.iter().filter(|topic| !read.contains(topic) && !by_pattern(topic)) {
                 let text = format!("topic `{}` is joined, but no source reads it: add a source", topic.name);
                 findings.push(TopologyError::Invalid(text));

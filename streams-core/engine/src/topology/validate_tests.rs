@@ -3,6 +3,7 @@
 
 use super::super::test_support::{TopologyText, global_store, node, source, store, topology};
 use super::*;
+use crate::topology::Editor;
 
 fn findings(lines: TopologyText<'_>) -> Vec<TopologyError> {
     match topology(lines).validate() {
@@ -92,8 +93,10 @@ fn a_topology_without_sources_is_refused() {
 #[test]
 fn stores_are_known_and_belong_to_processors() {
     let mut wrong = topology(&["source s: t", "proc p < s"]);
-    wrong.connect_store("p", "nowhere").connect_store("ghost", "nowhere");
-    wrong.add_store(store("st")).connect_store("s", "st");
+    Editor::of(&mut wrong)
+        .connect_store("p", "nowhere")
+        .connect_store("ghost", "nowhere");
+    Editor::of(&mut wrong).add_store(store("st")).connect_store("s", "st");
     let Err(TopologyError::Several(findings)) = wrong.validate() else {
         panic!("accepted")
     };
@@ -111,15 +114,17 @@ fn stores_are_known_and_belong_to_processors() {
 fn a_store_may_be_added_again_but_not_another_of_its_name() {
     let definition = store("st");
     let mut topology = topology(&["source s: t", "proc p < s"]);
-    topology.add_store(definition.clone()).add_store(definition);
+    Editor::of(&mut topology)
+        .add_store(definition.clone())
+        .add_store(definition);
     let unused = topology.validate().unwrap_err().to_string();
     assert!(
         unused.contains("`st`") && unused.contains("no processor is connected"),
         "{unused}"
     );
-    topology.connect_store("p", "st");
+    Editor::of(&mut topology).connect_store("p", "st");
     assert_eq!(topology.validate(), Ok(()));
-    topology.add_store(store("st"));
+    Editor::of(&mut topology).add_store(store("st"));
     assert_eq!(
         topology.validate(),
         Err(TopologyError::Duplicate {
@@ -132,13 +137,13 @@ fn a_store_may_be_added_again_but_not_another_of_its_name() {
 #[test]
 fn a_global_store_stands_alone_and_is_not_logged() {
     let mut wrong = topology(&["source s: t"]);
-    wrong.add_global_store(store("g"), "tg", ("gs", source()), ("gp", node()));
+    Editor::of(&mut wrong).add_global_store(store("g"), "tg", ("gs", source()), ("gp", node()));
     assert!(wrong.validate().unwrap_err().to_string().contains("disable logging"));
     let linked = findings(&["global g: tg gs gp", "proc p < gp"]);
     assert_eq!(linked.len(), 1);
     assert!(linked[0].to_string().ends_with("gs, gp, p"));
     let mut twice = topology(&["global g: tg gs gp"]);
-    twice.add_global_store(global_store("g"), "other", ("gs2", source()), ("gp2", node()));
+    Editor::of(&mut twice).add_global_store(global_store("g"), "other", ("gs2", source()), ("gp2", node()));
     assert_eq!(
         twice.validate(),
         Err(TopologyError::Duplicate {

@@ -106,6 +106,7 @@ impl TaskPlan for TopologyPlan {
 mod tests {
     use super::super::InternalTopicDefaults;
     use super::super::test_support::topology;
+    use crate::topology::plan_of;
 
     #[test]
     fn a_plan_is_sent_as_java_sends_it() {
@@ -124,7 +125,7 @@ mod tests {
             "sink l: =n < j",
             "copartition =r kin2 kin3",
         ]);
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         let wire = plan.group_topology().to_wire().unwrap();
         let [first, second] = &wire.subtopologies[..] else {
             panic!("two sub-topologies")
@@ -169,7 +170,7 @@ mod tests {
             "proc j < a b",
             "copartition kin kin2",
         ]);
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         let wire = plan.group_topology().to_wire().unwrap();
         assert_eq!(wire.subtopologies[0].copartition_groups[0].source_topics, [1, 0]);
     }

@@ -45,7 +45,7 @@ pub use io::CodecError;
 pub use join::{JoinSide, TimestampedSideKey, decode_side_value, encode_side_value};
 pub use list::{ListEncoding, decode_list, encode_list};
 pub use manifest::{CommitMarks, InputRange, Manifest, OutputRange};
-pub use position::Position;
+pub use position::{Position, advance_position, first_missing};
 pub use savepoint::{ChunkDecoder, ChunkEncoder, SavedRecord};
 pub use source_time::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress, set_task_progress, task_progress};
 pub use source_time::{Pending, Processed, Written};

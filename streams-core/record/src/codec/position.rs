@@ -75,28 +75,15 @@ impl Position {
     /// ```
     #[must_use]
     pub fn with(mut self, topic: &str, partition: i32, offset: i64) -> Self {
-        self.include(topic, partition, offset);
+        advance_position(&mut self, topic, partition, offset);
         self
-    }
-
-    /// Extends the position to include the record at `offset`. Negative offsets are ignored.
-    pub fn include(&mut self, topic: &str, partition: i32, offset: i64) {
-        if offset < 0 {
-            return;
-        }
-        let partitions = match self.0.get_mut(topic) {
-            Some(partitions) => partitions,
-            None => self.0.entry(topic.to_owned()).or_default(),
-        };
-        let known = partitions.entry(partition).or_insert(offset);
-        *known = offset.max(*known);
     }
 
     /// Extends the position to include `other`. Java: `merge`.
     pub fn merge(&mut self, other: &Position) {
         for (topic, partitions) in &other.0 {
             for (partition, offset) in partitions {
-                self.include(topic, *partition, *offset);
+                advance_position(self, topic, *partition, *offset);
             }
         }
     }
@@ -104,21 +91,38 @@ impl Position {
     /// Returns `true` if this position includes everything in `bound`.
     #[must_use]
     pub fn covers(&self, bound: &Position) -> bool {
-        self.missing(bound, |_, _| true).is_none()
+        first_missing(self, bound, |_, _| true).is_none()
     }
+}
 
-    /// Returns the first record of `bound` that this position does not include, among the partitions that `counts`
-    /// accepts.
-    pub fn missing<'b>(&self, bound: &'b Position, counts: impl Fn(&str, i32) -> bool) -> Option<(&'b str, i32, i64)> {
-        let wanted = bound.0.iter().flat_map(|(topic, partitions)| {
-            let partitions = partitions.iter();
-            partitions.map(move |(partition, offset)| (topic.as_str(), *partition, *offset))
-        });
-        let contained = |topic: &str, partition| {
-            let partitions = self.0.get(topic);
-            partitions.and_then(|partitions| partitions.get(&partition).copied())
-        };
-        let mut wanted = wanted.filter(|(topic, partition, _)| counts(topic, *partition));
-        wanted.find(|(topic, partition, offset)| contained(topic, *partition).unwrap_or(-1) < *offset)
+/// Extends the position to include the record at `offset`. Negative offsets are ignored.
+pub fn advance_position(position: &mut Position, topic: &str, partition: i32, offset: i64) {
+    if offset < 0 {
+        return;
     }
+    let partitions = match position.0.get_mut(topic) {
+        Some(partitions) => partitions,
+        None => position.0.entry(topic.to_owned()).or_default(),
+    };
+    let known = partitions.entry(partition).or_insert(offset);
+    *known = offset.max(*known);
+}
+
+/// Returns the first record of `bound` that this position does not include, among the partitions that `counts`
+/// accepts.
+pub fn first_missing<'b>(
+    position: &Position,
+    bound: &'b Position,
+    counts: impl Fn(&str, i32) -> bool,
+) -> Option<(&'b str, i32, i64)> {
+    let wanted = bound.0.iter().flat_map(|(topic, partitions)| {
+        let partitions = partitions.iter();
+        partitions.map(move |(partition, offset)| (topic.as_str(), *partition, *offset))
+    });
+    let contained = |topic: &str, partition| {
+        let partitions = position.0.get(topic);
+        partitions.and_then(|partitions| partitions.get(&partition).copied())
+    };
+    let mut wanted = wanted.filter(|(topic, partition, _)| counts(topic, *partition));
+    wanted.find(|(topic, partition, offset)| contained(topic, *partition).unwrap_or(-1) < *offset)
 }

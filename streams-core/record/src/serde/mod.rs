@@ -28,7 +28,7 @@ pub use list::List;
 pub use option::OptionSerde;
 pub use parts::{Part, PartOfKey, PartOfValue, Parts, PartsList};
 pub use primitives::{Boolean, Bytes, Double, Float, Integer, Long, Short, Utf8, UuidText, Void};
-pub use windowed::{SessionWindowed, TimeWindowed};
+pub use windowed::{SessionWindowed, TimeWindowed, with_window_ends};
 
 /// A serialization or deserialization error.
 #[derive(Debug, thiserror::Error)]

@@ -32,15 +32,15 @@ pub struct TimeWindowed<S> {
 impl<S> TimeWindowed<S> {
     /// Creates a serde for keys of `inner` in windows of `size_ms`.
     pub fn of_size(inner: S, size_ms: i64) -> Self {
-        Self::with_ends(inner, WindowEnds::Size(size_ms))
+        with_window_ends(inner, WindowEnds::Size(size_ms))
     }
+}
 
-    /// Creates a serde for keys of `inner` that computes window ends with `ends`.
-    pub fn with_ends(inner: S, ends: WindowEnds) -> Self {
-        TimeWindowed {
-            inner,
-            ends: Some(ends),
-        }
+/// Creates a serde for keys of `inner` that computes window ends with `ends`.
+pub fn with_window_ends<S>(inner: S, ends: WindowEnds) -> TimeWindowed<S> {
+    TimeWindowed {
+        inner,
+        ends: Some(ends),
     }
 }
 

@@ -11,7 +11,7 @@ use std::time::SystemTime;
 
 use crate::TopicPartition;
 use crate::codec::offset_copy;
-use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConfig};
+use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConfig, is_ordered};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::inspect::Inspector;
@@ -19,7 +19,8 @@ use crate::kafka::savepoint::{Progress, Savepoints};
 use crate::kafka::shell::{KafkaStreams, RunReport, RunUntil, admin, ranges};
 use crate::runtime::{EndingInputs, feeding_windows};
 use crate::topology::{
-    InternalTopicDefaults, Topology, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
+    InternalTopicDefaults, Topology, dynamic_sinks, is_reserved, matches_pattern, outputs_of, plan_of,
+    unmatched_patterns, with_cluster_topics, with_outputs,
 };
 use streams_core_client::clock::Clock;
 use streams_core_client::target::with_tokens;
@@ -81,8 +82,8 @@ impl Reprocess {
         // Keep the client id distinct from the live application's in logs and dashboards.
         config.client_id = None;
         // A topology that cannot be planned is rejected later, with the reason.
-        let plan = topology.plan(application_id, &InternalTopicDefaults::default());
-        let is_ordered = config.processing_order.is_ordered();
+        let plan = plan_of(topology, application_id, &InternalTopicDefaults::default());
+        let is_ordered = is_ordered(config.processing_order);
         let needs_one_thread = !is_ordered && plan.is_ok_and(|plan| !feeding_windows(&plan).is_empty());
         if needs_one_thread {
             config.num_stream_threads = 1;
@@ -150,7 +151,7 @@ impl Reprocess {
     }
 
     fn preview_of(&self, topology: &Topology, admin: &AdminClient) -> ProcessResult<ReprocessPreview> {
-        let plan = topology.plan(&self.config.application_id, &InternalTopicDefaults::default());
+        let plan = plan_of(topology, &self.config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let ranges = ranges(admin, topology, &EndingInputs::of(&plan), &self.until)?;
         let saved = match &self.start {
@@ -173,7 +174,7 @@ impl Reprocess {
                 (partition.clone(), part)
             })
             .collect();
-        let mut outputs: BTreeSet<String> = topology.outputs().iter().map(ToString::to_string).collect();
+        let mut outputs: BTreeSet<String> = outputs_of(topology).iter().map(ToString::to_string).collect();
         outputs.extend(self.dead_letters());
         let warnings = warnings::of(self, admin, &parts, &outputs)?;
         Ok(ReprocessPreview {
@@ -228,7 +229,7 @@ impl Reprocess {
     fn renamed(&self) -> BTreeMap<String, String> {
         let mut renamed = self.outputs.clone();
         if let Some(suffix) = &self.suffix {
-            let outputs = self.topology.outputs();
+            let outputs = outputs_of(&self.topology);
             let all = outputs.iter().map(ToString::to_string);
             for old in all.chain(self.config.errors_dead_letter_queue_topic_name.clone()) {
                 let new = format!("{old}{suffix}");
@@ -262,9 +263,7 @@ impl Reprocess {
                 "cannot reprocess with at_most_once, which may lose records; use exactly_once_v2".to_owned(),
             );
         }
-        if let Some(sink) = self
-            .topology
-            .dynamic_sinks()
+        if let Some(sink) = dynamic_sinks(&self.topology)
             .next()
             .filter(|_| !self.allows_dynamic_sinks)
         {
@@ -273,11 +272,15 @@ impl Reprocess {
                  topology that chooses other topics, then call Reprocess::allow_dynamic_sinks"
             ));
         }
-        let (mut outputs, written) = (self.renamed(), self.topology.outputs());
+        let (mut outputs, written) = (self.renamed(), outputs_of(&self.topology));
         let is_letters = |old: &String| Some(old) == self.config.errors_dead_letter_queue_topic_name.as_ref();
         outputs.retain(|old, _| !is_letters(old) || written.contains(&**old));
-        let topology = self.with_live_inputs()?.with_outputs(&outputs).map_err(Error::from)?;
-        let plan = topology.plan(&self.config.application_id, &InternalTopicDefaults::default());
+        let topology = with_outputs(&self.with_live_inputs()?, &outputs).map_err(Error::from)?;
+        let plan = plan_of(
+            &topology,
+            &self.config.application_id,
+            &InternalTopicDefaults::default(),
+        );
         let plan = plan.map_err(Error::from)?;
         let own = |topic: &&Arc<str>| !plan.reads_repartition(topic);
         if let Some(topic) = EndingInputs::of(&plan).drained.iter().find(own) {
@@ -297,7 +300,7 @@ impl Reprocess {
         let mut live = self.config.clone();
         live.application_id.clone_from(&self.running);
         let id = &self.config.application_id;
-        let plan = self.topology.plan(id, &InternalTopicDefaults::default());
+        let plan = plan_of(&self.topology, id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let internal = plan.internal_topics().into_iter().map(|topic| topic.name.to_string());
         let mut own = vec![offset_copy::topic_name(id)];

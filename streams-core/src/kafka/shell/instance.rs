@@ -7,12 +7,12 @@ mod closed_state;
 mod inner;
 pub(super) mod lags;
 pub(super) mod launch;
-pub(super) mod operate;
+pub(crate) mod operate;
 pub(super) mod overview;
-pub(super) mod queries;
+pub(crate) mod queries;
 pub(super) mod replicas;
 pub(super) mod restores;
-mod rolling;
+pub(crate) mod rolling;
 mod scale_in;
 pub(super) mod stale_members;
 pub(super) mod streams;
@@ -41,8 +41,9 @@ use super::thread::ThreadEvent;
 use super::thread::client_queues::ClientQueues;
 use super::thread::committed::{InputCheck, SharedHistory};
 use super::thread::joined_tables::JoinedTables;
+use crate::config;
 use crate::config::{ClientIds, OffsetReset, tracing_of};
-use crate::error::{Error, ProcessResult, catch_user};
+use crate::error::{Error, ProcessResult, bug, catch_user};
 use crate::metrics::describe;
 use crate::metrics::meters::Recording;
 use crate::runtime::{CoreParts, GlobalState, ResetTo, RuntimeSettings};
@@ -158,8 +159,7 @@ impl Inner {
             Supervisor::new(launcher, metrics).run(warm_up, &reports);
             drop(limit);
         });
-        let supervisor =
-            supervisor.map_err(|error| Error::bug(format!("failed to start the supervisor thread: {error}")))?;
+        let supervisor = supervisor.map_err(|error| bug(format!("failed to start the supervisor thread: {error}")))?;
         lock(&self.running).supervisor = Some(supervisor);
         lock(&self.running).started = true;
         Ok(())
@@ -278,7 +278,7 @@ impl Inner {
             max_task_idle_ms: self.config.max_task_idle_ms,
             buffered_records_per_partition: usize::try_from(self.config.buffered_records_per_partition)
                 .unwrap_or(1_000),
-            transaction_timeout_ms: self.config.transaction_timeout_ms(),
+            transaction_timeout_ms: config::transaction_timeout_ms(&self.config),
             task_timeout_ms: self.config.task_timeout_ms,
             purge_interval_ms: self.config.repartition_purge_interval_ms,
             cache_bytes: share.cache_bytes,
@@ -287,7 +287,7 @@ impl Inner {
                 level: self.config.metrics_recording_level,
                 clock_ns: Some(Clock::now_ns),
             },
-            reset: match self.config.offset_reset() {
+            reset: match config::offset_reset(&self.config) {
                 OffsetReset::Earliest => Some(ResetTo::Earliest),
                 OffsetReset::Latest => Some(ResetTo::Latest),
                 OffsetReset::ByDuration(duration) => Some(ResetTo::ByDuration(duration)),
@@ -332,7 +332,7 @@ impl Inner {
             return Ok(Arc::default());
         };
         let globals = Arc::new(state.readers(&self.plan));
-        let consumer = with_tokens(&self.config, self.config.global_consumer_properties(ids));
+        let consumer = with_tokens(&self.config, config::global_consumer_properties(&self.config, ids));
         let (report, uncaught) = (report.clone(), Arc::clone(&self.uncaught));
         let failed = move |error| {
             let reaction = Some(uncaught.react(0, error, Clock::new().now_ms()));

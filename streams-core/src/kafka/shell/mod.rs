@@ -10,7 +10,7 @@ mod controls;
 mod failures;
 mod handover;
 mod hooks;
-mod instance;
+pub(crate) mod instance;
 mod memory_pressure;
 mod memory_quota;
 mod restore;

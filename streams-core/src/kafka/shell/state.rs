@@ -44,7 +44,7 @@ impl State {
 
     /// Returns the state's value in metrics, which is its index in this enum.
     #[must_use]
-    pub fn number(self) -> u8 {
+    pub(crate) fn number(self) -> u8 {
         match self {
             State::Created => 0,
             State::Rebalancing => 1,

@@ -42,7 +42,7 @@ use joined_tables::JoinedTables;
 use partition_counts::Counts;
 use progress::ProgressPoller;
 
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::membership::MembershipEvent;
 use crate::metrics::activity::ActivitySampler;
 use crate::runtime::{StreamThreadCore, ThreadFailureAction};
@@ -109,7 +109,7 @@ impl StreamThread {
         let error = match result {
             Ok(Ok(())) => None,
             Ok(Err(error)) => Some(error),
-            Err(panic) => Some(Error::bug(crate::error::panic_message(&*panic))),
+            Err(panic) => Some(bug(crate::error::panic_message(&*panic))),
         };
         let reaction = error.map(|error| {
             // Abort any uncommitted work.

@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 
 use crate::config::{ProcessingGuarantee, StreamsConfig};
-use crate::topology::{InternalTopicDefaults, NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, TopologyLock};
+use crate::topology::{
+    InternalTopicDefaults, NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, TopologyLock, locked_stores,
+    nodes_of, plan_of,
+};
 
 /// A one-page summary of an application, for its README or for the consumers of its results.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -56,9 +59,9 @@ impl ApplicationSummary {
     /// # Errors
     /// Returns all problems that [`Topology::validate`] finds.
     pub fn of(topology: &Topology, config: &StreamsConfig) -> Result<Self, TopologyError> {
-        let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
+        let plan = plan_of(topology, &config.application_id, &InternalTopicDefaults::default())?;
         let (mut inputs, mut outputs) = (BTreeSet::new(), BTreeSet::new());
-        for node in topology.nodes() {
+        for node in nodes_of(topology) {
             match &node.kind {
                 NodeKind::Source {
                     pattern: Some(pattern), ..
@@ -85,7 +88,7 @@ impl ApplicationSummary {
                 }
             }
         }
-        let stores = TopologyLock::of(topology)?.stores_of(&config.application_id);
+        let stores = locked_stores(&TopologyLock::of(topology)?, &config.application_id);
         let stores = stores.into_iter().map(|store| CardStore {
             store: store.name,
             kind: store.kind,

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::headers::Headers;
-use crate::test_driver::{DriverOptions, LogRecord, TopologyTestDriver};
-use crate::topology::{Topology, TopologyLock};
+use crate::test_driver::{DriverOptions, LogRecord, TopologyTestDriver, planned_topology};
+use crate::topology::{Topology, TopologyLock, locked_stores};
 
 /// A record of an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,9 +66,10 @@ impl Explainer {
         store: &str,
         partitions: BTreeMap<String, i32>,
     ) -> ProcessResult<Self> {
-        let stores = TopologyLock::of(topology)
-            .map_err(Error::from)?
-            .stores_of(&config.application_id);
+        let stores = locked_stores(
+            &TopologyLock::of(topology).map_err(Error::from)?,
+            &config.application_id,
+        );
         let found = stores.iter().find(|known| known.name == store);
         let changelog = found.and_then(|store| store.changelog.clone()).ok_or_else(|| {
             let names: Vec<&str> = stores.iter().map(|store| &*store.name).collect();
@@ -88,7 +89,7 @@ impl Explainer {
             _ => topology,
         };
         let driver = TopologyTestDriver::new(topology, options)?;
-        let plan = driver.plan();
+        let plan = planned_topology(&driver);
         let written = plan
             .subtopologies
             .iter()

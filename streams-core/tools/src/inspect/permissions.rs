@@ -6,7 +6,9 @@ use serde::Serialize;
 
 use super::doctor::InputNeeds;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
-use crate::topology::{InternalTopicDefaults, Topology, TopologyError, matches_pattern, versioned_changelogs};
+use crate::topology::{
+    InternalTopicDefaults, Topology, TopologyError, matches_pattern, outputs_of, plan_of, versioned_changelogs,
+};
 
 /// The resource type of a permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -61,7 +63,7 @@ impl Permission {
     /// # Errors
     /// Returns all problems that [`Topology::validate`] finds.
     pub fn all_of(topology: &Topology, config: &StreamsConfig) -> Result<Vec<Self>, TopologyError> {
-        let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
+        let plan = plan_of(topology, &config.application_id, &InternalTopicDefaults::default())?;
         let internal: BTreeSet<&str> = plan.internal_topics().iter().map(|topic| &*topic.name).collect();
         let mut topics: BTreeMap<String, BTreeSet<&'static str>> = BTreeMap::new();
         let mut may = |topic: &str, operation| {
@@ -129,9 +131,9 @@ impl Permission {
             &config.clone().processing_guarantee(ProcessingGuarantee::ExactlyOnceV2),
         )?;
         // `restore --own` appends the records that were in flight to an output that is also an input.
-        let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
+        let plan = plan_of(topology, &config.application_id, &InternalTopicDefaults::default())?;
         let inputs = BTreeSet::from_iter(plan.subtopologies.iter().flat_map(|sub| sub.external_sources()));
-        let mut appended = topology.outputs();
+        let mut appended = outputs_of(topology);
         appended.retain(|topic| inputs.contains(topic) || matches_pattern(topology, topic));
         for permission in &mut all {
             if permission.resource == Resource::Group {

@@ -9,7 +9,7 @@ use crate::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use crate::dead_letters::deduplication::{BYPASS_HEADER, DEDUPLICATED_HEADER, listed};
 use crate::dead_letters::{DETAIL_HEADERS, FailedRecord, GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 use crate::processor::ErrorStage;
-use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology};
+use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, nodes_of};
 use crate::{Headers, TopicPartition};
 
 /// Why the application may discard a redriven record. A step is identified by its store's name.
@@ -211,12 +211,12 @@ fn downstream_stores(application_id: &str, topology: &Topology) -> BTreeMap<Stri
         _ => child.parents.contains(&parent.name),
     };
     let mut by_topic = BTreeMap::new();
-    for source in topology.nodes().iter().filter(|node| !topics(node).is_empty()) {
+    for source in nodes_of(topology).iter().filter(|node| !topics(node).is_empty()) {
         let (mut pending, mut seen, mut stores) = (vec![source], BTreeSet::new(), BTreeSet::new());
         while let Some(node) = pending.pop() {
             if seen.insert(&node.name) {
                 stores.extend(node.stores.iter().cloned());
-                pending.extend(topology.nodes().iter().filter(|child| feeds(node, child)));
+                pending.extend(nodes_of(topology).iter().filter(|child| feeds(node, child)));
             }
         }
         for topic in topics(source) {

@@ -15,7 +15,7 @@ use super::redrive::replay::redriven_after_reset;
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
-use crate::topology::{Topology, TopologyLock, inputs_of_state};
+use crate::topology::{Topology, TopologyLock, inputs_of_state, outline_of};
 use crate::upgrade::{GroupOffset, GroupType};
 
 pub use crate::inspect::{MovedOffset, OwnTopics, ResetPlan};
@@ -157,9 +157,9 @@ impl Reset {
         let application_id = &self.config.application_id;
         let group = clients.group_now()?;
         let outline = match (&self.lock, &group.kind) {
-            (Some(lock), _) => lock.outline(application_id),
+            (Some(lock), _) => outline_of(lock, application_id),
             (None, GroupType::Streams { topology }) => topology.clone(),
-            (None, _) => (clients.deployed_lock()?).map_or_else(Vec::new, |lock| lock.outline(application_id)),
+            (None, _) => (clients.deployed_lock()?).map_or_else(Vec::new, |lock| outline_of(&lock, application_id)),
         };
         let listed = clients
             .admin

@@ -8,7 +8,7 @@ use super::target::with_tokens;
 use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
 use crate::output::{ANY_PARTITION, OutputBuffer};
 use crate::processor::TOO_LARGE;
-use crate::{BoxError, Headers};
+use crate::{BoxError, Headers, config};
 
 /// How long the brokers have to acknowledge a record, in milliseconds.
 const DELIVERY_MS: u64 = 10_000;
@@ -53,7 +53,7 @@ impl Writer {
     /// Fails if the thread cannot be started.
     pub fn new(config: &StreamsConfig, topic: &str) -> Result<Self, BoxError> {
         let config = config.clone().processing_guarantee(ProcessingGuarantee::AtLeastOnce);
-        let mut properties = config.producer_properties(&ClientIds::new(&config, "writer"), 1);
+        let mut properties = config::producer_properties(&config, &ClientIds::new(&config, "writer"), 1);
         properties.retain(|(name, _)| !["delivery.timeout.ms", "message.timeout.ms", "linger.ms"].contains(&&**name));
         properties.push(("message.timeout.ms".to_owned(), DELIVERY_MS.to_string()));
         let (properties, topic, (sender, jobs)) = (with_tokens(&config, properties), topic.to_owned(), channel());

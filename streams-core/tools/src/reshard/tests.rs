@@ -11,7 +11,7 @@ use crate::fetch::{PartitionBatch, PartitionId};
 use crate::murmur2::partition_for_key;
 use crate::test_support::topology;
 use crate::topology::timing::{Lookups, Timing, add_operator};
-use crate::topology::{InternalTopicDefaults, Placement, Topology};
+use crate::topology::{InternalTopicDefaults, Placement, Topology, nodes_of, plan_of};
 use crate::upgrade::GroupOffset;
 use crate::{DefaultSerde, TopicPartition};
 
@@ -47,7 +47,7 @@ fn clocks(time_ms: i64) -> CommitMetadata {
 }
 
 fn plan(topology: &Topology, facts: &Facts) -> Plan {
-    let planned = topology.plan("new", &InternalTopicDefaults::default()).unwrap();
+    let planned = plan_of(topology, "new", &InternalTopicDefaults::default()).unwrap();
     Plan::of(topology, &planned, facts).unwrap()
 }
 
@@ -146,7 +146,7 @@ fn ambiguous_or_incomplete_facts_block_resharding() {
     assert!(!in_the_way(&reusing, &facts(2)).contains(&ReshardBlocker::SourceTopic("s".into())));
 
     let (mut windowed, mut by_hand) = (known.clone(), facts(4));
-    let factory = known.nodes().iter().find_map(|node| match &node.kind {
+    let factory = nodes_of(&known).iter().find_map(|node| match &node.kind {
         NodeKind::Processor { factory } => Some(factory.clone()),
         _ => None,
     });

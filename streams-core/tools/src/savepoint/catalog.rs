@@ -7,7 +7,7 @@
 //! <application.id>/<name>/pinned       empty; see `Savepoints::pin`
 //! ```
 
-mod prune;
+pub(crate) mod prune;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -4,7 +4,10 @@ use std::collections::BTreeMap;
 
 use super::index::Role;
 use super::{Result, SavepointError};
-use crate::topology::{InternalTopicDefaults, LockedTopic, Topology, TopologyError, TopologyLock};
+use crate::topology::{
+    InternalTopicDefaults, LockedTopic, Topology, TopologyError, TopologyLock, dynamic_sinks, locked_changelogs,
+    locked_repartitions, outputs_of, plan_of,
+};
 
 /// What a savepoint of an application consists of.
 #[derive(Clone)]
@@ -29,8 +32,8 @@ impl Layout {
     /// Fails if the topology is invalid.
     pub fn new(application_id: &str, topology: &Topology, matched: &Topology) -> Result<Self> {
         let invalid = |error: TopologyError| SavepointError::Refused(error.to_string());
-        let plan = matched.plan(application_id, &InternalTopicDefaults::default());
-        let (plan, outputs) = (plan.map_err(invalid)?, matched.outputs());
+        let plan = plan_of(matched, application_id, &InternalTopicDefaults::default());
+        let (plan, outputs) = (plan.map_err(invalid)?, outputs_of(matched));
         let mut layout = Layout {
             application_id: application_id.to_owned(),
             topology: matched.clone(),
@@ -42,7 +45,7 @@ impl Layout {
             global_topics: plan.global.iter().map(|global| global.topic.to_string()).collect(),
             cluster: None,
         };
-        for sink in matched.dynamic_sinks() {
+        for sink in dynamic_sinks(matched) {
             layout.outputs.push(format!("the topics of the sink {sink}"));
         }
         for sub in &plan.subtopologies {
@@ -68,12 +71,12 @@ impl Layout {
     pub(super) fn with_version(mut self, lock: TopologyLock) -> Self {
         let id = &self.application_id;
         let mut read = Vec::new();
-        for log in lock.changelogs() {
+        for log in locked_changelogs(&lock) {
             let role = Role::Changelog { store: log.store };
             self.topics.insert(format!("{id}-{}", log.topic), role);
             read.extend(log.reads);
         }
-        for repartition in lock.repartitions() {
+        for repartition in locked_repartitions(&lock) {
             self.topics
                 .insert(format!("{id}-{}", repartition.topic), Role::Repartition);
             read.extend(repartition.fed_by);
@@ -109,7 +112,7 @@ impl Layout {
     /// Returns whether any store has a changelog of its own.
     #[must_use]
     pub fn has_changelogs(&self) -> bool {
-        !self.lock.changelogs().is_empty()
+        !locked_changelogs(&self.lock).is_empty()
     }
 
     pub(super) fn changelog_of(&self, store: &str) -> String {

@@ -19,6 +19,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+pub use catalog::prune::{prunable, prune_with_progress};
 pub use catalog::{Keep, SavepointInfo, SavepointKind, Savepoints};
 pub use cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
 pub use error::SavepointError;
@@ -26,7 +27,7 @@ pub use expiry::expired;
 pub use index::{TopicSettings, rewrite_index};
 pub use layout::Layout;
 pub use restore::{InputStart, OutputOffset, RestoreOptions, RestorePlan, RestoreReport};
-pub use risk::{Risk, RiskKind};
+pub use risk::{Risk, RiskKind, STOPPING_RISKS};
 pub use save::{Purpose, save};
 pub use storage::{MemoryStorage, SavepointStorage};
 

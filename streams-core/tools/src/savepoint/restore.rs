@@ -22,7 +22,7 @@ use super::{OnProgress, Result, Risk, RiskKind, SavepointError, Savepoints};
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, UNFINISHED_RESTORE};
 use crate::config::ProcessingOrder;
-use crate::topology::{InternalTopicDefaults, LockVerdict, TopologyLock};
+use crate::topology::{InternalTopicDefaults, LockVerdict, TopologyLock, plan_of};
 use inputs::Start;
 use redriven::Redrives;
 use tables::{Contents, TableRows};
@@ -317,10 +317,11 @@ impl<'r> RestorePlan<'r> {
     }
 
     fn planned_configs(&self, topic: &str) -> BTreeMap<String, String> {
-        let plan = self
-            .target
-            .topology
-            .plan(&self.target.application_id, &InternalTopicDefaults::default());
+        let plan = plan_of(
+            &self.target.topology,
+            &self.target.application_id,
+            &InternalTopicDefaults::default(),
+        );
         let mut planned = plan.iter().flat_map(|plan| plan.internal_topics());
         planned
             .find(|planned| *planned.name == *topic)

@@ -31,17 +31,17 @@ pub enum RiskKind {
     Timing,
 }
 
-impl RiskKind {
-    /// The kinds that can stop a restore.
-    pub const STOPPING: &[RiskKind] = &[
-        Self::CompactedInput,
-        Self::RenamedInput,
-        Self::ChangedGlobalTable,
-        Self::PartitionCount,
-        Self::Redriven,
-        Self::DamagedState,
-    ];
+/// The kinds that can stop a restore.
+pub const STOPPING_RISKS: &[RiskKind] = &[
+    RiskKind::CompactedInput,
+    RiskKind::RenamedInput,
+    RiskKind::ChangedGlobalTable,
+    RiskKind::PartitionCount,
+    RiskKind::Redriven,
+    RiskKind::DamagedState,
+];
 
+impl RiskKind {
     /// Returns its name on the command line, such as `compacted-input`.
     #[must_use]
     pub fn name(self) -> &'static str {

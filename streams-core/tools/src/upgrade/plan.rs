@@ -11,7 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::Outcome;
-use crate::topology::{Fate, LockFinding, LockVerdict, LockedTopic, TopologyLock};
+use crate::topology::{
+    Fate, LockFinding, LockVerdict, LockedTopic, TopologyLock, fates_of_repartitions, fates_of_stores,
+    locked_changelogs, locked_repartitions, takes_over,
+};
 
 pub use obstacle::UpgradeBlocker;
 
@@ -191,8 +194,8 @@ impl Plan {
         };
         let (was, is) = (kind.of_lock(app, old), kind.of_lock(app, new));
         let fates = match kind {
-            Kind::Changelog => new.fates_of_stores(old),
-            Kind::Repartition => new.fates_of_repartitions(old),
+            Kind::Changelog => fates_of_stores(new, old),
+            Kind::Repartition => fates_of_repartitions(new, old),
         };
         let mut found = Vec::new();
         for (name, fate) in fates {
@@ -260,14 +263,14 @@ impl Plan {
             .find(|begin| begin.instead_of.as_deref() == Some(topic))?;
         let prefix = format!("{}-", versions.application_id);
         let (was, is) = (topic.strip_prefix(&prefix)?, begin.topic.strip_prefix(&prefix)?);
-        let fits = facts.partitions.get(topic) == Some(&begin.partitions) && new.takes_over(is, old, was);
+        let fits = facts.partitions.get(topic) == Some(&begin.partitions) && takes_over(new, is, old, was);
         fits.then(|| begin.topic.clone())
     }
 
     /// Plans the repartition topics that the group has not read.
     fn begin(&mut self, app: &str, new: &TopologyLock, facts: &ClusterFacts) {
         let mut sizes = facts.partitions.clone();
-        let repartitions = new.repartitions();
+        let repartitions = locked_repartitions(new);
         // One topic may feed the next, so repeat for the longest possible chain.
         for _ in &repartitions {
             for repartition in &repartitions {
@@ -319,14 +322,14 @@ impl Plan {
         // check, which knows the topology's nodes, decides whether that is safe.
         let count = |topic: &str| facts.partitions.get(&format!("{app}-{topic}")).copied();
         let kept = |topic: &str, wanted: Option<i32>| count(topic).filter(|_| facts.of_group.is_none()).min(wanted);
-        let changelogs = new.changelogs().into_iter().map(|log| {
+        let changelogs = locked_changelogs(new).into_iter().map(|log| {
             let is_kept =
                 |read: &LockedTopic| matches!(read, LockedTopic::Own(read) if count(read) == count(&log.topic));
             let wanted = largest(&log.reads);
             let kept = kept(&log.topic, wanted).filter(|_| log.reads.iter().any(is_kept));
             (log.topic, kept.or(wanted))
         });
-        let repartitions = new.repartitions().into_iter().map(|topic| {
+        let repartitions = locked_repartitions(new).into_iter().map(|topic| {
             let derived = largest(&topic.fed_by);
             let wanted = topic.partitions.or(kept(&topic.topic, derived)).or(derived);
             (topic.topic, wanted)
@@ -355,11 +358,11 @@ impl Kind {
         let named = |name: String, topic: &str| (name, format!("{app}-{topic}"));
         match self {
             Kind::Changelog => {
-                let logs = lock.changelogs().into_iter();
+                let logs = locked_changelogs(lock).into_iter();
                 logs.map(|log| named(log.store, &log.topic)).collect()
             }
             Kind::Repartition => {
-                let topics = lock.repartitions().into_iter();
+                let topics = locked_repartitions(lock).into_iter();
                 topics.map(|topic| named(topic.topic.clone(), &topic.topic)).collect()
             }
         }

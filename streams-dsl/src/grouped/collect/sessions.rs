@@ -7,7 +7,7 @@
 use std::rc::Rc;
 
 use streams_core::codec::MetadataKey;
-use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext, expiry_time_ms};
+use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext, expiry_time_ms, operator};
 use streams_core::stores::{Direction, KeyValueStore, PendingWindows, Rows, SessionLayout, SessionStore};
 use streams_core::topology::TopologyError;
 use streams_core::{ProcessResult, Record, Window, Windowed};
@@ -74,14 +74,12 @@ pub(super) struct ClosedSessions<K: 'static, V> {
 impl<K: Clone + 'static, V: 'static> ClosedSessions<K, V> {
     pub(super) fn open(builder: &mut NodeBuilder<'_>, values: &str, counts: &str) -> Result<Self, TopologyError> {
         let rows = SessionRows::<K, V>::open(builder, values, counts)?;
-        let emitted = builder.context().operator_time(counts);
-        let deleted = builder
-            .context()
-            .operator_time(&MetadataKey::DeletedSessions.with(counts));
-        rows.counts.keep_from(move |cx| Some(cx.observed(deleted)));
+        let emitted = operator::operator_time(builder.context(), counts);
+        let deleted = operator::operator_time(builder.context(), &MetadataKey::DeletedSessions.with(counts));
+        rows.counts.keep_from(move |cx| Some(operator::observed(cx, deleted)));
         let undeleted = Rc::new(PendingWindows::new(Rc::clone(&rows.counts)));
         let loaded = Rc::clone(&undeleted);
-        builder.on_init(move |cx| loaded.load(cx, cx.observed(deleted).max(0)));
+        builder.on_init(move |cx| loaded.load(cx, operator::observed(cx, deleted).max(0)));
         Ok(ClosedSessions {
             rows,
             undeleted,
@@ -120,7 +118,7 @@ impl<K: Clone + 'static, V: 'static> ClosedSessions<K, V> {
                 }
             }
         }
-        cx.advance_clock(self.deleted, before_ms);
+        operator::advance_clock(cx, self.deleted, before_ms);
         Ok(())
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, OperatorTime, ReadAhead, TaskContext,
-    Upcoming, keep_closed,
+    Upcoming, keep_closed, operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowStore};
@@ -35,10 +35,19 @@ impl<I: 'static, F> Ids<I, F> {
     {
         Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let store = builder.store::<WindowStore<I, bool>>(&self.store)?;
-            let (time, retention_ms) = (builder.context().operator_time(&self.clock), self.within.retention_ms());
-            store.keep_from(move |cx| Some(cx.observed(time).saturating_sub(retention_ms).saturating_add(1)));
+            let (time, retention_ms) = (
+                operator::operator_time(builder.context(), &self.clock),
+                self.within.retention_ms(),
+            );
+            store.keep_from(move |cx| {
+                Some(
+                    operator::observed(cx, time)
+                        .saturating_sub(retention_ms)
+                        .saturating_add(1),
+                )
+            });
             let grace_ms = self.within.grace_ms;
-            builder.context().add_deduplication(time, grace_ms);
+            operator::add_deduplication(builder.context(), time, grace_ms);
             let node = DropDuplicates {
                 open_from_ms: keep_closed(builder.context(), time, move |time_ms| time_ms.saturating_sub(grace_ms)),
                 name: builder.name(),
@@ -47,11 +56,8 @@ impl<I: 'static, F> Ids<I, F> {
                 key: Arc::clone(&key),
                 value: Arc::clone(&value),
                 store_name: Arc::clone(&self.store),
-                changelog: builder
-                    .context()
-                    .topics()
-                    .internal(&format!("{}-changelog", self.store)),
-                key_topic: builder.context().topics().internal(&self.store),
+                changelog: operator::topics(builder.context()).internal(&format!("{}-changelog", self.store)),
+                key_topic: operator::topics(builder.context()).internal(&self.store),
                 id_bytes: Cell::default(),
                 store,
                 time,
@@ -92,7 +98,8 @@ where
     F: Fn(&str, &K, &V) -> Result<Option<I>, BoxError>,
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let Some(id) = cx.try_user(&self.name, || (self.id)(&self.key_topic, record.key, record.value))? else {
+        let Some(id) = operator::try_user(cx, &self.name, || (self.id)(&self.key_topic, record.key, record.value))?
+        else {
             return Ok(());
         };
         // A null id does not advance stream time.
@@ -130,11 +137,11 @@ impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
         record: Record<'_, K, V>,
     ) -> ProcessResult {
         let time_ms = record.timestamp_ms;
-        let open_from_ms = cx.observe(self.time, time_ms).saturating_sub(self.within.grace_ms);
+        let open_from_ms = operator::observe(cx, self.time, time_ms).saturating_sub(self.within.grace_ms);
         let is_late = time_ms < open_from_ms.max(self.open_from_ms);
         // The bytes only identify the record in dead letters. The store reports an id that cannot be serialized.
         let _ = catch_user(|| self.serde.serialize(&self.changelog, id, bytes));
-        if !cx.bypasses_deduplication(&self.store_name, bytes) {
+        if !operator::bypasses_deduplication(cx, &self.store_name, bytes) {
             if is_late {
                 let loss = Loss::new(&self.name, DropReason::Late);
                 self.lose(cx, loss.unless_kept(!self.late.is_empty()), record)?;
@@ -158,7 +165,7 @@ impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
                 })))
             })?;
         }
-        cx.forward_deduplicated((&self.store_name, bytes), record, |cx, record| {
+        operator::forward_deduplicated(cx, (&self.store_name, bytes), record, |cx, record| {
             self.children.forward(cx, record)
         })
     }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use streams_core::codec::BufferedValue;
-use streams_core::processor::{NodeBuilder, RowBytes, TaskContext, forward_released};
+use streams_core::processor::{NodeBuilder, RowBytes, TaskContext, forward_released, operator};
 use streams_core::stores::KeyValueStore;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
 use streams_core::{BoxError, ProcessResult, Record};
@@ -114,6 +114,11 @@ impl Buffer {
                 window: None,
             })
         };
-        forward_released(cx, self.rows.name(), |cx| cx.user_code_failed(node, error), bytes)
+        forward_released(
+            cx,
+            self.rows.name(),
+            |cx| operator::user_code_failed(cx, node, error),
+            bytes,
+        )
     }
 }

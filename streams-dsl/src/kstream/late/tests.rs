@@ -7,6 +7,7 @@ use streams_core::TopicPartition;
 use streams_core::codec::CommitMetadata;
 use streams_core::inspect::{RedriveCheck, RedriveRisk};
 use streams_core::processor::DEAD_LETTER_HEADERS;
+use streams_core::test_driver::broker_of;
 
 use crate::prelude::*;
 
@@ -29,9 +30,9 @@ fn risks<const N: usize>(
         let input = TestInput::<String, i64>::of(topic);
         input.pipe(&mut driver, "a", 1, NOW_MS).unwrap();
     }
-    let committed = driver.broker().topic_names().filter_map(|topic| {
+    let committed = broker_of(&driver).topic_names().filter_map(|topic| {
         let partition = TopicPartition::new(topic, 0);
-        let mut metadata = CommitMetadata::decode(&driver.broker().committed(&partition)?.1).unwrap();
+        let mut metadata = CommitMetadata::decode(&broker_of(&driver).committed(&partition)?.1).unwrap();
         // Earlier releases committed them only with a dead-letter topic.
         metadata
             .entries

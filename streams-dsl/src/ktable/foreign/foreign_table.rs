@@ -6,9 +6,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::codec::{combined_key_prefix, split_combined_key};
+use streams_core::dead_letters::null_or_outdated;
 use streams_core::murmur3::hash128;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
+    AnyNode, Children, Downstream, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose, operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
@@ -81,17 +82,14 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
         if self.foreign_key.is_null(record.key) || !change.is_latest {
             return lose(
                 cx,
-                Loss::new(
-                    &self.name,
-                    DropReason::null_or_outdated(self.foreign_key.is_null(record.key)),
-                ),
+                Loss::new(&self.name, null_or_outdated(self.foreign_key.is_null(record.key))),
             );
         }
         if change.new.is_none() && change.old.is_none() {
             // No subscriber has seen a row, so none needs a tombstone. (Java repeats its tombstones here.)
             return Ok(());
         }
-        let Some((prefix, origin)) = cx.try_user(&self.name, || self.prefix(record.key))? else {
+        let Some((prefix, origin)) = operator::try_user(cx, &self.name, || self.prefix(record.key))? else {
             return Ok(());
         };
         let headers = origin.added_to(record.headers);
@@ -99,7 +97,9 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
         let subscribers = self.store.prefix_scan(cx, &prefix)?;
         for subscriber in subscribers {
             let (key, row) = subscriber?;
-            let told = cx.try_user(&self.name, || self.response_for(&key, &row.value, change.new.as_ref()))?;
+            let told = operator::try_user(cx, &self.name, || {
+                self.response_for(&key, &row.value, change.new.as_ref())
+            })?;
             if let Some((key, answer)) = told {
                 self.children.forward(cx, record.with_key(&key).with_value(&answer))?;
             }

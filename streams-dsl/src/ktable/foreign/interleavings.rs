@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use streams_core::test_driver::{DriverOptions, LogRecord, TopologyTestDriver};
+use streams_core::test_driver::{DriverOptions, LogRecord, TopologyTestDriver, broker_of};
 use streams_core::topology::Topology;
 use streams_core::{Headers, TopicPartition};
 
@@ -169,7 +169,7 @@ impl Run {
     }
 
     fn records(&self, topic: &str, partition: i32) -> Vec<LogRecord> {
-        let log = self.driver.broker().log(&TopicPartition::new(topic, partition));
+        let log = broker_of(&self.driver).log(&TopicPartition::new(topic, partition));
         log.map_or_else(Vec::new, |log| log.read_committed(0, usize::MAX).0)
     }
 }

@@ -23,7 +23,7 @@ mod wire;
 use std::sync::Arc;
 
 use streams_core::murmur3::hash128;
-use streams_core::processor::NodeBuilder;
+use streams_core::processor::{NodeBuilder, operator};
 use streams_core::serde::{DefaultSerde, SerdeError, SharedSerde};
 use streams_core::stores::KeyValueStore;
 
@@ -43,7 +43,7 @@ struct Topics {
 
 impl Topics {
     fn of(builder: &mut NodeBuilder<'_>, registration: &str) -> Self {
-        let topic = builder.context().topics().internal(registration);
+        let topic = operator::topics(builder.context()).internal(registration);
         Topics {
             primary_key: format!("{topic}-pk"),
             foreign_key: format!("{topic}-fk"),

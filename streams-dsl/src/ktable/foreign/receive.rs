@@ -9,6 +9,7 @@ use std::sync::Arc;
 use streams_core::codec::{Instruction, combined_key};
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
+    operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, ProcessResult, Record};
@@ -67,7 +68,7 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
         if is_probe(record.headers) {
             return self.children.forward(cx, record);
         }
-        let Some(key) = cx.try_user(&self.name, || self.store_key(foreign_key, message))? else {
+        let Some(key) = operator::try_user(cx, &self.name, || self.store_key(foreign_key, message))? else {
             return Ok(());
         };
         let ends = matches!(
@@ -159,7 +160,7 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<Option<KO>, Messag
             foreign_value: row.map(|(value, _)| value).filter(|_| !ends && !moves),
             primary_partition: message.primary_partition,
         };
-        let addressed = cx.try_user(&self.name, || {
+        let addressed = operator::try_user(cx, &self.name, || {
             let key = self
                 .key
                 .deserialize(&self.topics.primary_key, Some(&message.primary_key))?;

@@ -10,6 +10,7 @@ use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
+    operator,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::StoredBytes;
@@ -152,12 +153,12 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Reso
         let mut outcome = Ok(Outcome::Stale);
         self.left
             .read(cx, key, &mut |row| outcome = self.resolve(key, row, answer))?;
-        let outcome = cx.try_user(&self.name, || outcome)?;
+        let outcome = operator::try_user(cx, &self.name, || outcome)?;
         let Some(Outcome::OtherHash(left, time_ms, hash)) = &outcome else {
             return Ok(outcome);
         };
         let stored = self.left.stored_bytes(cx, key)?;
-        cx.try_user(&self.name, || {
+        operator::try_user(cx, &self.name, || {
             let applies = match (stored, origin) {
                 (StoredBytes::Hash(stored), _) if stored == *hash => true,
                 (_, None) => false,
@@ -178,7 +179,7 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Reso
             row = found.map(|(left, time_ms)| (left.clone(), time_ms));
         })?;
         let Some((left, time_ms)) = row else { return Ok(None) };
-        let probe = cx.try_user(&self.name, || {
+        let probe = operator::try_user(cx, &self.name, || {
             let foreign_key = (self.extract)(key, &left);
             Ok(Probe {
                 foreign_key_hash: self.topics.foreign_key_hash(&self.foreign_key, foreign_key.as_ref())?,
@@ -213,7 +214,7 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Down
                 .as_ref()
                 .is_some_and(|it| it.foreign_key == probe.foreign_key_hash)
         };
-        let awaited = cx.try_user(&self.name, || match self.subscriber.is_idle() {
+        let awaited = operator::try_user(cx, &self.name, || match self.subscriber.is_idle() {
             true => Ok(Awaited::Unknown),
             false => Ok(self.subscriber.received(&self.primary_key(key)?, answer.hash)),
         })?;
@@ -228,8 +229,7 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Down
                     Some(probe) => self.send(cx, &probe, &headers),
                     None => Ok(()),
                 },
-                _ => cx
-                    .try_user(&self.name, || self.primary_key(key))
+                _ => operator::try_user(cx, &self.name, || self.primary_key(key))
                     .map(|key| key.iter().for_each(|key| self.subscriber.request_response(key))),
             };
         }

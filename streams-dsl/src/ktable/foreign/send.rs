@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use streams_core::codec::Instruction;
 use streams_core::murmur3::hash128;
-use streams_core::processor::{AnyNode, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, TaskContext, lose};
+use streams_core::processor::{
+    AnyNode, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, TaskContext, lose, operator,
+};
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
@@ -135,7 +137,7 @@ impl<K: 'static, V: 'static, KO: 'static> Downstream<K, Change<V>> for Sender<K,
         if change.new.is_none() && change.old.is_none() {
             return Ok(());
         }
-        let Some((messages, primary_key, hash)) = cx.try_user(&self.name, || self.messages(record))? else {
+        let Some((messages, primary_key, hash)) = operator::try_user(cx, &self.name, || self.messages(record))? else {
             return Ok(());
         };
         let subscribes = messages

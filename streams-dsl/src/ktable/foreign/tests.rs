@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use streams_core::murmur2::partition_for_key;
 use streams_core::murmur3::hash128;
 use streams_core::runtime::RuntimeSettings;
-use streams_core::test_driver::{DriverOptions, LogRecord, TopologyTestDriver};
+use streams_core::test_driver::{DriverOptions, LogRecord, TopologyTestDriver, broker_of};
 use streams_core::{Headers, TopicPartition};
 
 use crate::{Materialized, StreamsBuilder, TableJoined};
@@ -210,7 +210,7 @@ fn responses_reach_the_left_partition_despite_different_partition_counts() {
     assert_eq!(rows(&driver, "out").len(), 12);
     for partition in 0..3 {
         let topic = TopicPartition::new(RESPONSE, partition);
-        let (answers, _) = driver.broker().log(&topic).unwrap().read_committed(0, 100);
+        let (answers, _) = broker_of(&driver).log(&topic).unwrap().read_committed(0, 100);
         assert!(!answers.is_empty());
         for answer in answers {
             assert_eq!(partition_for_key(&answer.key.unwrap(), 3), partition);
@@ -249,7 +249,7 @@ fn custom_partitioners_route_subscriptions_and_responses() {
     }
     let records = |driver: &TopologyTestDriver, topic: &str, partition: i32| {
         let topic = TopicPartition::new(topic, partition);
-        driver.broker().log(&topic).unwrap().read_committed(0, 100).0.len()
+        broker_of(driver).log(&topic).unwrap().read_committed(0, 100).0.len()
     };
     assert_eq!(records(&driver, REGISTRATION, 2), 4);
     for key in ["a", "b", "c", "d"] {

@@ -1,5 +1,6 @@
 //! Days and months in a time zone.
 
+use streams_core::topology::locked_stores;
 use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Long, Utf8};
 use streams_dsl::testing::{at, run, window};
@@ -227,7 +228,7 @@ fn lockfile_requires_a_reset_after_a_time_zone_change() {
         streams_dsl::lock::TopologyLock::of(&builder.build().unwrap()).unwrap()
     };
     let (berlin, new_york) = (lock("Europe/Berlin"), lock("America/New_York"));
-    let store = &berlin.stores_of("app")[0];
+    let store = &locked_stores(&berlin, "app")[0];
     assert_eq!(store.key, "string by Days of Europe/Berlin");
     assert_eq!(store.key_format(), "string");
     assert_eq!(lock("Europe/Berlin").compare(&berlin).verdict(), None);

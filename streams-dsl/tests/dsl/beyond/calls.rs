@@ -7,6 +7,7 @@ mod order;
 use std::sync::{Arc, Mutex, Weak};
 use std::task::Poll;
 
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
 use streams_dsl::{ErrorHandlers, LogAndContinue, ProcessingGuarantee, TopicPartition};
 
@@ -102,7 +103,7 @@ impl App {
     }
 
     fn committed(&self) -> i64 {
-        let committed = self.driver.broker().committed(&TopicPartition::new("in", 0));
+        let committed = broker_of(&self.driver).committed(&TopicPartition::new("in", 0));
         committed.map_or(0, |(offset, _)| *offset)
     }
 }

@@ -1,5 +1,6 @@
 //! Join inputs that disagree about a key's partition stop the application instead of missing records.
 
+use streams_core::test_driver::join_misses;
 use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Long, Serde, SerdeError, Utf8};
 use streams_dsl::{Partitions, Repartitioned};
@@ -222,7 +223,7 @@ fn records_without_a_row_are_counted() {
             .pipe(&mut driver, key, 1, 0)
             .unwrap();
     }
-    assert_eq!(driver.join_misses(), 2);
+    assert_eq!(join_misses(&driver), 2);
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Late records of deduplication, joins, cogroups and versioned tables as streams.
 
+use streams_core::metrics::DroppedRecords;
+use streams_core::test_driver::core_of;
 use streams_dsl::prelude::*;
-use streams_dsl::streams_metrics::DroppedRecords;
 use streams_dsl::testing::{At, at, run, session, window};
 
 use crate::common::{driver_with, in_arrival_order, longs, pipe};
@@ -21,7 +22,7 @@ fn drops(build: impl FnOnce(&StreamsBuilder), records: &[(&str, i64)]) -> Vec<(&
         let input = TestInput::<String, i64>::of(topic);
         input.pipe(&mut driver, "a", 1, *time_ms).unwrap();
     }
-    DroppedRecords::by_reason(&driver.core().status().counters).collect()
+    DroppedRecords::by_reason(&core_of(&driver).status().counters).collect()
 }
 
 #[test]

@@ -1,12 +1,13 @@
 //! Names of stores that would share an entry of the offset metadata.
 
+use streams_core::topology::plan_of;
 use streams_dsl::prelude::*;
 
 use crate::common::built;
 
 fn collisions(build: impl FnOnce(&StreamsBuilder)) -> Vec<String> {
     let topology = built(build).with_time_settings(&StreamsConfig::new("app", ""));
-    let refusal = topology.plan("app", &Default::default()).err();
+    let refusal = plan_of(&topology, "app", &Default::default()).err();
     let refusal = refusal.map(|error| error.to_string()).unwrap_or_default();
     let collisions = refusal.lines().filter(|line| line.contains("would share the entry"));
     collisions.map(str::to_owned).collect()

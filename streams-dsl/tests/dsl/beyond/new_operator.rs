@@ -4,11 +4,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, EventTimer, NodeBuilder, OperatorTime, SinkTarget, TaskContext, TypedSink,
+    AnyNode, Children, Downstream, EventTimer, NodeBuilder, OperatorTime, SinkTarget, TaskContext, TypedSink, operator,
 };
 use streams_core::stores::{Direction, KeyValueStore};
 use streams_core::topology::timing::{Lookups, Timing, add_operator};
-use streams_core::topology::{SinkTopic, SourceTopic};
+use streams_core::topology::{Editor, SinkTopic, SourceTopic};
 use streams_dsl::ProcessResult;
 use streams_dsl::prelude::*;
 
@@ -38,7 +38,7 @@ impl DelayLine {
 
 impl Downstream<String, i64> for DelayLine {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, String, i64>) -> ProcessResult {
-        cx.observe(self.clock, record.timestamp_ms);
+        operator::observe(cx, self.clock, record.timestamp_ms);
         self.rows
             .put(cx, &record.timestamp_ms.to_string(), Some(*record.value), record)?;
         self.fire(cx)
@@ -52,7 +52,7 @@ impl EventTimer for DelayLine {
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
         while let Some((time_ms, units)) = self.first(cx)?
-            && time_ms + DELAY_MS <= cx.observed(self.clock)
+            && time_ms + DELAY_MS <= operator::observed(cx, self.clock)
         {
             let key = "ann".to_owned();
             let record = Record::new(&key, &units, time_ms);
@@ -91,16 +91,14 @@ fn topology(timing: Timing) -> Topology {
     let factory = |builder: &mut NodeBuilder<'_>| {
         let node = Rc::new(DelayLine {
             rows: builder.store("rows")?,
-            clock: builder.context().operator_time(CLOCK),
+            clock: operator::operator_time(builder.context(), CLOCK),
             children: builder.children()?,
         });
-        builder
-            .context()
-            .follow_watermark("line", node.clock, Some(node.clone()));
+        operator::follow_watermark(builder.context(), "line", node.clock, Some(node.clone()));
         Ok(AnyNode::new::<String, i64>(node))
     };
     add_operator(&mut topology, "line", &["delayed"], Arc::new(factory), timing);
-    topology.connect_store("line", "rows");
+    Editor::of(&mut topology).connect_store("line", "rows");
     let all = SourceTopic::internal("all-repartition");
     let sink = TypedSink {
         target: SinkTarget::Fixed(all.clone()),
@@ -108,7 +106,7 @@ fn topology(timing: Timing) -> Topology {
         value: i64::shared(),
         partitioner: None,
     };
-    topology.add_sink("line-sink", &["line"], SinkTopic::Static(all), Arc::new(sink));
+    Editor::of(&mut topology).add_sink("line-sink", &["line"], SinkTopic::Static(all), Arc::new(sink));
     topology
 }
 

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use streams_core::config::ProcessingGuarantee;
 use streams_core::murmur2::partition_for_key;
+use streams_core::test_driver::core_of;
 use streams_dsl::prelude::*;
 use streams_dsl::{ErrorHandlers, LogAndContinue};
 
@@ -109,7 +110,7 @@ fn failed_record_passes_through_retry_tiers_without_blocking_others() {
         "it has its own time, and no header of ours"
     );
     assert_eq!(bank.requests(), ["orders-0@2 1", "orders-0@0 3"]);
-    let counters = driver.core().status().counters;
+    let counters = core_of(&driver).status().counters;
     assert_eq!((counters.retried_records, counters.dropped_records), (2, 0));
 }
 

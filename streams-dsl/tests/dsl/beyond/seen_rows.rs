@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use streams_core::config::ProcessingGuarantee;
 use streams_core::runtime::{CoreParts, Effect, GroupIdentity, StreamThreadCore};
-use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell};
+use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell, broker_of};
 use streams_core::topics::Topics;
-use streams_core::topology::InternalTopicDefaults;
+use streams_core::topology::{InternalTopicDefaults, plan_of};
 use streams_core::{TaskId, TopicPartition};
 use streams_dsl::prelude::*;
 use streams_state::TaskState;
@@ -33,7 +33,7 @@ fn partition(topic: &str) -> TopicPartition {
 fn start(broker: &MemoryBroker, build: impl Fn(&StreamsBuilder)) -> StreamThreadCore {
     let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::Arrival);
     let topology = crate::common::built(build).with_time_settings(&config);
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
     let tasks = Vec::from_iter(plan.subtopologies.iter().map(|sub| TaskId::new(sub.id, 0)));
     let mut topics = Topics::new("app");
     for topic in broker.topic_names() {
@@ -113,7 +113,7 @@ fn check_crashes(
     let driver = orders::start(ProcessingOrder::Arrival, options(), build);
     let run = |crash: Option<Crash<'_>>| {
         let (mut broker, mut sends) = (MemoryBroker::default(), Vec::new());
-        for topic in driver.broker().topic_names() {
+        for topic in broker_of(&driver).topic_names() {
             broker.create_topic(topic, 1);
         }
         for (records, crash) in inputs.into_iter().zip([None, crash, None]) {
@@ -130,7 +130,7 @@ fn check_crashes(
     let sends: usize = run(None);
     assert!(sends > 0);
     for send in 0..sends {
-        for delivered in driver.broker().topic_names() {
+        for delivered in broker_of(&driver).topic_names() {
             run(Some(Crash { send, delivered }));
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::topology::order_warning;
+use streams_core::topology::{order_warning, plan_of};
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run};
 
@@ -105,7 +105,7 @@ fn caching_reduces_the_updates_sent_by_each_part() {
 fn in_order_parts_are_cached_unless_the_result_is_regrouped() {
     let run = |build: fn(&StreamsBuilder)| {
         let topology = crate::common::built(build).with_time_settings(&unpacked());
-        let warning = order_warning(&topology, &topology.plan("app", &Default::default()).unwrap());
+        let warning = order_warning(&topology, &plan_of(&topology, "app", &Default::default()).unwrap());
         let mut driver = TopologyTestDriver::new(&topology, options(1 << 20)).unwrap();
         let records = (0..1_000).map(|n| ("hot", 1_i64, n));
         let input = TestInput::<String, i64>::of("in");

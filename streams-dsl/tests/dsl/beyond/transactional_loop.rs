@@ -1,5 +1,6 @@
 //! `TransactionalLoop` on the test driver. Rewind and fencing need a broker: `tests/tests/crash`.
 
+use streams_core::test_driver::core_of;
 use streams_dsl::OnError;
 use streams_dsl::prelude::*;
 
@@ -34,7 +35,7 @@ fn skipped_record_produces_no_output() {
             .unwrap()
     };
     assert_eq!((read("debits"), read("credits")), (vec![-1, -4], vec![1, 4]));
-    let counters = driver.core().status().counters;
+    let counters = core_of(&driver).status().counters;
     assert_eq!((counters.produced_records, counters.dropped_records), (6, 2));
     assert_eq!(driver.read_all("loop-dropped-records").len(), 2);
 }

@@ -6,6 +6,8 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use super::*;
 
+use streams_core::test_driver::core_of;
+
 type Stream = KStream<String, i64>;
 type Operator = fn(&Stream);
 
@@ -55,7 +57,7 @@ fn write(driver: &mut TopologyTestDriver, key: &str, event_ms: i64, written_ms: 
 
 /// Returns the number of dropped records, including those that a join reports as late.
 fn lost(driver: &TopologyTestDriver) -> u64 {
-    let tasks = driver.core().status().tasks;
+    let tasks = core_of(driver).status().tasks;
     tasks.iter().flat_map(|task| task.counters.dropped_by).sum()
 }
 

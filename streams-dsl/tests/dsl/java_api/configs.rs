@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use streams_core::serde::{Long, OptionSerde, Utf8};
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
 
 use super::{driver, driver_with, pipe};
@@ -93,7 +94,7 @@ fn partitioner_selects_one_several_or_no_partitions() {
     }
     assert_eq!(written, [vec![], vec![1], vec![2, 2, 2]]);
     assert_eq!(driver.dropped_records(), 1);
-    let repartitioned = driver.broker().read_committed("app-r-repartition");
+    let repartitioned = broker_of(&driver).read_committed("app-r-repartition");
     assert_eq!(
         repartitioned
             .iter()

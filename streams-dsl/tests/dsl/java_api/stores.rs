@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::topology::InternalTopicDefaults;
+use streams_core::test_driver::ask_store;
+use streams_core::topology::{InternalTopicDefaults, plan_of};
 use streams_dsl::prelude::*;
 use streams_dsl::{LruStore, Topology};
 
@@ -94,7 +95,11 @@ fn every_kind_of_store_works_in_memory() {
             let keys = lru.all(cx)?.map(|row| Ok(row?.0)).collect::<Result<Vec<_>, _>>();
             keys.map(Some)
         };
-        assert_eq!(driver.ask_store("lru", lru).unwrap(), Some(vec![key]), "a is the elder");
+        assert_eq!(
+            ask_store(&mut driver, "lru", lru).unwrap(),
+            Some(vec![key]),
+            "a is the elder"
+        );
         pipe(&mut driver, "l", "k", 1, 5);
         pipe(&mut driver, "r", "k", 2, 6);
         assert_eq!(out(&mut driver, "joined"), [row("k", 3)]);
@@ -146,7 +151,7 @@ fn lru_store_evicts_by_use_and_logs_tombstones() {
 
 /// Returns the topic configs of a topology's changelogs, or `None` for a store without one.
 fn changelogs(topology: &Topology) -> BTreeMap<String, BTreeMap<String, String>> {
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(topology, "app", &InternalTopicDefaults::default()).unwrap();
     let changelogs = plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
     changelogs
         .map(|changelog| (changelog.store.to_string(), changelog.topic.configs.clone()))

@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use streams_core::dead_letters::DROP_REASONS;
 use streams_core::processor::{ErrorHandlers, LogAndContinue};
+use streams_core::test_driver::core_of;
+use streams_dsl::SerdeError;
 use streams_dsl::prelude::*;
-use streams_dsl::{DropReason, SerdeError};
 
 use super::logged;
 
@@ -407,7 +409,7 @@ fn guide_lists_every_drop_site_and_reason() {
         .collect();
     known.extend(ELSEWHERE.map(|(place, reason)| (place.to_owned(), reason.to_owned())));
     assert_eq!(known, rows_of_the_guide());
-    for reason in DropReason::ALL {
+    for reason in DROP_REASONS {
         assert!(
             known.iter().any(|(_, name)| name == reason.name()),
             "{reason} has no place"
@@ -436,11 +438,11 @@ fn every_drop_site_counts_and_logs_the_record_once() {
             for (topic, key, value, time) in case.records {
                 driver.pipe(topic, *key, *value, *time, &Headers::default()).unwrap();
             }
-            let status = driver.core().status();
+            let status = core_of(&driver).status();
             let by_reason = status
                 .tasks
                 .iter()
-                .flat_map(|task| DropReason::ALL.into_iter().zip(task.counters.dropped_by));
+                .flat_map(|task| DROP_REASONS.into_iter().zip(task.counters.dropped_by));
             let reasons = by_reason
                 .filter(|(_, count)| *count > 0)
                 .map(|(reason, _)| reason.name());
@@ -472,7 +474,7 @@ fn unpartitioned_record_has_its_own_counter_and_log_line() {
         builder.stream::<Text, Text>("in").repartition().to("out");
         let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
         driver.pipe("in", None, A, 0, &Headers::default()).unwrap();
-        let tasks = driver.core().status().tasks;
+        let tasks = core_of(&driver).status().tasks;
         assert_eq!(
             tasks
                 .iter()

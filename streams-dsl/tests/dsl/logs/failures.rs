@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
+use streams_core::dead_letters::ERROR_STAGES;
 use streams_core::processor::{
     DeserializationHandler, ErrorContext, ErrorHandlers, HandlerResponse, LogAndContinue, ProcessingHandler,
 };
+use streams_core::test_driver::core_of;
 use streams_dsl::prelude::*;
 use streams_dsl::{ErrorStage, SerdeError};
 
@@ -272,8 +274,8 @@ fn skipped_panic_is_counted_logged_and_dead_lettered() {
             }
             assert_eq!(driver.read_all("out").len(), stage.out, "{}", stage.name);
             assert_eq!(driver.dropped_records(), 1, "{}", stage.name);
-            let counters = driver.core().status().counters;
-            let mut errors = [0; ErrorStage::ALL.len()];
+            let counters = core_of(&driver).status().counters;
+            let mut errors = [0; ERROR_STAGES.len()];
             errors[stage.stage as usize] = 1;
             assert_eq!(
                 (counters.record_errors, counters.dead_letters),

@@ -1,5 +1,6 @@
 //! The repartition topics of a cogroup.
 
+use streams_core::topology::repartition_topic_names;
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run};
 
@@ -20,7 +21,7 @@ fn topics(builder: &StreamsBuilder, optimization: Optimization) -> Vec<String> {
         ..TopologyConfig::default()
     };
     let topology = builder.build_with(&config).unwrap();
-    let mut topics = Vec::from_iter(topology.repartition_topic_names().map(ToString::to_string));
+    let mut topics = Vec::from_iter(repartition_topic_names(&topology).map(ToString::to_string));
     topics.sort();
     topics
 }

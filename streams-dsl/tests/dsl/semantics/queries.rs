@@ -1,7 +1,8 @@
 //! Tests store queries as an application makes them: read-only, committed and typed.
 
-use streams_core::query::StoreRequest;
-use streams_dsl::queries::{Isolation, Position, QueryRows, StoreRole};
+use streams_core::query::{Isolation, StoreRequest};
+use streams_core::test_driver::local_stores;
+use streams_dsl::queries::{Position, QueryRows, StoreRole};
 use streams_dsl::{BoxError, Direction, Processor, ProcessorContext};
 use streams_state::StoreQuery;
 
@@ -265,7 +266,7 @@ fn test_driver_serves_only_committed_state() {
 #[test]
 fn raw_query_returns_value_timestamp_and_window_bounds() {
     let driver = filled();
-    let stores = driver.queries();
+    let stores = local_stores(&driver);
     let infos = stores.infos();
     assert_eq!(infos.len(), 6);
     let windows = infos.iter().find(|info| info.name == "windows").unwrap();
@@ -320,6 +321,6 @@ fn key_query_works_when_a_merged_input_has_more_partitions() {
             .unwrap();
         assert_eq!(found.result.map(|row| row.value), Some(1), "{number}");
     }
-    assert_eq!(driver.queries().info("counts").unwrap().partitions, Some(2));
+    assert_eq!(local_stores(&driver).info("counts").unwrap().partitions, Some(2));
     assert!(driver.store::<String, i64>("counts").unwrap().all().unwrap().is_whole());
 }

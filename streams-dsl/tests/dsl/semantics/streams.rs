@@ -2,6 +2,8 @@
 
 use super::*;
 
+use streams_core::test_driver::core_of;
+
 #[test]
 fn equal_topic_sets_share_a_source_and_overlaps_are_rejected() {
     let builder = StreamsBuilder::new();
@@ -78,7 +80,7 @@ fn repartition_drops_null_keys_and_counts_them_separately() {
         driver.pipe("in", key, Some(&value), 1, Headers::empty()).unwrap();
     }
     assert_eq!(marks(&mut driver, "out").len(), 1);
-    let status = driver.core().status();
+    let status = core_of(&driver).status();
     let left_out: u64 = status
         .tasks
         .iter()

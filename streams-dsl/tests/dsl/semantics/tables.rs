@@ -2,6 +2,8 @@
 
 use super::*;
 
+use streams_core::topology::repartition_topic_names;
+
 #[test]
 fn a_tables_closures_are_not_called_for_deletes() {
     run(|b| {
@@ -162,7 +164,7 @@ fn global_join_keeps_the_stream_key_and_needs_no_repartition() {
         .left_join_global(&names, customer, move |_, left, name| name_of(left, name))
         .to("left");
     let topology = builder.build().unwrap();
-    assert_eq!(topology.repartition_topic_names().count(), 0);
+    assert_eq!(repartition_topic_names(&topology).count(), 0);
     let mut driver = TopologyTestDriver::new(&topology, DriverOptions::default()).unwrap();
     let pipe = |driver: &mut TopologyTestDriver, topic: &str, key: Option<&str>, value: &str| {
         let key = key.map(str::as_bytes);

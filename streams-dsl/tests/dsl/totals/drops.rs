@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use streams_core::dead_letters::{LetterFilter, RedriveDecision, RedrivePlanner, Redriven};
 use streams_core::processor::{Decision, ErrorContext, HandlerResponse, ProcessingHandler};
+use streams_core::test_driver::planned_topology;
 
 use super::*;
 use crate::common::pipe;
@@ -100,8 +101,7 @@ fn drops_of(build: Build) -> Vec<(DropReason, i64)> {
         b.stream::<String, i64>("prices").for_each(|_, _| {});
         build(b, &b.stream("in"));
     });
-    if driver
-        .plan()
+    if planned_topology(&driver)
         .subtopologies
         .iter()
         .any(|sub| sub.source_topics.contains_key("other"))

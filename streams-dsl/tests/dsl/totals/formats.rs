@@ -2,12 +2,14 @@
 
 use streams_core::TopicPartition;
 use streams_core::codec::CommitMetadata;
+use streams_core::test_driver::broker_of;
+use streams_core::topology::plan_of;
 
 use super::*;
 use crate::common::pipe;
 
 pub(super) fn entry(driver: &TopologyTestDriver, topic: &str, key: &str) -> Option<i64> {
-    let (_, text) = driver.broker().committed(&TopicPartition::new(topic, 0)).unwrap();
+    let (_, text) = broker_of(driver).committed(&TopicPartition::new(topic, 0)).unwrap();
     CommitMetadata::decode(text).unwrap().entries.get(key).copied()
 }
 
@@ -51,7 +53,7 @@ fn an_id_per_key_keeps_its_format() {
 #[test]
 fn a_repartitioned_future_row_keeps_its_format() {
     let (config, build) = (defaults().repartition_packing(false), future_rows::TOPOLOGIES[2]);
-    let plan = built(build).plan("app", &Default::default()).unwrap();
+    let plan = plan_of(&built(build), "app", &Default::default()).unwrap();
     let topic = plan
         .subtopologies
         .iter()

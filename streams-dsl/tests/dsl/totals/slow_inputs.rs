@@ -6,7 +6,7 @@ use streams_core::TopicPartition;
 use streams_core::codec::{CommitMetadata, WindowKey};
 use streams_core::fetch::{PartitionBatch, PartitionId};
 use streams_core::reshard::{Facts, Plan, ReshardBlocker};
-use streams_core::topology::InternalTopicDefaults;
+use streams_core::topology::{InternalTopicDefaults, plan_of};
 use streams_core::upgrade::GroupOffset;
 
 use super::processors::with_store;
@@ -126,7 +126,7 @@ fn a_suppress_that_cannot_follow_its_windows_is_rejected_in_arrival_order() {
 #[test]
 fn a_reshard_skips_no_window_that_a_join_awaits() {
     let topology = built(topology(COMBINATIONS[0])).with_time_settings(&defaults());
-    let planned = topology.plan("new", &InternalTopicDefaults::default()).unwrap();
+    let planned = plan_of(&topology, "new", &InternalTopicDefaults::default()).unwrap();
     let mut facts = Facts {
         application_id: "old".into(),
         ..Facts::default()

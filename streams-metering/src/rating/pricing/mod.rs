@@ -32,6 +32,7 @@ use super::segments::{Segment, Segments};
 use super::span::{OwnPeriod, Span};
 use super::tally::LineKey;
 use crate::account::LineTotal;
+use crate::decimal::allocate;
 use crate::meter::Aggregation;
 use crate::{Decimal, Line, LineKind, PricePlan, Quantity, Time};
 
@@ -148,7 +149,7 @@ impl Pass<'_> {
         }
         let quantities = self.usages(run).into_iter().map(|usage| usage.quantity);
         let weights = Vec::from_iter(quantities.map(|quantity| quantity.max(Decimal::default())));
-        amount.allocate(&weights, rounding.places).unwrap_or_else(|_| {
+        allocate(&amount, &weights, rounding.places).unwrap_or_else(|_| {
             let (first, zero) = (run.first_key(), Decimal::default().round(rounding));
             let parts = run.keys().map(|key| if Some(key) == first { &amount } else { &zero });
             parts.cloned().collect()

@@ -15,7 +15,9 @@ use std::sync::Mutex;
 use std::thread;
 
 use fastrand::Rng;
+use streams_core::test_driver::broker_of;
 use streams_dsl::prelude::*;
+use streams_metering::inspect::{is_conserved, slice_facts};
 use streams_metering::*;
 
 use self::history::{History, Input};
@@ -38,10 +40,12 @@ fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &
         .chain([Meter::count("count")])
         .filter(|meter| history.meters.contains(&meter.name()));
     let meters = meters.map(|meter| meter.group_by(["group"]));
-    let metering = Metering::new()
-        .grace(DAY)
-        .spread_closing(random.choice([0, 1, 500]).unwrap() * 10 * MINUTE, Time(0))
-        .slice_facts(random.choice([1, 3, 30_000]).unwrap());
+    let metering = slice_facts(
+        Metering::new()
+            .grace(DAY)
+            .spread_closing(random.choice([0, 1, 500]).unwrap() * 10 * MINUTE, Time(0)),
+        random.choice([1, 3, 30_000]).unwrap(),
+    );
     let counts_usage = random.bool();
     let metering = meters.fold(metering, Metering::meter);
     let config = StreamsConfig::new("billing", "localhost:9092").processing_order(order);
@@ -171,15 +175,11 @@ fn check(seed: u64) -> [usize; 3] {
         for alert in service.read::<Alert>("alerts") {
             assert!(ids.insert(alert.id.clone()), "{} twice", alert.id);
         }
-        for (_, record) in service
-            .driver
-            .broker()
-            .read_committed("billing-metering-periods-changelog")
-        {
+        for (_, record) in broker_of(&service.driver).read_committed("billing-metering-periods-changelog") {
             let period = record
                 .value
                 .map(|json| serde_json::from_slice::<Period>(&json).unwrap());
-            assert!(period.is_none_or(|period| period.counts.is_conserved()));
+            assert!(period.is_none_or(|period| is_conserved(&period.counts)));
         }
         // Every period has expired, and with it its facts, tallies and statements.
         let rows = service

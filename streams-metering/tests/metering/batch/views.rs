@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use streams_metering::inspect::ACCOUNTS_STORE;
 use streams_metering::*;
 
 use super::history::DAY_MS;

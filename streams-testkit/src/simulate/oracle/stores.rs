@@ -9,6 +9,7 @@ use streams_core::fetch::PartitionId;
 use streams_core::restore::{BufferedRows, replay_all};
 use streams_core::runtime::ChangelogRestore;
 use streams_core::test_driver::{Log, batch_of};
+use streams_core::topology::find_store;
 use streams_core::{Error, TaskId, TopicPartition};
 use streams_state::{
     Cleanup, Direction, KeyValueStore as _, StateError, StoreKind, StoreMetadata, StoreSpec, TaskState,
@@ -156,7 +157,7 @@ pub(super) fn replayed(
     world: &World<'_>,
 ) -> ProcessResult<TaskState> {
     let specs: Vec<StoreSpec> = state.specs().map(|(_, spec)| spec.clone()).collect();
-    let factory = world.scenario.topology.store(store).map(|store| &store.factory);
+    let factory = find_store(&world.scenario.topology, store).map(|store| &store.factory);
     let timestamped = factory.is_none_or(|factory| factory.is_timestamped());
     let buffers = factory.is_some_and(|factory| factory.is_suppress_buffer());
     let mut fresh = TaskState::in_memory("replayed", specs).map_err(of_store)?;

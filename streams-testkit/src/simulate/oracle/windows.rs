@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core::topology::store_spec;
 use streams_state::StoreKind;
 use streams_state::codec::window_key::WindowKey;
 
@@ -48,7 +49,7 @@ pub(super) fn of(world: &World<'_>) -> BTreeMap<String, LoggedWindows> {
             retention_ms,
             retain_duplicates: false,
             ..
-        }) = world.scenario.topology.store_spec(&store).map(|spec| spec.kind)
+        }) = store_spec(&world.scenario.topology, &store).map(|spec| spec.kind)
         else {
             continue;
         };

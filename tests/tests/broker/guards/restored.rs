@@ -4,10 +4,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use streams_core::codec::{MOVED, RestoreMarks, UNFINISHED_RESTORE};
+use streams_core::config::parse_optimization;
+use streams_dsl::TopologyConfig;
 use streams_dsl::prelude::*;
 use streams_dsl::redrive::{Redrive, RedriveRisk};
 use streams_dsl::savepoint::{Restore, Save, Savepoints};
-use streams_dsl::{Optimization, TopologyConfig};
 use streams_snapshots::{ObjectSnapshots, savepoint_storage};
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, stop, wait_error, wait_running};
@@ -232,7 +233,7 @@ fn a_snapshot_from_before_the_restore_is_ignored() {
         .group_by_key()
         .count(Materialized::named("unlogged").without_logging());
     updates.to_stream().to(app.name("out"));
-    let optimization = Optimization::parse("reuse.ktable.source.topics").unwrap();
+    let optimization = parse_optimization("reuse.ktable.source.topics").unwrap();
     let topology = builder
         .build_with(&TopologyConfig {
             optimization,

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use streams_core::kafka::reshard::Reshard;
 use streams_dsl::lock::TopologyLock;
-use streams_dsl::reshard::Reshard;
 use streams_dsl::{
     Grouped, KStream, KafkaStreams, Materialized, Repartitioned, StreamsBuilder, StreamsConfig, Topology,
 };

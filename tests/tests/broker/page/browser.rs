@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Result;
+use streams_core::topology::nodes_of;
 use streams_testkit::{Kafka, KafkaOptions};
 use streams_tests::browser::Browser;
 use streams_tests::certificates::Authority;
@@ -45,7 +46,7 @@ fn the_page_draws_the_billing_example_with_its_rates_and_dead_letters() -> Resul
         serve: None,
     };
     let topology = topology::build(&names, Arc::new(|| {}))?;
-    let nodes = topology.nodes().len();
+    let nodes = nodes_of(&topology).len();
     let streams = KafkaStreams::new(topology, run::config(&options)?)?;
     let server = StateServer::of(&streams).listen_on_loopback(0)?;
     streams.start()?;

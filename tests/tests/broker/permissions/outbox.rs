@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use streams_outbox::relay::choose::Retry;
+use streams_outbox::Retry;
 use streams_outbox::{Database, Outbox, OutboxEvent, Relay, RelayConfig};
 use streams_testkit::wait_until;
 use streams_tests::acls::{Operation, Resource, deny};

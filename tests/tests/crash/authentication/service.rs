@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_dsl::StreamsBuilder;
+use streams_http::internal::SCOPES;
 use streams_http::{Scope, Security, StateServer};
 use streams_metering::{CloudEvent, Meter, Metering};
 use streams_testkit::{ChildApp, RunningApp, is_child_of_test};
@@ -25,8 +26,8 @@ const NEVER_JOINS: &str = "NEVER_JOINS";
 
 /// The variables with tokens. Each one's token is its own name.
 pub(super) const VARIABLES: [(&str, &[Scope]); 6] = [
-    ("INSTANCE_TOKEN", Scope::ALL),
-    ("INSTANCE_TOKEN_NEXT", Scope::ALL),
+    ("INSTANCE_TOKEN", SCOPES),
+    ("INSTANCE_TOKEN_NEXT", SCOPES),
     ("INSTANCE_TOKEN_READ", &[Scope::Read]),
     ("INSTANCE_TOKEN_EVENTS", &[Scope::SendEvents]),
     ("INSTANCE_TOKEN_ACCOUNTS", &[Scope::ManageAccounts]),

@@ -2,6 +2,7 @@
 
 use streams_core::kafka::reset::Reset;
 use streams_dsl::StreamsConfig;
+use streams_metering::inspect::period_boundary;
 
 use super::*;
 
@@ -101,7 +102,7 @@ fn statements_are_explained_and_an_altered_one_is_found() {
 
 #[test]
 fn suggested_replay_explains_an_expired_period_and_cleans_up() {
-    let (service, start) = (Service::new(), MONTHS.boundary(0));
+    let (service, start) = (Service::new(), period_boundary(&MONTHS, 0));
     service.send("accounts", [subscription("acme", start, &sample::pay_as_you_go())]);
     service.send("usage", [event("acme", "long-ago", start.0 + DAY_MS, 1_000_000)]);
     let cutover = format!("--set=log.time.cutover={}", now_ms() + 1);

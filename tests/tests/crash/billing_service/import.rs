@@ -1,6 +1,7 @@
 //! History on the topics: sorted by `import`, or unsorted.
 
 use streams_metering::Decimal;
+use streams_metering::inspect::{period_boundary, period_index};
 
 use super::*;
 
@@ -8,8 +9,8 @@ const CUSTOMERS: [&str; 2] = ["acme", "globex"];
 
 /// Returns the starts of the six months before the last one.
 fn months(service: &Service) -> Vec<Time> {
-    let last = MONTHS.index_of(service.last_month);
-    Vec::from_iter((last - 6..last).map(|index| MONTHS.boundary(index)))
+    let last = period_index(&MONTHS, service.last_month);
+    Vec::from_iter((last - 6..last).map(|index| period_boundary(&MONTHS, index)))
 }
 
 /// Returns events of 3.00 in each month, customer by customer.

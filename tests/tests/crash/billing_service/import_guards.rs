@@ -1,13 +1,14 @@
 //! Mistakes that must not spoil an import.
 
 use streams_metering::Decimal;
+use streams_metering::inspect::{period_boundary, period_index};
 
 use super::*;
 
 /// Writes six months of history, and returns the arguments that import it. `acme` uses 100 in each of five months. `globex`
 /// pays a fee of 30, and pauses for two months. It is alone in its task, which therefore gets no usage.
 fn history(service: &Service<'_>, more_usage: &[u8]) -> [String; 3] {
-    let month = |index| MONTHS.boundary(MONTHS.index_of(service.last_month) - 5 + index);
+    let month = |index| period_boundary(&MONTHS, period_index(&MONTHS, service.last_month) - 5 + index);
     let plan = |fee: i64| {
         json!({"name": "team", "version": 1, "currency": "USD", "fee": fee,
         "charges": [{"meter": "input_tokens", "price": {"per_unit": 1}}]})
@@ -129,7 +130,7 @@ fn invalid_lines_are_named_or_skipped() {
 #[test]
 fn usage_without_a_subscription_is_named() {
     let service = Service::new();
-    let month = |index| MONTHS.boundary(MONTHS.index_of(service.last_month) - 5 + index).0 + DAY_MS;
+    let month = |index| period_boundary(&MONTHS, period_index(&MONTHS, service.last_month) - 5 + index).0 + DAY_MS;
     let [repaired, mut replacement] = [(); 2].map(|()| event("Acme", "repaired", month(1), 1));
     replacement["subject"] = "acme".into();
     let amendment = json!({"specversion": "1.0", "source": "support", "id": "1", "type": "metering.amend",

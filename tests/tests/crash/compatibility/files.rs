@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use streams_core::StoredTask;
 use streams_core::codec::CommitMetadata;
 use streams_core::snapshots::{SnapshotOwner, SnapshotStore as _, SnapshotWanted, Transfer};
+use streams_core::topology::outline_of;
 use streams_core::upgrade::SavedGroup;
+use streams_dsl::TaskId;
 use streams_dsl::lock::TopologyLock;
-use streams_dsl::{StoredTask, TaskId};
 use streams_snapshots::ObjectSnapshots;
 use streams_state::{ChangelogFacts, Cleanup, StoreKind};
 
@@ -47,7 +49,7 @@ fn the_released_lockfile_matches_the_topology_that_the_current_code_builds() {
     let current = TopologyLock::of(&topology(FIXTURE_ID)).unwrap();
     let words = |line: &String| line.split(' ').map(str::to_owned).collect::<BTreeSet<_>>();
     let lines = |outline: &[String]| outline.iter().map(words).collect::<BTreeSet<_>>();
-    assert_eq!(lines(&current.outline(FIXTURE_ID)), lines(&saved.topology));
+    assert_eq!(lines(&outline_of(&current, FIXTURE_ID)), lines(&saved.topology));
 }
 
 #[test]

@@ -4,9 +4,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use streams_core::StoredTask;
+use streams_core::topology::store_spec;
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::upgrade::{Outcome, Upgrade};
-use streams_dsl::{ProcessingOrder, StoredTask, StreamsConfig};
+use streams_dsl::{ProcessingOrder, StreamsConfig};
 use streams_state::{EpochMetadata, StateDirectory, StateDirectoryConfig, StoreMetadata, TaskState};
 use streams_testkit::{Kafka, NewRecord};
 
@@ -169,7 +171,7 @@ fn forget_topic_ids(state_dir: &Path) -> Vec<String> {
     for path in StoredTask::folders(state_dir, FIXTURE_ID).unwrap() {
         let stored = StoredTask::open(&path).unwrap();
         let stores = stored.stores().iter();
-        let specs = stores.map(|store| topology.store_spec(&store.name).unwrap().clone());
+        let specs = stores.map(|store| store_spec(&topology, &store.name).unwrap().clone());
         let mut state = TaskState::open(&directory, stored.name(), specs.collect()).unwrap();
         assert_eq!(state.was_set_aside(), None);
         let mut epoch = EpochMetadata::default();

@@ -1,6 +1,7 @@
 use std::ffi::OsString;
 
 use super::Properties;
+use crate::config;
 use crate::config::{ClientIds, StreamsConfig};
 
 fn pairs(contents: &[u8]) -> Vec<String> {
@@ -121,7 +122,7 @@ fn a_wrong_variable_is_named() {
     }
     let config = config().with_env(owned(&[("STREAMS_TOPIC_IN", "orders")])).unwrap();
     assert!(config.validate().unwrap()[0].message.contains("STREAMS_TOPIC_IN"));
-    assert!(config.topic_configs().is_empty());
+    assert!(config::topic_configs(&config).is_empty());
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Tests how client settings are handled.
 
 use super::*;
+use crate::config;
 
 #[test]
 fn most_specific_client_prefix_wins() {
@@ -55,7 +56,7 @@ fn main_consumer_has_the_required_properties() {
         ("statistics.interval.ms", "5000"),
     ];
     let ids = ClientIds::new(&config(), "p");
-    let ours = config().main_consumer_properties(&ids, 1);
+    let ours = config::main_consumer_properties(&config(), &ids, 1);
     assert_eq!(ours, expected.map(|(name, value)| (name.to_owned(), value.to_owned())));
 }
 

@@ -66,7 +66,7 @@ impl Clocks {
 
 /// Returns the value of a clock by which rows may be deleted. Under at-least-once, that is the committed one.
 pub fn expiry_time_ms(cx: &mut TaskContext, time: OperatorTime) -> i64 {
-    cx.outlived(|cx| cx.observed(time))
+    cx.outlived(|cx| observed(cx, time))
 }
 
 /// Keeps what the operator of `clock` has closed from opening again if its grace period is lengthened. `open_from` returns
@@ -87,24 +87,6 @@ pub(crate) fn may_repeat(cx: &TaskContext) -> bool {
 }
 
 impl TaskContext {
-    /// Returns an operator's clock: the highest event time it has seen. It starts at the value committed under `key`,
-    /// so it migrates with the task and rolls back on abort. Keep `key` short: it is stored in the commit metadata.
-    pub fn operator_time(&mut self, key: &str) -> OperatorTime {
-        if let Some(clock) = self.open_clock(key) {
-            return clock;
-        }
-        let Clocks { operators, known, .. } = &mut self.clocks;
-        let time_ms = known.get(key).copied().unwrap_or(-1);
-        operators.push(OperatorClock {
-            key: key.into(),
-            time_ms,
-            committed_ms: time_ms,
-            hold: (self.source.plan.as_ref()).map_or((0, false), |plan| plan.clock_hold(key)),
-            timeline: (self.source.plan.as_ref()).map_or(Timeline::Task, |plan| plan.timelines.of_clock(key)),
-        });
-        OperatorTime(operators.len() - 1)
-    }
-
     /// Returns a clock if a node has already asked for it.
     pub(super) fn open_clock(&self, key: &str) -> Option<OperatorTime> {
         let mut clocks = self.clocks.operators.iter();
@@ -129,36 +111,10 @@ impl TaskContext {
             self.open_problem(&name);
         }
         for key in carried {
-            self.operator_time(&key);
+            operator_time(self, &key);
         }
         self.clocks.committed_stream_time_ms = stream_time_ms;
         self.clocks.repeats = repeats;
-    }
-
-    /// Advances an operator's clock to a record's timestamp, and returns the clock (ms since the Unix epoch). In event-time
-    /// order, a clock downstream of an operator that buffers records does not pass the watermark. In log-time order, no clock
-    /// does, and that of an operator with a watermark equals it.
-    pub fn observe(&mut self, time: OperatorTime, timestamp_ms: i64) -> i64 {
-        let Some(clock) = self.clocks.operators.get(time.0) else {
-            return timestamp_ms;
-        };
-        let (hold_ms, is_bounded) = clock.hold;
-        let watermark_ms = self.source.time_of(clock.timeline).saturating_sub(hold_ms);
-        let time_ms = match (self.log_time_ms().is_some(), is_bounded) {
-            (true, true) => watermark_ms,
-            (true, false) => timestamp_ms.min(watermark_ms),
-            (false, true) if hold_ms > 0 => timestamp_ms.min(watermark_ms),
-            (false, _) => timestamp_ms.min(self.source.history_limit_ms()),
-        };
-        self.advance_clock(time, time_ms)
-    }
-
-    /// Advances an operator's clock regardless of the watermark, and returns the clock (ms since the Unix epoch).
-    pub fn advance_clock(&mut self, time: OperatorTime, timestamp_ms: i64) -> i64 {
-        self.clocks.operators.get_mut(time.0).map_or(timestamp_ms, |clock| {
-            clock.time_ms = clock.time_ms.max(timestamp_ms);
-            clock.time_ms
-        })
     }
 
     /// Sets an entry that is not a time.
@@ -166,22 +122,6 @@ impl TaskContext {
         if let Some(clock) = self.clocks.operators.get_mut(time.0) {
             clock.time_ms = value;
         }
-    }
-
-    /// Reads an operator's clock; -1 before its first record.
-    #[must_use]
-    pub fn observed(&self, time: OperatorTime) -> i64 {
-        let clock = self.clocks.operators.get(time.0);
-        clock.map_or(-1, |clock| match self.clocks.as_committed {
-            true => clock.committed_ms,
-            false => clock.time_ms,
-        })
-    }
-
-    /// Declares that the operator of `clock` drops records older than `cutoff(its clock)`. An application with a dead-letter
-    /// topic commits that time, so that `streams dlq redrive` can tell which records would be late.
-    pub fn add_late_cutoff(&mut self, clock: OperatorTime, cutoff: impl Fn(i64) -> i64 + 'static) {
-        self.add_cutoff(LATE_BEFORE, clock, cutoff);
     }
 
     pub(crate) fn add_cutoff(&mut self, prefix: &str, clock: OperatorTime, at: impl Fn(i64) -> i64 + 'static) {
@@ -200,7 +140,7 @@ impl TaskContext {
         let key = self.entry_of(clock, MetadataKey::Closed.text());
         let committed_ms = self.clocks.known.get(&key).copied().unwrap_or(0);
         // A tool may have reset the clock.
-        committed_ms.min(self.observed(clock).saturating_add(1))
+        committed_ms.min(observed(self, clock).saturating_add(1))
     }
 
     /// Returns the value that the entry `<prefix><store>` had when the task was created.
@@ -272,4 +212,64 @@ impl TaskContext {
         self.clocks.as_committed = false;
         answer
     }
+}
+
+/// Returns an operator's clock: the highest event time it has seen. It starts at the value committed under `key`,
+/// so it migrates with the task and rolls back on abort. Keep `key` short: it is stored in the commit metadata.
+pub fn operator_time(cx: &mut TaskContext, key: &str) -> OperatorTime {
+    if let Some(clock) = cx.open_clock(key) {
+        return clock;
+    }
+    let Clocks { operators, known, .. } = &mut cx.clocks;
+    let time_ms = known.get(key).copied().unwrap_or(-1);
+    operators.push(OperatorClock {
+        key: key.into(),
+        time_ms,
+        committed_ms: time_ms,
+        hold: (cx.source.plan.as_ref()).map_or((0, false), |plan| plan.clock_hold(key)),
+        timeline: (cx.source.plan.as_ref()).map_or(Timeline::Task, |plan| plan.timelines.of_clock(key)),
+    });
+    OperatorTime(operators.len() - 1)
+}
+
+/// Advances an operator's clock to a record's timestamp, and returns the clock (ms since the Unix epoch). In event-time
+/// order, a clock downstream of an operator that buffers records does not pass the watermark. In log-time order, no clock
+/// does, and that of an operator with a watermark equals it.
+pub fn observe(cx: &mut TaskContext, time: OperatorTime, timestamp_ms: i64) -> i64 {
+    let Some(clock) = cx.clocks.operators.get(time.0) else {
+        return timestamp_ms;
+    };
+    let (hold_ms, is_bounded) = clock.hold;
+    let watermark_ms = cx.source.time_of(clock.timeline).saturating_sub(hold_ms);
+    let time_ms = match (cx.log_time_ms().is_some(), is_bounded) {
+        (true, true) => watermark_ms,
+        (true, false) => timestamp_ms.min(watermark_ms),
+        (false, true) if hold_ms > 0 => timestamp_ms.min(watermark_ms),
+        (false, _) => timestamp_ms.min(cx.source.history_limit_ms()),
+    };
+    advance_clock(cx, time, time_ms)
+}
+
+/// Advances an operator's clock regardless of the watermark, and returns the clock (ms since the Unix epoch).
+pub fn advance_clock(cx: &mut TaskContext, time: OperatorTime, timestamp_ms: i64) -> i64 {
+    cx.clocks.operators.get_mut(time.0).map_or(timestamp_ms, |clock| {
+        clock.time_ms = clock.time_ms.max(timestamp_ms);
+        clock.time_ms
+    })
+}
+
+/// Reads an operator's clock; -1 before its first record.
+#[must_use]
+pub fn observed(cx: &TaskContext, time: OperatorTime) -> i64 {
+    let clock = cx.clocks.operators.get(time.0);
+    clock.map_or(-1, |clock| match cx.clocks.as_committed {
+        true => clock.committed_ms,
+        false => clock.time_ms,
+    })
+}
+
+/// Declares that the operator of `clock` drops records older than `cutoff(its clock)`. An application with a dead-letter
+/// topic commits that time, so that `streams dlq redrive` can tell which records would be late.
+pub fn add_late_cutoff(cx: &mut TaskContext, clock: OperatorTime, cutoff: impl Fn(i64) -> i64 + 'static) {
+    cx.add_cutoff(LATE_BEFORE, clock, cutoff);
 }

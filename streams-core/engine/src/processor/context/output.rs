@@ -102,23 +102,6 @@ impl OutputLimits {
 }
 
 impl TaskContext {
-    /// Writes a record to a topic, partitioned as in Java: by the key's murmur2 hash, or by the client for a null key.
-    ///
-    /// # Errors
-    /// Fails if the topic does not accept the record and the production handler returns `Fail`, or if the record is older
-    /// than the topic's retention and `stop.on.expired.output` is set.
-    pub fn emit<'h>(
-        &mut self,
-        topic: &str,
-        timestamp_ms: i64,
-        key: Option<&[u8]>,
-        value: Option<&[u8]>,
-        headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
-    ) -> ProcessResult {
-        let partition = self.partition_of(topic, key);
-        self.emit_to(topic, partition, timestamp_ms, key, value, headers)
-    }
-
     fn partition_of(&self, topic: &str, key: Option<&[u8]>) -> i32 {
         match (key, self.topics.partitions(topic)) {
             (Some(key), Some(count)) => partition_for_key(key, count),
@@ -129,7 +112,7 @@ impl TaskContext {
     /// Writes a dead letter. If its topic does not accept it or would delete it at once, it is shortened or given the
     /// current time. No handler can skip it.
     pub(in crate::processor) fn emit_dead_letter(&mut self, letter: &DeadLetter) -> ProcessResult {
-        let output = self.output_topic(&letter.topic);
+        let output = output_topic(self, &letter.topic);
         let mut letter = Cow::Borrowed(letter);
         if let Some(limits) = self.output_limits.get_mut(output.0 as usize)
             && !limits.retention.covers(letter.timestamp_ms, self.now_ms)
@@ -157,9 +140,7 @@ impl TaskContext {
     }
 
     /// Writes a record for one partition of a topic.
-    ///
-    /// # Errors
-    /// As [`emit`](Self::emit).
+    #[cfg(test)]
     pub(crate) fn emit_to<'h>(
         &mut self,
         topic: &str,
@@ -169,48 +150,8 @@ impl TaskContext {
         value: Option<&[u8]>,
         headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
     ) -> ProcessResult {
-        let output = self.output_topic(topic);
-        self.emit_on(output, partition, timestamp_ms, key, value, headers)
-    }
-
-    /// Returns a handle to an output topic. Look it up once and reuse it for every record.
-    pub fn output_topic(&mut self, topic: &str) -> OutputTopic {
-        let number = self.outbox.topic(topic);
-        if self.output_limits.len() == number as usize {
-            let limits = OutputLimits::new(&self.topics, topic.into(), false);
-            self.screens_input |= limits.topic.has_rejected(self.now_ms) && !limits.topic.rejected.row_times.is_empty();
-            self.output_limits.push(limits);
-        }
-        OutputTopic(number)
-    }
-
-    /// Writes a record of bytes to a topic, given its [handle](Self::output_topic).
-    ///
-    /// # Errors
-    /// As [`emit`](Self::emit).
-    #[inline]
-    pub fn emit_on<'h>(
-        &mut self,
-        topic: OutputTopic,
-        partition: i32,
-        timestamp_ms: i64,
-        key: Option<&[u8]>,
-        value: Option<&[u8]>,
-        headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
-    ) -> ProcessResult {
-        let mark = self.outbox.mark();
-        match self.push(topic.0, partition, timestamp_ms, key, value, headers, 0) {
-            Ok(()) => {
-                self.counters.produced_records += 1;
-                match self.output_limits.get(topic.0 as usize) {
-                    Some(limits) if !limits.retention.covers(timestamp_ms, self.now_ms) => {
-                        self.check_retention(topic, timestamp_ms, mark)
-                    }
-                    _ => Ok(()),
-                }
-            }
-            Err(rejected) => self.handle_rejected(&rejected),
-        }
+        let output = output_topic(self, topic);
+        emit_on(self, output, partition, timestamp_ms, key, value, headers)
     }
 
     /// Reports the record after `mark` if it has expired. If that must stop the thread, removes it and fails in a way that
@@ -356,5 +297,46 @@ impl TaskContext {
         }
         self.outbox.truncate(mark);
         Err(Box::new(rejected))
+    }
+}
+
+/// Returns a handle to an output topic. Look it up once and reuse it for every record.
+pub fn output_topic(cx: &mut TaskContext, topic: &str) -> OutputTopic {
+    let number = cx.outbox.topic(topic);
+    if cx.output_limits.len() == number as usize {
+        let limits = OutputLimits::new(&cx.topics, topic.into(), false);
+        cx.screens_input |= limits.topic.has_rejected(cx.now_ms) && !limits.topic.rejected.row_times.is_empty();
+        cx.output_limits.push(limits);
+    }
+    OutputTopic(number)
+}
+
+/// Writes a record of bytes to a topic, given its [handle].
+///
+/// # Errors
+/// Fails if the topic does not accept the record and the production handler returns `Fail`, or if the record is older
+/// than the topic's retention and `stop.on.expired.output` is set.
+#[inline]
+pub fn emit_on<'h>(
+    cx: &mut TaskContext,
+    topic: OutputTopic,
+    partition: i32,
+    timestamp_ms: i64,
+    key: Option<&[u8]>,
+    value: Option<&[u8]>,
+    headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
+) -> ProcessResult {
+    let mark = cx.outbox.mark();
+    match cx.push(topic.0, partition, timestamp_ms, key, value, headers, 0) {
+        Ok(()) => {
+            cx.counters.produced_records += 1;
+            match cx.output_limits.get(topic.0 as usize) {
+                Some(limits) if !limits.retention.covers(timestamp_ms, cx.now_ms) => {
+                    cx.check_retention(topic, timestamp_ms, mark)
+                }
+                _ => Ok(()),
+            }
+        }
+        Err(rejected) => cx.handle_rejected(&rejected),
     }
 }

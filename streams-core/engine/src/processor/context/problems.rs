@@ -5,7 +5,8 @@ use std::rc::Rc;
 use super::{OperatorTime, TaskContext};
 use crate::codec::reports::problem_keys;
 use crate::error::BoxError;
-use crate::metrics::{Problem, ProblemCount};
+use crate::metrics::{Problem, ProblemCount, problem_count};
+use crate::processor::operator;
 
 /// How often watched problems are measured, in milliseconds.
 const CHECK_INTERVAL_MS: i64 = 5_000;
@@ -30,13 +31,13 @@ impl TaskContext {
     /// Adds cases of a problem. They are reported until there has been none for 24 hours.
     pub fn count_problem(&mut self, problem: &Problem, cases: u64) {
         let reported = self.open_problem(problem.name);
-        let (count, last_ms) = (self.observed(reported.count), self.last_case_ms(&reported));
+        let (count, last_ms) = (operator::observed(self, reported.count), self.last_case_ms(&reported));
         let total = ProblemCount::recent(count, last_ms, self.now_ms).saturating_add(cases);
         self.set_clock(reported.count, i64::try_from(total).unwrap_or(i64::MAX));
-        self.advance_clock(reported.last, self.now_ms);
+        operator::advance_clock(self, reported.last, self.now_ms);
         let mut published = self.meters.problems.borrow_mut();
         match published.iter_mut().find(|it| it.name == problem.name) {
-            Some(known) => (known.count, known.last_ms) = (total, Some(self.observed(reported.last))),
+            Some(known) => (known.count, known.last_ms) = (total, Some(operator::observed(self, reported.last))),
             None => published.push(self.problem_count(&reported)),
         }
     }
@@ -60,7 +61,7 @@ impl TaskContext {
         if let Some(known) = self.problems.all.iter().find(|it| &*it.name == name) {
             return known.clone();
         }
-        let [count, last] = problem_keys(self.task(), name).map(|key| self.operator_time(&key));
+        let [count, last] = problem_keys(self.task(), name).map(|key| operator::operator_time(self, &key));
         let (name, measure) = (name.into(), None);
         let reported = Reported {
             name,
@@ -74,11 +75,16 @@ impl TaskContext {
 
     fn problem_count(&self, reported: &Reported) -> ProblemCount {
         let last_ms = self.last_case_ms(reported);
-        ProblemCount::new(&reported.name, self.observed(reported.count), last_ms, self.now_ms)
+        problem_count(
+            &reported.name,
+            operator::observed(self, reported.count),
+            last_ms,
+            self.now_ms,
+        )
     }
 
     fn last_case_ms(&self, reported: &Reported) -> Option<i64> {
-        Some(self.observed(reported.last)).filter(|last_ms| *last_ms >= 0)
+        Some(operator::observed(self, reported.last)).filter(|last_ms| *last_ms >= 0)
     }
 
     /// Measures and publishes the problems if that is due. Returns whether a count must be committed.
@@ -89,7 +95,7 @@ impl TaskContext {
         self.problems.due_ms = self.now_ms.saturating_add(CHECK_INTERVAL_MS);
         let (all, mut has_changed) = (self.problems.all.clone(), false);
         for reported in &all {
-            let before = self.observed(reported.count).max(0);
+            let before = operator::observed(self, reported.count).max(0);
             let measured = match reported.measure.as_ref().map(|measure| measure(self)) {
                 Some(Ok(count)) => i64::try_from(count).unwrap_or(i64::MAX),
                 Some(Err(error)) => {
@@ -99,7 +105,7 @@ impl TaskContext {
                 // A problem that no processor watches any more has no cases.
                 None => i64::try_from(self.problem_count(reported).count)
                     .ok()
-                    .filter(|_| self.observed(reported.last) >= 0)
+                    .filter(|_| operator::observed(self, reported.last) >= 0)
                     .unwrap_or(0),
             };
             if measured != before {

@@ -17,21 +17,19 @@ pub fn clock_lead_ms(cx: &TaskContext) -> i64 {
     cx.source.clock_skew_ms.min(0).saturating_neg()
 }
 
-impl TaskContext {
-    /// Makes the runtime update [`input_drained_at_ms`](Self::input_drained_at_ms) every `interval_ms` milliseconds.
-    /// Each update costs the stream thread one `OffsetFetch` request and one `ListOffsets` request per broker.
-    pub fn track_input_progress(&mut self, interval_ms: i64) {
-        let current = self.progress.poll_interval_ms.unwrap_or(i64::MAX);
-        self.progress.poll_interval_ms = Some(current.min(interval_ms));
-    }
+/// Makes the runtime update [`input_drained_at_ms`] every `interval_ms` milliseconds.
+/// Each update costs the stream thread one `OffsetFetch` request and one `ListOffsets` request per broker.
+pub fn track_input_progress(cx: &mut TaskContext, interval_ms: i64) {
+    let current = cx.progress.poll_interval_ms.unwrap_or(i64::MAX);
+    cx.progress.poll_interval_ms = Some(current.min(interval_ms));
+}
 
-    /// Returns the latest wall-clock time (ms since the Unix epoch) for which the brokers have confirmed that no input is
-    /// waiting: every record that was then in this task's topics, or in any topic upstream of them, has been processed.
-    ///
-    /// The time stops advancing during a backlog, while a broker is unreachable, and while an upstream task is blocked.
-    /// It is `None` until the first confirmation after [`track_input_progress`](Self::track_input_progress).
-    #[must_use]
-    pub fn input_drained_at_ms(&self) -> Option<i64> {
-        self.progress.drained_at_ms
-    }
+/// Returns the latest wall-clock time (ms since the Unix epoch) for which the brokers have confirmed that no input is
+/// waiting: every record that was then in this task's topics, or in any topic upstream of them, has been processed.
+///
+/// The time stops advancing during a backlog, while a broker is unreachable, and while an upstream task is blocked.
+/// It is `None` until the first confirmation after [`track_input_progress`].
+#[must_use]
+pub fn input_drained_at_ms(cx: &TaskContext) -> Option<i64> {
+    cx.progress.drained_at_ms
 }

@@ -1,7 +1,7 @@
 //! The source time of a task that processes in event-time or log-time order.
 
 mod extra_holds;
-mod followers;
+pub(crate) mod followers;
 pub(crate) mod future;
 
 use std::collections::BTreeMap;
@@ -15,6 +15,7 @@ use crate::codec::SourceTime;
 use crate::config::ProcessingOrder;
 use crate::error::ProcessResult;
 use crate::order::{OrderPlan, Timeline};
+use crate::processor::operator;
 
 /// An operator that emits results when its event time reaches a certain point, such as the end of a window.
 pub trait EventTimer {
@@ -124,14 +125,9 @@ impl SourceClock {
 }
 
 impl TaskContext {
-    /// Returns the event time (ms since the Unix epoch) up to which the input of `node` is complete: later records are older
-    /// only if they were out of order in their own source partition, or reached it after `max.input.delay.ms`. In log-time order,
-    /// it is the log time up to which the input has been processed.
-    ///
-    /// Returns `None` in arrival order, before the task's first record, and downstream of a processor or a stream of late
-    /// records, which can forward any timestamp.
+    /// Returns the [watermark](crate::processor::ProcessorContext::watermark_ms) of `node`.
     #[must_use]
-    pub fn watermark_of(&self, node: &str) -> Option<i64> {
+    pub(crate) fn watermark_of(&self, node: &str) -> Option<i64> {
         let time_ms = self
             .source
             .time_of(self.source.timeline_of(node))
@@ -157,12 +153,6 @@ impl TaskContext {
         }
     }
 
-    /// Keeps timestamps after `latest_ms` from advancing the task's stream time. An operator calls this if it drops such records
-    /// because their windows would overflow.
-    pub fn limit_stream_time(&mut self, latest_ms: i64) {
-        self.source.latest_ms = self.source.latest_ms.min(latest_ms);
-    }
-
     /// Returns the timestamp with which a record is written to an output topic.
     #[inline]
     pub(crate) fn output_timestamp_ms(&self, topic: &str, timestamp_ms: i64) -> i64 {
@@ -171,7 +161,7 @@ impl TaskContext {
         if !self.source.restamps_outputs {
             return timestamp_ms;
         }
-        let (limits, now_ms) = (self.topics().limits(topic, false), self.now_ms);
+        let (limits, now_ms) = (operator::topics(self).limits(topic, false), self.now_ms);
         let distance_ms = timestamp_ms.saturating_sub(now_ms).saturating_abs();
         let limit = limits.settings.towards(timestamp_ms, now_ms);
         // Without the permission to read the limits, only a rejection reveals them.
@@ -197,6 +187,12 @@ impl TaskContext {
         }
         .encode()
     }
+}
+
+/// Keeps timestamps after `latest_ms` from advancing the task's stream time. An operator calls this if it drops such records
+/// because their windows would overflow.
+pub fn limit_stream_time(cx: &mut TaskContext, latest_ms: i64) {
+    cx.source.latest_ms = cx.source.latest_ms.min(latest_ms);
 }
 
 /// Makes the task write an output with the current time if its topic does not accept its event time. This suits

@@ -5,8 +5,9 @@
 
 use super::TaskContext;
 use crate::Headers;
-use crate::dead_letters::ErrorStage;
+use crate::dead_letters::{ERROR_STAGES, ErrorStage};
 use crate::error::ProcessResult;
+use crate::processor::operator;
 use crate::trace::{MAX_LINKS, Operation, RECORD_TARGET, Span, TRACEPARENT, TRACESTATE, TraceContext};
 
 impl TaskContext {
@@ -41,7 +42,7 @@ impl TaskContext {
         if !context.is_sampled {
             return Some(span);
         }
-        if self.handlers().event_id.is_some() || self.handlers().business_key.is_some() {
+        if operator::handlers(self).event_id.is_some() || operator::handlers(self).business_key.is_some() {
             let named = self.error_context(None);
             span.name_record(named.event_id, named.business_key);
         }
@@ -85,7 +86,7 @@ impl TaskContext {
         let result = work(self);
         let has_grown =
             |stage: &ErrorStage| self.counters.record_errors.get(*stage as usize) != before.get(*stage as usize);
-        match ErrorStage::ALL.into_iter().find(has_grown) {
+        match ERROR_STAGES.into_iter().find(has_grown) {
             Some(stage) => span.fail(stage.name()),
             None if result.is_err() => span.fail("stopped"),
             None => {}

@@ -27,54 +27,6 @@ fn entry(store: &str, hash: [u8; 16]) -> String {
 }
 
 impl TaskContext {
-    /// Registers a deduplication step that accepts records up to `grace_ms` behind its clock.
-    pub fn add_deduplication(&mut self, clock: OperatorTime, grace_ms: i64) {
-        self.drops.deduplication.has_steps = true;
-        let closed_ms = self.closed_before_ms(clock);
-        self.add_cutoff(DEDUPLICATES_FROM, clock, move |time_ms| {
-            time_ms.saturating_sub(grace_ms).max(closed_ms)
-        });
-    }
-
-    /// Returns whether the current input record was redriven with permission for this serialized id to pass the step.
-    pub fn bypasses_deduplication(&mut self, store: &str, id: &[u8]) -> bool {
-        let Some(mut allowed) = listed(&self.current.headers, BYPASS_HEADER) else {
-            return false;
-        };
-        let (entry, any) = (entry(store, hash128(id)), format!("{store}/*"));
-        if !allowed.any(|allowed| allowed == entry || allowed == any) {
-            return false;
-        }
-        let input = (Arc::clone(&self.current.topic), self.current.offset);
-        let bypassed = &mut self.drops.deduplication.bypassed;
-        bypassed.take_if(|(earlier, _)| *earlier != input);
-        let (_, used) = bypassed.get_or_insert((input, Vec::new()));
-        let is_first = !used.contains(&entry);
-        used.push(entry);
-        is_first
-    }
-
-    /// Runs `forward` for a record that the step has let through, so that a failure downstream can name the step and the id.
-    ///
-    /// # Errors
-    /// Returns the errors of `forward`.
-    pub fn forward_deduplicated<K, V>(
-        &mut self,
-        (store, id): (&Arc<str>, &[u8]),
-        record: Record<'_, K, V>,
-        forward: impl FnOnce(&mut Self, Record<'_, K, V>) -> ProcessResult,
-    ) -> ProcessResult {
-        let stripped = record.headers.last(BYPASS_HEADER).map(|_| {
-            let mut headers = record.headers.clone();
-            headers.remove(BYPASS_HEADER);
-            headers
-        });
-        self.drops.deduplication.passing.push((Arc::clone(store), hash128(id)));
-        let result = forward(self, record.with_headers(stripped.as_ref().unwrap_or(record.headers)));
-        self.drops.deduplication.passing.pop();
-        result
-    }
-
     /// Returns the headers of the current input record as error handlers and dead-letter records get them.
     #[must_use]
     pub(crate) fn headers_of_failed_record(&self) -> Headers {
@@ -99,4 +51,52 @@ impl TaskContext {
         }
         headers
     }
+}
+
+/// Registers a deduplication step that accepts records up to `grace_ms` behind its clock.
+pub fn add_deduplication(cx: &mut TaskContext, clock: OperatorTime, grace_ms: i64) {
+    cx.drops.deduplication.has_steps = true;
+    let closed_ms = cx.closed_before_ms(clock);
+    cx.add_cutoff(DEDUPLICATES_FROM, clock, move |time_ms| {
+        time_ms.saturating_sub(grace_ms).max(closed_ms)
+    });
+}
+
+/// Returns whether the current input record was redriven with permission for this serialized id to pass the step.
+pub fn bypasses_deduplication(cx: &mut TaskContext, store: &str, id: &[u8]) -> bool {
+    let Some(mut allowed) = listed(&cx.current.headers, BYPASS_HEADER) else {
+        return false;
+    };
+    let (entry, any) = (entry(store, hash128(id)), format!("{store}/*"));
+    if !allowed.any(|allowed| allowed == entry || allowed == any) {
+        return false;
+    }
+    let input = (Arc::clone(&cx.current.topic), cx.current.offset);
+    let bypassed = &mut cx.drops.deduplication.bypassed;
+    bypassed.take_if(|(earlier, _)| *earlier != input);
+    let (_, used) = bypassed.get_or_insert((input, Vec::new()));
+    let is_first = !used.contains(&entry);
+    used.push(entry);
+    is_first
+}
+
+/// Runs `forward` for a record that the step has let through, so that a failure downstream can name the step and the id.
+///
+/// # Errors
+/// Returns the errors of `forward`.
+pub fn forward_deduplicated<K, V>(
+    cx: &mut TaskContext,
+    (store, id): (&Arc<str>, &[u8]),
+    record: Record<'_, K, V>,
+    forward: impl FnOnce(&mut TaskContext, Record<'_, K, V>) -> ProcessResult,
+) -> ProcessResult {
+    let stripped = record.headers.last(BYPASS_HEADER).map(|_| {
+        let mut headers = record.headers.clone();
+        headers.remove(BYPASS_HEADER);
+        headers
+    });
+    cx.drops.deduplication.passing.push((Arc::clone(store), hash128(id)));
+    let result = forward(cx, record.with_headers(stripped.as_ref().unwrap_or(record.headers)));
+    cx.drops.deduplication.passing.pop();
+    result
 }

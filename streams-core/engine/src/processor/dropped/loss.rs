@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use super::DropReason;
 use super::released::{Origin, RowBytes, Unwritten};
+use crate::Window;
 use crate::dead_letters::DropDetails;
 use crate::dead_letters::details::DROPPED_CLASS;
 use crate::error::{Error, ProcessResult};
-use crate::processor::{DeadLetter, Decision, HandlerResponse, TaskContext};
-use crate::{TaskId, Window};
+use crate::processor::{DeadLetter, Decision, HandlerResponse, TaskContext, operator};
+use crate::record::GLOBAL_TASK;
 
 /// A record that an operator does not pass on.
 #[derive(Clone, Copy)]
@@ -215,7 +216,7 @@ impl TaskContext {
 
     /// Returns the topic of failed and dropped records.
     pub(crate) fn dead_letter_topic(&self) -> Option<Arc<str>> {
-        let topic = self.handlers().dead_letter_topic.as_ref();
+        let topic = operator::handlers(self).dead_letter_topic.as_ref();
         topic.or(self.drops.rules.own_topic.as_ref()).cloned()
     }
 
@@ -274,7 +275,7 @@ impl TaskContext {
     }
 
     fn accepts_dead_letters(&self) -> bool {
-        if self.task() != TaskId::GLOBAL {
+        if self.task() != GLOBAL_TASK {
             return true;
         }
         let place = &self.current;

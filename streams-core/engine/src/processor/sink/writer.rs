@@ -14,7 +14,9 @@ use crate::output::ANY_PARTITION;
 use crate::processor::dropped::loss::{Failure, Loss, lose};
 use crate::processor::dropped::released::RowBytes;
 use crate::processor::user::ask_handler;
-use crate::processor::{Decision, DropReason, ErrorStage, NodeBuilder, OutputTopic, RecordContext, TaskContext};
+use crate::processor::{
+    Decision, DropReason, ErrorStage, NodeBuilder, OutputTopic, RecordContext, TaskContext, operator,
+};
 use crate::serde::SerdeError;
 use crate::stores::key_check::KeyCheck;
 use crate::topics::SourceTopic;
@@ -83,16 +85,16 @@ impl Writer {
     /// Returns the destination of a sink that always writes to `fixed`.
     pub(super) fn destination(&self, cx: &mut TaskContext, fixed: &SourceTopic, keys: KeyCheck) -> Destination {
         let topic: Arc<str> = if fixed.internal {
-            cx.topics().internal(&fixed.name).into()
+            operator::topics(cx).internal(&fixed.name).into()
         } else {
             Arc::clone(&fixed.name)
         };
-        let partitions = cx.topics().partitions(&topic);
+        let partitions = operator::topics(cx).partitions(&topic);
         // The store would reject an unstable key too, but only after it was committed to the wrong partition.
         let checks_keys =
             matches!(partitions, Some(2..)) && !self.has_partitioner && cx.stateful_topics.contains(&topic);
         Destination {
-            output: cx.output_topic(&topic),
+            output: operator::output_topic(cx, &topic),
             partitions,
             is_internal: fixed.internal,
             is_ordered: cx.is_ordered_topic(&topic),
@@ -112,12 +114,12 @@ impl Writer {
         let mut context = cx.record_context().without_raw();
         context.timestamp_ms = record.timestamp_ms;
         context.headers = record.headers.clone();
-        let Some(topic) = cx.call_user(&self.name, || choose(&context))? else {
+        let Some(topic) = operator::call_user(cx, &self.name, || choose(&context))? else {
             return Ok(());
         };
         let to = Destination {
             partitions: cx.partitions(&topic),
-            output: cx.output_topic(&topic),
+            output: operator::output_topic(cx, &topic),
             is_internal: false,
             is_ordered: false,
             keys: None,
@@ -179,7 +181,7 @@ impl Writer {
         };
         let chosen = match count {
             Some(count) if self.has_partitioner => {
-                match cx.call_user(&self.name, || record.value.partitions(topic, count))? {
+                match operator::call_user(cx, &self.name, || record.value.partitions(topic, count))? {
                     Some(chosen) => chosen,
                     None => return Ok(()),
                 }
@@ -214,8 +216,8 @@ impl Writer {
             false => cx.output_timestamp_ms(topic, record.timestamp_ms),
         };
         match chosen {
-            Partitions::Default => cx.emit_on(output, by_key, timestamp_ms, key, value, headers()),
-            Partitions::One(partition) => cx.emit_on(output, partition, timestamp_ms, key, value, headers()),
+            Partitions::Default => operator::emit_on(cx, output, by_key, timestamp_ms, key, value, headers()),
+            Partitions::One(partition) => operator::emit_on(cx, output, partition, timestamp_ms, key, value, headers()),
             Partitions::Each(partitions) if partitions.is_empty() => {
                 let serialize = |_: &str| record.value.row_bytes(topic);
                 lose(
@@ -223,9 +225,9 @@ impl Writer {
                     Loss::new(&self.name, DropReason::NoPartition).or_serialized(&serialize),
                 )
             }
-            Partitions::Each(partitions) => partitions
-                .into_iter()
-                .try_for_each(|partition| cx.emit_on(output, partition, timestamp_ms, key, value, headers())),
+            Partitions::Each(partitions) => partitions.into_iter().try_for_each(|partition| {
+                operator::emit_on(cx, output, partition, timestamp_ms, key, value, headers())
+            }),
         }
     }
 
@@ -242,7 +244,7 @@ impl Writer {
         if !self.has_partitioner && !by_part {
             return Ok(None);
         }
-        match cx.topics().request_partitions(topic)? {
+        match operator::topics(cx).request_partitions(topic)? {
             None if self.has_partitioner => Err(Box::new(Error::Topics {
                 message: format!(
                     "the partitioner of node {} in task {} needs the partition count of topic {topic}, which does not \
@@ -278,7 +280,7 @@ impl Writer {
             return Err(stop);
         }
         cx.note_failure(ErrorStage::Production, Some(&self.name), &source);
-        let handlers = Arc::clone(cx.handlers());
+        let handlers = Arc::clone(operator::handlers(cx));
         let context = cx.error_context(Some(&self.name));
         let ask = || handlers.production.handle_serialization(&context, topic, &source);
         let response = ask_handler(ask, Decision::Fail.into());

@@ -4,6 +4,7 @@ use jiff::Timestamp;
 
 use super::GroupOffsets;
 use crate::codec::CommitMetadata;
+use crate::config;
 use crate::config::{ProcessingOrder, StreamsConfig};
 
 fn shown(time_ms: i64) -> Timestamp {
@@ -21,7 +22,7 @@ impl GroupOffsets {
     /// # Errors
     /// Returns the reason and the remedy.
     pub fn check_cutover(&self, config: &StreamsConfig) -> Result<(), String> {
-        let (stored_ms, given_ms) = (self.cutover_ms(), config.log_time_cutover_ms());
+        let (stored_ms, given_ms) = (self.cutover_ms(), config::log_time_cutover_ms(config));
         let is_stored = |metadata: &CommitMetadata| {
             metadata
                 .cutover_ms()

@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::codec::offset_copy::SavedOffset;
-use crate::topology::InternalTopicDefaults;
 use crate::topology::test_support::{TopologyText, topology};
+use crate::topology::{InternalTopicDefaults, plan_of};
 
 const REKEYED: TopologyText<'_> = &[
     "repartition r-repartition",
@@ -121,7 +121,7 @@ impl Cluster {
     }
 
     fn verdict(&mut self, lines: TopologyText<'_>) -> Option<String> {
-        let plan = topology(lines).plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology(lines), "app", &InternalTopicDefaults::default()).unwrap();
         let audit = Audit {
             plan: &plan,
             settings: &self.settings.clone(),

@@ -1,7 +1,7 @@
 //! Turns steps into effects, outcomes into progress, and failures into a recovery. Every recovery is the same: discard
 //! uncommitted work, recreate the nodes and run the normal startup. It never needs to know the outcome of a commit.
 
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{CallFailure, Effect, FailureClass, Outcome};
 use crate::runtime::startup::Failing;
@@ -99,7 +99,7 @@ impl StreamThreadCore {
             | Step::Release => Ok(()),
             Step::ListEnds => {
                 let Outcome::Ends(ends) = outcome else {
-                    return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}")));
+                    return Err(bug(format!("unexpected outcome {outcome:?} for step {step:?}")));
                 };
                 self.ends_known(&ends.into_iter().collect(), now_ms);
                 Ok(())

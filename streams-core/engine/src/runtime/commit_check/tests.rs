@@ -11,8 +11,8 @@ use crate::Headers;
 use crate::codec::offset_copy::{CopyWriter, SavedOffset};
 use crate::test_driver::broker::markers::{MarkerFate, MemoryTransactions};
 use crate::test_driver::{Log, MemoryBroker, ProducerSession};
-use crate::topology::InternalTopicDefaults;
 use crate::topology::test_support::topology;
+use crate::topology::{InternalTopicDefaults, plan_of};
 use Decision::{Abort, Commit as Commits};
 use MarkerFate::{Lost, Reversed, Written};
 
@@ -42,9 +42,9 @@ fn input() -> TopicPartition {
     TopicPartition::new("in", 0)
 }
 
-fn plan_of(input: &str) -> Arc<TopologyPlan> {
+fn plan_reading(input: &str) -> Arc<TopologyPlan> {
     let topology = topology(&[&format!("source named: {input}")]);
-    Arc::new(topology.plan("app", &InternalTopicDefaults::default()).unwrap())
+    Arc::new(plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap())
 }
 
 fn record(key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) -> LogRecord {
@@ -95,7 +95,7 @@ impl Writer {
     fn restart(&mut self) -> Result<(), Blocked> {
         self.session = self.broker.init_producer(self.transactional_id);
         self.checks = CommitChecks::new("app", self.transactional_id, &[&self.out.topic]);
-        self.checks.add_inputs(&plan_of("in"));
+        self.checks.add_inputs(&plan_reading("in"));
         self.checks.on_producer(ProducerEvent::Initialized, self.now_ms);
         self.settle()?;
         let committed = [(input(), self.broker.committed(&input()).cloned())];

@@ -4,9 +4,10 @@
 use streams_state::{ChangelogFacts, Cleanup, EpochMetadata, StateError, StoreId, StoreMetadata};
 
 use super::GlobalState;
+use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
+use crate::record::GLOBAL_TASK;
 use crate::topology::TopologyPlan;
-use crate::{TaskId, TopicPartition};
 
 impl GlobalState {
     /// Compares the stores with their topics, whose partitions `facts` describes. A store is cleared and reloaded if
@@ -67,7 +68,7 @@ impl GlobalState {
             own_commit: false,
             applied_at_ms,
         };
-        let failed = |source: StateError| Error::state(TaskId::GLOBAL, source);
+        let failed = |source: StateError| Error::state(GLOBAL_TASK, source);
         if !(filled && (old || compacted_away)) {
             let since_ms = known.map_or(now_ms, |known| known.applied_at_ms);
             return self.state.restore(id, [], metadata(since_ms)).map_err(failed);
@@ -96,7 +97,7 @@ impl GlobalState {
 
 pub(super) fn remade(store: &str, topic: &str) -> Box<Error> {
     Box::new(Error::TaskCorrupted {
-        task: TaskId::GLOBAL,
+        task: GLOBAL_TASK,
         store: store.to_owned(),
         reason: format!(
             "the topic {topic} was deleted and recreated since this state was written; delete the local state of the \

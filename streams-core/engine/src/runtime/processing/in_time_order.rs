@@ -70,6 +70,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::topology::InternalTopicDefaults;
+    use crate::topology::plan_of;
     use crate::topology::test_support::topology;
 
     #[test]
@@ -92,7 +93,7 @@ mod tests {
                 topology.declare_operator_clock(node, "clock");
             }
             Vec::from_iter(feeding_windows(
-                &topology.plan("app", &InternalTopicDefaults::default()).unwrap(),
+                &plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap(),
             ))
         };
         assert_eq!(feeding(None), [0_u32; 0]);

@@ -281,6 +281,7 @@ impl StreamThreadCore {
 mod tests {
     use super::*;
     use crate::topology::InternalTopicDefaults;
+    use crate::topology::plan_of;
     use crate::topology::test_support::topology;
 
     /// `in` feeds `app-a`, which feeds `loop`, an ordinary topic that the last sub-topology reads.
@@ -294,7 +295,7 @@ mod tests {
             "source s2: loop",
             "sink k2: out < s2",
         ]);
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         let mut topics = Topics::new("app");
         for topic in ["in", "app-a", "loop"] {
             topics.set_partitions(topic, 1);

@@ -4,7 +4,7 @@ use super::orphaned_rows::check_rows;
 use super::{Failing, RETRY_MS};
 use crate::TaskId;
 use crate::config::ProcessingGuarantee;
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::processor::TaskCounters;
 use crate::runtime::clock_skew::clock_skew_ms;
 use crate::runtime::core::StreamThreadCore;
@@ -172,7 +172,7 @@ impl StreamThreadCore {
         let plan = self
             .plan
             .subtopology(id.subtopology)
-            .ok_or_else(|| Error::bug(format!("task {id} belongs to no sub-topology")))?;
+            .ok_or_else(|| bug(format!("task {id} belongs to no sub-topology")))?;
         // A task keeps its slot numbers across rebuilds: they stay small, and reports of aborted epochs are ignored
         // anyway.
         let (next, stores) = (self.start_ups.next_slot, u32::try_from(plan.stores.len()).unwrap_or(0));

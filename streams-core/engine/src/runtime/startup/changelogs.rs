@@ -7,14 +7,15 @@ use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState, disagreein
 
 use super::validate_store::{Use, assess_store};
 use super::{BRING_MS, RETRY_MS};
-use crate::error::{Error, INPUTS, ProcessResult};
+use crate::error::{Error, INPUTS, ProcessResult, bug};
 use crate::processor::Schedules;
+use crate::record::GLOBAL_TASK;
 use crate::restore::{BufferedRows, SourceRows};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{ChangelogRestore, RestoreJob};
 use crate::runtime::slot::Slot;
 use crate::task::{Lifetimes, TaskInput, committed_stream_time};
-use crate::topology::{ChangelogPlan, NodeKind, SubtopologyPlan};
+use crate::topology::{ChangelogPlan, NodeKind, SubtopologyPlan, find_store, nodes_of};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -202,7 +203,7 @@ impl StreamThreadCore {
         facts: &BTreeMap<TopicPartition, ChangelogFacts>,
     ) -> Option<ChangelogFacts> {
         let facts = facts.get(&TopicPartition::new(&*changelog.topic.name, id.partition))?;
-        let store = self.topology.store(&changelog.store)?.spec.kind;
+        let store = find_store(&self.topology, &changelog.store)?.spec.kind;
         Some(ChangelogFacts { store, ..*facts })
     }
 
@@ -220,7 +221,7 @@ impl StreamThreadCore {
             let topic_partition = TopicPartition::new(&*changelog.topic.name, id.partition);
             let mut facts = self
                 .facts_of(id, changelog, facts)
-                .ok_or_else(|| Error::bug(format!("the response has no entry for {topic_partition}")))?;
+                .ok_or_else(|| bug(format!("the response has no entry for {topic_partition}")))?;
             let source = inputs.iter().find(|input| input.topic_partition == topic_partition);
             facts.source_topic_committed =
                 source.map(|input| input.committed.as_ref().map_or(facts.log_start, |(offset, _)| *offset));
@@ -244,8 +245,8 @@ impl StreamThreadCore {
         let topic_partition = TopicPartition::new(&*changelog.topic.name, id.partition);
         let store_id = state
             .store_id(store)
-            .ok_or_else(|| Error::bug(format!("store {store} is not in the state of task {id}")))?;
-        let factory = self.topology.store(store).map(|store| &store.factory);
+            .ok_or_else(|| bug(format!("store {store} is not in the state of task {id}")))?;
+        let factory = find_store(&self.topology, store).map(|store| &store.factory);
         let timestamped = factory.is_none_or(|factory| factory.is_timestamped());
         let buffers = factory.is_some_and(|factory| factory.is_suppress_buffer());
         let judged = assess_store(id, state, (store_id, store), topic_partition, facts, now_ms, wanted_for)?;
@@ -265,13 +266,13 @@ impl StreamThreadCore {
     /// Returns the reader with which a topic's source node decodes its records.
     pub(super) fn source_rows(&self, id: TaskId, topic: &str, whole: bool) -> Option<SourceRows> {
         let node = self.plan.subtopology(id.subtopology)?.source_topics.get(topic)?;
-        let node = self.topology.nodes().get(*node)?;
+        let node = nodes_of(&self.topology).get(*node)?;
         let NodeKind::Source { factory, .. } = &node.kind else {
             return None;
         };
         let reader = factory.rows(&node.name)?;
         let mut rows = SourceRows::new(id, reader, Arc::clone(&self.handlers), whole);
-        if id != TaskId::GLOBAL {
+        if id != GLOBAL_TASK {
             rows.max_time_ahead_ms = self.topology.time.max_time_ahead_ms;
         }
         Some(rows)
@@ -294,7 +295,7 @@ impl StreamThreadCore {
     }
 
     fn specs(&self, plan: &SubtopologyPlan) -> Vec<StoreSpec> {
-        let stores = plan.stores.iter().filter_map(|name| self.topology.store(name));
+        let stores = plan.stores.iter().filter_map(|name| find_store(&self.topology, name));
         stores.map(|store| store.spec.clone()).collect()
     }
 

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use super::{LatestStart, UNRESOLVED};
 use crate::codec::MetadataKind;
-use crate::error::{Error, INPUTS, ProcessResult};
+use crate::error::{Error, INPUTS, ProcessResult, bug};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, ResetTo};
 use crate::runtime::slot::Slot;
 use crate::task::TaskInput;
-use crate::topology::{AutoOffsetReset, NodeKind, SubtopologyPlan};
+use crate::topology::{AutoOffsetReset, NodeKind, SubtopologyPlan, nodes_of};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -43,7 +43,7 @@ impl StreamThreadCore {
             for topic_partition in self.input_partitions(id)? {
                 let committed = offsets
                     .get(&topic_partition)
-                    .ok_or_else(|| Error::bug(format!("the response has no entry for {topic_partition}")))?
+                    .ok_or_else(|| bug(format!("the response has no entry for {topic_partition}")))?
                     .clone();
                 if let Some((_, metadata)) = &committed
                     && MetadataKind::of(metadata) == MetadataKind::Damaged
@@ -157,7 +157,7 @@ impl StreamThreadCore {
             .iter()
             .find_map(|subtopology| subtopology.source_topics.get(topic));
         match node
-            .and_then(|node| self.topology.nodes().get(*node))
+            .and_then(|node| nodes_of(&self.topology).get(*node))
             .map(|node| &node.kind)
         {
             Some(NodeKind::Source { reset, .. }) => *reset,

@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use streams_state::{ChangelogFacts, StoreMetadata, TaskState};
 
 use super::validate_store::Use;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::restore::BufferedRows;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{ChangelogRestore, Effect, Outcome, RestoreJob};
 use crate::runtime::step::Step;
-use crate::topology::ChangelogPlan;
+use crate::topology::{ChangelogPlan, find_store};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -67,7 +67,7 @@ impl StreamThreadCore {
                 }
                 self.standbys.committed.clear();
             }
-            (step, outcome) => return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
+            (step, outcome) => return Err(bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
     }
@@ -137,7 +137,7 @@ impl StreamThreadCore {
             let at = TopicPartition::new(&*changelog.topic.name, id.partition);
             let mut facts = self
                 .facts_of(id, changelog, facts)
-                .ok_or_else(|| Error::bug(format!("the response has no entry for {at}")))?;
+                .ok_or_else(|| bug(format!("the response has no entry for {at}")))?;
             if changelog.source_topic {
                 let committed = self.standbys.committed.get(&at).copied().flatten();
                 facts.source_topic_committed = Some(committed.unwrap_or(facts.log_start));
@@ -164,10 +164,10 @@ impl StreamThreadCore {
         let store = &*changelog.store;
         let store_id = state
             .store_id(store)
-            .ok_or_else(|| Error::bug(format!("store {store} is not in the state of task {id}")))?;
+            .ok_or_else(|| bug(format!("store {store} is not in the state of task {id}")))?;
         let known = state.store_metadata(store_id).copied();
         let position = known.map_or(facts.log_start, |known| known.position);
-        let factory = self.topology.store(store).map(|store| &store.factory);
+        let factory = find_store(&self.topology, store).map(|store| &store.factory);
         let source = facts.source_topic_committed.is_some();
         let rows = source.then(|| self.source_rows(id, &at.topic, position <= facts.log_start));
         let metadata = StoreMetadata {

@@ -8,6 +8,7 @@ use super::World;
 use super::nodes::{BILL_MS, billing, copy, counting};
 use crate::TaskId;
 use crate::config::ProcessingGuarantee;
+use crate::processor::operator;
 use crate::runtime::{Controls, ResetTo};
 
 fn paused() -> Controls {
@@ -138,6 +139,6 @@ fn running_tasks_take_new_handlers() {
     world.core().set_handlers(&handlers);
     for partition in 0..2 {
         let (_, context) = world.core().task_parts(TaskId::new(0, partition)).unwrap();
-        assert!(Arc::ptr_eq(context.handlers(), &handlers));
+        assert!(Arc::ptr_eq(operator::handlers(context), &handlers));
     }
 }

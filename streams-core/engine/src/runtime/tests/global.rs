@@ -14,7 +14,7 @@ use crate::restore::LogStatus;
 use crate::runtime::{GlobalCore, GlobalState};
 use crate::serde::DefaultSerde;
 use crate::test_driver::{LogRecord, batch_of};
-use crate::topology::{StoreDefinition, Topology};
+use crate::topology::{Editor, StoreDefinition, Topology};
 use crate::{Headers, TopicPartition};
 
 const HOUR_MS: i64 = 3_600_000;
@@ -35,7 +35,7 @@ fn topology() -> Topology {
         place_is_open: false,
         placement: Default::default(),
     };
-    topology.add_global_store(store, "prices", ("source", Arc::new(source)), ("put", Arc::new(put)));
+    Editor::of(&mut topology).add_global_store(store, "prices", ("source", Arc::new(source)), ("put", Arc::new(put)));
     topology
 }
 

@@ -54,7 +54,7 @@ use crate::processor::ErrorHandlers;
 use crate::query::QueryRegistry;
 use crate::test_driver::{LogRecord, MemoryBroker, MemoryShell};
 use crate::topics::Topics;
-use crate::topology::{InternalTopicDefaults, Topology};
+use crate::topology::{InternalTopicDefaults, Topology, plan_of};
 use crate::{Headers, TaskId, TopicPartition};
 
 /// A process, and the state that outlives it.
@@ -160,7 +160,7 @@ impl World {
 
     /// Returns the components of a core in this world.
     pub(super) fn parts(&self) -> CoreParts {
-        let plan = Arc::new(self.topology.plan("app", &InternalTopicDefaults::default()).unwrap());
+        let plan = Arc::new(plan_of(&self.topology, "app", &InternalTopicDefaults::default()).unwrap());
         let mut topics = Topics::new("app");
         for topic in self.broker.topic_names() {
             topics.set_partitions(topic, self.broker.partitions(topic).unwrap());

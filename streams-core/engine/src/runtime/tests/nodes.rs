@@ -8,6 +8,7 @@ use streams_state::StoreSpec;
 use crate::error::ProcessResult;
 use crate::processor::{
     AnyNode, Children, Downstream, NodeBuilder, OperatorTime, PunctuationType, RawRecord, SourceNode, TaskContext,
+    operator,
 };
 use crate::serde::{DefaultSerde, SharedSerde};
 use crate::stores::{
@@ -15,7 +16,7 @@ use crate::stores::{
     Update, ValueAndTimestamp,
 };
 use crate::topology::{
-    AutoOffsetReset, ChangelogDefinition, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError,
+    AutoOffsetReset, ChangelogDefinition, Editor, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError,
 };
 use crate::{Change, Record};
 
@@ -79,7 +80,7 @@ impl Downstream<Bytes, Bytes> for Count {
         let update = self.store.update(cx, record.key, record, |cx, before| {
             let before = before.map_or(0, |before: ValueAndTimestamp<i64>| before.value);
             let text = String::from_utf8_lossy(record.value).into_owned();
-            let added = cx.call_user("count", || {
+            let added = operator::call_user(cx, "count", || {
                 assert!(!text.contains("boom"), "told to fail");
                 1
             })?;
@@ -131,7 +132,7 @@ fn count(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
 
 pub(super) fn base() -> Topology {
     let mut topology = Topology::new();
-    topology.add_source(
+    Editor::of(&mut topology).add_source(
         "source",
         vec![SourceTopic::external("in")],
         AutoOffsetReset::Configured,
@@ -142,7 +143,7 @@ pub(super) fn base() -> Topology {
 
 pub(super) fn copy() -> Topology {
     let mut topology = base();
-    topology.add_sink(
+    Editor::of(&mut topology).add_sink(
         "sink",
         &["source"],
         SinkTopic::Static(SourceTopic::external("out")),
@@ -180,7 +181,7 @@ struct InOrder(OperatorTime, Children<Bytes, Bytes>);
 
 impl Downstream<Bytes, Bytes> for InOrder {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Bytes, Bytes>) -> ProcessResult {
-        if cx.observe(self.0, record.timestamp_ms) > record.timestamp_ms {
+        if operator::observe(cx, self.0, record.timestamp_ms) > record.timestamp_ms {
             return Ok(());
         }
         self.1.forward(cx, record)
@@ -188,7 +189,7 @@ impl Downstream<Bytes, Bytes> for InOrder {
 }
 
 fn in_order(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
-    let clock = builder.context().operator_time("in-order");
+    let clock = operator::operator_time(builder.context(), "in-order");
     let children = builder.children()?;
     Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(InOrder(clock, children))))
 }
@@ -196,8 +197,8 @@ fn in_order(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
 /// Builds a count, plus a copy of the records that arrive in time order.
 pub(super) fn ordering() -> Topology {
     let mut topology = base();
-    topology.add_processor("count", &["source"], Arc::new(count));
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_processor("count", &["source"], Arc::new(count));
+    Editor::of(&mut topology).add_store(StoreDefinition {
         spec: StoreSpec::key_value("counts"),
         changelog: Some(ChangelogDefinition::of(&StoreSpec::key_value("counts"))),
         factory: Arc::new(CountStore),
@@ -206,9 +207,9 @@ pub(super) fn ordering() -> Topology {
         place_is_open: false,
         placement: Default::default(),
     });
-    topology.connect_store("count", "counts");
-    topology.add_processor("in-order", &["source"], Arc::new(in_order));
-    topology.add_sink(
+    Editor::of(&mut topology).connect_store("count", "counts");
+    Editor::of(&mut topology).add_processor("in-order", &["source"], Arc::new(in_order));
+    Editor::of(&mut topology).add_sink(
         "sink",
         &["in-order"],
         SinkTopic::Static(SourceTopic::external("out")),
@@ -232,8 +233,8 @@ fn burst(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
 
 pub(super) fn bursting() -> Topology {
     let mut topology = base();
-    topology.add_processor("burst", &["source"], Arc::new(burst));
-    topology.add_sink(
+    Editor::of(&mut topology).add_processor("burst", &["source"], Arc::new(burst));
+    Editor::of(&mut topology).add_sink(
         "sink",
         &["burst"],
         SinkTopic::Static(SourceTopic::external("out")),
@@ -267,15 +268,15 @@ fn up_to_through(only: Option<i32>) -> Topology {
     let through = move |_: &mut NodeBuilder<'_>| Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Through(only))));
     let internal = || SourceTopic::internal("through");
     let mut topology = base();
-    topology.add_sink("to", &["source"], SinkTopic::Static(internal()), Arc::new(through));
-    topology.repartition_topic("through", Some(only.map_or(2, |_| 1)));
-    topology.add_source("from", vec![internal()], AutoOffsetReset::Configured, Arc::new(source));
+    Editor::of(&mut topology).add_sink("to", &["source"], SinkTopic::Static(internal()), Arc::new(through));
+    Editor::of(&mut topology).repartition_topic("through", Some(only.map_or(2, |_| 1)));
+    Editor::of(&mut topology).add_source("from", vec![internal()], AutoOffsetReset::Configured, Arc::new(source));
     topology
 }
 
 fn copy_through_partition(only: Option<i32>) -> Topology {
     let mut topology = up_to_through(only);
-    topology.add_sink(
+    Editor::of(&mut topology).add_sink(
         "sink",
         &["from"],
         SinkTopic::Static(SourceTopic::external("out")),
@@ -287,8 +288,8 @@ fn copy_through_partition(only: Option<i32>) -> Topology {
 /// Builds a copy whose source has a custom reset policy.
 pub(super) fn copy_from(reset: AutoOffsetReset) -> Topology {
     let mut topology = Topology::new();
-    topology.add_source("source", vec![SourceTopic::external("in")], reset, Arc::new(source));
-    topology.add_sink(
+    Editor::of(&mut topology).add_source("source", vec![SourceTopic::external("in")], reset, Arc::new(source));
+    Editor::of(&mut topology).add_sink(
         "sink",
         &["source"],
         SinkTopic::Static(SourceTopic::external("out")),
@@ -301,16 +302,16 @@ pub(super) fn copy_from(reset: AutoOffsetReset) -> Topology {
 pub(super) fn merge() -> Topology {
     let mut topology = base();
     let other = vec![SourceTopic::external("other")];
-    topology.add_source("second", other, AutoOffsetReset::Configured, Arc::new(source));
+    Editor::of(&mut topology).add_source("second", other, AutoOffsetReset::Configured, Arc::new(source));
     let out = SinkTopic::Static(SourceTopic::external("out"));
-    topology.add_sink("sink", &["source", "second"], out, Arc::new(sink));
+    Editor::of(&mut topology).add_sink("sink", &["source", "second"], out, Arc::new(sink));
     topology
 }
 
 /// As `counting`, with an hourly bill of each task.
 pub(super) fn billing() -> Topology {
     let mut topology = counting();
-    topology.add_processor("bill", &["source"], Arc::new(bill));
+    Editor::of(&mut topology).add_processor("bill", &["source"], Arc::new(bill));
     topology
 }
 
@@ -333,8 +334,8 @@ pub(super) fn heedless_counting() -> Topology {
         let count = Rc::new(Count { store, children });
         Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Heedless(count))))
     };
-    topology.add_processor("count", &["source"], Arc::new(heedless));
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_processor("count", &["source"], Arc::new(heedless));
+    Editor::of(&mut topology).add_store(StoreDefinition {
         spec: StoreSpec::key_value("counts"),
         changelog: Some(ChangelogDefinition::of(&StoreSpec::key_value("counts"))),
         factory: Arc::new(CountStore),
@@ -343,7 +344,7 @@ pub(super) fn heedless_counting() -> Topology {
         place_is_open: false,
         placement: Default::default(),
     });
-    topology.connect_store("count", "counts");
+    Editor::of(&mut topology).connect_store("count", "counts");
     topology
 }
 
@@ -361,8 +362,8 @@ pub(super) fn counting_through() -> Topology {
 }
 
 fn counting_behind(mut topology: Topology, parent: &str, spec: StoreSpec) -> Topology {
-    topology.add_processor("count", &[parent], Arc::new(count));
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_processor("count", &[parent], Arc::new(count));
+    Editor::of(&mut topology).add_store(StoreDefinition {
         changelog: Some(ChangelogDefinition::of(&spec)),
         spec,
         factory: Arc::new(CountStore),
@@ -371,8 +372,8 @@ fn counting_behind(mut topology: Topology, parent: &str, spec: StoreSpec) -> Top
         place_is_open: false,
         placement: Default::default(),
     });
-    topology.connect_store("count", "counts");
-    topology.add_sink(
+    Editor::of(&mut topology).connect_store("count", "counts");
+    Editor::of(&mut topology).add_sink(
         "sink",
         &["count"],
         SinkTopic::Static(SourceTopic::external("out")),

@@ -18,7 +18,9 @@ use crate::stores::{
     ValueAndTimestamp,
 };
 use crate::test_driver::LogRecord;
-use crate::topology::{AutoOffsetReset, ChangelogDefinition, SourceTopic, StoreDefinition, Topology, TopologyError};
+use crate::topology::{
+    AutoOffsetReset, ChangelogDefinition, Editor, SourceTopic, StoreDefinition, Topology, TopologyError,
+};
 use crate::{Headers, TaskId, TopicPartition};
 
 pub(super) struct TableStore;
@@ -64,15 +66,15 @@ fn table(timestamps: Timestamps<String, Option<i64>>) -> Topology {
         value: Option::<i64>::shared(),
         timestamps,
     };
-    topology.add_source(
+    Editor::of(&mut topology).add_source(
         "source",
         vec![SourceTopic::external("in")],
         AutoOffsetReset::Configured,
         Arc::new(source),
     );
-    topology.add_processor("table", &["source"], Arc::new(put));
+    Editor::of(&mut topology).add_processor("table", &["source"], Arc::new(put));
     let spec = StoreSpec::key_value("table");
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_store(StoreDefinition {
         changelog: Some(ChangelogDefinition::of(&spec).in_source_topic("in")),
         spec,
         factory: Arc::new(TableStore),
@@ -81,7 +83,7 @@ fn table(timestamps: Timestamps<String, Option<i64>>) -> Topology {
         place_is_open: false,
         placement: Default::default(),
     });
-    topology.connect_store("table", "table");
+    Editor::of(&mut topology).connect_store("table", "table");
     topology
 }
 

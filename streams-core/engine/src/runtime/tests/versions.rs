@@ -12,8 +12,8 @@ use crate::config::ProcessingGuarantee;
 use crate::error::ProcessResult;
 use crate::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
 use crate::serde::DefaultSerde;
-use crate::stores::{ManagedStore, StoreBuilder, StoreFactory, VersionedStore};
-use crate::topology::{ChangelogDefinition, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError};
+use crate::stores::{ManagedStore, StoreBuilder, StoreFactory, VersionedStore, new_versioned_store};
+use crate::topology::{ChangelogDefinition, Editor, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError};
 use crate::{Record, TopicPartition};
 
 type Bytes = Vec<u8>;
@@ -24,7 +24,7 @@ struct Versions;
 
 impl StoreFactory for Versions {
     fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
-        Rc::new(VersionedStore::new(builder, Bytes::shared(), Bytes::shared()))
+        Rc::new(new_versioned_store(builder, Bytes::shared(), Bytes::shared()))
     }
 }
 
@@ -55,9 +55,9 @@ fn before(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
 
 fn topology() -> Topology {
     let mut topology = base();
-    topology.add_processor("before", &["source"], Arc::new(before));
+    Editor::of(&mut topology).add_processor("before", &["source"], Arc::new(before));
     let spec = StoreSpec::versioned("counts", HISTORY_MS);
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_store(StoreDefinition {
         changelog: Some(ChangelogDefinition::of(&spec)),
         spec,
         factory: Arc::new(Versions),
@@ -66,9 +66,9 @@ fn topology() -> Topology {
         place_is_open: false,
         placement: Default::default(),
     });
-    topology.connect_store("before", "counts");
+    Editor::of(&mut topology).connect_store("before", "counts");
     let out = SinkTopic::Static(SourceTopic::external("out"));
-    topology.add_sink("sink", &["before"], out, Arc::new(sink));
+    Editor::of(&mut topology).add_sink("sink", &["before"], out, Arc::new(sink));
     topology
 }
 

@@ -10,13 +10,13 @@ use super::World;
 use super::nodes::{base, sink};
 use crate::config::ProcessingGuarantee;
 use crate::error::ProcessResult;
-use crate::processor::{AnyNode, Children, Downstream, NodeBuilder, OperatorTime, TaskContext};
+use crate::processor::{AnyNode, Children, Downstream, NodeBuilder, OperatorTime, TaskContext, operator};
 use crate::serde::DefaultSerde;
 use crate::stores::{
     ManagedStore, StoreBuilder, StoreFactory, StoreOptions, TypedStore, Update, ValueAndTimestamp, WindowLayout,
     WindowStore,
 };
-use crate::topology::{ChangelogDefinition, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError};
+use crate::topology::{ChangelogDefinition, Editor, SinkTopic, SourceTopic, StoreDefinition, Topology, TopologyError};
 use crate::{Record, Window};
 
 type Bytes = Vec<u8>;
@@ -45,7 +45,7 @@ struct Count {
 impl Downstream<Bytes, Bytes> for Count {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Bytes, Bytes>) -> ProcessResult {
         let timestamp_ms = record.timestamp_ms;
-        cx.observe(self.time, timestamp_ms);
+        operator::observe(cx, self.time, timestamp_ms);
         let window = Window::of_size(timestamp_ms - timestamp_ms % SIZE_MS, SIZE_MS);
         let update = self.store.update_window(cx, record.key, window, record, |_, before| {
             let value = before.map_or(0, |before: ValueAndTimestamp<i64>| before.value) + 1;
@@ -65,8 +65,8 @@ impl Downstream<Bytes, Bytes> for Count {
 
 fn count(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
     let store: Rc<WindowStore<Bytes, i64>> = builder.store("counts")?;
-    let time = builder.context().operator_time("~counts");
-    store.keep_from(move |cx| Some(cx.observed(time) - SIZE_MS));
+    let time = operator::operator_time(builder.context(), "~counts");
+    store.keep_from(move |cx| Some(operator::observed(cx, time) - SIZE_MS));
     let children = builder.children()?;
     Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Count { store, time, children })))
 }
@@ -74,9 +74,9 @@ fn count(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
 /// Counts by minute; a row expires with its bucket, also of a minute, as soon as its window has been over for a minute.
 pub(super) fn by_minute() -> Topology {
     let mut topology = base();
-    topology.add_processor("count", &["source"], Arc::new(count));
+    Editor::of(&mut topology).add_processor("count", &["source"], Arc::new(count));
     let spec = StoreSpec::window("counts", SIZE_MS, false);
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_store(StoreDefinition {
         changelog: Some(ChangelogDefinition::of(&spec)),
         spec,
         factory: Arc::new(Windows),
@@ -85,9 +85,9 @@ pub(super) fn by_minute() -> Topology {
         place_is_open: false,
         placement: Default::default(),
     });
-    topology.connect_store("count", "counts");
+    Editor::of(&mut topology).connect_store("count", "counts");
     let out = SinkTopic::Static(SourceTopic::external("out"));
-    topology.add_sink("sink", &["count"], out, Arc::new(sink));
+    Editor::of(&mut topology).add_sink("sink", &["count"], out, Arc::new(sink));
     topology
 }
 

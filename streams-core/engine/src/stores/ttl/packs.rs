@@ -5,7 +5,7 @@ use streams_state::{NEVER_MS, pack_time_ms};
 use super::{EXTRA_REMOVALS, TtlStore};
 use crate::Headers;
 use crate::codec::row_pack::{self, PackedRow};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::processor::TaskContext;
 
 /// A pack is closed at this size, or at the commit. It then has about 250 event ids.
@@ -24,7 +24,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             return Ok(());
         }
         let (key, packed) = (pack.key(), row_pack::rows(pack.value()));
-        let packed = packed.map_err(|error| Error::bug(error.to_string()))?;
+        let packed = packed.map_err(|error| bug(error.to_string()))?;
         self.with_rows(cx, |rows| rows.put_pack(&key, packed.iter().map(|row| row.key)))?;
         self.earliest_pack_ms
             .set(self.earliest_pack_ms.get().min(pack_time_ms(&key)));

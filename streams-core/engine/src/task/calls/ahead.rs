@@ -9,9 +9,9 @@ use crate::calls::cache::ResultCache;
 use crate::calls::running::{Running, failed};
 use crate::calls::step::{CallStep, Outcome};
 use crate::calls::{Attempt, CallRunner, PauseInput};
-use crate::error::{Error, FailurePlace, ProcessResult, catch_user};
+use crate::error::{Error, FailurePlace, ProcessResult, bug, catch_user};
 use crate::fetch::PartitionBatch;
-use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext};
+use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, in_generation};
 use crate::{BoxError, EventId, TopicPartition};
 
 /// Only visible if the source later reads the record successfully; usually the source's own handler is called instead.
@@ -272,7 +272,7 @@ impl CallsAhead {
     fn start(&mut self, cx: &mut TaskContext, number: usize) -> ProcessResult {
         let typed = self.record(number).and_then(|record| record.typed.take());
         let record = self.records.get(number - self.first);
-        let record = record.ok_or_else(|| Error::bug("a call was started for a record that is not queued"))?;
+        let record = record.ok_or_else(|| bug("a call was started for a record that is not queued"))?;
         // Serdes may block, so they run before the runner's context is entered.
         let typed = match typed {
             None => self.read(cx, record)?.map(|(typed, _)| typed),
@@ -280,8 +280,10 @@ impl CallsAhead {
         };
         let offset = record.batch.offset(record.index);
         let attempt = Attempt {
-            event_id: EventId::of(Arc::clone(&self.input.topic), self.input.partition, offset)
-                .in_generation(self.generation),
+            event_id: in_generation(
+                &EventId::of(Arc::clone(&self.input.topic), self.input.partition, offset),
+                self.generation,
+            ),
             number: u32::try_from(record.failures + 1).unwrap_or(u32::MAX),
         };
         let call = || typed.map_or_else(|| failed(UNREAD.into()), |typed| (self.step.call)(typed, attempt));

@@ -19,16 +19,14 @@ pub enum Fate {
     Unsure(String),
 }
 
-impl Fate {
-    /// Returns a machine-readable label: `kept`, `renamed`, `dropped` or `unsure`.
-    #[must_use]
-    pub fn word(&self) -> &'static str {
-        match self {
-            Self::Kept => "kept",
-            Self::Renamed(_) => "renamed",
-            Self::Dropped => "dropped",
-            Self::Unsure(_) => "unsure",
-        }
+/// Returns a machine-readable label: `kept`, `renamed`, `dropped` or `unsure`.
+#[must_use]
+pub fn fate_word(fate: &Fate) -> &'static str {
+    match fate {
+        Fate::Kept => "kept",
+        Fate::Renamed(_) => "renamed",
+        Fate::Dropped => "dropped",
+        Fate::Unsure(_) => "unsure",
     }
 }
 
@@ -77,107 +75,6 @@ impl LockedTopic {
 }
 
 impl TopologyLock {
-    /// Returns the stores' dedicated changelogs, excluding source topics that serve as changelogs.
-    #[must_use]
-    pub fn changelogs(&self) -> Vec<LockedChangelog> {
-        let logged = stores(self).into_iter().filter_map(|(store, facts)| {
-            let topic = facts.get("changelog")?;
-            let own = topic != "off" && !topic.starts_with("topic ");
-            own.then(|| LockedChangelog {
-                store: store.to_owned(),
-                topic: topic.clone(),
-                reads: self.subtopology_inputs(store),
-            })
-        });
-        logged.collect()
-    }
-
-    /// Returns the repartition topics.
-    #[must_use]
-    pub fn repartitions(&self) -> Vec<LockedRepartition> {
-        let topics = repartitions(self).into_iter().map(|(topic, facts)| {
-            let partitions = facts.get("partitions").map_or("", String::as_str);
-            let fed_by = partitions.strip_prefix("as many as the largest of ");
-            LockedRepartition {
-                topic: topic.to_owned(),
-                partitions: partitions.parse().ok(),
-                fed_by: self.topics(fed_by.unwrap_or_default()),
-                configs: settings(facts, "config.").collect(),
-            }
-        });
-        topics.collect()
-    }
-
-    /// Returns the outcome for each store of the `old` version, by name.
-    #[must_use]
-    pub fn fates_of_stores(&self, old: &TopologyLock) -> Vec<(String, Fate)> {
-        fates(&stores(old), &stores(self))
-    }
-
-    /// Returns the outcome for each repartition topic of the `old` version, by name without the application id.
-    #[must_use]
-    pub fn fates_of_repartitions(&self, old: &TopologyLock) -> Vec<(String, Fate)> {
-        fates(&repartitions(old), &repartitions(self))
-    }
-
-    /// Returns `true` if this version's repartition topic `is` can take over the records in `old`'s topic `was`,
-    /// because their writers and readers differ only in names. Both names omit the application id.
-    #[must_use]
-    pub fn takes_over(&self, is: &str, old: &TopologyLock, was: &str) -> bool {
-        let topics = pair(&repartitions(old), &repartitions(self));
-        let names = renames(&pair(&stores(old), &stores(self)), &topics);
-        let around = |subtopologies: BTreeMap<u32, BTreeMap<&str, String>>| -> BTreeSet<Vec<(String, String)>> {
-            let touches = |facts: &BTreeMap<&str, String>| {
-                let lists = ["reads", "repartitions"].map(|list| facts.get(list).map_or("", String::as_str));
-                lists.into_iter().flat_map(self::names).any(|name| name == is)
-            };
-            let facts = subtopologies.into_values().filter(touches);
-            let owned = facts.map(|facts| {
-                facts
-                    .into_iter()
-                    .map(|(fact, value)| (fact.to_owned(), value))
-                    .collect()
-            });
-            owned.collect()
-        };
-        names.get(was) == Some(&is)
-            && around(subtopologies(old, &names)) == around(subtopologies(self, &BTreeMap::new()))
-    }
-
-    /// Returns the topology that a streams group stores for this version, in the form of `upgrade::outline`. Deployment
-    /// settings, such as `topic.` configs, are omitted.
-    #[must_use]
-    pub fn outline(&self, application_id: &str) -> Vec<String> {
-        let own = |topic: &str| format!("{application_id}-{topic}");
-        let (stores, repartitions) = (stores(self), repartitions(self));
-        let mut lines = BTreeSet::new();
-        for (section, facts) in &self.sections {
-            let Section::Subtopology(id) = section else { continue };
-            for topic in self.topics(text(facts, "reads")) {
-                let name = topic.name(application_id);
-                lines.insert(match &topic {
-                    LockedTopic::Source(_) => format!("{id} reads {name}"),
-                    LockedTopic::Own(topic) => {
-                        let configs = repartitions.get(&**topic).map(|facts| configs(facts, "config."));
-                        format!("{id} repartition {name}{}", configs.unwrap_or_default())
-                    }
-                });
-            }
-            let written = names(text(facts, "repartitions"));
-            lines.extend(written.map(|topic| format!("{id} writes {}", own(topic))));
-            for facts in names(text(facts, "stores")).filter_map(|store| stores.get(store)) {
-                match text(facts, "changelog") {
-                    "" | "off" => {}
-                    log => {
-                        let name = log.strip_prefix("topic ").map_or_else(|| own(log), str::to_owned);
-                        lines.insert(format!("{id} changelog {name}{}", configs(facts, "changelog.")));
-                    }
-                }
-            }
-        }
-        lines.into_iter().collect()
-    }
-
     /// Returns the topics that a store's sub-topology reads.
     fn subtopology_inputs(&self, store: &str) -> Vec<LockedTopic> {
         let subtopologies = self.sections.iter().filter_map(|(section, facts)| match section {
@@ -196,6 +93,106 @@ impl TopologyLock {
         };
         names(list).map(topic).collect()
     }
+}
+
+/// Returns the stores' dedicated changelogs, excluding source topics that serve as changelogs.
+#[must_use]
+pub fn locked_changelogs(lock: &TopologyLock) -> Vec<LockedChangelog> {
+    let logged = stores(lock).into_iter().filter_map(|(store, facts)| {
+        let topic = facts.get("changelog")?;
+        let own = topic != "off" && !topic.starts_with("topic ");
+        own.then(|| LockedChangelog {
+            store: store.to_owned(),
+            topic: topic.clone(),
+            reads: lock.subtopology_inputs(store),
+        })
+    });
+    logged.collect()
+}
+
+/// Returns the repartition topics.
+#[must_use]
+pub fn locked_repartitions(lock: &TopologyLock) -> Vec<LockedRepartition> {
+    let topics = repartitions(lock).into_iter().map(|(topic, facts)| {
+        let partitions = facts.get("partitions").map_or("", String::as_str);
+        let fed_by = partitions.strip_prefix("as many as the largest of ");
+        LockedRepartition {
+            topic: topic.to_owned(),
+            partitions: partitions.parse().ok(),
+            fed_by: lock.topics(fed_by.unwrap_or_default()),
+            configs: settings(facts, "config.").collect(),
+        }
+    });
+    topics.collect()
+}
+
+/// Returns the outcome for each store of the `old` version, by name.
+#[must_use]
+pub fn fates_of_stores(lock: &TopologyLock, old: &TopologyLock) -> Vec<(String, Fate)> {
+    fates(&stores(old), &stores(lock))
+}
+
+/// Returns the outcome for each repartition topic of the `old` version, by name without the application id.
+#[must_use]
+pub fn fates_of_repartitions(lock: &TopologyLock, old: &TopologyLock) -> Vec<(String, Fate)> {
+    fates(&repartitions(old), &repartitions(lock))
+}
+
+/// Returns `true` if this version's repartition topic `is` can take over the records in `old`'s topic `was`,
+/// because their writers and readers differ only in names. Both names omit the application id.
+#[must_use]
+pub fn takes_over(lock: &TopologyLock, is: &str, old: &TopologyLock, was: &str) -> bool {
+    let topics = pair(&repartitions(old), &repartitions(lock));
+    let names = renames(&pair(&stores(old), &stores(lock)), &topics);
+    let around = |subtopologies: BTreeMap<u32, BTreeMap<&str, String>>| -> BTreeSet<Vec<(String, String)>> {
+        let touches = |facts: &BTreeMap<&str, String>| {
+            let lists = ["reads", "repartitions"].map(|list| facts.get(list).map_or("", String::as_str));
+            lists.into_iter().flat_map(self::names).any(|name| name == is)
+        };
+        let facts = subtopologies.into_values().filter(touches);
+        let owned = facts.map(|facts| {
+            facts
+                .into_iter()
+                .map(|(fact, value)| (fact.to_owned(), value))
+                .collect()
+        });
+        owned.collect()
+    };
+    names.get(was) == Some(&is) && around(subtopologies(old, &names)) == around(subtopologies(lock, &BTreeMap::new()))
+}
+
+/// Returns the topology that a streams group stores for this version, in the form of `upgrade::outline`. Deployment
+/// settings, such as `topic.` configs, are omitted.
+#[must_use]
+pub fn outline_of(lock: &TopologyLock, application_id: &str) -> Vec<String> {
+    let own = |topic: &str| format!("{application_id}-{topic}");
+    let (stores, repartitions) = (stores(lock), repartitions(lock));
+    let mut lines = BTreeSet::new();
+    for (section, facts) in &lock.sections {
+        let Section::Subtopology(id) = section else { continue };
+        for topic in lock.topics(text(facts, "reads")) {
+            let name = topic.name(application_id);
+            lines.insert(match &topic {
+                LockedTopic::Source(_) => format!("{id} reads {name}"),
+                LockedTopic::Own(topic) => {
+                    let configs = repartitions.get(&**topic).map(|facts| configs(facts, "config."));
+                    format!("{id} repartition {name}{}", configs.unwrap_or_default())
+                }
+            });
+        }
+        let written = names(text(facts, "repartitions"));
+        lines.extend(written.map(|topic| format!("{id} writes {}", own(topic))));
+        for facts in names(text(facts, "stores")).filter_map(|store| stores.get(store)) {
+            match text(facts, "changelog") {
+                "" | "off" => {}
+                log => {
+                    let name = log.strip_prefix("topic ").map_or_else(|| own(log), str::to_owned);
+                    lines.insert(format!("{id} changelog {name}{}", configs(facts, "changelog.")));
+                }
+            }
+        }
+    }
+    lines.into_iter().collect()
 }
 
 fn text<'a>(facts: &'a Facts, fact: &str) -> &'a str {
@@ -247,6 +244,7 @@ mod tests {
     use super::super::super::InternalTopicDefaults;
     use super::super::super::test_support::topology;
     use super::*;
+    use crate::topology::plan_of;
 
     fn lock(text: &str) -> TopologyLock {
         TopologyLock::parse(&format!("version = 1\n{text}")).unwrap()
@@ -276,7 +274,7 @@ partitions = as many as the largest of orders
     #[test]
     fn internal_topics_list_the_inputs_that_determine_their_partition_count() {
         let lock = lock(OLD);
-        let changelogs = lock.changelogs();
+        let changelogs = locked_changelogs(&lock);
         assert_eq!(changelogs.len(), 1, "a source topic is no changelog of its own");
         assert_eq!(changelogs.first().unwrap().topic, "counts-changelog");
         let reads: Vec<String> = changelogs
@@ -291,7 +289,7 @@ partitions = as many as the largest of orders
             fed_by: vec![LockedTopic::Source("orders".to_owned())],
             configs: Vec::new(),
         };
-        assert_eq!(lock.repartitions(), [repartition]);
+        assert_eq!(locked_repartitions(&lock), [repartition]);
     }
 
     #[test]
@@ -307,9 +305,9 @@ partitions = as many as the largest of orders
             "proc j < s2 t n [st]",
             "sink l: =n < j",
         ]);
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         let lock = TopologyLock::of(&topology).unwrap();
-        let outline = lock.outline("app");
+        let outline = outline_of(&lock, "app");
         assert!(outline.len() >= 7, "{outline:?}");
         assert_eq!(outline, crate::membership::outline::outline(&plan.group_topology()));
     }
@@ -318,12 +316,12 @@ partitions = as many as the largest of orders
     fn renamed_repartition_topic_inherits_records_if_its_neighbors_match() {
         let (was, is) = ("by-name-repartition", "by-person-repartition");
         let renamed = OLD.replace("by-name", "by-person").replace("counts", "totals");
-        assert!(lock(&renamed).takes_over(is, &lock(OLD), was));
-        assert!(!lock(OLD).takes_over(was, &lock(OLD), was), "it is no other");
+        assert!(takes_over(&lock(&renamed), is, &lock(OLD), was));
+        assert!(!takes_over(&lock(OLD), was, &lock(OLD), was), "it is no other");
         let other_reader = renamed.replace("stores = totals, sums", "stores = totals, sums, more");
-        assert!(!lock(&other_reader).takes_over(is, &lock(OLD), was));
+        assert!(!takes_over(&lock(&other_reader), is, &lock(OLD), was));
         let other_writer = renamed.replace("reads = orders", "reads = orders, returns");
-        assert!(!lock(&other_writer).takes_over(is, &lock(OLD), was));
+        assert!(!takes_over(&lock(&other_writer), is, &lock(OLD), was));
     }
 
     #[test]
@@ -333,7 +331,7 @@ partitions = as many as the largest of orders
                 .replace("[store sums]", "[store means]")
                 .replace("= window", "= session"),
         );
-        let fates = new.fates_of_stores(&lock(OLD));
+        let fates = fates_of_stores(&new, &lock(OLD));
         assert_eq!(
             fates,
             [
@@ -342,7 +340,7 @@ partitions = as many as the largest of orders
             ]
         );
         assert_eq!(
-            new.fates_of_repartitions(&lock(OLD)),
+            fates_of_repartitions(&new, &lock(OLD)),
             [("by-name-repartition".to_owned(), Fate::Kept)]
         );
     }

@@ -11,6 +11,7 @@ use super::super::{
 };
 use super::{Facts, Section, TopologyLock};
 use crate::serde::Format;
+use crate::topology::{find_store, nodes_of, plan_of};
 
 /// A placeholder for the application id, which is not in the file. It is as short as possible, so that it makes no name
 /// too long.
@@ -20,7 +21,7 @@ const APPLICATION: &str = "a";
 const PREFIX: &str = "a-";
 
 pub(super) fn of(topology: &Topology) -> Result<TopologyLock, TopologyError> {
-    let plan = topology.plan(APPLICATION, &InternalTopicDefaults::default())?;
+    let plan = plan_of(topology, APPLICATION, &InternalTopicDefaults::default())?;
     let teller = FactCollector { topology, plan: &plan };
     let mut lock = TopologyLock::default();
     for subtopology in &plan.subtopologies {
@@ -102,7 +103,7 @@ impl FactCollector<'_> {
 
     /// Returns the topics and patterns that a sub-topology reads.
     fn reads(&self, plan: &SubtopologyPlan) -> Vec<String> {
-        let nodes = plan.nodes.iter().filter_map(|at| self.topology.nodes().get(*at));
+        let nodes = plan.nodes.iter().filter_map(|at| nodes_of(self.topology).get(*at));
         let topics = plan.source_topics.keys().map(|topic| self.shown(topic));
         topics.chain(nodes.filter_map(pattern_of)).collect()
     }
@@ -129,7 +130,7 @@ impl FactCollector<'_> {
     }
 
     fn store(&self, name: &Arc<str>, changelog: Option<&ChangelogPlan>) -> Option<Facts> {
-        let definition = self.topology.store(name)?;
+        let definition = find_store(self.topology, name)?;
         let mut facts = Facts::new();
         put_layout(&mut facts, &definition.spec);
         if let Some(formats) = definition.factory.formats() {
@@ -152,7 +153,7 @@ impl FactCollector<'_> {
             );
         }
         // The node that was added first populates the store; the others only read it.
-        let filler = self.topology.nodes().iter().find(|node| node.stores.contains(name));
+        let filler = nodes_of(self.topology).iter().find(|node| node.stores.contains(name));
         put(
             &mut facts,
             "from",
@@ -174,7 +175,10 @@ impl FactCollector<'_> {
     fn repartition(&self, name: &str, topic: &InternalTopic) -> Facts {
         let mut facts = Facts::new();
         put_configs(&mut facts, "config", &topic.configs);
-        let writers: Vec<&NodeDefinition> = self.topology.nodes().iter().filter(|node| writes(node, name)).collect();
+        let writers: Vec<&NodeDefinition> = nodes_of(self.topology)
+            .iter()
+            .filter(|node| writes(node, name))
+            .collect();
         for writer in &writers {
             if let NodeKind::Sink { factory, .. } = &writer.kind
                 && let Some((key, value)) = factory.written()
@@ -208,7 +212,7 @@ impl FactCollector<'_> {
         let mut waiting: Vec<&str> = nodes.map(|node| &*node.name).collect();
         let (mut seen, mut origins) = (BTreeSet::new(), BTreeSet::new());
         while let Some(name) = waiting.pop() {
-            let node = indices.get(name).and_then(|at| self.topology.nodes().get(*at));
+            let node = indices.get(name).and_then(|at| nodes_of(self.topology).get(*at));
             let Some(node) = node.filter(|_| seen.insert(name.to_owned())) else {
                 continue;
             };
@@ -219,7 +223,7 @@ impl FactCollector<'_> {
             origins.extend(pattern_of(node));
             for topic in topics {
                 if topic.internal {
-                    let writers = self.topology.nodes().iter().filter(|node| writes(node, &topic.name));
+                    let writers = nodes_of(self.topology).iter().filter(|node| writes(node, &topic.name));
                     waiting.extend(writers.map(|writer| &*writer.name));
                 } else {
                     origins.insert(topic.name.to_string());

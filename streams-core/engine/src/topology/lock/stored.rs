@@ -35,40 +35,6 @@ impl LockedStore {
 }
 
 impl TopologyLock {
-    /// Returns the stores, sorted by name, with the full changelog names for `application_id`.
-    ///
-    /// ```
-    /// use streams_core::topology::TopologyLock;
-    /// let lock = TopologyLock::parse("version = 1\n[store counts]\nkind = key-value\nvalue = long\nchangelog = counts-changelog")?;
-    /// let counts = &lock.stores_of("shop")[0];
-    /// assert_eq!((&*counts.value, counts.changelog.as_deref()), ("long", Some("shop-counts-changelog")));
-    /// # Ok::<(), streams_core::topology::LockError>(())
-    /// ```
-    #[must_use]
-    pub fn stores_of(&self, application_id: &str) -> Vec<LockedStore> {
-        let text = |facts: &Facts, fact: &str| facts.get(fact).cloned().unwrap_or_default();
-        let store = |(name, facts): (&str, &Facts)| LockedStore {
-            name: name.to_owned(),
-            kind: text(facts, "kind"),
-            key: text(facts, "key"),
-            value: text(facts, "value"),
-            has_time: facts.contains_key("value.time"),
-            changelog: match &*text(facts, "changelog") {
-                "" | "off" => None,
-                log => Some(match log.strip_prefix("topic ") {
-                    Some(topic) => topic.to_owned(),
-                    None => format!("{application_id}-{log}"),
-                }),
-            },
-            from: text(facts, "from")
-                .split(", ")
-                .filter(|topic| !topic.is_empty())
-                .map(str::to_owned)
-                .collect(),
-        };
-        stores(self).into_iter().map(store).collect()
-    }
-
     /// Returns whether a store is versioned, and its changelog has the compaction lag that follows from its history.
     pub(crate) fn has_derived_lag(&self, store: &str) -> bool {
         let stores = stores(self);
@@ -79,4 +45,38 @@ impl TopologyLock {
         let derived_ms = number("history.ms").map(|ms| ms.saturating_add(VERSIONED_ADDITIONAL_LAG_MS));
         derived_ms.is_some() && derived_ms == number("changelog.min.compaction.lag.ms")
     }
+}
+
+/// Returns the stores, sorted by name, with the full changelog names for `application_id`.
+///
+/// ```
+/// use streams_core::topology::TopologyLock;
+/// let lock = TopologyLock::parse("version = 1\n[store counts]\nkind = key-value\nvalue = long\nchangelog = counts-changelog")?;
+/// let counts = &streams_core::topology::locked_stores(&lock, "shop")[0];
+/// assert_eq!((&*counts.value, counts.changelog.as_deref()), ("long", Some("shop-counts-changelog")));
+/// # Ok::<(), streams_core::topology::LockError>(())
+/// ```
+#[must_use]
+pub fn locked_stores(lock: &TopologyLock, application_id: &str) -> Vec<LockedStore> {
+    let text = |facts: &Facts, fact: &str| facts.get(fact).cloned().unwrap_or_default();
+    let store = |(name, facts): (&str, &Facts)| LockedStore {
+        name: name.to_owned(),
+        kind: text(facts, "kind"),
+        key: text(facts, "key"),
+        value: text(facts, "value"),
+        has_time: facts.contains_key("value.time"),
+        changelog: match &*text(facts, "changelog") {
+            "" | "off" => None,
+            log => Some(match log.strip_prefix("topic ") {
+                Some(topic) => topic.to_owned(),
+                None => format!("{application_id}-{log}"),
+            }),
+        },
+        from: text(facts, "from")
+            .split(", ")
+            .filter(|topic| !topic.is_empty())
+            .map(str::to_owned)
+            .collect(),
+    };
+    stores(lock).into_iter().map(store).collect()
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::config::is_ordered;
 use crate::topology::{NodeKind, SinkTopic, Topology};
 
 /// Declares that a node gives its records new keys.
@@ -13,7 +14,7 @@ pub fn declare_key_change(topology: &mut Topology, node: &str) {
 
 /// Returns a warning if an ordered application writes records with new keys to an output topic.
 pub fn unordered_output_warning(topology: &Topology) -> Option<String> {
-    topology.time.order.is_ordered().then_some(())?;
+    is_ordered(topology.time.order).then_some(())?;
     let (mut rekeyed, mut outputs) = (BTreeSet::<&Arc<str>>::from_iter(&topology.key_changes), BTreeSet::new());
     // Parents come before their children.
     for node in &topology.nodes {

@@ -4,7 +4,7 @@ use streams_state::StoreSpec;
 
 use super::*;
 use crate::topology::test_support::{store, topology};
-use crate::topology::{ChangelogDefinition, InternalTopicDefaults, StoreDefinition};
+use crate::topology::{ChangelogDefinition, Editor, InternalTopicDefaults, StoreDefinition, plan_of};
 
 /// `a` leads forward, and `back` returns to the sub-topology that reads `a`. `windows` is a window store.
 fn planned(order: ProcessingOrder) -> (Topology, TopologyPlan) {
@@ -21,14 +21,14 @@ fn planned(order: ProcessingOrder) -> (Topology, TopologyPlan) {
     ]);
     let spec = StoreSpec::window("windows", 1_000, false);
     let changelog = Some(ChangelogDefinition::of(&spec));
-    topology.add_store(StoreDefinition {
+    Editor::of(&mut topology).add_store(StoreDefinition {
         spec,
         changelog,
         ..store("windows")
     });
-    topology.connect_store("last", "windows");
+    Editor::of(&mut topology).connect_store("last", "windows");
     let topology = topology.with_time_settings(&StreamsConfig::new("app", "").processing_order(order));
-    let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+    let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
     (topology, plan)
 }
 
@@ -69,5 +69,5 @@ fn an_empty_setting_keeps_the_mark_from_a_streams_group() {
     let mut defaults = InternalTopicDefaults::default();
     defaults.topic_configs.insert(ORDER_MARK.0.to_owned(), String::new());
     let is_sent = |plan: &TopologyPlan| format!("{:?}", plan.group_topology().to_wire()).contains(ORDER_MARK.0);
-    assert!(is_sent(&marked) && !is_sent(&topology.plan("app", &defaults).unwrap()));
+    assert!(is_sent(&marked) && !is_sent(&plan_of(&topology, "app", &defaults).unwrap()));
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use streams_state::StoreKind;
 
 use crate::topology::described::{DescribedGroup, DescribedNode};
-use crate::topology::{NodeKind, SinkTopic, SourceTopic, Topology};
+use crate::topology::{NodeKind, SinkTopic, SourceTopic, Topology, find_store};
 
 /// A picture.
 #[derive(Default)]
@@ -138,7 +138,7 @@ impl DiagramBuilder<'_> {
     }
 
     fn store(&self, name: &str) -> Shape {
-        let kind = self.topology.store(name).map(|store| kind_of(store.spec.kind));
+        let kind = find_store(self.topology, name).map(|store| kind_of(store.spec.kind));
         let text = [Some(name), kind].into_iter().flatten().map(str::to_owned);
         Shape {
             id: id_of(&self.stores, name),

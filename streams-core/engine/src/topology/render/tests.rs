@@ -2,19 +2,19 @@
 //! files of the DSL's tests.
 
 use crate::topology::test_support::{node, source, store, topology};
-use crate::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology};
+use crate::topology::{AutoOffsetReset, Editor, SinkTopic, SourceTopic, Topology};
 
 /// Creates a topology whose names all contain `odd`. It would fail to build, but a diagram should show why.
 fn odd(odd: &str) -> Topology {
     let name = |what: &str| format!("{what}{odd}");
     let mut topology = Topology::new();
     let topics = vec![SourceTopic::external(&name("in"))];
-    topology.add_source(&name("source"), topics, AutoOffsetReset::Configured, source());
-    topology.add_processor(&name("step"), &[&name("source")], node());
-    topology.add_store(store(&name("rows")));
-    topology.connect_store(&name("step"), &name("rows"));
+    Editor::of(&mut topology).add_source(&name("source"), topics, AutoOffsetReset::Configured, source());
+    Editor::of(&mut topology).add_processor(&name("step"), &[&name("source")], node());
+    Editor::of(&mut topology).add_store(store(&name("rows")));
+    Editor::of(&mut topology).connect_store(&name("step"), &name("rows"));
     let chooser = SinkTopic::Dynamic(name("chooser"));
-    topology.add_sink(&name("sink"), &[&name("step")], chooser, node());
+    Editor::of(&mut topology).add_sink(&name("sink"), &[&name("step")], chooser, node());
     topology
 }
 

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 use std::thread::JoinHandle;
 
+use crate::config;
 use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
 use crate::error::BoxError;
 use crate::kafka::group::list_transactions;
@@ -53,7 +54,7 @@ fn abort(config: &StreamsConfig, ids: &ClientIds, members: &BTreeSet<String>) ->
     for (_, open) in list_transactions(&target, &["Ongoing"])? {
         let owner = owner_of(&open.transactional_id, &config.application_id);
         if let Some((process, thread)) = owner.filter(|(process, _)| !members.contains(*process)) {
-            let properties = config.producer_properties(&ClientIds::new(config, process), thread);
+            let properties = config::producer_properties(config, &ClientIds::new(config, process), thread);
             TransactionalProducer::new(with_tokens(config, properties))?.init_transactions(REQUEST_MS)?;
             tracing::info!(
                 process,

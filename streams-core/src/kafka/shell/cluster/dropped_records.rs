@@ -2,6 +2,7 @@
 
 use std::sync::Mutex;
 
+use crate::config;
 use crate::config::StreamsConfig;
 use crate::dead_letters::dropped_records_topic;
 use crate::error::{Error, ProcessResult};
@@ -29,7 +30,7 @@ impl DroppedRecordsTopic {
         if handlers.dead_letter_topic.as_deref() != Some(&name) {
             return None;
         }
-        let mut configs = config.topic_configs().clone();
+        let mut configs = config::topic_configs(config).clone();
         // An empty value leaves the setting to the brokers.
         configs.retain(|_, value| !value.is_empty());
         for (key, value) in SETTINGS {

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use super::REQUEST_TIMEOUT_MS;
 use crate::config::StreamsConfig;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::errors::ClientError;
 use crate::kafka::shell::clock::Clock;
@@ -21,7 +21,7 @@ use crate::kafka::shell::sync::lock;
 use crate::membership::classic::MatchedTopics;
 use crate::topology::{
     InternalTopicDefaults, Topology, TopologyError, TopologyPlan, check_pattern_counts, is_reserved, matches_pattern,
-    unmatched_patterns,
+    plan_of, unmatched_patterns,
 };
 
 /// The most of `max.input.delay.ms` that is granted to a new topic's first record, in milliseconds. A very long delay keeps
@@ -149,7 +149,7 @@ impl InputTopics {
             }
         };
         let started = std::thread::Builder::new().name(name).spawn(watch);
-        started.map_err(|error| Error::bug(format!("failed to start the thread that lists the topics: {error}")))?;
+        started.map_err(|error| bug(format!("failed to start the thread that lists the topics: {error}")))?;
         Ok(())
     }
 
@@ -171,7 +171,7 @@ impl InputTopics {
 
     fn plan<'t>(&self, topics: impl Iterator<Item = &'t str>) -> Result<(Topology, TopologyPlan), TopologyError> {
         let topology = self.topology.with_topics(topics);
-        let plan = topology.plan(&self.config.application_id, &self.defaults)?;
+        let plan = plan_of(&topology, &self.config.application_id, &self.defaults)?;
         Ok((topology, plan))
     }
 

@@ -12,6 +12,7 @@ use super::departed::Departed;
 use super::inputs::{InputTopics, NO_MATCH};
 use super::topic_limits::{Described, LimitCache};
 use super::{compaction_lag, time_limits};
+use crate::config;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicDescription, TopicSpec, actual_setting};
@@ -158,9 +159,7 @@ impl InternalTopics {
         let mut missing = specs_of_missing(plan, &resolved, &known);
         if !missing.is_empty() {
             let lifted = time_limits::of_brokers(&admin, plan, topology.time.max_time_ahead_ms, deadline);
-            let given = self
-                .config
-                .topic_configs()
+            let given = config::topic_configs(&self.config)
                 .get(ORDER_MARK.0)
                 .filter(|value| !value.is_empty());
             let versioned = versioned_changelogs(topology, plan);

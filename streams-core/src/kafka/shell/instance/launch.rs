@@ -7,6 +7,7 @@ use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
 use super::rolling::{HistoryWatch, WarmUp};
+use crate::config;
 use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
@@ -128,7 +129,7 @@ impl Launcher {
         let (config, ids) = (&self.inner.config, &self.ids);
         let consumer = self
             .queues
-            .restore_consumer(config.restore_consumer_properties(ids, number));
+            .restore_consumer(config::restore_consumer_properties(config, ids, number));
         Restorer::new(
             with_tokens(config, consumer),
             ids.state_updater(number),
@@ -172,7 +173,7 @@ impl Launcher {
         let member_id = self.member_id(number)?;
         let mut consumer = BatchConsumer::new(with_tokens(
             config,
-            queues.main_consumer(config.main_consumer_properties(ids, number)),
+            queues.main_consumer(config::main_consumer_properties(config, ids, number)),
         ))
         .map_err(|error| kafka("creating a consumer", error))?;
         // Look up the partition leaders while the thread joins its group, so that the first fetch need not wait for
@@ -182,7 +183,10 @@ impl Launcher {
         let target = group_target(config, ids, number)?;
         let committed = CommittedReader::new(target.clone());
         let auditor = Auditor::new(config, Arc::clone(&inner.plan), target.clone(), Arc::clone(history));
-        let producer_config = with_tokens(config, queues.producer(config.producer_properties(ids, number)));
+        let producer_config = with_tokens(
+            config,
+            queues.producer(config::producer_properties(config, ids, number)),
+        );
         let markers = producer_config.get("transactional.id").and_then(|id| {
             let watch = TransactionWatch::new(target.clone(), id.to_owned());
             MarkersWatch::start(&ids.stream_thread(number), watch, consumer.wake_handle())
@@ -193,23 +197,22 @@ impl Launcher {
             &directory.identity().process_id,
             inner.plan.group_topology(),
         );
-        membership.max_poll_interval_ms = config.max_poll_interval_ms();
-        membership.rebalance_timeout_ms = i32::try_from(config.max_poll_interval_ms()).unwrap_or(i32::MAX);
+        membership.max_poll_interval_ms = config::max_poll_interval_ms(config);
+        membership.rebalance_timeout_ms = i32::try_from(config::max_poll_interval_ms(config)).unwrap_or(i32::MAX);
         membership.heartbeat_max_ms = config.streams_heartbeat_max_ms;
-        membership.rack_id = config.client_rack().map(str::to_owned);
-        membership.endpoint = config.application_endpoint();
+        membership.rack_id = config::client_rack(config).map(str::to_owned);
+        membership.endpoint = config::application_endpoint(config);
         // Java 4.4 names an instance's static members the same way.
-        membership.instance_id = config.group_instance_id().map(|id| format!("{id}-{number}"));
-        membership.client_tags = config
-            .client_tags()
+        membership.instance_id = config::group_instance_id(config).map(|id| format!("{id}-{number}"));
+        membership.client_tags = config::client_tags(config)
             .iter()
             .map(|(k, v)| (k.clone(), v.clone()))
             .collect();
         membership.protocol = config.group_protocol;
         membership.classic = Some(ClassicMembership {
             identity: ids.static_member(number),
-            session_timeout_ms: config.session_timeout_ms(),
-            heartbeat_interval_ms: config.heartbeat_interval_ms(),
+            session_timeout_ms: config::session_timeout_ms(config),
+            heartbeat_interval_ms: config::heartbeat_interval_ms(config),
             standby_replicas: usize::try_from(config.num_standby_replicas).unwrap_or(0),
             topics: Arc::clone(topics) as Arc<dyn InternalTopicManager>,
         });
@@ -229,10 +232,10 @@ impl Launcher {
         let committer = Committer::start(
             &ids.stream_thread(number),
             consumer.wake_handle(),
-            config.transaction_timeout_ms(),
+            config::transaction_timeout_ms(config),
         )?;
         let dead_letters = lock(&inner.handlers).dead_letter_topic.clone();
-        let properties = config.producer_properties(ids, number);
+        let properties = config::producer_properties(config, ids, number);
         let sizes = Sizes::new(&inner.plan, dead_letters.as_deref(), &properties);
         let cluster = inner.cluster(ids)?;
         let checks = (producer_config.get("transactional.id")).map(|id| {
@@ -288,7 +291,7 @@ impl Launcher {
             Arc::clone(globals),
         );
         let (kept, report) = (Arc::clone(kept), report.clone());
-        let (poll_ms, max_poll_interval_ms) = (config.poll_ms.max(1), config.max_poll_interval_ms());
+        let (poll_ms, max_poll_interval_ms) = (config.poll_ms.max(1), config::max_poll_interval_ms(config));
         let level = config.metrics_recording_level;
         let inner_timeout_ms = config.task_timeout_ms;
         let name = ids.stream_thread(number);
@@ -302,7 +305,7 @@ impl Launcher {
             let mut core = StreamThreadCore::new(parts, clock.now_ms());
             core.set_guards(clients.auditor.settings.clone(), Arc::clone(&joined_tables.checks));
             core.set_end_time(inner.end_time_ms.get().copied());
-            core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));
+            core.confirm_tasks_by(clients.membership.contact(config::session_timeout_ms(&inner.config)));
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());
             let controlled = Arc::clone(&inner.controlled);

@@ -273,7 +273,7 @@ impl KafkaStreams {
     }
 
     fn set_paused(&self, paused: bool) {
-        if let Err(error) = self.change(&Change::Paused(paused)) {
+        if let Err(error) = apply_change(self, &Change::Paused(paused)) {
             tracing::error!(%error, "failed to pause or resume the instance");
         }
     }
@@ -282,22 +282,6 @@ impl KafkaStreams {
     #[must_use]
     pub fn is_paused(&self) -> bool {
         lock(&self.inner.controlled.wanted).controls.paused
-    }
-
-    /// Applies a change to the running instance and logs it.
-    ///
-    /// ```no_run
-    /// # use streams_core::{kafka::KafkaStreams, operations::Change};
-    /// # fn run(streams: &KafkaStreams) -> Result<(), Box<streams_core::Error>> {
-    /// streams.change(&Change::RecordsPerSecond(Some(5_000)))?;
-    /// streams.change(&Change::SubtopologyPaused { subtopology: 1, paused: true })?;
-    /// # Ok(()) }
-    /// ```
-    ///
-    /// # Errors
-    /// Fails if the value is invalid or the instance cannot apply it now.
-    pub fn change(&self, change: &Change) -> ProcessResult<Changed> {
-        self.inner.change(APPLICATION, change)
     }
 
     /// Sets the callback through which operators change the log level. With `tracing_subscriber`'s `reload`:
@@ -310,10 +294,26 @@ impl KafkaStreams {
     pub fn set_log_level_setter(&self, set: impl Fn(&str) -> Result<String, BoxError> + Send + Sync + 'static) {
         lock(&self.inner.controlled.log_level).0 = Some(Box::new(set));
     }
+}
 
-    /// Returns a control handle that does not keep the instance alive.
-    #[must_use]
-    pub fn operator(&self) -> ControlHandle {
-        ControlHandle(Arc::downgrade(&self.inner))
-    }
+/// Applies a change to the running instance and logs it.
+///
+/// ```no_run
+/// # use streams_core::{kafka::KafkaStreams, operations::Change};
+/// # fn run(streams: &KafkaStreams) -> Result<(), Box<streams_core::Error>> {
+/// streams.change(&Change::RecordsPerSecond(Some(5_000)))?;
+/// streams.change(&Change::SubtopologyPaused { subtopology: 1, paused: true })?;
+/// # Ok(()) }
+/// ```
+///
+/// # Errors
+/// Fails if the value is invalid or the instance cannot apply it now.
+pub fn apply_change(streams: &KafkaStreams, change: &Change) -> ProcessResult<Changed> {
+    streams.inner.change(APPLICATION, change)
+}
+
+/// Returns a control handle that does not keep the instance alive.
+#[must_use]
+pub fn control_handle(streams: &KafkaStreams) -> ControlHandle {
+    ControlHandle(Arc::downgrade(&streams.inner))
 }

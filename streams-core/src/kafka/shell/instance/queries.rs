@@ -158,7 +158,7 @@ impl KafkaStreams {
     /// # Errors
     /// [`QueryError::NoSuchStore`], which lists all stores; [`QueryError::OtherTypes`], which gives the store's types.
     pub fn store<K: 'static, V: 'static>(&self, name: &str) -> Result<ReadOnlyKeyValueStore<K, V>, QueryError> {
-        self.queries().store(name)
+        queried_stores(self).store(name)
     }
 
     /// Returns a window store, like [`store`](Self::store). `K` is the key without its window.
@@ -166,7 +166,7 @@ impl KafkaStreams {
     /// # Errors
     /// As [`store`](Self::store).
     pub fn window_store<K: 'static, V: 'static>(&self, name: &str) -> Result<ReadOnlyWindowStore<K, V>, QueryError> {
-        self.queries().store(name)
+        queried_stores(self).store(name)
     }
 
     /// Returns a session store, like [`store`](Self::store).
@@ -174,7 +174,7 @@ impl KafkaStreams {
     /// # Errors
     /// As [`store`](Self::store).
     pub fn session_store<K: 'static, V: 'static>(&self, name: &str) -> Result<ReadOnlySessionStore<K, V>, QueryError> {
-        self.queries().store(name)
+        queried_stores(self).store(name)
     }
 
     /// Returns a versioned store, like [`store`](Self::store).
@@ -185,27 +185,7 @@ impl KafkaStreams {
         &self,
         name: &str,
     ) -> Result<ReadOnlyVersionedStore<K, V>, QueryError> {
-        self.queries().store(name)
-    }
-
-    /// Returns the byte-level query interface, for a server. It does not keep the instance alive.
-    #[must_use]
-    pub fn queries(&self) -> Arc<LocalStores> {
-        let inner = &self.inner;
-        let stores = inner.stores.get_or_init(|| {
-            let around = Around {
-                inner: Arc::downgrade(inner),
-                clock: Clock::new(),
-            };
-            let (topology, plan) = (Arc::clone(&inner.topology), Arc::clone(&inner.plan));
-            Arc::new(LocalStores::new(
-                topology,
-                plan,
-                Arc::clone(&inner.queries),
-                Box::new(around),
-            ))
-        });
-        Arc::clone(stores)
+        queried_stores(self).store(name)
     }
 
     /// Returns the instances that set `application.server` and their assignments, as last reported by the group. Empty
@@ -242,6 +222,26 @@ impl KafkaStreams {
         serde: SharedSerde<K>,
     ) -> Result<KeyQueryMetadata, QueryError> {
         let serdes = RowSerdes::new(store, store, Arc::clone(&serde), serde);
-        self.queries().metadata_of_key(store, &serdes.key_bytes(key)?)
+        queried_stores(self).metadata_of_key(store, &serdes.key_bytes(key)?)
     }
+}
+
+/// Returns the byte-level query interface, for a server. It does not keep the instance alive.
+#[must_use]
+pub fn queried_stores(streams: &KafkaStreams) -> Arc<LocalStores> {
+    let inner = &streams.inner;
+    let stores = inner.stores.get_or_init(|| {
+        let around = Around {
+            inner: Arc::downgrade(inner),
+            clock: Clock::new(),
+        };
+        let (topology, plan) = (Arc::clone(&inner.topology), Arc::clone(&inner.plan));
+        Arc::new(LocalStores::new(
+            topology,
+            plan,
+            Arc::clone(&inner.queries),
+            Box::new(around),
+        ))
+    });
+    Arc::clone(stores)
 }

@@ -10,7 +10,7 @@
 //!
 //! With `deploy.switch.at.half`, several new instances divide the warm-up before one of them appends the topology.
 
-mod drain;
+pub(crate) mod drain;
 mod hosts;
 mod share;
 mod warm_up;
@@ -29,8 +29,9 @@ use super::launch::Launcher;
 use super::replicas::END_WAIT;
 use super::stale_members::remove_one_member;
 use super::streams::KafkaStreams;
+use crate::config;
 use crate::config::{ClientIds, GroupProtocol, StreamsConfig};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::group::{InternalTopicManager, MembershipConfig, describe_group};
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS};
@@ -56,8 +57,7 @@ impl KafkaStreams {
     /// all tasks in the background, while the old instances keep processing. They then commit and stop, and the new ones
     /// take all tasks. The old instances stay ready until they are replaced. If the change
     /// is unsafe, `start` fails with the differences and the old instances keep running. A rollback that removes a
-    /// repartition topic first waits until they have drained it; also see
-    /// [`drain_for_rollback`](Self::drain_for_rollback). It has no effect on a
+    /// repartition topic first waits until they have drained it. It has no effect on a
     /// [bounded run](Self::start_until).
     ///
     /// With `deploy.switch.at.half` and four or more instances, each new instance restores only a share of the state, and
@@ -219,7 +219,7 @@ impl Rollout {
     ) -> ProcessResult<bool> {
         let has_changed = match &self.last_run {
             Some(last_run) => last_run != self.deploy.version(),
-            None => self.config.group_instance_id().is_some(),
+            None => config::group_instance_id(&self.config).is_some(),
         };
         // The old version takes over their tasks meanwhile, and a rollback may wait for the group to be empty.
         if has_changed {
@@ -313,7 +313,7 @@ impl Rollout {
                 while inner.is_open() && !lock(&inner.running).threads.is_empty() {
                     std::thread::park_timeout(Duration::from_millis(20));
                 }
-                if inner.is_open() && self.config.group_instance_id().is_some() {
+                if inner.is_open() && config::group_instance_id(&self.config).is_some() {
                     self.release_members(threads);
                 }
             }
@@ -417,7 +417,7 @@ impl HistoryWatch {
             drop((rollout, ending));
         };
         let started = thread.spawn(watch);
-        started.map_err(|error| Error::bug(format!("failed to start the thread that watches for deploys: {error}")))?;
+        started.map_err(|error| bug(format!("failed to start the thread that watches for deploys: {error}")))?;
         Ok(HistoryWatch {
             rollout: weak,
             alive,

@@ -4,6 +4,7 @@
 use streams_state::StateDirectory;
 
 use super::streams::KafkaStreams;
+use crate::config;
 use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee, StreamsConfig, allows_short_session};
 use crate::kafka::group::{leave_classic, leave_consumer, leave_surplus};
 use crate::kafka::producer::TransactionalProducer;
@@ -51,7 +52,8 @@ pub(super) fn remove_one_member(
     member: &str,
 ) -> Result<(), String> {
     if config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 {
-        let producer = TransactionalProducer::new(with_tokens(config, config.producer_properties(ids, thread)));
+        let producer =
+            TransactionalProducer::new(with_tokens(config, config::producer_properties(config, ids, thread)));
         let settled = producer.and_then(|producer| producer.init_transactions(FENCE_MS));
         settled.map_err(|error| format!("failed to resolve its open transaction: {error}"))?;
     }
@@ -70,7 +72,7 @@ pub(super) fn remove_one_member(
     if protocol == GroupProtocol::Streams {
         return Ok(());
     }
-    let given = config.group_instance_id().map(|id| format!("{id}-{thread}"));
+    let given = config::group_instance_id(config).map(|id| format!("{id}-{thread}"));
     let identity = given.unwrap_or_else(|| ids.static_member(thread));
     leave_classic(&target, &identity).map_err(|error| error.to_string())
 }

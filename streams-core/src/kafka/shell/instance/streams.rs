@@ -10,7 +10,6 @@ use streams_core_client::deadline::Deadline;
 use tokio::sync::watch;
 
 use super::inner::{Inner, ThreadHandle};
-use crate::TaskId;
 use crate::config::{GroupProtocol, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::shell::clock::Clock;
@@ -22,7 +21,11 @@ use crate::processor::ErrorHandlers;
 use crate::query::HostInfo;
 use crate::restore::StorePosition;
 use crate::runtime::{CoreStatus, RestoreProgress, StreamThreadExceptionResponse};
-use crate::topology::{InternalTopicDefaults, Topology, order_warning, unordered_output_warning};
+use crate::topology::{
+    InternalTopicDefaults, Topology, check_config, check_for_streams_group, order_warning, plan_of,
+    unordered_output_warning,
+};
+use crate::{TaskId, config};
 
 /// The status of one stream thread.
 #[derive(Clone, Debug)]
@@ -141,17 +144,17 @@ impl KafkaStreams {
         }
         let defaults = InternalTopicDefaults {
             replication_factor: i16::try_from(config.replication_factor).unwrap_or(-1),
-            topic_configs: config.topic_configs().clone(),
+            topic_configs: config::topic_configs(&config).clone(),
             window_store_additional_retention_ms: config.windowstore_changelog_additional_retention_ms,
         };
         let topology = topology.with_time_settings(&config);
-        topology.check_config(&config).map_err(Error::from)?;
-        let group_protocol = match (topology.check_for_streams_group(), config.group_protocol) {
+        check_config(&topology, &config).map_err(Error::from)?;
+        let group_protocol = match (check_for_streams_group(&topology), config.group_protocol) {
             (Ok(()), protocol) => protocol,
             (Err(_), GroupProtocol::Auto | GroupProtocol::Classic) => GroupProtocol::Classic,
             (Err(error), _) => return Err(Error::from(error).into()),
         };
-        let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
+        let plan = plan_of(&topology, &config.application_id, &defaults).map_err(Error::from)?;
         let warnings = [order_warning(&topology, &plan), unordered_output_warning(&topology)];
         for warning in warnings.into_iter().flatten() {
             tracing::warn!("{warning}");
@@ -187,7 +190,7 @@ impl KafkaStreams {
             end_time_ms: std::sync::OnceLock::new(),
             finished: Mutex::new(None),
         };
-        let own = inner.config.application_endpoint();
+        let own = config::application_endpoint(&inner.config);
         inner
             .queries
             .set_own_host(own.map(|(host, port)| HostInfo::new(host, port)));

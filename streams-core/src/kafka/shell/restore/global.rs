@@ -9,7 +9,7 @@ use streams_state::ChangelogFacts;
 
 use super::logs::check_logs;
 use crate::TopicPartition;
-use crate::error::{Error, ProcessResult, catch_user};
+use crate::error::{Error, ProcessResult, bug, catch_user};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -86,7 +86,7 @@ pub(crate) fn start(
                 (&ready, &mut publish),
             )
         });
-        let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread panicked: {panic}"))));
+        let result = result.unwrap_or_else(|panic| Err(bug(format!("the global thread panicked: {panic}"))));
         if let Err(error) = result {
             tracing::error!(%error, "the global thread failed and is stopping");
             // Report the error to the caller of `start` if it is still waiting.

@@ -9,7 +9,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use super::offsets;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::consumer::WakeHandle;
 use crate::kafka::errors::TxnError;
 use crate::kafka::group::OffsetCommitter;
@@ -131,7 +131,7 @@ impl Line {
             }
         };
         let thread = std::thread::Builder::new().name(format!("{name}-commit")).spawn(work);
-        let thread = thread.map_err(|error| Error::bug(format!("failed to start the commit thread: {error}")))?;
+        let thread = thread.map_err(|error| bug(format!("failed to start the commit thread: {error}")))?;
         Ok(Line {
             calls: Some(calls),
             finished,
@@ -255,5 +255,5 @@ impl Drop for Committer {
 }
 
 fn ended() -> Box<Error> {
-    Error::bug("the commit thread has exited")
+    bug("the commit thread has exited")
 }

@@ -16,7 +16,7 @@ use super::markers::MarkersWatch;
 use super::offsets;
 use super::purger::Purger;
 use super::size_limits::Sizes;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::TxnError;
@@ -207,7 +207,7 @@ impl Clients {
                 self.purger.purge(self.cluster.admin(), before);
                 Outcome::Done
             }
-            Effect::Restore(_) => return Err(Error::bug("a restore effect has no outcome")),
+            Effect::Restore(_) => return Err(bug("a restore effect has no outcome")),
         };
         Ok(Some(outcome))
     }
@@ -340,7 +340,7 @@ impl Clients {
 }
 
 fn no_producer() -> Box<Error> {
-    Error::bug("the stream thread has no producer")
+    bug("the stream thread has no producer")
 }
 
 fn commit_of(offset: CommittedOffset) -> OffsetCommit {

@@ -7,7 +7,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use crate::TopicPartition;
-use crate::error::{Error, FailurePlace, ProcessResult};
+use crate::error::{Error, FailurePlace, ProcessResult, bug};
 use crate::external::{self, Outage, SinkCluster};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::group::{GroupTarget, offsets_so_far};
@@ -97,7 +97,7 @@ impl Outages {
             .name("outage-probe".to_owned())
             .spawn(move || span.in_scope(|| probe(outage, backoff, &cancelled, clock)))
             .map_err(|error| {
-                Error::bug(format!(
+                bug(format!(
                     "failed to start a thread that waits for an outage to end: {error}"
                 ))
             })?;

@@ -8,8 +8,9 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender, TryRecvError};
 use std::time::Duration;
 
 use super::partition_counts::PolledCounts;
+use crate::config;
 use crate::config::{ClientIds, ProcessingOrder, StreamsConfig};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::consumer::{BatchConsumer, WakeHandle};
 use crate::kafka::group::GroupTarget;
 use crate::kafka::properties::ClientProperties;
@@ -50,7 +51,7 @@ impl ProgressPoller {
         conditions: Arc<Conditions>,
     ) -> Self {
         let thread_name = format!("{}-progress", ids.stream_thread(thread));
-        let mut properties = config.main_consumer_properties(ids, thread);
+        let mut properties = config::main_consumer_properties(config, ids, thread);
         // A busy task always has an open transaction, and `read_committed` would wait for it.
         properties.push(("isolation.level".to_owned(), "read_uncommitted".to_owned()));
         properties.push(("client.id".to_owned(), thread_name.clone()));
@@ -69,7 +70,7 @@ impl ProgressPoller {
 
     /// Passes a finished poll to the core and starts the next one if it is due.
     pub(super) fn serve(&mut self, core: &mut StreamThreadCore, clock: Clock) -> ProcessResult {
-        let stopped = || Error::bug("the thread that polls the input's progress has stopped");
+        let stopped = || bug("the thread that polls the input's progress has stopped");
         match self.worker.as_ref().map(|(_, results)| results.try_recv()) {
             Some(Ok((response, finished_ms))) => {
                 let response = response.map(|(response, counts)| counts.confirm(core, response));
@@ -132,7 +133,7 @@ impl ProgressPoller {
             conditions.clear(kind, &name);
         };
         let thread = std::thread::Builder::new().name(self.thread_name.clone()).spawn(work);
-        thread.map_err(|error| Error::bug(format!("failed to start thread {}: {error}", self.thread_name)))?;
+        thread.map_err(|error| bug(format!("failed to start thread {}: {error}", self.thread_name)))?;
         Ok((requests, results))
     }
 }

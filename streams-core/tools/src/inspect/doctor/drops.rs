@@ -3,7 +3,7 @@
 
 use super::rules::finding;
 use super::{Finding, Severity};
-use crate::metrics::{DroppedRecords, ProblemCount};
+use crate::metrics::{DroppedRecords, ProblemCount, describe_problem};
 use crate::topology::{Topology, attachments};
 
 const RUNBOOK: &str = "runbooks.md#dropped-records";
@@ -28,7 +28,7 @@ impl Finding {
     /// Creates a finding for a problem that the application has reported.
     #[must_use]
     pub fn of_problem(count: &ProblemCount, topology: Option<&Topology>, now_ms: i64) -> Self {
-        let (text, problem) = count.describe(topology.into_iter().flat_map(attachments), now_ms);
+        let (text, problem) = describe_problem(count, topology.into_iter().flat_map(attachments), now_ms);
         let link = problem.runbook.map_or("runbooks.md", |(_, link)| link);
         finding(
             "reported-problem",

@@ -8,7 +8,7 @@ use crate::kafka::group::{may_read_group, may_write_transactions, offers_of};
 use crate::membership::codec::api_versions::ApiVersionsResponse;
 use crate::membership::codec::metadata::{Metadata, NOT_ASKED, TopicMetadata};
 use crate::membership::codec::requirements::{BASIC_REQUESTS, TRANSACTION_REQUESTS};
-use crate::topology::{Topology, TopologyError, TopologyPlan, resolve_existing};
+use crate::topology::{Topology, TopologyError, TopologyPlan, check_for_streams_group, resolve_existing};
 
 pub(super) const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
 
@@ -65,7 +65,7 @@ fn broker_facts(name: String, offers: &ApiVersionsResponse, is_exactly_once: boo
 /// Returns the error that startup would report for the partition counts. Missing topics have a separate rule.
 pub(super) fn partition_mismatch(topology: &Topology, plan: &TopologyPlan, metadata: &Metadata) -> Option<String> {
     // The metadata lacks the topics of patterns.
-    topology.check_for_streams_group().ok()?;
+    check_for_streams_group(topology).ok()?;
     let count = |name: &str| {
         let topic = metadata.topics.iter().find(|topic| topic.name == name)?;
         i32::try_from(topic.partitions.len()).ok().filter(|count| *count > 0)

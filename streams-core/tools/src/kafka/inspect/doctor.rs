@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::cluster::{READ, TOPIC_AUTHORIZATION_FAILED, lacking, may, partition_mismatch};
 use super::{HEADS_MS, InspectError, Inspector, ReadFrom, ReadPart, ReadRecord};
-use crate::TopicPartition;
 use crate::config::{OffsetReset, ProcessingGuarantee};
 use crate::inspect::IdField;
 use crate::inspect::doctor::{Facts, ReaderFacts, Role, Sample, TopicFacts};
@@ -12,8 +11,9 @@ use crate::kafka::clock::Clock;
 use crate::kafka::group::{batch_heads, cluster_metadata, offsets_so_far};
 use crate::membership::codec::fetch::BatchKind;
 use crate::membership::codec::metadata::{Metadata, TopicMetadata};
-use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan, order_warning};
+use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan, order_warning, plan_of};
 use crate::upgrade::topics;
+use crate::{TopicPartition, config};
 
 /// How many offsets before the end of each partition the batch headers are inspected.
 const HEADS: i64 = 1_000;
@@ -79,7 +79,7 @@ impl Inspector {
             .topology
             .clone()
             .map(|topology| topology.with_time_settings(config));
-        let plan = |topology: &Topology| topology.plan(&config.application_id, &InternalTopicDefaults::default());
+        let plan = |topology: &Topology| plan_of(topology, &config.application_id, &InternalTopicDefaults::default());
         let plan = topology.as_ref().map(plan).transpose();
         let plan = plan.map_err(|error| InspectError::Topology(error.to_string()))?;
         let warning = topology
@@ -103,7 +103,7 @@ impl Inspector {
             application_id: config.application_id.clone(),
             is_exactly_once: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
             commit_interval_ms: config.effective_commit_interval_ms(),
-            transaction_timeout_ms: config.transaction_timeout_ms(),
+            transaction_timeout_ms: config::transaction_timeout_ms(config),
             settings,
             brokers: metadata.brokers.len(),
             group_protocol: Some(config.group_protocol),
@@ -153,7 +153,7 @@ impl Inspector {
         let (false, Ok(committed)) = (is_global, offsets_so_far(&self.clients.target)) else {
             return Ok(None);
         };
-        let from_start = self.clients.config.offset_reset() == OffsetReset::Earliest;
+        let from_start = config::offset_reset(&self.clients.config) == OffsetReset::Earliest;
         let mut oldest_ms = None;
         for (log, ends) in self.ends(&self.existing(&topic.name)?)? {
             let committed = committed

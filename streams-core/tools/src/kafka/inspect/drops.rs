@@ -4,7 +4,7 @@ use super::{InspectError, Inspector};
 use crate::codec::CommitMetadata;
 use crate::inspect::committed_drops;
 use crate::kafka::group::offsets_so_far;
-use crate::metrics::{DroppedRecords, ProblemCount};
+use crate::metrics::{DroppedRecords, ProblemCount, problem_count, sum_problems};
 
 impl Inspector {
     /// Returns the records that the application's tasks have dropped, by reason, as of their last commits; `None` if
@@ -31,8 +31,8 @@ impl Inspector {
             all.merge_entries(&CommitMetadata::decode(&offset.metadata).unwrap_or_default());
         }
         let counts = all.problem_counts();
-        Ok(ProblemCount::sum(counts.map(|(name, count, last_ms)| {
-            ProblemCount::new(name, count, last_ms, now_ms)
+        Ok(sum_problems(counts.map(|(name, count, last_ms)| {
+            problem_count(name, count, last_ms, now_ms)
         })))
     }
 }

@@ -7,7 +7,7 @@ use crate::config::ProcessingOrder;
 use crate::inspect::doctor::{InputNeeds, Role};
 use crate::kafka::group::offsets_so_far;
 use crate::runtime::GroupOffsets;
-use crate::topology::InternalTopicDefaults;
+use crate::topology::{InternalTopicDefaults, plan_of};
 
 impl Inspector {
     /// Returns the cut-over that the application has stored, or `None` if it has not run in log-time order.
@@ -25,7 +25,7 @@ impl Inspector {
         let is_log_time = config.processing_order == ProcessingOrder::LogTime || offsets.cutover_ms().is_some();
         let id = &config.application_id;
         let planned = options.topology.as_ref().and_then(|topology| {
-            let plan = topology.plan(id, &InternalTopicDefaults::default()).ok()?;
+            let plan = plan_of(topology, id, &InternalTopicDefaults::default()).ok()?;
             Some(InputNeeds::of(topology, &plan, is_log_time))
         });
         let inputs = planned.unwrap_or_else(|| {

@@ -10,7 +10,7 @@ use crate::kafka::admin::TopicSpec;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::cluster_metadata;
 use crate::kafka::upgrade::Topics as _;
-use crate::topology::{InternalTopicDefaults, Topology};
+use crate::topology::{InternalTopicDefaults, Topology, outputs_of, plan_of};
 
 const MIN_IN_SYNC: &str = "min.insync.replicas";
 
@@ -34,9 +34,9 @@ pub fn create_topics(
     wanted: &NewTopics,
 ) -> Result<Vec<TopicSpec>, BoxError> {
     let (clients, config) = (&inspector.clients, &inspector.clients.config);
-    let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
+    let plan = plan_of(topology, &config.application_id, &InternalTopicDefaults::default())?;
     let subs = || plan.subtopologies.iter();
-    let (outputs, inputs) = (topology.outputs(), subs().flat_map(|sub| sub.external_sources()));
+    let (outputs, inputs) = (outputs_of(topology), subs().flat_map(|sub| sub.external_sources()));
     // Outputs carry the times of their events, so any limit could delete a late result at once.
     let names = inputs
         .map(|name| (name, wanted.retention_ms))

@@ -6,7 +6,7 @@ use super::{DoctorOptions, Finding, InspectError, Inspector, Severity};
 use crate::kafka::admin::Isolation;
 use crate::murmur3::hash128;
 use crate::partitioning::{JoinChecks, Placed};
-use crate::topology::InternalTopicDefaults;
+use crate::topology::{InternalTopicDefaults, plan_of};
 
 /// About how many records are read from the end of a topic.
 const SAMPLE_RECORDS: i64 = 4_096;
@@ -23,7 +23,11 @@ impl Inspector {
         let Some(topology) = examination.topology.as_ref().filter(|_| examination.sample > 0) else {
             return Ok(None);
         };
-        let plan = topology.plan(&self.clients.config.application_id, &InternalTopicDefaults::default());
+        let plan = plan_of(
+            topology,
+            &self.clients.config.application_id,
+            &InternalTopicDefaults::default(),
+        );
         let checks = JoinChecks::new(
             topology,
             &plan.map_err(|error| InspectError::Topology(error.to_string()))?,

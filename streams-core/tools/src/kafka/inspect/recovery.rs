@@ -11,7 +11,7 @@ use crate::kafka::newest_savepoint::NewestSavepoint;
 use crate::kafka::savepoint::inspect::restore_risks;
 use crate::runtime::retired_reason;
 use crate::savepoint::Savepoints;
-use crate::topology::{InternalTopicDefaults, cumulative_inputs, is_repartition_name};
+use crate::topology::{InternalTopicDefaults, cumulative_inputs, is_repartition_name, plan_of};
 use crate::upgrade::GroupOffset;
 
 const HOUR_MS: i64 = 3_600_000;
@@ -30,7 +30,7 @@ pub fn examine_recovery(
     let offsets = offsets_so_far(&clients.target).unwrap_or_default();
     let mut findings = unusable_offsets(id, &offsets);
     let topology = options.topology.as_ref();
-    let plan = topology.and_then(|topology| topology.plan(id, &InternalTopicDefaults::default()).ok());
+    let plan = topology.and_then(|topology| plan_of(topology, id, &InternalTopicDefaults::default()).ok());
     if let Ok(Some(mirrored)) = Mirrored::find(clients, &offsets) {
         let has_changelogs = plan.as_ref().map(|plan| {
             plan.subtopologies

@@ -16,7 +16,7 @@ use crate::TopicPartition;
 use crate::config::StreamsConfig;
 use crate::fetch::FetchedRecord;
 use crate::query::StoreSerdes;
-use crate::topology::{StoreDefinition, Topology, TopologyLock};
+use crate::topology::{StoreDefinition, Topology, TopologyLock, locked_changelogs, stores_of};
 use writer::Writer;
 
 pub use report::{LeftStore, MigrateError, MigrateReport, MigratedStore};
@@ -90,7 +90,7 @@ impl Migrate {
             applied: writer.is_some(),
             ..MigrateReport::default()
         };
-        for definition in self.topology.stores() {
+        for definition in stores_of(&self.topology) {
             if definition
                 .factory
                 .formats()
@@ -129,7 +129,9 @@ impl Migrate {
 /// rewritten.
 fn rewritable(store: &StoreDefinition, lock: &TopologyLock) -> Result<(String, StoreSerdes), &'static str> {
     const WAITING: &str = "it is a buffer, whose records are removed when they expire";
-    let own = lock.changelogs().into_iter().find(|log| *log.store == *store.spec.name);
+    let own = locked_changelogs(lock)
+        .into_iter()
+        .find(|log| *log.store == *store.spec.name);
     let own = own.ok_or("it has no dedicated changelog")?;
     match store.spec.kind {
         // Compaction keeps a key's last record, which would no longer be its newest version.

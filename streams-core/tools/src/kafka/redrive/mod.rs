@@ -14,7 +14,8 @@ use super::upgrade::{Clients, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
 use crate::dead_letters::{
-    FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven, place_in_generation,
+    FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven, filter_takes,
+    place_in_generation,
 };
 use crate::fetch::FetchedRecord;
 use crate::inspect::RedriveCheck;
@@ -183,7 +184,7 @@ impl Redrive {
                     let (risk, _) = letters.check.check(letter, self.bypass);
                     let partition = letter.place.partition;
                     visit(letter, RedriveDecision::Send { partition }, risk.as_ref());
-                } else if fate == RedriveDecision::LeftOut && self.filter.takes(letter) {
+                } else if fate == RedriveDecision::LeftOut && filter_takes(&self.filter, letter) {
                     outcome.skipped_drops += 1;
                     visit(letter, fate, None);
                 } else {

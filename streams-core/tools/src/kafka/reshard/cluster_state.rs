@@ -9,7 +9,9 @@ use crate::kafka::redrive::Redrive;
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::murmur2::partition_for_key;
 use crate::reshard::{Facts, Input, Plan};
-use crate::topology::{InternalTopicDefaults, NodeKind, SubtopologyPlan, is_reserved, with_cluster_topics};
+use crate::topology::{
+    InternalTopicDefaults, NodeKind, SubtopologyPlan, is_reserved, nodes_of, plan_of, with_cluster_topics,
+};
 use crate::upgrade::GroupOffset;
 
 /// The current state of both applications, and the resulting plan.
@@ -43,7 +45,7 @@ impl<'a> ClusterState<'a> {
         let topics = facts.partitions.keys().map(String::as_str);
         let topics = topics.filter(|topic| !is_reserved(&asked.topology, &config, topic));
         let topology = with_cluster_topics(&asked.topology, &asked.config, topics);
-        let planned = topology.plan(&asked.new_id, &InternalTopicDefaults::default())?;
+        let planned = plan_of(&topology, &asked.new_id, &InternalTopicDefaults::default())?;
         let topology = topology.with_time_settings(&asked.config);
         let inputs = planned.subtopologies.iter().flat_map(SubtopologyPlan::external_sources);
         let mut actual = Vec::new();
@@ -152,7 +154,7 @@ impl<'a> ClusterState<'a> {
 
     fn first_misplaced(&self, input: &Input) -> Result<Option<ReshardBlocker>, ReshardError> {
         let count = i32::try_from(input.clocks.len()).unwrap_or(i32::MAX);
-        let partition_of = |key: &[u8]| match self.asked.topology.nodes().get(input.source).map(|node| &node.kind) {
+        let partition_of = |key: &[u8]| match nodes_of(&self.asked.topology).get(input.source).map(|node| &node.kind) {
             Some(NodeKind::Source { factory, .. }) => partition_for_key(factory.partition_bytes(key), count),
             _ => partition_for_key(key, count),
         };

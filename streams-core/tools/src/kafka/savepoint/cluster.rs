@@ -19,7 +19,7 @@ use crate::savepoint::{
     SavepointInfo, TopicSettings,
 };
 use crate::topology::{Topology, TopologyLock, savepoints_topic, with_cluster_topics};
-use crate::{GroupOffset, TopicPartition};
+use crate::{GroupOffset, TopicPartition, config};
 
 type Result<T> = std::result::Result<T, SavepointError>;
 
@@ -65,7 +65,7 @@ impl<'c> KafkaCluster<'c> {
         } = self.clients;
         let listed = admin.list_topics(*timeout_ms)?;
         let mut matched = with_cluster_topics(topology, config, listed.iter().map(|(name, _)| &**name));
-        matched.time.max_time_ahead_ms = config.effective_max_time_ahead_ms();
+        matched.time.max_time_ahead_ms = config::effective_max_time_ahead_ms(config);
         let mut layout = Layout::new(&config.application_id, topology, &matched)?;
         layout.cluster = super::inspect::cluster_id(config)?;
         Ok(layout)
@@ -102,7 +102,7 @@ impl<'c> KafkaCluster<'c> {
     fn spec(&self, topic: &str, settings: &TopicSettings) -> TopicSpec {
         let mut configs = settings.configs.clone();
         configs.retain(|name, _| !OF_THE_CLUSTER.iter().any(|part| name.contains(part)));
-        for (name, value) in self.clients.config.topic_configs() {
+        for (name, value) in config::topic_configs(&self.clients.config) {
             if !value.is_empty() {
                 configs.entry(name.clone()).or_insert_with(|| value.clone());
             } else if name != "cleanup.policy" {

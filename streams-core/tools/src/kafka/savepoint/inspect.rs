@@ -22,27 +22,25 @@ pub(super) fn cluster_id(config: &StreamsConfig) -> Result<Option<String>> {
     Ok(metadata.cluster_id.filter(|id| !id.is_empty()))
 }
 
-impl Savepoints {
-    /// Like [`on_cluster`](Self::on_cluster), with the id that the brokers of `config` report.
-    ///
-    /// # Errors
-    /// Fails if they cannot be reached.
-    pub fn on_cluster_of(&self, config: &StreamsConfig) -> Result<Self> {
-        let Some(id) = cluster_id(config)? else {
-            return Ok(self.clone());
-        };
-        let (mut selected, topics) = (self.on_cluster(id), self.topics_without_cluster()?);
-        if !topics.is_empty() {
-            let (clients, names) = (
-                Clients::new(config, "savepoint")?,
-                Vec::from_iter(topics.iter().map(String::as_str)),
-            );
-            for (_, found) in clients.admin.describe_topics(&names, clients.timeout_ms)? {
-                selected.topic_ids.extend(found.map(|found| found.topic_id));
-            }
+/// Like [`on_cluster`](Savepoints::on_cluster), with the id that the brokers of `config` report.
+///
+/// # Errors
+/// Fails if they cannot be reached.
+pub fn on_cluster_of(savepoints: &Savepoints, config: &StreamsConfig) -> Result<Savepoints> {
+    let Some(id) = cluster_id(config)? else {
+        return Ok(savepoints.clone());
+    };
+    let (mut selected, topics) = (savepoints.on_cluster(id), savepoints.topics_without_cluster()?);
+    if !topics.is_empty() {
+        let (clients, names) = (
+            Clients::new(config, "savepoint")?,
+            Vec::from_iter(topics.iter().map(String::as_str)),
+        );
+        for (_, found) in clients.admin.describe_topics(&names, clients.timeout_ms)? {
+            selected.topic_ids.extend(found.map(|found| found.topic_id));
         }
-        Ok(selected)
     }
+    Ok(selected)
 }
 
 /// Returns the savepoints that the inputs' retention has passed. Without `config`, it judges by their age.
@@ -64,7 +62,7 @@ pub(in crate::kafka) fn restore_risks(
     savepoints: &Savepoints,
     topology: &Topology,
 ) -> Result<Vec<Finding>> {
-    let name = savepoints.on_cluster_of(&clients.config)?.newest()?.name;
+    let name = on_cluster_of(savepoints, &clients.config)?.newest()?.name;
     let options = Restore::new(savepoints, &name, topology, &clients.config)
         .copy_complete()
         .options;

@@ -23,7 +23,7 @@ pub(super) mod inspect;
 use super::upgrade::Clients;
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, MOVED};
-use crate::config::{ProcessingGuarantee, StreamsConfig};
+use crate::config::{ProcessingGuarantee, StreamsConfig, is_ordered};
 use crate::topology::Topology;
 use cluster::KafkaCluster;
 
@@ -32,7 +32,7 @@ pub use crate::savepoint::{
     Keep, OutputOffset, Progress, RestoreReport, Risk, RiskKind, SavepointError, SavepointInfo, SavepointKind,
     SavepointStorage, Savepoints,
 };
-pub use inspect::expired_savepoints;
+pub use inspect::{expired_savepoints, on_cluster_of};
 
 /// Creates a savepoint. Under exactly-once, the application can keep running.
 #[derive(Clone)]
@@ -134,7 +134,7 @@ impl Restore {
             topology: topology.clone(),
             config: config.clone(),
             options: RestoreOptions {
-                needs_complete_copy: config.processing_order.is_ordered(),
+                needs_complete_copy: is_ordered(config.processing_order),
                 dead_letters: Some(config.effective_dead_letter_topic()),
                 order: config.processing_order,
                 lacks_transactions: config.processing_guarantee != ProcessingGuarantee::ExactlyOnceV2,

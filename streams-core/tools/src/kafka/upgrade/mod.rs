@@ -16,12 +16,13 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
+use crate::config;
+use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig, is_ordered};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group};
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::target::{group_target, with_tokens};
-use crate::topology::{LockVerdict, TopologyLock, locked_versioned_changelogs};
+use crate::topology::{LockVerdict, TopologyLock, locked_versioned_changelogs, outline_of};
 use crate::upgrade::{
     ChangelogCopy, ClusterFacts, GroupNow, GroupOffset, GroupType, Pending, Plan, SavedGroup, Step, Versions,
     marked_changelogs, next_step, repartitions_of, topics,
@@ -99,13 +100,13 @@ impl Clients {
     pub fn new(config: &StreamsConfig, purpose: &str) -> Result<Self, UpgradeError> {
         let ids = ClientIds::new(config, purpose);
         let target = group_target(config, &ids, 1).map_err(|error| UpgradeError::Config(error.to_string()))?;
-        let mut consumer = config.main_consumer_properties(&ids, 1);
+        let mut consumer = config::main_consumer_properties(config, &ids, 1);
         consumer.push(("isolation.level".to_owned(), "read_committed".to_owned()));
         Ok(Clients {
             target,
             admin: admin_of(config, &ids)?,
             consumer,
-            producer: config.producer_properties(&ids, 1),
+            producer: config::producer_properties(config, &ids, 1),
             config: config.clone(),
             ids,
             replication_factor: config.replication_factor,
@@ -118,7 +119,7 @@ impl Clients {
     pub fn transactional_properties(&self, transactional_id: &str) -> ClientProperties {
         let guarantee = ProcessingGuarantee::ExactlyOnceV2;
         let config = self.config.clone().processing_guarantee(guarantee);
-        let mut properties = config.producer_properties(&self.ids, 1);
+        let mut properties = config::producer_properties(&config, &self.ids, 1);
         properties.retain(|(name, _)| name != "transactional.id");
         properties.push(("transactional.id".to_owned(), transactional_id.to_owned()));
         self.with_tokens(properties)
@@ -241,7 +242,7 @@ impl Upgrade {
                     .compare(old)
                     .verdict()
                     .is_some_and(|verdict| verdict != LockVerdict::Compatible);
-                is_unsafe || topics(&old.outline(id)) != topics(&new.outline(id))
+                is_unsafe || topics(&outline_of(old, id)) != topics(&outline_of(new, id))
             };
             upgrade.old = clients.recorded_lock()?.filter(differs);
         }
@@ -357,7 +358,7 @@ impl Upgrade {
         }
         // A lockfile does not show the topic configs that event-time order adds.
         let new = self.new.as_ref().filter(|_| !self.anyway && !self.is_ordered());
-        let wanted = new.map(|new| new.outline(&self.config.application_id));
+        let wanted = new.map(|new| outline_of(new, &self.config.application_id));
         let next = |wanted| {
             let path = self.file.clone();
             next_step(saved.as_ref(), &group, wanted).map_err(|source| UpgradeError::Disagreement { path, source })
@@ -380,7 +381,7 @@ impl Upgrade {
     }
 
     fn is_ordered(&self) -> bool {
-        self.config.processing_order.is_ordered()
+        is_ordered(self.config.processing_order)
     }
 
     fn versions(&self) -> Versions<'_> {

@@ -7,12 +7,13 @@
 use std::collections::BTreeMap;
 
 use super::{Clients, UpgradeError, WRITE_LIMIT_MS};
+use crate::config;
 use crate::kafka::admin::{TopicConfig, TopicSpec, actual_setting, own_settings};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::known_by_each_broker;
 use crate::topology::requirements::lifted_time_limits;
-use crate::topology::{InternalTopicDefaults, Topology, raised_compaction_lag, versioned_changelogs};
+use crate::topology::{InternalTopicDefaults, Topology, plan_of, raised_compaction_lag, versioned_changelogs};
 
 /// The pause between checks of the brokers.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(50);
@@ -108,7 +109,7 @@ impl Topics for Clients {
 impl Clients {
     /// Makes the changelogs that these clients create for `topology` keep all versions. An invalid topology has none.
     pub(in crate::kafka) fn for_topology(mut self, topology: &Topology) -> Self {
-        if let Ok(plan) = topology.plan(&self.config.application_id, &InternalTopicDefaults::default()) {
+        if let Ok(plan) = plan_of(topology, &self.config.application_id, &InternalTopicDefaults::default()) {
             self.versioned_changelogs = versioned_changelogs(topology, &plan);
         }
         self
@@ -149,7 +150,7 @@ impl Clients {
         &self,
         configs: &BTreeMap<String, TopicConfig>,
     ) -> Vec<(String, String)> {
-        lifted_time_limits(self.config.effective_max_time_ahead_ms(), |setting| {
+        lifted_time_limits(config::effective_max_time_ahead_ms(&self.config), |setting| {
             actual_setting(configs, setting)
         })
     }

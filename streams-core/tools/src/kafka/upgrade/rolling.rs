@@ -12,7 +12,7 @@ use crate::config::StreamsConfig;
 use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
 use crate::runtime::GroupOffsets;
-use crate::topology::{LockVerdict, TopologyLock, rolling_hazards};
+use crate::topology::{LockVerdict, TopologyLock, locked_changelogs, locked_repartitions, rolling_hazards};
 use crate::upgrade::{GroupOffset, marked_changelogs};
 
 /// The relation of an instance's topology to the active one.
@@ -168,7 +168,7 @@ impl RollingDeploy {
     }
 
     fn only_in(&self, lock: &TopologyLock, other: &TopologyLock) -> Vec<String> {
-        let (mut own, others) = (lock.repartitions(), other.repartitions());
+        let (mut own, others) = (locked_repartitions(lock), locked_repartitions(other));
         own.retain(|own| others.iter().all(|other| other.topic != own.topic));
         let id = &self.clients.config.application_id;
         own.iter().map(|own| format!("{id}-{}", own.topic)).collect()
@@ -278,7 +278,7 @@ impl RollingDeploy {
         let config = &self.clients.config;
         let prefix = format!("{}-", config.application_id);
         let changelogs = |lock: &TopologyLock| -> BTreeSet<String> {
-            let logs = lock.changelogs().into_iter();
+            let logs = locked_changelogs(lock).into_iter();
             logs.map(|log| format!("{prefix}{}", log.topic)).collect()
         };
         let store = |topic: &str| {

@@ -67,42 +67,10 @@ impl Keep {
 
 #[allow(clippy::missing_errors_doc, reason = "each fails if the storage does")]
 impl Savepoints {
-    /// Returns the savepoints that [`prune_with`](Self::prune_with) would remove.
-    pub fn prunable_with(&self, keep: Keep) -> Result<Vec<String>> {
-        let own = self.own()?;
-        let newest_ms = own.iter().rfind(is_regular).map_or(0, |info| info.time_ms);
-        let mut names = keep.surplus(&own);
-        // The copies of a retired application's last state must not displace its history.
-        let history = Vec::from_iter(own.iter().filter(|info| !info.is_retired).cloned());
-        let outdated = keep.surplus(&history);
-        names.retain(|name| outdated.contains(name) || history.iter().all(|info| info.name != *name));
-        for name in self.names()? {
-            if begun_ms(&name) < Some(newest_ms - ABANDONED_MS) && self.get(&name, INDEX)?.is_none() {
-                names.push(name);
-            }
-        }
-        Ok(names)
-    }
-
     /// Keeps the newest `keep` regular savepoints, at least one, and removes the older ones. Also removes incomplete ones that began a
     /// day before the newest. Nothing is removed unless the newest passes its [`check`](Self::check). Returns the removed names.
     pub fn prune(&self, keep: usize, progress: impl FnMut(&Progress)) -> Result<Vec<String>> {
-        self.prune_with(Keep::last(keep), progress)
-    }
-
-    /// Like [`prune`](Self::prune), but can also keep savepoints by day and month. Neither removes pinned ones, or another cluster's.
-    pub fn prune_with(&self, keep: Keep, progress: impl FnMut(&Progress)) -> Result<Vec<String>> {
-        let names = self.prunable_with(keep)?;
-        if !names.is_empty()
-            && let Some(newest) = self.own()?.iter().rfind(is_regular)
-        {
-            self.require_indexes_from(Some(newest))?;
-            self.check(&newest.name, progress)?;
-        }
-        for name in &names {
-            self.discard(name)?;
-        }
-        Ok(names)
+        prune_with_progress(self, Keep::last(keep), progress)
     }
 
     /// Returns the savepoints that pruning applies to.
@@ -116,4 +84,40 @@ impl Savepoints {
         all.retain(|info| !info.is_foreign && (self.cluster.is_some() || info.cluster.is_none()));
         Ok(all)
     }
+}
+
+/// Returns the savepoints that [`prune_with`](Savepoints::prune_with) would remove.
+pub fn prunable(savepoints: &Savepoints, keep: Keep) -> Result<Vec<String>> {
+    let own = savepoints.own()?;
+    let newest_ms = own.iter().rfind(is_regular).map_or(0, |info| info.time_ms);
+    let mut names = keep.surplus(&own);
+    // The copies of a retired application's last state must not displace its history.
+    let history = Vec::from_iter(own.iter().filter(|info| !info.is_retired).cloned());
+    let outdated = keep.surplus(&history);
+    names.retain(|name| outdated.contains(name) || history.iter().all(|info| info.name != *name));
+    for name in savepoints.names()? {
+        if begun_ms(&name) < Some(newest_ms - ABANDONED_MS) && savepoints.get(&name, INDEX)?.is_none() {
+            names.push(name);
+        }
+    }
+    Ok(names)
+}
+
+/// Like [`prune`](Savepoints::prune), but can also keep savepoints by day and month. Neither removes pinned ones, or another cluster's.
+pub fn prune_with_progress(
+    savepoints: &Savepoints,
+    keep: Keep,
+    progress: impl FnMut(&Progress),
+) -> Result<Vec<String>> {
+    let names = prunable(savepoints, keep)?;
+    if !names.is_empty()
+        && let Some(newest) = savepoints.own()?.iter().rfind(is_regular)
+    {
+        savepoints.require_indexes_from(Some(newest))?;
+        savepoints.check(&newest.name, progress)?;
+    }
+    for name in &names {
+        savepoints.discard(name)?;
+    }
+    Ok(names)
 }

@@ -7,6 +7,7 @@ use crate::inspect::MovedOffset;
 use crate::savepoint::cluster::{Edge, SaveCluster, partitions_of};
 use crate::savepoint::layout::Layout;
 use crate::savepoint::{Result, Risk, SavepointInfo};
+use crate::topology::outputs_of;
 
 /// The changes that a restore makes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -53,7 +54,7 @@ pub struct OutputOffset {
 }
 
 pub(super) fn output_ends(cluster: &mut dyn SaveCluster, layout: &Layout) -> Result<Vec<OutputOffset>> {
-    let (outputs, mut ends) = (layout.topology.outputs(), Vec::new());
+    let (outputs, mut ends) = (outputs_of(&layout.topology), Vec::new());
     if outputs.is_empty() {
         return Ok(ends);
     }

@@ -6,10 +6,10 @@
 use super::write::metadata_of;
 use super::{InputStart, RestorePlan};
 use crate::codec::MetadataKey;
-use crate::config::ProcessingOrder;
+use crate::config::{ProcessingOrder, is_ordered};
 use crate::savepoint::globals::GlobalState;
 use crate::savepoint::{Risk, RiskKind};
-use crate::topology::{InternalTopicDefaults, TopologyError, resolve_existing};
+use crate::topology::{InternalTopicDefaults, TopologyError, plan_of, resolve_existing};
 
 const HOUR_MS: i64 = 3_600_000;
 
@@ -240,7 +240,7 @@ impl List<'_> {
                 "without exactly-once, either run can repeat or lose records",
             ),
             (
-                !order.is_ordered(),
+                !is_ordered(order),
                 "in arrival order, a backlog can change joins and make records late",
             ),
             (
@@ -272,10 +272,11 @@ fn can_start(plan: &RestorePlan<'_>) -> bool {
         // The count of a global table's topic does not matter.
         None => Some(1),
     };
-    let Ok(planned) = target
-        .topology
-        .plan(&target.application_id, &InternalTopicDefaults::default())
-    else {
+    let Ok(planned) = plan_of(
+        &target.topology,
+        &target.application_id,
+        &InternalTopicDefaults::default(),
+    ) else {
         return true;
     };
     let resolved = resolve_existing(&target.topology, &planned, partitions_of);

@@ -14,7 +14,7 @@ use crate::savepoint::cluster::{SaveCluster, count};
 use crate::savepoint::layout::Layout;
 use crate::savepoint::table::Table;
 use crate::savepoint::{OnProgress, Result, SavepointError, chunks};
-use crate::topology::NodeKind;
+use crate::topology::{NodeKind, nodes_of};
 use crate::{TaskId, TopicPartition};
 
 #[derive(Default)]
@@ -125,7 +125,7 @@ impl TableRows {
         };
         // The application has passed these records, so it has skipped the unreadable ones.
         rows.handlers.deserialization = Arc::new(LogAndContinue);
-        for node in layout.topology.nodes() {
+        for node in nodes_of(&layout.topology) {
             if let NodeKind::Source { topics, factory, .. } = &node.kind
                 && topics.iter().any(|source| *source.name == *topic)
             {

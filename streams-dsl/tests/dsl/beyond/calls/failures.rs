@@ -2,6 +2,8 @@
 
 use super::*;
 
+use streams_core::test_driver::core_of;
+
 #[test]
 fn timed_out_call_is_retried_then_becomes_a_dead_letter() {
     let mut app = App::mapping(
@@ -12,7 +14,7 @@ fn timed_out_call_is_retried_then_becomes_a_dead_letter() {
     app.wait_ms(999);
     assert_eq!(app.open(), ["a0"]);
     app.wait_ms(1);
-    assert_eq!(app.driver.core().next_wall_clock_ms(), Some(61_000));
+    assert_eq!(core_of(&app.driver).next_wall_clock_ms(), Some(61_000));
     app.wait_ms(59_999);
     assert_eq!(app.open(), NOTHING, "it keeps its place");
     app.wait_ms(1);
@@ -20,7 +22,7 @@ fn timed_out_call_is_retried_then_becomes_a_dead_letter() {
     app.wait_ms(1_000);
     app.respond(&["b1"]);
     assert_eq!([app.read("dead"), app.read("out")], [["a0"], ["B1"]]);
-    let counters = app.driver.core().status().counters;
+    let counters = core_of(&app.driver).status().counters;
     assert_eq!(
         (counters.calls, counters.failed_calls, counters.dropped_records),
         (3, 2, 1)
@@ -80,7 +82,7 @@ fn dropped_source_records_are_counted_once_and_cause_no_call() {
     app.pipe("in", &["x2", "x3", "x4", "a5"]);
     app.respond(&["a0", "a5"]);
     assert_eq!(app.read("out"), ["A0", "A5"]);
-    let counters = app.driver.core().status().counters;
+    let counters = core_of(&app.driver).status().counters;
     assert_eq!(
         (counters.calls, counters.dropped_records, counters.dead_letters),
         (2, 4, 1)
@@ -105,7 +107,7 @@ fn repeated_pauses_hold_new_calls_without_failing_any() {
         app.wait_ms(3_600_000);
         app.respond(&["b1", "c2"]);
         assert_eq!(app.read("out"), ["A0", "B1", "C2"]);
-        let status = app.driver.core().status();
+        let status = core_of(&app.driver).status();
         assert_eq!(
             (
                 status.counters.paused_calls,

@@ -2,6 +2,8 @@
 
 use super::*;
 
+use streams_core::test_driver::core_of;
+
 /// Looks up a record's key, treating `n` as null. An empty response means no row.
 fn joining(lookups: Lookups, is_left: bool) -> App {
     App::new(with_dead_letters(), |b, service| {
@@ -27,7 +29,7 @@ fn uncached_lookup_serves_only_records_that_preceded_its_call() {
     app.end("a", Ok("old".into())).unwrap();
     app.end("a", Ok("new".into())).unwrap();
     assert_eq!(app.read("out"), ["a0 old", "a1 old", "a2 new"]);
-    assert_eq!(app.driver.core().status().counters.lookup_hits, 1);
+    assert_eq!(core_of(&app.driver).status().counters.lookup_hits, 1);
 }
 
 #[test]

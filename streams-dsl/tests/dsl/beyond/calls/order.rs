@@ -2,6 +2,8 @@
 
 use super::*;
 
+use streams_core::test_driver::{broker_of, core_of};
+
 #[test]
 fn calls_are_bounded_serialized_per_key_and_emitted_in_order() {
     let mut app = App::mapping(DriverOptions::default(), calls().concurrency(2).look_ahead(4));
@@ -28,7 +30,7 @@ fn commits_exclude_pending_calls_and_a_kill_repeats_only_calls() {
         app.respond(&["c2", "a0"]);
         app.wait_ms(20_000);
         assert_eq!(app.committed(), 1, "{guarantee:?}");
-        assert!(!app.driver.broker().has_open_transaction());
+        assert!(!broker_of(&app.driver).has_open_transaction());
         app.driver.restart().unwrap();
         assert_eq!(app.open(), ["b1", "c2"]);
         app.respond(&["c2", "b1"]);
@@ -102,8 +104,8 @@ fn table_and_stream_time_do_not_overtake_a_waiting_record() {
         app.pipe("in", &["a2", "a4"]);
         app.pipe("rows", &["a3", "a5"]);
         app.wait_ms(5_000);
-        assert_eq!(app.driver.core().status().tasks[0].stream_time_ms, 1);
-        assert_eq!(app.driver.core().buffered(), 0, "the thread would spin");
+        assert_eq!(core_of(&app.driver).status().tasks[0].stream_time_ms, 1);
+        assert_eq!(core_of(&app.driver).buffered(), 0, "the thread would spin");
         app.respond(&["a2"]);
         app.wait_ms(5_000);
         app.respond(&["a4"]);

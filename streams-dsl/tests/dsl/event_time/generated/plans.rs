@@ -2,7 +2,7 @@
 //! releases share a group during a rolling deploy, so they must agree on both.
 
 use streams_core::murmur3::hash128;
-use streams_core::topology::{InternalTopicDefaults, TopologyLock, describe_order};
+use streams_core::topology::{InternalTopicDefaults, TopologyLock, describe_order, plan_of};
 use streams_dsl::prelude::*;
 
 use super::build;
@@ -29,7 +29,7 @@ fn describe(seed: u64) -> String {
     for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
         let config = StreamsConfig::new("app", "").processing_order(order);
         let topology = topology.clone().with_time_settings(&config);
-        match topology.plan("app", &InternalTopicDefaults::default()) {
+        match plan_of(&topology, "app", &InternalTopicDefaults::default()) {
             Ok(plan) => text += &describe_order(&topology, &plan),
             Err(_) => text += "refused\n",
         }

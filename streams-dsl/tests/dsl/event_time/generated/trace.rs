@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use streams_core::test_driver::core_of;
 use streams_dsl::prelude::*;
 
 use super::Item;
@@ -131,7 +132,7 @@ fn start(case: &Case) -> Result<TopologyTestDriver, BoxError> {
 }
 
 fn dropped_by(driver: &TopologyTestDriver) -> u64 {
-    let tasks = driver.core().status().tasks;
+    let tasks = core_of(driver).status().tasks;
     tasks.iter().flat_map(|task| task.counters.dropped_by).sum()
 }
 

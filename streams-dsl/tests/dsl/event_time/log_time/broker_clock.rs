@@ -7,7 +7,7 @@ use streams_core::fetch::Fetched;
 use streams_core::runtime::{CoreParts, Effect, GroupIdentity, RuntimeSettings, StreamThreadCore};
 use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell};
 use streams_core::topics::Topics;
-use streams_core::topology::InternalTopicDefaults;
+use streams_core::topology::{InternalTopicDefaults, plan_of};
 use streams_core::{TaskId, TopicPartition};
 use streams_state::TaskState;
 
@@ -52,7 +52,7 @@ impl Instance {
     }
 
     fn of(topology: Topology, ahead_ms: i64) -> Self {
-        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let plan = plan_of(&topology, "app", &InternalTopicDefaults::default()).unwrap();
         let (mut broker, mut topics) = (MemoryBroker::default(), Topics::new("app"));
         let copy = offset_copy::topic_name("app");
         for topic in ["in", "other", "out", "app-n-changelog", "app-dropped-records", &copy] {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::codec::{CommitMetadata, MetadataKey};
 use crate::error::ProcessResult;
 use crate::order::{Holder, Upstream};
-use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext};
+use crate::processor::{EventTimer, NodeBuilder, OperatorTime, PunctuationType, TaskContext, operator};
 
 const PREFIX: &str = MetadataKey::Held.text();
 /// A task commits its entries this long after its start, even without input. They may be missing, or stem from another task.
@@ -95,7 +95,9 @@ impl OwnHolder {
             return Ok(i64::MAX);
         };
         // Earlier windows that are empty but open can still receive records.
-        let open_ms = cx.observed(self.clock).saturating_sub(delay_ms).saturating_add(1);
+        let open_ms = operator::observed(cx, self.clock)
+            .saturating_sub(delay_ms)
+            .saturating_add(1);
         let steps = first_ms.saturating_sub(open_ms).max(0) / step_ms.max(1);
         Ok(first_ms - steps * step_ms.max(1))
     }
@@ -109,8 +111,8 @@ pub(crate) fn report_held(builder: &mut NodeBuilder<'_>) {
     let Some(holder) = waits.find_map(|upstream| upstream.holders.get(&name)).cloned() else {
         return;
     };
-    let clock = cx.operator_time(&holder.clock);
-    let entry = cx.operator_time(&format!("{PREFIX}{}", holder.clock));
+    let clock = operator::operator_time(cx, &holder.clock);
+    let entry = operator::operator_time(cx, &format!("{PREFIX}{}", holder.clock));
     let Holders { timers, own, .. } = &mut cx.progress.holders;
     // The two sides of a join share one clock.
     if own.iter().any(|known| known.clock == clock) {
@@ -167,7 +169,7 @@ impl Upstream {
 fn held_from_ms(cx: &TaskContext, clock: &str, late_before_ms: i64) -> i64 {
     let Holders { own, others, .. } = &cx.progress.holders;
     let own = own.iter().find(|own| *own.holder.clock == *clock);
-    let own = own.map(|own| HeldSpan::new(cx.observed(own.entry), cx.observed(own.clock)));
+    let own = own.map(|own| HeldSpan::new(operator::observed(cx, own.entry), operator::observed(cx, own.clock)));
     let others = others.as_ref().and_then(|others| others.0.get(clock));
     let mut from_ms = i64::MAX;
     for span in others.into_iter().flatten().chain(&own) {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use super::SourceClock;
 use crate::codec::MetadataKey;
 use crate::order::Timeline;
-use crate::processor::{OperatorTime, TaskContext};
+use crate::processor::{OperatorTime, TaskContext, operator};
 
 /// Covers a rolling deploy.
 const MARGIN_MS: i64 = 3_600_000;
@@ -64,7 +64,7 @@ impl TaskContext {
             have_changed |= committed_ms.unwrap_or(0) != delay_ms;
             // The next start would take a missing entry from the copy on disk.
             if delay_ms > 0 || committed_ms.is_some() {
-                let entry = self.operator_time(key);
+                let entry = operator::operator_time(self, key);
                 self.set_clock(entry, delay_ms);
             }
         }
@@ -89,8 +89,9 @@ impl TaskContext {
         };
         let mut extra_ms = earlier_ms.saturating_add(shortened_ms);
         // Releases before 0.1.5 committed no delays, and a removed operator has none. A clock that follows source time shows them.
-        if self.observed(clock) >= 0 && self.source.followers.iter().any(|follower| follower.clock == clock) {
-            extra_ms = extra_ms.max((time_ms - self.observed(clock)).saturating_sub(hold_ms));
+        if operator::observed(self, clock) >= 0 && self.source.followers.iter().any(|follower| follower.clock == clock)
+        {
+            extra_ms = extra_ms.max((time_ms - operator::observed(self, clock)).saturating_sub(hold_ms));
         }
         if extra_ms <= 0 {
             return;
@@ -102,7 +103,7 @@ impl TaskContext {
                 .saturating_add(MARGIN_MS)
                 .saturating_add(hold_ms);
         }
-        let entries @ [extra, until] = keys.map(|key| self.operator_time(&key.with(store)));
+        let entries @ [extra, until] = keys.map(|key| operator::operator_time(self, &key.with(store)));
         self.set_clock(extra, extra_ms);
         self.set_clock(until, until_ms);
         self.set_hold(clock, hold_ms.saturating_add(extra_ms));

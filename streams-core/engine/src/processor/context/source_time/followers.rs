@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use super::EventTimer;
-use crate::error::{Error, ProcessResult};
+use crate::error::{ProcessResult, bug};
 use crate::order::{Timeline, UNBOUNDED};
-use crate::processor::{OperatorTime, RecordContext, TaskContext};
+use crate::processor::{OperatorTime, RecordContext, TaskContext, operator};
 
 /// An operator clock that stays at most `hold_ms` behind source time.
 pub(super) struct Follower {
@@ -16,31 +16,6 @@ pub(super) struct Follower {
 }
 
 impl TaskContext {
-    /// Advances `clock` with the watermark of `node`, and runs `timer` when it is due, even
-    /// if no record arrives. Does nothing in arrival order, or if the node has no [watermark](Self::watermark_of).
-    pub fn follow_watermark(&mut self, node: &str, clock: OperatorTime, timer: Option<Rc<dyn EventTimer>>) {
-        self.progress.add_timer(clock, timer.as_ref());
-        let Some(plan) = &self.source.plan else { return };
-        let timeline = self.source.timeline_of(node);
-        let (hold_ms, followers) = (plan.hold_ms(node), &mut self.source.followers);
-        // The two sides of a join share one clock.
-        match followers.iter_mut().find(|follower| follower.clock == clock) {
-            Some(shared) => {
-                (shared.hold_ms, shared.timer) = (hold_ms.max(shared.hold_ms), timer.or(shared.timer.take()))
-            }
-            // Nodes are built from the last to the first, and timers fire from the first to the last.
-            None => followers.insert(
-                0,
-                Follower {
-                    timeline,
-                    clock,
-                    hold_ms,
-                    timer,
-                },
-            ),
-        }
-    }
-
     /// Advances the source time of the task and of `timeline`, and the clocks that follow them.
     pub(crate) fn advance_source_time(&mut self, timeline: Timeline, time_ms: i64) {
         if self.source.time_ms < 0 && time_ms >= 0 {
@@ -63,7 +38,7 @@ impl TaskContext {
             };
             let (clock, time_ms) = (follower.clock, self.source.time_of(follower.timeline));
             // `observe` applies an extra hold.
-            self.observe(clock, time_ms.saturating_sub(follower.hold_ms));
+            operator::observe(self, clock, time_ms.saturating_sub(follower.hold_ms));
         }
     }
 
@@ -116,12 +91,35 @@ impl TaskContext {
             let fired = fired.and_then(|has_more| self.forward_bad_records().map(|()| has_more));
             self.unlogged()?;
             if !fired? && self.timer(timeline, at)?.is_some_and(|(due_ms, _)| due_ms <= time_ms) {
-                return Err(Error::bug(format!(
+                return Err(bug(format!(
                     "a timer of task {} is still due after it fired",
                     self.task
                 )));
             }
         }
         Ok(())
+    }
+}
+
+/// Advances `clock` with the watermark of `node`, and runs `timer` when it is due, even
+/// if no record arrives. Does nothing in arrival order, or if the node has no watermark.
+pub fn follow_watermark(cx: &mut TaskContext, node: &str, clock: OperatorTime, timer: Option<Rc<dyn EventTimer>>) {
+    cx.progress.add_timer(clock, timer.as_ref());
+    let Some(plan) = &cx.source.plan else { return };
+    let timeline = cx.source.timeline_of(node);
+    let (hold_ms, followers) = (plan.hold_ms(node), &mut cx.source.followers);
+    // The two sides of a join share one clock.
+    match followers.iter_mut().find(|follower| follower.clock == clock) {
+        Some(shared) => (shared.hold_ms, shared.timer) = (hold_ms.max(shared.hold_ms), timer.or(shared.timer.take())),
+        // Nodes are built from the last to the first, and timers fire from the first to the last.
+        None => followers.insert(
+            0,
+            Follower {
+                timeline,
+                clock,
+                hold_ms,
+                timer,
+            },
+        ),
     }
 }

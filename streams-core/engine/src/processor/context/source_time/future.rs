@@ -7,7 +7,7 @@ use crate::fetch::PartitionBatch;
 use crate::order::FutureRows;
 use crate::processor::dropped::loss::Failure;
 use crate::processor::user::ask_handler;
-use crate::processor::{Decision, DropReason, HandlerResponse, TaskContext};
+use crate::processor::{Decision, DropReason, HandlerResponse, TaskContext, operator};
 use crate::serde::SerdeError;
 
 /// A versioned table's row that applies more than `max.time.ahead.ms` after it was written.
@@ -74,7 +74,7 @@ impl TaskContext {
                 "{message}. To apply such rows when they are written, read the topic with `scheduled_table`"
             ),
         };
-        let (handlers, context) = (Arc::clone(self.handlers()), self.error_context(source));
+        let (handlers, context) = (Arc::clone(operator::handlers(self)), self.error_context(source));
         let response = ask_handler(
             || handlers.deserialization.handle(&context, "value", &error),
             Decision::Fail.into(),
@@ -82,7 +82,7 @@ impl TaskContext {
         self.follow_handler(failure, &response)?;
         match response.decision {
             Decision::Resume => Ok(()),
-            Decision::Fail => Err(self.failed_for_good(source.unwrap_or_default(), &error)),
+            Decision::Fail => Err(operator::failed_for_good(self, source.unwrap_or_default(), &error)),
         }
     }
 }

@@ -20,7 +20,7 @@ mod offsets;
 
 use super::recovery::stop;
 use crate::config::ProcessingGuarantee;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{CallFailure, FailureClass, Outcome};
 use crate::runtime::status::meter::AbortReason;
@@ -258,7 +258,7 @@ impl StreamThreadCore {
             (Step::Claim | Step::ClaimClocks, Outcome::Done) => return self.claim_succeeded(),
             (Step::ReadBack, Outcome::Committed(offsets)) => return self.read_back(&offsets),
             (Step::Rejoin, Outcome::Done) | (Step::Settle, _) => {}
-            (step, outcome) => return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
+            (step, outcome) => return Err(bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
     }

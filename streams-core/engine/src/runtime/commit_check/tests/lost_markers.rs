@@ -349,7 +349,7 @@ fn the_first_offset_of_a_new_input_gets_its_marker() {
     let mut writer = Writer::new();
     writer.faulty = vec![None];
     writer.checks.inputs.clear();
-    let plans = [plan_of("other"), plan_of("in")];
+    let plans = [plan_reading("other"), plan_reading("in")];
     for plan in &plans {
         writer.checks.add_inputs(plan);
     }

@@ -11,7 +11,8 @@ use std::time::Duration;
 
 use super::streams::KafkaStreams;
 use crate::TopicPartition;
-use crate::config::{ClientIds, ProcessingGuarantee};
+use crate::config::{ClientIds, ProcessingGuarantee, is_ordered};
+use crate::dead_letters::DROP_REASONS;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::state::State;
@@ -231,7 +232,7 @@ impl KafkaStreams {
             end_time_ms,
             "starting a bounded run; the instance will close at the end offsets"
         );
-        let is_ordered = inner.config.processing_order.is_ordered();
+        let is_ordered = is_ordered(inner.config.processing_order);
         if !is_ordered && inner.config.num_stream_threads > 1 && !feeding_windows(&inner.plan).is_empty() {
             tracing::warn!(
                 "the topology has windows downstream of a repartition topic and runs on several threads; one thread \
@@ -264,7 +265,7 @@ impl KafkaStreams {
                 ends: BTreeMap::clone(ends),
                 end_time_ms: inner.end_time_ms.get().copied(),
                 records: counters.processed_records,
-                dropped: DropReason::ALL
+                dropped: DROP_REASONS
                     .into_iter()
                     .zip(counters.dropped_by)
                     .filter(|(_, records)| *records > 0)

@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::TopicPartition;
 use crate::config::ClientIds;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::errors::ClientError;
@@ -16,6 +15,7 @@ use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
 use crate::processor::TaskCounters;
 use crate::runtime::{EndingInputs, offsets_left, timers_due_by};
+use crate::{TopicPartition, config};
 use streams_core_client::deadline::Deadline;
 
 /// The pause between checks.
@@ -57,7 +57,7 @@ pub(super) fn start(
     stall_limit: Duration,
 ) -> ProcessResult {
     let ids = ClientIds::new(&inner.config, "until");
-    let mut properties = inner.config.main_consumer_properties(&ids, 1);
+    let mut properties = config::main_consumer_properties(&inner.config, &ids, 1);
     // Wait for offsets that a transaction is about to commit.
     properties.push(("isolation.level".to_owned(), "read_committed".to_owned()));
     let consumer = BatchConsumer::new(with_tokens(&inner.config, properties)).map_err(|error| Error::Kafka {
@@ -80,7 +80,7 @@ pub(super) fn start(
         drop(ending);
     });
     thread.map(drop).map_err(|error| {
-        Error::bug(format!(
+        bug(format!(
             "failed to start the thread that monitors the bounded run: {error}"
         ))
     })

@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use streams_core_client::deadline::Deadline;
 
 use super::{Rollout, failed};
-use crate::TaskId;
 use crate::error::ProcessResult;
 use crate::kafka::group::{GroupTarget, describe_classic_group};
 use crate::kafka::shell::handover::Moves;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::upgrade::{ClaimLog, UpgradeError};
 use crate::membership::classic::{GroupRecovery, ShareClaims, SharePlan, ShareStep};
+use crate::{TaskId, config};
 
 /// How long to wait for the other warm instances to confirm their claims, or to join the group, in milliseconds.
 const PEERS_MS: u64 = 10_000;
@@ -38,7 +38,7 @@ impl<'a> Share<'a> {
         if !rollout.config.deploy_switch_at_half {
             return Ok(None);
         }
-        let instance = rollout.config.group_instance_id().unwrap_or(&rollout.process_id);
+        let instance = config::group_instance_id(&rollout.config).unwrap_or(&rollout.process_id);
         let mut log = ClaimLog::new(&rollout.deploy);
         let plan = log
             .claim(instance, stateful, &moves.inventory.closed_tasks())

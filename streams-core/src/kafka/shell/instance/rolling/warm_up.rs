@@ -11,7 +11,7 @@ use streams_core_client::deadline::Deadline;
 
 use super::Rollout;
 use super::share::Share;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::group::{GroupTarget, InternalTopicManager, describe_classic_group, offsets_so_far};
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
@@ -212,7 +212,7 @@ impl Lane {
                 Effect::FetchCommitted { partitions } => committed(target, &partitions),
                 // It has neither a producer nor a membership, and needs none.
                 Effect::InitTransactions | Effect::OpenProducer | Effect::Acknowledge { .. } => Outcome::Done,
-                effect => return Err(Error::bug(format!("a warm-up cannot execute `{}`", effect.name()))),
+                effect => return Err(bug(format!("a warm-up cannot execute `{}`", effect.name()))),
             };
             self.core.on_outcome(outcome, now_ms())?;
         }

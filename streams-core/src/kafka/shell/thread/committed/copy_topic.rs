@@ -2,6 +2,7 @@
 
 use super::logs::retry;
 use crate::codec::offset_copy::topic_name;
+use crate::config;
 use crate::config::StreamsConfig;
 use crate::kafka::admin::{AdminClient, TopicOperation, TopicSpec};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -41,7 +42,7 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
     if let Some(id) = find()? {
         return Ok(Some(id));
     }
-    let mut configs = config.topic_configs().clone();
+    let mut configs = config::topic_configs(config).clone();
     // Its delivery reports then show the brokers' clock.
     if !configs.get(TIMESTAMP_TYPE).is_some_and(String::is_empty) {
         configs.insert(TIMESTAMP_TYPE.to_owned(), "LogAppendTime".to_owned());

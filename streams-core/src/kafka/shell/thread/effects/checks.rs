@@ -5,7 +5,7 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use super::{Clients, no_producer};
 use crate::TopicPartition;
 use crate::codec::offset_copy::topic_name;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, bug};
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::conditions::{ConditionKind, Conditions};
 use crate::kafka::transaction_logs::ClusterTransactions;
@@ -44,7 +44,7 @@ impl CheckIo for CheckClients {
         // The stream thread needs its connections only around a start or an abort.
         self.logs.disconnect();
         let sent = self.requests.send(check);
-        sent.map_err(|_| Error::bug("the thread that checks commits has exited"))
+        sent.map_err(|_| bug("the thread that checks commits has exited"))
     }
 
     fn finished(&mut self) -> Option<Check> {
@@ -69,7 +69,7 @@ impl Checks {
             }
         };
         let spawned = std::thread::Builder::new().name(format!("{thread}-checks")).spawn(work);
-        spawned.map_err(|error| Error::bug(format!("failed to start the thread that checks commits: {error}")))?;
+        spawned.map_err(|error| bug(format!("failed to start the thread that checks commits: {error}")))?;
         Ok(Checks {
             commits,
             io: CheckClients {
@@ -186,7 +186,7 @@ impl Clients {
             headers,
             0,
         );
-        pushed.map_err(|error| Error::bug(error.to_string()))?;
+        pushed.map_err(|error| bug(error.to_string()))?;
         let sent = self.producer.as_mut().ok_or_else(no_producer)?.send_all(&outbox);
         Ok(sent.err().map(|error| CallFailure {
             class: FailureClass::Abortable,

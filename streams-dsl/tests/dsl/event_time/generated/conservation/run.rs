@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use streams_core::topology::nodes_of;
 use streams_dsl::prelude::*;
 use streams_dsl::{DropReason, OnError};
 
@@ -128,7 +129,7 @@ impl Outcome {
             let failed = failed.ok_or("a dropped record has no place")?;
             let details = failed.details().ok_or("a dropped record has no reason")?;
             let operator = details.operator.ok_or("a dropped record names no operator")?;
-            let nodes = topology.nodes().iter().filter(|node| *node.name == operator);
+            let nodes = nodes_of(topology).iter().filter(|node| *node.name == operator);
             // A source has neither a name nor a store of its stage.
             let names = nodes
                 .flat_map(|node| &node.stores)
