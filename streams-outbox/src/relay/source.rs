@@ -24,7 +24,7 @@ use crate::error::OutboxError;
 ///
 /// # Errors
 /// After [`OutboxError::Store`] or a panic, the step's outcome is unknown; the relay restarts and determines it. An
-/// error that [needs a decision](OutboxError::needs_a_decision) stops the relay.
+/// error that [needs a decision](crate::internal::needs_a_decision) stops the relay.
 #[async_trait]
 pub trait OutboxSource: Debug + Send {
     /// Takes an unowned slot below [`MAX_RELAYS`](super::MAX_RELAYS), preferably one with claimed rows, and increments

@@ -66,7 +66,7 @@ impl RelayWorker {
     /// Executes the next step and returns it. For an [`Effect::Wait`], the caller must do the waiting.
     ///
     /// # Errors
-    /// Returns only an error that [needs a decision](OutboxError::needs_a_decision). Later steps retry all others.
+    /// Returns only an error that [needs a decision](crate::internal::needs_a_decision). Later steps retry all others.
     pub fn step(&mut self) -> Result<Effect, OutboxError> {
         let now_ms = self.now_ms();
         let effect = self.core.next(now_ms);
@@ -170,7 +170,7 @@ fn now() -> Instant {
 /// free slot.
 ///
 /// A relay runs until it is dropped or [stopped](Self::stop). It stops by itself only on an error for which
-/// `OutboxError::needs_a_decision` returns `true`.
+/// `needs_a_decision` returns `true`.
 ///
 /// # Example
 /// ```no_run

@@ -311,7 +311,7 @@ pub fn output_topic(cx: &mut TaskContext, topic: &str) -> OutputTopic {
     OutputTopic(number)
 }
 
-/// Writes a record of bytes to a topic, given its [handle].
+/// Writes a record of bytes to a topic, given its [handle](output_topic).
 ///
 /// # Errors
 /// Fails if the topic does not accept the record and the production handler returns `Fail`, or if the record is older

@@ -86,7 +86,7 @@ impl Savepoints {
     }
 }
 
-/// Returns the savepoints that [`prune_with`](Savepoints::prune_with) would remove.
+/// Returns the savepoints that [`prune_with_progress`] would remove.
 pub fn prunable(savepoints: &Savepoints, keep: Keep) -> Result<Vec<String>> {
     let own = savepoints.own()?;
     let newest_ms = own.iter().rfind(is_regular).map_or(0, |info| info.time_ms);
