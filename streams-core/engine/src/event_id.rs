@@ -63,7 +63,7 @@ impl EventId {
     }
 
     /// Returns the id of a result that has no position. Other systems store these ids, so the hash must not change.
-    pub(crate) fn of_result(changelog: &str, partition: i32, identity: &[u8]) -> Self {
+    pub(crate) fn of_result(changelog: &Arc<str>, partition: i32, identity: &[u8]) -> Self {
         // FNV-1a with 128 bits.
         let mut hash = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d_u128;
         for byte in identity {
@@ -72,7 +72,7 @@ impl EventId {
         let low_63_bits = |bits: u128| i64::try_from(bits % (1 << 63)).unwrap_or_default();
         EventId {
             generation: low_63_bits(hash >> 63),
-            ..EventId::of(changelog, partition, low_63_bits(hash))
+            ..EventId::of(Arc::clone(changelog), partition, low_63_bits(hash))
         }
     }
 

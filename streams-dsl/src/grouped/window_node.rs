@@ -66,7 +66,7 @@ pub(super) struct WindowNode<K: 'static, V, A, F, L: InWindows<K>> {
     late: Children<Missed<K>, V>,
     pub(super) store: Rc<TypedStore<L, A>>,
     /// The topic in the ids of final results.
-    changelog: String,
+    changelog: Arc<str>,
     pub(super) clocks: Rc<OpenClocks>,
     pub(super) parts: Arc<Parts<K, V, F>>,
     add_item: Option<AddItem<K, V>>,
@@ -125,7 +125,9 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             children,
             late,
             store,
-            changelog: operator::topics(builder.context()).internal(&format!("{}-changelog", seed.store)),
+            changelog: operator::topics(builder.context())
+                .internal(&format!("{}-changelog", seed.store))
+                .into(),
             clocks,
             parts: Arc::clone(parts),
             add_item,

@@ -54,7 +54,7 @@ struct Joining<K, V, VO, V2> {
 struct Output<K, V2> {
     node: Arc<str>,
     /// The topic name for serdes.
-    topic: String,
+    topic: Arc<str>,
     children: Children<K, Change<V2>>,
     inputs: Vec<Rc<Finals>>,
 }
@@ -115,7 +115,9 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> FinalJoin<K, V, V
         let store = self.left.view.stores.first().cloned().unwrap_or_default();
         let output = Output {
             node: builder.name(),
-            topic: operator::topics(builder.context()).internal(&format!("{store}-changelog")),
+            topic: operator::topics(builder.context())
+                .internal(&format!("{store}-changelog"))
+                .into(),
             children: builder.children()?,
             inputs,
         };

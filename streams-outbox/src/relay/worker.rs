@@ -169,8 +169,8 @@ fn now() -> Instant {
 /// Up to [`MAX_RELAYS`](super::MAX_RELAYS) relays can be active, in one process or several. Additional ones wait for a
 /// free slot.
 ///
-/// A relay runs until it is dropped or [stopped](Self::stop). It stops by itself only on an error for which
-/// `needs_a_decision` returns `true`.
+/// A relay runs until it is dropped or [stopped](Self::stop). It stops by itself only on an error that
+/// no retry can resolve.
 ///
 /// # Example
 /// ```no_run

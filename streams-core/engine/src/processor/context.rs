@@ -306,7 +306,7 @@ pub fn at_place<R>(cx: &mut TaskContext, place: RecordContext, work: impl FnOnce
 /// window, it is derived from `identity`: bytes that distinguish the result from all others of the store's `changelog`.
 pub fn for_released<R>(
     cx: &mut TaskContext,
-    changelog: &str,
+    changelog: &Arc<str>,
     identity: impl FnOnce() -> Option<Vec<u8>>,
     work: impl FnOnce(&mut TaskContext) -> R,
 ) -> R {

@@ -34,7 +34,7 @@ impl<'a, V> From<&'a Held<V>> for Row<'a, V> {
 /// Serializes a row as `store` does, without its timestamp. Returns `None` if a serde fails.
 #[cold]
 pub fn row_bytes<L: Layout, V: 'static>(store: &TypedStore<L, V>, key: &L::Key, value: Option<&V>) -> Option<RowBytes> {
-    let (topic, mut bytes) = (&store.base.topic, Vec::new());
+    let (topic, mut bytes) = (&store.base.topic, Vec::with_capacity(64));
     Some(RowBytes {
         key: store.layout.encode(topic, key, &mut bytes).ok()?.then_some(bytes),
         value: serialized(topic, &*store.value_serde, value).ok()?,

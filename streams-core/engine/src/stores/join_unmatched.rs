@@ -4,6 +4,7 @@ use std::any::Any;
 use std::cell::Cell;
 use std::ops::Bound;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use streams_state::Direction;
 
@@ -80,7 +81,7 @@ impl<K: 'static> UnmatchedStore<K> {
 
     /// Returns the topic name that is passed to serdes.
     #[must_use]
-    pub fn topic(&self) -> &str {
+    pub fn topic(&self) -> &Arc<str> {
         &self.rows.base.topic
     }
 
