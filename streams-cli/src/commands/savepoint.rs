@@ -8,7 +8,7 @@ use std::num::NonZeroUsize;
 
 use serde_json::json;
 use streams_core::kafka::savepoint::on_cluster_of;
-use streams_core::savepoint::{prunable, prune_with_progress};
+use streams_core::savepoint::prunable;
 use streams_dsl::savepoint::{Keep, Progress, Save, SavepointError, SavepointInfo, Savepoints};
 
 use crate::application::{Application, Target, own};
@@ -145,7 +145,7 @@ pub(crate) fn run(
             let mut removed = Vec::new();
             if let Some(keep) = keep.rules() {
                 let own = info.cluster.as_ref().map(|id| savepoints.on_cluster(id));
-                removed = prune_with_progress(&own.unwrap_or(savepoints), keep, progress)?;
+                removed = own.unwrap_or(savepoints).prune(keep, progress)?;
                 lines.extend(removed.iter().map(|name| format!("Removed {name}.")));
             }
             Report::of(
@@ -185,7 +185,7 @@ pub(crate) fn run(
                 None => of_this_cluster(savepoints, target, application)?,
             };
             let names = if *apply {
-                prune_with_progress(&savepoints, keep, progress)?
+                savepoints.prune(keep, progress)?
             } else {
                 prunable(&savepoints, keep)?
             };

@@ -300,7 +300,7 @@ pub fn topic_configs(config: &StreamsConfig) -> &BTreeMap<String, String> {
     &config.topic_configs
 }
 
-/// Returns this client's tags, without their `client.tag.` prefix.
+/// Returns the client's tags, without their `client.tag.` prefix.
 #[must_use]
 pub fn client_tags(config: &StreamsConfig) -> &BTreeMap<String, String> {
     &config.client_tags

@@ -82,7 +82,7 @@ pub fn sum_problems(counts: impl IntoIterator<Item = ProblemCount>) -> Vec<Probl
     sums
 }
 
-/// Returns its text and its declaration. A problem that is not among `declared` is shown by its name.
+/// Returns a problem's text and its declaration. A problem that is not among `declared` is shown by its name.
 #[must_use]
 pub fn describe_problem<'p>(
     count: &ProblemCount,

@@ -117,7 +117,7 @@ pub fn upcoming_key<'a, K, V>(key: &'a K, timestamp_ms: i64) -> Upcoming<'a, K, 
     }
 }
 
-/// Returns whether this is one of the processor's timers.
+/// Returns whether the record is one of the processor's timers.
 #[must_use]
 pub fn is_timer<'a, K, V>(upcoming: &Upcoming<'a, K, V>) -> bool {
     matches!(upcoming.value, Value::Timer)

@@ -108,7 +108,7 @@ pub fn advance_position(position: &mut Position, topic: &str, partition: i32, of
     *known = offset.max(*known);
 }
 
-/// Returns the first record of `bound` that this position does not include, among the partitions that `counts`
+/// Returns the first record of `bound` that `position` does not include, among the partitions that `counts`
 /// accepts.
 pub fn first_missing<'b>(
     position: &Position,

@@ -19,7 +19,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use catalog::prune::{prunable, prune_with_progress};
+pub use catalog::prune::prunable;
 pub use catalog::{Keep, SavepointInfo, SavepointKind, Savepoints};
 pub use cluster::{ClusterGroup, ClusterTopic, Edge, RecordVisitor, RestoreCluster, SaveCluster};
 pub use error::SavepointError;

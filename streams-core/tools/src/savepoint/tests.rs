@@ -11,7 +11,6 @@ use super::index::{Index, Role, SavedTopic, TopicSettings};
 use super::storage::MemoryStorage;
 use super::*;
 use crate::fetch::{PartitionBatch, PartitionId};
-use crate::savepoint::prune_with_progress;
 
 const DAY_MS: i64 = 86_400_000;
 const SAVED_MS: i64 = 100 * DAY_MS;
@@ -259,7 +258,7 @@ fn monthly_savepoints_reach_back_before_last_month() {
         if day == 5 {
             savepoints.pin(&name).unwrap();
         }
-        prune_with_progress(&savepoints, Keep::last(2).daily(3).monthly(3), |_| {}).unwrap();
+        savepoints.prune(Keep::last(2).daily(3).monthly(3), |_| {}).unwrap();
     }
     let days = Vec::from_iter(savepoints.names().unwrap().iter().map(|name| name[4..8].to_owned()));
     assert_eq!(days.join(" "), "0106 0106 0228 0331 0409 0410 0411 0411");

@@ -138,7 +138,7 @@ pub fn fates_of_repartitions(lock: &TopologyLock, old: &TopologyLock) -> Vec<(St
     fates(&repartitions(old), &repartitions(lock))
 }
 
-/// Returns `true` if this version's repartition topic `is` can take over the records in `old`'s topic `was`,
+/// Returns `true` if `lock`'s repartition topic `is` can take over the records in `old`'s topic `was`,
 /// because their writers and readers differ only in names. Both names omit the application id.
 #[must_use]
 pub fn takes_over(lock: &TopologyLock, is: &str, old: &TopologyLock, was: &str) -> bool {

@@ -18,6 +18,12 @@ pub struct Keep {
     months: usize,
 }
 
+impl From<usize> for Keep {
+    fn from(count: usize) -> Self {
+        Keep::last(count)
+    }
+}
+
 impl Keep {
     /// Keeps the newest `count`, and at least one.
     #[must_use]
@@ -67,10 +73,21 @@ impl Keep {
 
 #[allow(clippy::missing_errors_doc, reason = "each fails if the storage does")]
 impl Savepoints {
-    /// Keeps the newest `keep` regular savepoints, at least one, and removes the older ones. Also removes incomplete ones that began a
-    /// day before the newest. Nothing is removed unless the newest passes its [`check`](Self::check). Returns the removed names.
-    pub fn prune(&self, keep: usize, progress: impl FnMut(&Progress)) -> Result<Vec<String>> {
-        prune_with_progress(self, Keep::last(keep), progress)
+    /// Removes the regular savepoints that `keep` does not select; a number keeps that many of the newest. Also removes incomplete
+    /// ones that began a day before the newest. Pinned ones and another cluster's stay. Nothing is removed unless the newest passes
+    /// its [`check`](Self::check). Returns the removed names.
+    pub fn prune(&self, keep: impl Into<Keep>, progress: impl FnMut(&Progress)) -> Result<Vec<String>> {
+        let names = prunable(self, keep.into())?;
+        if !names.is_empty()
+            && let Some(newest) = self.own()?.iter().rfind(is_regular)
+        {
+            self.require_indexes_from(Some(newest))?;
+            self.check(&newest.name, progress)?;
+        }
+        for name in &names {
+            self.discard(name)?;
+        }
+        Ok(names)
     }
 
     /// Returns the savepoints that pruning applies to.
@@ -86,7 +103,7 @@ impl Savepoints {
     }
 }
 
-/// Returns the savepoints that [`prune_with_progress`] would remove.
+/// Returns the savepoints that [`Savepoints::prune`] would remove.
 pub fn prunable(savepoints: &Savepoints, keep: Keep) -> Result<Vec<String>> {
     let own = savepoints.own()?;
     let newest_ms = own.iter().rfind(is_regular).map_or(0, |info| info.time_ms);
@@ -99,25 +116,6 @@ pub fn prunable(savepoints: &Savepoints, keep: Keep) -> Result<Vec<String>> {
         if begun_ms(&name) < Some(newest_ms - ABANDONED_MS) && savepoints.get(&name, INDEX)?.is_none() {
             names.push(name);
         }
-    }
-    Ok(names)
-}
-
-/// Like [`prune`](Savepoints::prune), but can also keep savepoints by day and month. Neither removes pinned ones, or another cluster's.
-pub fn prune_with_progress(
-    savepoints: &Savepoints,
-    keep: Keep,
-    progress: impl FnMut(&Progress),
-) -> Result<Vec<String>> {
-    let names = prunable(savepoints, keep)?;
-    if !names.is_empty()
-        && let Some(newest) = savepoints.own()?.iter().rfind(is_regular)
-    {
-        savepoints.require_indexes_from(Some(newest))?;
-        savepoints.check(&newest.name, progress)?;
-    }
-    for name in &names {
-        savepoints.discard(name)?;
     }
     Ok(names)
 }
