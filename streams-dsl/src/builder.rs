@@ -270,7 +270,7 @@ impl StreamsBuilder {
     /// use streams_dsl::{Optimization, StreamsBuilder, TopologyConfig};
     /// let builder = StreamsBuilder::new();
     /// builder.table::<String, i64>("prices").to_stream().to("out");
-    /// let optimization = Optimization::parse("reuse.ktable.source.topics")?;
+    /// let optimization = Optimization::ALL;
     /// let topology = builder.build_with(&TopologyConfig { optimization, ..TopologyConfig::default() })?;
     /// # let _ = topology;
     /// # Ok::<(), streams_dsl::TopologyError>(())

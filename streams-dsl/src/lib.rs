@@ -129,11 +129,10 @@ pub use streams_core::dead_letters::{DropDetails, FailedRecord};
 /// Writes the rows of stores in the newest version of their values.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::migrate;
-/// Changes the partition count of a stateful application.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::{
-    AsyncMapper, KafkaStreams, LagInfo, LogLevelSetter, MemoryPressure, Reprocess, ReprocessPreview, ReprocessWarning,
-    RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener, StorePosition,
+    AsyncMapper, KafkaStreams, LagInfo, MemoryPressure, Reprocess, ReprocessPreview, ReprocessWarning, RunReport,
+    RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener, StorePosition,
     StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler, on_memory_pressure,
 };
 pub use streams_core::metrics::Problem;
@@ -180,7 +179,6 @@ pub use streams_core::test_driver::{DriverOptions, TestInput, TestOutput, TestRe
 pub use streams_core::topology::{AutoOffsetReset, Topology, TopologyError};
 pub use streams_core::topology::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use streams_core::{BoxError, Error, EventId, Header, Headers, ProcessResult, Record, TaskId, Window, Windowed};
-/// Reads state on disk without locking it.
 /// Implements [`DefaultSerde`](trait@DefaultSerde) with [`Json`], or with the serde in `#[default_serde(TYPE)]`.
 ///
 /// ```

@@ -4,6 +4,8 @@
 
 pub use crate::error::needs_a_decision;
 pub use crate::provider::Breaker;
-pub use crate::relay::{ClaimedEvent, Measures, OutboxSource, PostgresSource, SourceSettings, choose, steps};
+pub use crate::relay::{
+    ClaimedEvent, MAX_RELAYS, Measures, OutboxSource, PostgresSource, SourceSettings, choose, steps,
+};
 #[cfg(feature = "kafka")]
 pub use crate::relay::{RelayWorker, relay_config_with_source};

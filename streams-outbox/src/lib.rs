@@ -99,7 +99,6 @@ pub use outbox::{Outbox, OutboxStatus, StuckEvent};
 #[cfg(feature = "kafka")]
 pub use provider::ProviderMapper;
 pub use provider::{BreakerSettings, BreakerState, CallError, CallSettings, Calls, Provider, ProviderError};
-pub use relay::MAX_RELAYS;
 pub use relay::choose::Retry;
 #[cfg(feature = "kafka")]
 pub use relay::{EVENT_ID_HEADER, Relay, RelayConfig};

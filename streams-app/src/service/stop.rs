@@ -3,7 +3,7 @@
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-use streams_core::kafka::{StopSignal, StopSignals, drain_for_rollback, exit_now};
+use streams_core::kafka::{StopSignal, StopSignals, exit_now};
 use streams_dsl::KafkaStreams;
 
 use crate::error::{AppError, Exit};
@@ -119,7 +119,7 @@ impl Shared {
     /// The signal's thread and the main thread both call this. Neither closes the instance while the other drains it.
     fn close(&self, streams: &KafkaStreams) -> bool {
         self.drained
-            .call_once(|| drain_for_rollback(streams, self.time_left() / 2));
+            .call_once(|| streams.drain_for_rollback(self.time_left() / 2));
         streams.close(self.time_left())
     }
 

@@ -37,7 +37,7 @@ use crate::{BoxError, TopicPartition};
 /// let id = EventId::of("orders", 3, 1041);
 /// assert_eq!(id.to_string(), "orders-3@1041");
 /// assert_eq!(id.part(2).to_string(), "orders-3@1041#2");
-/// assert_eq!(id.in_generation(77).to_string(), "orders-3@77:1041");
+/// assert_eq!("orders-3@77:1041".parse::<EventId>()?.generation(), 77);
 /// assert_eq!("orders-3@1041#2".parse::<EventId>()?, id.part(2));
 /// # Ok::<(), streams_core::BoxError>(())
 /// ```

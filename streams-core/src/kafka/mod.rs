@@ -26,7 +26,6 @@ pub use mapper::AsyncMapper;
 pub use reprocess::{InputPart, Reprocess, ReprocessPreview, ReprocessWarning};
 pub use shell::instance::operate::{apply_change, control_handle};
 pub use shell::instance::queries::queried_stores;
-pub use shell::instance::rolling::drain::drain_for_rollback;
 pub use shell::{Condition, ConditionKind};
 pub use shell::{ControlHandle, LogLevelSetter, Overview, RunReport, RunUntil, ThreadFailure, ThreadOverview};
 pub use shell::{Health, KafkaStreams, LagInfo, State, StateListener, ThreadMetadata, UncaughtExceptionHandler};

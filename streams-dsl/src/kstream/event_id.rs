@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, event_id_of, operator, without_value};
+use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator, without_value};
 use streams_core::{BoxError, EventId, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -46,7 +46,7 @@ struct MapWithId<K, V2, F> {
 
 impl<K, V, V2, F: Fn(&K, &V, &EventId) -> V2> Downstream<K, V> for MapWithId<K, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        let id = event_id_of(cx.record_context());
+        let id = EventId::of_record(cx.record_context());
         let made = operator::try_user(cx, &self.parts.name, || {
             let id = id.ok_or_else(|| {
                 BoxError::from("a record created by a punctuation has no event id; read the id upstream of the punctuation, or generate one")

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use streams_core::calls::Attempt;
 use streams_core::processor::{
     AnyNode, Children, DUE_HEADER, DelayedSource, Downstream, NodeBuilder, NodeFactory, OutputTopic, TaskContext,
-    Timestamps, TypedSource, event_id_of, operator,
+    Timestamps, TypedSource, operator,
 };
 use streams_core::serde::{DefaultSerde, Format, SharedSerde};
 use streams_core::topology::{SinkTopic, SourceTopic, TopologyError};
@@ -241,7 +241,7 @@ fn event_id(cx: &TaskContext, tier: usize, headers: &Headers) -> Option<EventId>
     let header = headers.last(EVENT_HEADER).filter(|_| tier > 0);
     let text = header.and_then(|header| std::str::from_utf8(header.value.as_deref()?).ok());
     text.and_then(|text| text.parse().ok())
-        .or_else(|| event_id_of(cx.record_context()))
+        .or_else(|| EventId::of_record(cx.record_context()))
 }
 
 fn without_retry_headers(headers: &Headers) -> Headers {

@@ -41,7 +41,6 @@ const CALL_OVERHEAD: Duration = Duration::from_secs(30);
 /// let calls = Calls::new("payments", Payments, CallSettings::default());
 /// let database = Database::new("host=db.internal user=shop")?;
 /// let pay = ProviderMapper::new(calls, database, |order: &String, _cents, _attempt| format!("order-{order}"));
-/// assert_eq!(pay.async_calls().name(), "payments");
 /// // orders.map_async_with(pay.async_calls(), Arc::new(pay))
 /// # Ok::<(), streams_outbox::OutboxError>(())
 /// ```

@@ -88,12 +88,6 @@ impl Default for Retry {
 
 impl Retry {
     /// Returns the backoff in milliseconds after `attempts` rejections, or `None` if the row is stuck.
-    ///
-    /// ```
-    /// use streams_outbox::Retry;
-    /// let retry = Retry { attempts: 4, first_ms: 1_000, longest_ms: 3_000 };
-    /// assert_eq!([1, 2, 3, 4].map(|attempts| retry.pause_ms(attempts)), [Some(1_000), Some(2_000), Some(3_000), None]);
-    /// ```
     #[must_use]
     pub(crate) fn pause_ms(&self, attempts: i32) -> Option<i64> {
         let doublings = u32::try_from(attempts.saturating_sub(1)).unwrap_or(0).min(32);
@@ -107,6 +101,17 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    #[test]
+    fn the_backoff_doubles_up_to_its_limit_and_ends_with_the_last_attempt() {
+        let retry = Retry {
+            attempts: 4,
+            first_ms: 1_000,
+            longest_ms: 3_000,
+        };
+        let pauses = [1, 2, 3, 4].map(|attempts| retry.pause_ms(attempts));
+        assert_eq!(pauses, [Some(1_000), Some(2_000), Some(3_000), None]);
+    }
 
     fn refusal(seq: i64, is_exact: bool) -> Refusal {
         Refusal {

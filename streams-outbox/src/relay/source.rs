@@ -11,7 +11,7 @@ use crate::error::OutboxError;
 /// One relay's access to the rows of an outbox.
 ///
 /// [`PostgresSource`](super::PostgresSource) is the built-in implementation. For other tables or databases, implement
-/// this trait or wrap that type, and pass it to `RelayConfig::with_source`, which has an example.
+/// this trait or wrap that type, and pass it to `relay_config_with_source`, which has an example.
 ///
 /// Each event is sent exactly once if the implementation follows three rules:
 ///

@@ -166,7 +166,7 @@ fn now() -> Instant {
 
 /// A relay running on a dedicated thread.
 ///
-/// Up to [`MAX_RELAYS`](super::MAX_RELAYS) relays can be active, in one process or several. Additional ones wait for a
+/// Up to 16 relays can be active, in one process or several. Additional ones wait for a
 /// free slot.
 ///
 /// A relay runs until it is dropped or [stopped](Self::stop). It stops by itself only on an error that

@@ -127,7 +127,6 @@ impl From<&str> for AsyncCalls {
 /// use std::time::Duration;
 /// use streams_core::calls::{AsyncCalls, Lookups};
 /// let lookups = Lookups::from(AsyncCalls::named("prices").concurrency(4)).cache(10_000, Duration::from_secs(60));
-/// assert_eq!(lookups.calls().name(), "prices");
 /// ```
 ///
 /// Not in Java.

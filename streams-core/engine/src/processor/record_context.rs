@@ -145,20 +145,22 @@ pub fn kept_context(
     }
 }
 
-/// Returns the id of the current record, or `None` in a punctuation.
-#[must_use]
-pub fn event_id_of(context: &RecordContext) -> Option<EventId> {
-    if let Some(id) = &context.result_id {
-        return Some(EventId::clone(id));
+impl EventId {
+    /// Returns the id of the current record, or `None` in a punctuation.
+    #[must_use]
+    pub fn of_record(context: &RecordContext) -> Option<EventId> {
+        if let Some(id) = &context.result_id {
+            return Some(EventId::clone(id));
+        }
+        if context.partition < 0 || context.offset < 0 {
+            return None;
+        }
+        Some(EventId {
+            topic: Arc::clone(&context.topic),
+            partition: context.partition,
+            generation: context.generation(),
+            offset: context.offset,
+            part: context.part,
+        })
     }
-    if context.partition < 0 || context.offset < 0 {
-        return None;
-    }
-    Some(EventId {
-        topic: Arc::clone(&context.topic),
-        partition: context.partition,
-        generation: context.generation(),
-        offset: context.offset,
-        part: context.part,
-    })
 }

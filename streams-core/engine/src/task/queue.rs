@@ -61,7 +61,7 @@ pub(crate) struct PartitionQueue {
     end_offset: i64,
     /// Checks that a joined topic's keys are in the right partition.
     pub(crate) partition_check: Option<PartitionCheck>,
-    /// The task's other inputs wait for this one; see `Topology::load_first`.
+    /// The task's other inputs wait for this one; see `Editor::load_first`.
     pub(crate) is_loaded_first: bool,
     /// Records from this offset on wait for the inputs that are loaded first.
     pub(crate) held_from: Option<i64>,

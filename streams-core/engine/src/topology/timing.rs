@@ -270,5 +270,5 @@ impl Topology {
     }
 }
 
-/// The timing of sources and sinks, and of the nodes of [`Topology::add_processor`].
+/// The timing of sources and sinks, and of the nodes of [`Editor::add_processor`].
 static UNDECLARED: Timing = Timing::immediate(Lookups::Unknown);

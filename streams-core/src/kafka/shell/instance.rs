@@ -12,7 +12,7 @@ pub(super) mod overview;
 pub(crate) mod queries;
 pub(super) mod replicas;
 pub(super) mod restores;
-pub(crate) mod rolling;
+mod rolling;
 mod scale_in;
 pub(super) mod stale_members;
 pub(super) mod streams;

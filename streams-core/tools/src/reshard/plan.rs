@@ -30,7 +30,7 @@ pub struct Facts {
 pub struct Input {
     /// Its name.
     pub topic: String,
-    /// The index of its source node in [`Topology::nodes`].
+    /// The index of its source node among the topology's nodes.
     pub source: usize,
     /// The topic that it replaces, which the old application must have read to the end; `None` if unchanged.
     pub instead_of: Option<String>,

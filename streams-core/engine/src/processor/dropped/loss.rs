@@ -44,7 +44,7 @@ enum Destination<'a> {
     Elsewhere,
     /// To the topic of dropped records.
     DroppedRecords,
-    /// To the dead-letter topic, if there is one.
+    /// To the dead-letter topic.
     DeadLetters(Failure<'a>),
     /// To the streams of `bad_records`.
     BadRecords(Failure<'a>),

@@ -299,10 +299,10 @@ impl KafkaStreams {
 /// Applies a change to the running instance and logs it.
 ///
 /// ```no_run
-/// # use streams_core::{kafka::KafkaStreams, operations::Change};
+/// # use streams_core::{kafka::{KafkaStreams, apply_change}, operations::Change};
 /// # fn run(streams: &KafkaStreams) -> Result<(), Box<streams_core::Error>> {
-/// streams.change(&Change::RecordsPerSecond(Some(5_000)))?;
-/// streams.change(&Change::SubtopologyPaused { subtopology: 1, paused: true })?;
+/// apply_change(streams, &Change::RecordsPerSecond(Some(5_000)))?;
+/// apply_change(streams, &Change::SubtopologyPaused { subtopology: 1, paused: true })?;
 /// # Ok(()) }
 /// ```
 ///

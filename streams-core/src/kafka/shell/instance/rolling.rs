@@ -10,7 +10,7 @@
 //!
 //! With `deploy.switch.at.half`, several new instances divide the warm-up before one of them appends the topology.
 
-pub(crate) mod drain;
+mod drain;
 mod hosts;
 mod share;
 mod warm_up;
@@ -57,7 +57,8 @@ impl KafkaStreams {
     /// all tasks in the background, while the old instances keep processing. They then commit and stop, and the new ones
     /// take all tasks. The old instances stay ready until they are replaced. If the change
     /// is unsafe, `start` fails with the differences and the old instances keep running. A rollback that removes a
-    /// repartition topic first waits until they have drained it. It has no effect on a
+    /// repartition topic first waits until they have drained it; also see
+    /// [`drain_for_rollback`](Self::drain_for_rollback). It has no effect on a
     /// [bounded run](Self::start_until).
     ///
     /// With `deploy.switch.at.half` and four or more instances, each new instance restores only a share of the state, and

@@ -1,4 +1,4 @@
-//! Generated topologies under the edition: each unit is in exactly one result per window, or in a dropped record.
+//! Generated topologies with the default settings: each unit is in exactly one result per window, or in a dropped record.
 //!
 //! A unit is a letter, and operators concatenate values. A topology is a tree of *stages*, which copy their output to one
 //! topic. So each stage's input must equal its output plus the records that it dropped.

@@ -162,7 +162,7 @@ impl Upstream {
 }
 
 /// Returns the earliest timestamp that the operator with this clock key held back, in this task or upstream, when the input was
-/// [drained](TaskContext::input_drained_at_ms). Returns `i64::MAX` if it was empty.
+/// [drained](super::input_drained_at_ms). Returns `i64::MAX` if it was empty.
 ///
 /// In arrival order, a task that holds only records before `late_before_ms` does not count. A quiet partition can hold such records
 /// indefinitely, and waiting would not save them.

@@ -16,42 +16,44 @@ use streams_core_client::deadline::Deadline;
 /// The pause between checks of a drain.
 pub(super) const CHECK_EVERY: Duration = Duration::from_millis(200);
 
-/// Prepares a [rolling deploy](KafkaStreams::enable_rolling_deploys) for a rollback. Call it just before
-/// [`close`](KafkaStreams::close), because the instance processes no further input afterwards.
-///
-/// If this is the last running instance, and its topology has a repartition topic that the previous one lacks, it
-/// processes that topic's remaining records, for up to `timeout`. Otherwise it returns immediately.
-///
-/// Not in Java.
-pub fn drain_for_rollback(streams: &KafkaStreams, timeout: Duration) {
-    let deadline = Deadline::after_ms(u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX));
-    let inner = &streams.inner;
-    let rollout = lock(&inner.running)
-        .deploys
-        .as_ref()
-        .and_then(|watch| watch.rollout.upgrade());
-    let is_working = matches!(streams.state(), State::Running | State::Rebalancing) && inner.live_threads() > 0;
-    let Some(rollout) = rollout.filter(|_| is_working && !inner.is_paused()) else {
-        return;
-    };
-    let Some(topics) = rollout.deploy.closing_drain(inner.live_threads()) else {
-        return;
-    };
-    let mut watch = rollout.deploy.watch_drain(&topics);
-    while inner.is_open() && !deadline.has_passed() {
-        let is_drained = rollout
-            .hold(inner, &topics)
-            .and_then(|()| watch.is_drained().map_err(failed));
-        match is_drained {
-            Ok(true) => return tracing::info!(?topics, "drained the topics that the previous topology lacks"),
-            Ok(false) => std::thread::park_timeout(CHECK_EVERY),
-            Err(_) => break,
+impl KafkaStreams {
+    /// Prepares a [rolling deploy](Self::enable_rolling_deploys) for a rollback. Call it just before
+    /// [`close`](Self::close), because the instance processes no further input afterwards.
+    ///
+    /// If this is the last running instance, and its topology has a repartition topic that the previous one lacks, it
+    /// processes that topic's remaining records, for up to `timeout`. Otherwise it returns immediately.
+    ///
+    /// Not in Java.
+    pub fn drain_for_rollback(&self, timeout: Duration) {
+        let deadline = Deadline::after_ms(u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX));
+        let inner = &self.inner;
+        let rollout = lock(&inner.running)
+            .deploys
+            .as_ref()
+            .and_then(|watch| watch.rollout.upgrade());
+        let is_working = matches!(self.state(), State::Running | State::Rebalancing) && inner.live_threads() > 0;
+        let Some(rollout) = rollout.filter(|_| is_working && !inner.is_paused()) else {
+            return;
+        };
+        let Some(topics) = rollout.deploy.closing_drain(inner.live_threads()) else {
+            return;
+        };
+        let mut watch = rollout.deploy.watch_drain(&topics);
+        while inner.is_open() && !deadline.has_passed() {
+            let is_drained = rollout
+                .hold(inner, &topics)
+                .and_then(|()| watch.is_drained().map_err(failed));
+            match is_drained {
+                Ok(true) => return tracing::info!(?topics, "drained the topics that the previous topology lacks"),
+                Ok(false) => std::thread::park_timeout(CHECK_EVERY),
+                Err(_) => break,
+            }
         }
+        tracing::warn!(
+            ?topics,
+            "failed to drain the topics that the previous topology lacks; to roll back, start this version again first"
+        );
     }
-    tracing::warn!(
-        ?topics,
-        "failed to drain the topics that the previous topology lacks; to roll back, start this version again first"
-    );
 }
 
 impl Rollout {
