@@ -178,12 +178,13 @@ impl World<'_> {
         }
     }
 
-    /// A later commit can expire the window rows of a torn one, and purge them before the alarm. The repair cannot tell that
-    /// they had expired.
-    fn names_purged_changelog(&self, problem: &str, torn: &Marker) -> bool {
-        for changelog in &self.scenario.changelogs {
-            for partition in 0..self.broker.partitions(&changelog.topic).unwrap_or(0) {
-                let at = TopicPartition::new(&*changelog.topic, partition);
+    /// A torn commit's records can be purged before the alarm: window rows that have expired, and repartition records that were
+    /// read. The repair then cannot tell that they were committed.
+    fn names_purged_topic(&self, problem: &str, torn: &Marker) -> bool {
+        let changelogs = self.scenario.changelogs.iter().map(|changelog| &*changelog.topic);
+        for topic in changelogs.chain(self.scenario.sources.iter().map(|topic| &**topic)) {
+            for partition in 0..self.broker.partitions(topic).unwrap_or(0) {
+                let at = TopicPartition::new(topic, partition);
                 if problem.ends_with(&format!(" in {at} are already deleted")) {
                     return self.broker.log(&at).is_some_and(|log| torn.is_purged_in(log));
                 }
@@ -195,7 +196,7 @@ impl World<'_> {
     /// Ends the run, because the repair has reported that it is not exact. Fails unless the injected fault explains that.
     fn accept_problem(&mut self, problem: &str) {
         let explains = |marker: &Marker| match &marker.at {
-            _ if self.names_purged_changelog(problem, marker) => true,
+            _ if self.names_purged_topic(problem, marker) => true,
             Some(at) => self.scenario.sources.contains(&at.topic) && problem.contains(&format!("reader of {at} ")),
             None if marker.commits => problem.contains("input was processed again"),
             // Only the offsets are committed, so the transaction is aborted in all its topics.
