@@ -11,7 +11,7 @@ use streams_core::codec::{BufferedValue, MetadataKey, RecordContext as BufferedC
 use streams_core::error::catch_user;
 use streams_core::processor::{
     AnyNode, Downstream, EventTimer, NodeBuilder, OperatorTime, RowBytes, TaskContext, forward_released, kept_context,
-    operator,
+    operator, stored_context,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::topology::{Placement, StoreDefinition, TopologyError};
@@ -118,14 +118,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
     /// failure.
     #[allow(clippy::type_complexity, reason = "one private answer")]
     fn encode(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<Option<(Vec<u8>, Vec<u8>)>> {
-        let context = cx.record_context();
-        let context = BufferedContext {
-            timestamp_ms: record.timestamp_ms,
-            offset: context.offset,
-            topic: streams_core::processor::stored_topic(context),
-            partition: context.partition,
-            headers: record.headers.clone(),
-        };
+        let context = stored_context(cx.record_context(), &record);
         operator::try_user(cx, &self.name, || {
             let mut key = vec![0];
             key.extend_from_slice(&record.timestamp_ms.to_be_bytes());

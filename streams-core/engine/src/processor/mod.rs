@@ -45,7 +45,7 @@ pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
 pub(crate) use read_ahead::{Lookahead, SOON_MS};
 pub use read_ahead::{ReadAhead, Upcoming, is_timer, upcoming_key, without_value};
-pub use record_context::{RecordContext, kept_context, stored_topic};
+pub use record_context::{RecordContext, kept_context, stored_context};
 pub use rejected::cause_of;
 pub use rows::{RowReader, SourceRow};
 pub use sink::{Partitions, SinkPartitioner, SinkTarget, TypedSink};

@@ -3,9 +3,10 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use crate::codec::RecordContext as StoredContext;
 use crate::dead_letters::generation::with_generation;
 use crate::fetch::PartitionBatch;
-use crate::{EventId, Headers, TopicPartition};
+use crate::{EventId, Headers, Record, TopicPartition};
 
 /// The origin of the current record.
 #[derive(Clone, Debug)]
@@ -30,10 +31,26 @@ pub struct RecordContext {
     pub(crate) result_id: Option<Rc<EventId>>,
 }
 
-/// Returns the topic as a buffer stores it, for [`kept_context`].
+/// Returns the origin that a buffer stores with `record`, for [`kept_context`].
+///
+/// A result with its own id has no position. Java's format has no field for that id, so it takes the place of the topic.
 #[must_use]
-pub fn stored_topic(context: &RecordContext) -> String {
-    with_generation(&context.topic, context.generation)
+pub fn stored_context<K, V>(context: &RecordContext, record: &Record<'_, K, V>) -> StoredContext {
+    let (topic, partition, offset) = match &context.result_id {
+        Some(id) => (id.to_string(), -1, -1),
+        None => (
+            with_generation(&context.topic, context.generation),
+            context.partition,
+            context.offset,
+        ),
+    };
+    StoredContext {
+        timestamp_ms: record.timestamp_ms,
+        offset,
+        topic,
+        partition,
+        headers: record.headers.clone(),
+    }
 }
 
 impl RecordContext {
@@ -117,8 +134,8 @@ impl RecordContext {
     }
 }
 
-/// Creates the context for forwarding a buffered record. Its source bytes are no longer available. To keep a
-/// [generation](RecordContext::generation) other than 0, pass `<topic>@<generation>` as the topic.
+/// Creates the context for forwarding a buffered record. Its source bytes are no longer available.
+/// The arguments are those that [`stored_context`] returned.
 #[must_use]
 pub fn kept_context(
     topic: Arc<str>,
@@ -127,6 +144,16 @@ pub fn kept_context(
     timestamp_ms: i64,
     headers: Headers,
 ) -> RecordContext {
+    if offset < 0
+        && !topic.is_empty()
+        && let Ok(id) = topic.parse::<EventId>()
+    {
+        return RecordContext {
+            headers,
+            result_id: Some(Rc::new(id)),
+            ..RecordContext::of_punctuation(timestamp_ms)
+        };
+    }
     let (topic, generation) = match topic.split_once('@').map(|(name, number)| (name, number.parse())) {
         Some((name, Ok(generation))) => (Arc::from(name), generation),
         _ => (topic, 0),

@@ -20,7 +20,7 @@ use super::managed::StoreBuilder;
 use super::own_writes::OwnWrites;
 use crate::codec::{BufferedValue, RecordContext as StoredContext};
 use crate::error::ProcessResult;
-use crate::processor::{RecordContext, TaskContext, kept_context};
+use crate::processor::{RecordContext, TaskContext, kept_context, stored_context};
 use crate::serde::SharedSerde;
 use crate::{Change, Record};
 
@@ -218,14 +218,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             Some((before, None)) => (Some(before), self.take_prior(cx, &key, before)?, before.time_ms),
             None => (None, old.clone(), time_ms),
         };
-        let from = cx.record_context();
-        let context = StoredContext {
-            timestamp_ms: record.timestamp_ms,
-            offset: from.offset,
-            topic: crate::processor::record_context::stored_topic(from),
-            partition: from.partition,
-            headers: record.headers.clone(),
-        };
+        let context = stored_context(cx.record_context(), &record);
         let value = BufferedValue {
             context,
             prior,

@@ -144,3 +144,53 @@ fn equal_results_have_different_ids() {
         .unwrap();
     assert_eq!((ids.len(), BTreeSet::from_iter(&ids).len()), (10, 10), "{ids:?}");
 }
+
+/// Returns the ids that the final counts of `in` have after `buffer`.
+fn ids_after<K: 'static>(
+    restarts: bool,
+    buffer: impl Fn(&StreamsBuilder, KTable<Windowed<String>, i64>) -> KStream<K, i64>,
+) -> Vec<String> {
+    let mut driver = driver(|b| {
+        let results = buffer(b, final_counts(b, "in")).select_key(|_, _| String::new());
+        results.map_values_with_id(|_, _, id| id.to_string()).to("out");
+    });
+    for (key, time_ms) in [
+        ("a", 5_000),
+        ("b", 5_000),
+        ("c", 6_500),
+        ("d", 600_000),
+        ("e", 1_200_000),
+    ] {
+        pipe(&mut driver, "in", key, 1, time_ms);
+        if restarts {
+            driver.restart().unwrap();
+        }
+    }
+    TestOutput::<String, String>::of("out")
+        .read_values_to_list(&mut driver)
+        .unwrap()
+}
+
+fn check_buffer<K: 'static>(buffer: impl Fn(&StreamsBuilder, KTable<Windowed<String>, i64>) -> KStream<K, i64>) {
+    let own = ids_after(false, |_, counts| counts.values());
+    for restarts in [false, true] {
+        assert_eq!(ids_after(restarts, &buffer)[..3], own[..3]);
+    }
+}
+
+#[test]
+fn final_results_keep_their_ids_in_a_suppress() {
+    check_buffer(|_, counts| counts.suppress(Suppressed::until_time_limit(10 * SECOND)).values());
+}
+
+#[test]
+fn final_results_keep_their_ids_in_a_join_with_grace() {
+    check_buffer(|b, counts| {
+        let prices = Materialized::named("prices").versioned(HOUR);
+        let prices = b.table_with::<String, i64>("prices", Consumed::default(), prices);
+        let grace = Joined::named("priced").grace(10 * SECOND);
+        counts
+            .values()
+            .left_join_table_with(&prices, |_, count, _| *count, grace)
+    });
+}
