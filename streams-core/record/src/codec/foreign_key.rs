@@ -108,35 +108,41 @@ impl<'a> Subscription<'a> {
 pub struct SubscriptionResponse<'a> {
     /// The hash from the subscription. A response for a left value that has since changed is dropped.
     pub hash: Option<[u8; 16]>,
-    /// The foreign value, or `None` if there is none. An empty value is encoded like `None`.
+    /// The foreign value, or `None` if there is none.
     pub foreign_value: Option<&'a [u8]>,
 }
 
 impl<'a> SubscriptionResponse<'a> {
     const WHAT: &'static str = "foreign-key response";
 
-    /// Appends `version 0 ++ hash ++ foreign value`.
+    /// The version of a response whose foreign value has no bytes. Java lacks it, and reads such a value as missing.
+    const EMPTY_VALUE: u8 = 1;
+
+    /// Appends `version ++ hash ++ foreign value`. The version is 0, unless the value is empty.
     pub fn encode(&self, out: &mut Vec<u8>) {
-        put_version(0, self.hash, out);
+        let version = match self.foreign_value {
+            Some([]) => Self::EMPTY_VALUE,
+            _ => 0,
+        };
+        put_version(version, self.hash, out);
         out.extend_from_slice(self.hash.as_ref().map_or(&[], |hash| hash));
         out.extend_from_slice(self.foreign_value.unwrap_or_default());
     }
 
-    /// Reads version 0, the only one.
+    /// Reads version 0 or 1.
     ///
     /// # Errors
     /// Fails if the version is unknown or the bytes are truncated.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, CodecError> {
         let mut reader = Reader::new(Self::WHAT, bytes);
         let first = reader.u8()?;
-        if first & !NO_HASH != 0 {
-            return Err(invalid(Self::WHAT, format!("unsupported version {}", first & !NO_HASH)));
-        }
         let hash = take_hash(first, &mut reader)?;
-        Ok(SubscriptionResponse {
-            hash,
-            foreign_value: Some(reader.rest()).filter(|value| !value.is_empty()),
-        })
+        let foreign_value = match (first & !NO_HASH, reader.rest()) {
+            (0, []) => None,
+            (0, value) | (Self::EMPTY_VALUE, value @ []) => Some(value),
+            (version, _) => return Err(invalid(Self::WHAT, format!("unsupported version {version}"))),
+        };
+        Ok(SubscriptionResponse { hash, foreign_value })
     }
 }
 

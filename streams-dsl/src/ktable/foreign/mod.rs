@@ -78,8 +78,8 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// restart, a response to an earlier value of a row can repeat the row's current result.
     ///
     /// Rows without a foreign key, outdated responses and out-of-order updates of a versioned table count as dropped.
-    /// As in Java, a foreign value that serializes to zero bytes, such as an empty string, is treated as absent,
-    /// because the format cannot distinguish the two. Unlike in Java, deleting a nonexistent foreign row emits nothing.
+    /// Unlike in Java, a foreign value that serializes to zero bytes, such as an empty string, is a row like any other,
+    /// and deleting a nonexistent foreign row emits nothing.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -64,7 +64,7 @@ pub(super) struct Answer<V> {
     pub(super) primary_partition: Option<i32>,
 }
 
-/// The value serde of the response topic. As in Java, an empty foreign value is read as `None`.
+/// The value serde of the response topic.
 pub(super) struct AnswerSerde<V>(pub(super) SharedSerde<V>);
 
 impl<V: 'static> Serde<Answer<V>> for AnswerSerde<V> {
@@ -137,6 +137,23 @@ mod tests {
     fn a_message_of_an_unknown_version_is_refused() {
         assert!(MessageSerde.deserialize("t", Some(&[2, 0])).is_err());
         assert!(MessageSerde.deserialize("t", None).is_err());
+    }
+
+    /// This is the fixture of version 1.
+    #[test]
+    fn an_answer_with_an_empty_value_has_its_own_version() {
+        let serde = AnswerSerde(Arc::new(Utf8) as SharedSerde<String>);
+        for (value, expected) in [(None, [0x80]), (Some(String::new()), [0x81])] {
+            let answer = Answer {
+                hash: None,
+                foreign_value: value,
+                primary_partition: None,
+            };
+            let mut bytes = Vec::new();
+            serde.serialize("t", &answer, &mut bytes).unwrap();
+            assert_eq!(bytes, expected);
+            assert_eq!(serde.deserialize("t", Some(&bytes)).unwrap(), answer);
+        }
     }
 
     #[test]
