@@ -6,7 +6,7 @@ use streams_core::restore::replay_all;
 use streams_core::runtime::ChangelogRestore;
 use streams_core::test_driver::LogRecord;
 use streams_dsl::{
-    BoxError, Connect, DriverOptions, Processor, ProcessorContext, Record, SECOND, Stores, StreamsBuilder,
+    BoxError, Connect, DriverOptions, Processor, ProcessorContext, Record, SECOND, Stores, StreamsBuilder, Topology,
     TopologyTestDriver,
 };
 use streams_state::{Direction, KeyValueStore, StoreMetadata, StoreSpec, TaskState};
@@ -34,12 +34,16 @@ impl Processor<String, i64, String, i64> for Keep {
     }
 }
 
-fn driver() -> TopologyTestDriver {
+fn topology(ttl_seconds: u32) -> Topology {
     let builder = StreamsBuilder::new();
-    builder.add_state_store(Stores::ttl::<String, i64>("rows", 10 * SECOND));
+    builder.add_state_store(Stores::ttl::<String, i64>("rows", ttl_seconds * SECOND));
     let stream = builder.stream::<String, i64>("in");
     stream.process_with(|| Keep, Connect::stores(["rows"])).to("out");
-    TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap()
+    builder.build().unwrap()
+}
+
+fn driver() -> TopologyTestDriver {
+    TopologyTestDriver::new(&topology(10), DriverOptions::default()).unwrap()
 }
 
 fn pipe(driver: &mut TopologyTestDriver, key: &str, value: i64, seconds: i64) -> i64 {
@@ -75,26 +79,28 @@ fn rows_expire_by_stream_time_and_log_a_tombstone() {
 }
 
 #[test]
-fn only_rows_with_a_custom_expiry_have_the_header() {
+fn the_changelog_has_the_plain_value_and_the_expiry_time() {
     let mut driver = driver();
     pipe(&mut driver, "short", -2, 0);
     pipe(&mut driver, "usual", 7, 0);
     let log = log(&driver);
-    let dies_at = log[0]
-        .headers
-        .last("dies-at")
-        .unwrap()
-        .value
-        .as_deref()
-        .map(<[u8]>::to_vec);
-    assert_eq!(dies_at, Some(2_000_i64.to_be_bytes().to_vec()));
-    assert!(log[1].headers.is_empty());
-    assert_eq!(
-        log[1].value.as_deref(),
-        Some(&7_i64.to_be_bytes()[..]),
-        "the plain value"
-    );
-    assert_eq!(pipe(&mut driver, "other", 1, 2), 2, "the short one is dead");
+    for (record, expiry_ms) in log.iter().zip([2_000_i64, 10_000]) {
+        let header = record.headers.last("dies-at").unwrap();
+        assert_eq!(header.value.as_deref(), Some(&expiry_ms.to_be_bytes()[..]));
+    }
+    assert_eq!(log[1].value.as_deref(), Some(&7_i64.to_be_bytes()[..]));
+    assert_eq!(pipe(&mut driver, "other", 1, 2), 2, "the short one has expired");
+}
+
+/// A row on a disk keeps its expiry time, so a restored row must too.
+#[test]
+fn a_changed_ttl_applies_only_to_later_rows_after_a_restore() {
+    for (ttl_seconds, at_seconds, rows) in [(100, 20, 1), (2, 5, 2)] {
+        let mut driver = driver();
+        pipe(&mut driver, "old", 1, 0);
+        driver.restart_with(topology(ttl_seconds)).unwrap();
+        assert_eq!(pipe(&mut driver, "new", 1, at_seconds), rows, "{ttl_seconds} s");
+    }
 }
 
 /// Forwards the size of the local row of the key `a`, or 0 if there is none.

@@ -20,8 +20,8 @@ use crate::processor::{ReadAhead, TaskContext};
 use crate::serde::SharedSerde;
 use crate::{Headers, Record};
 
-/// The changelog header with a row's expiry time, if it differs from the store's default: eight bytes, big-endian, in
-/// milliseconds since the Unix epoch.
+/// The changelog header with a row's expiry time: eight bytes, big-endian, in milliseconds since the Unix epoch.
+/// Releases before 0.2.0 omitted it for a row with the store's default TTL.
 pub const DIES_AT_HEADER: &str = crate::codec::row_pack::EXPIRY_HEADER;
 
 /// A commit removes at most this many expired rows more than it writes. The others wait, invisible, for the next one.
@@ -173,8 +173,8 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         done.map_err(|source| Error::state(task, source))
     }
 
-    /// Writes the bare value to the changelog. The expiry time is included only if it cannot be derived from the
-    /// timestamp.
+    /// Writes the bare value to the changelog. The expiry time is always included, because a later deploy can have
+    /// another TTL.
     fn log(
         &self,
         cx: &mut TaskContext,
@@ -186,7 +186,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             return Ok(());
         };
         let mut headers = Headers::default();
-        if value.is_some() && dies_at_ms != timestamp_ms.saturating_add(self.ttl_ms) {
+        if value.is_some() {
             headers.add(DIES_AT_HEADER, Some(&dies_at_ms.to_be_bytes()));
         }
         changelog.log(cx, key, value, timestamp_ms, &headers)

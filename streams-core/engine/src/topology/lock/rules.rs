@@ -47,7 +47,8 @@ pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> 
             Compatible,
             "only the type name changed, not the format; make sure that the new type can read the existing rows",
         ),
-        "retention.ms" | "history.ms" | "ttl.ms" => (
+        "ttl.ms" => (Compatible, "the existing rows keep their expiry times"),
+        "retention.ms" | "history.ms" => (
             Compatible,
             "the new retention applies from now on, and expired rows are not recovered; update retention.ms or \
              min.compaction.lag.ms of an existing changelog manually (bin/kafka-configs.sh)",
