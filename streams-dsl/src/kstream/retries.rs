@@ -13,7 +13,7 @@ use streams_core::{BoxError, Error, EventId, Headers, ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::config::Retries;
-use crate::graph::{Kind, NodeId, Processor, RetryTier};
+use crate::graph::{Delay, Kind, Lookups, NodeId, Processor, RetryTier, Timing};
 use streams_core::error::catch_user;
 
 /// The record's [`EventId`] at its first attempt, as a string.
@@ -32,7 +32,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///   offset there is not committed until it is retried. `map` may run again after an abort, with the same
     ///   [`Attempt::event_id`].
     /// - **Order.** Records of one key that fail in the same tier stay in order, but later records can overtake them. A
-    ///   retried record keeps its event time, so downstream windows need a grace period as long as all delays together.
+    ///   retried record keeps its event time. In event-time and log-time order, windows downstream close later by the sum of
+    ///   the delays. The delays are wall-clock time, so on a backlog a retried record can still be late.
     /// - **Final failure.** If the last attempt fails, the processing handler is called, which stops the application by
     ///   default. With `LogAndContinue` and a dead-letter topic, the dead-letter record has the last tier's topic as
     ///   its origin. Writing it back there retries it once more.
@@ -118,7 +119,12 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             };
             let sources: Vec<NodeId> = tiers.iter().zip(1..).map(add_source).collect();
             let parents: Vec<NodeId> = std::iter::once(self.node).chain(sources.iter().copied()).collect();
-            let node = graph.add(retries.name.clone(), &parents, Processor::stateless(Arc::new(factory)));
+            let timing = Timing {
+                delay: Delay::Retries(retries.delays_ms.iter().copied().fold(0, i64::saturating_add)),
+                ..Timing::immediate(Lookups::None)
+            };
+            let kind = Processor::using(Arc::new(factory), Vec::new(), timing);
+            let node = graph.add(retries.name.clone(), &parents, kind);
             if let Some(added) = graph.node_mut(node) {
                 added.flags.value_changing = true;
             }

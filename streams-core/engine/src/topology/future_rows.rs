@@ -43,7 +43,7 @@ impl Topology {
         }
         seen.push(&node.name);
         let is_table = self.is_versioned_table(node);
-        let keeps_record = !is_table && (!node.stores.is_empty() || self.timing(node).delay != Delay::None);
+        let keeps_record = !is_table && (!node.stores.is_empty() || self.has_timers(node));
         uses.has_versioned_table |= is_table;
         match (&node.kind, side) {
             (

@@ -58,6 +58,8 @@ pub enum Delay {
     None,
     /// It forwards from timers or later records, at most this many milliseconds behind. `i64::MAX` means without a bound.
     UpTo(i64),
+    /// It retries records through topics, whose delays add up to this many milliseconds. It has no timers.
+    Retries(i64),
     /// It runs a user's processor that has not declared a delay.
     Undeclared,
     /// It forwards the records that its parent drops. They can have any timestamp, and the parent's buffer does not hold them.
@@ -175,7 +177,7 @@ impl Delay {
     pub fn max_ms(self) -> i64 {
         match self {
             Delay::None => 0,
-            Delay::UpTo(delay_ms) => delay_ms,
+            Delay::UpTo(delay_ms) | Delay::Retries(delay_ms) => delay_ms,
             Delay::Undeclared | Delay::DroppedRecords => UNBOUNDED,
         }
     }
@@ -241,7 +243,17 @@ impl Topology {
 
     /// Returns whether a node can forward records from a timer.
     pub(super) fn has_timers(&self, node: &NodeDefinition) -> bool {
-        self.timing(node).delay != Delay::None
+        !matches!(self.timing(node).delay, Delay::None | Delay::Retries(_))
+    }
+
+    /// Returns whether a node writes its records to a topic or a store, or passes them to a user's processor.
+    pub(crate) fn keeps_records(&self, node: &NodeDefinition) -> bool {
+        match self.timing(node).lookups {
+            // Sinks have this timing too.
+            Lookups::Unknown => true,
+            Lookups::None => !node.stores.is_empty(),
+            Lookups::Tables | Lookups::Windows | Lookups::Partner => false,
+        }
     }
 
     /// Returns whether a node's stores count as tables, which it writes or looks up.

@@ -10,7 +10,7 @@ use crate::codec::{CommitMetadata, MetadataKey, Processed, SourceTime, TaskProgr
 use crate::config::ProcessingOrder;
 use crate::order::OrderPlan;
 use crate::topology::collisions::KEEP_ROWS;
-use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
+use crate::topology::{STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 
 impl Topology {
     /// Checks that the entries which a task must commit fit into the offset metadata.
@@ -49,15 +49,14 @@ impl Topology {
         )))
     }
 
-    /// Rejects event-time operators downstream of a cycle. Retries only get a warning: their records are late by design.
+    /// Rejects event-time operators downstream of a cycle. Retries are allowed, because they declare their delays.
     pub(super) fn check_cycles(&self, plan: &TopologyPlan, order: &OrderPlan) -> Result<(), TopologyError> {
         // The nodes and topics downstream of a cyclic topic, each with that topic.
         let mut tainted: [BTreeMap<Arc<str>, Arc<str>>; 2] = Default::default();
         let [nodes, topics] = &mut tainted;
         for node in self.in_order(plan, &order.subtopologies) {
-            let is_retry = matches!(&node.kind, NodeKind::Source { factory, .. } if factory.is_delayed());
             let cause = read_topics(node, plan).find_map(|topic| match order.cyclic_topics.contains(&topic) {
-                true => (!is_retry).then_some(topic),
+                true => (!node.reads_retries()).then_some(topic),
                 false => topics.get(&topic).cloned(),
             });
             let Some(cause) = cause.or_else(|| node.parents.iter().find_map(|parent| nodes.get(parent).cloned()))

@@ -61,7 +61,7 @@ impl<'t> Delays<'t> {
         let mut entries = BTreeMap::new();
         for ancestor in self.ancestors(node).into_values() {
             let delay_ms = match self.topology.timing(ancestor).delay {
-                Delay::UpTo(delay_ms) if delay_ms != UNBOUNDED => delay_ms,
+                Delay::UpTo(delay_ms) | Delay::Retries(delay_ms) if delay_ms != UNBOUNDED => delay_ms,
                 _ => continue,
             };
             // A deploy can renumber nodes, but not stores.
@@ -115,6 +115,9 @@ impl<'t> Delays<'t> {
         else {
             return false;
         };
+        if source.reads_retries() {
+            return false;
+        }
         match (self.reference, pattern) {
             (Reference::SourceTime { cyclic }, _) => {
                 topic.internal && topics.contains(topic) && !cyclic.contains(topic)
@@ -124,13 +127,20 @@ impl<'t> Delays<'t> {
         }
     }
 
+    /// Returns whether a node reads a cycle whose delay is unknown. A retry step declares that of its topics.
     fn reads_cycle(&self, node: &NodeDefinition) -> bool {
         match (self.reference, &node.kind) {
             (Reference::SourceTime { cyclic }, NodeKind::Source { topics, .. }) => {
-                topics.iter().any(|topic| cyclic.contains(topic))
+                !node.reads_retries() && topics.iter().any(|topic| cyclic.contains(topic))
             }
             _ => false,
         }
+    }
+}
+
+impl NodeDefinition {
+    pub(in crate::topology) fn reads_retries(&self) -> bool {
+        matches!(&self.kind, NodeKind::Source { factory, .. } if factory.is_delayed())
     }
 }
 
