@@ -357,7 +357,8 @@ pub fn destination(topic: &str, partition: i32) -> String {
 }
 
 /// Returns whether `code` is librdkafka's or the broker's code for a missing topic.
-pub(crate) fn is_unknown_topic(code: &str) -> bool {
+#[must_use]
+pub fn is_unknown_topic(code: &str) -> bool {
     matches!(code, "_UNKNOWN_TOPIC" | "UNKNOWN_TOPIC_OR_PART")
 }
 

@@ -180,7 +180,7 @@ fn rule_4_4_record_over_compressing_client_limit_becomes_dead_letter() {
 }
 
 /// Writes a record with the key `k` to `in`, with a producer that has no size limit of its own.
-fn produce_large(app: &Local, value: &[u8], compression: &str) {
+pub(crate) fn produce_large(app: &Local, value: &[u8], compression: &str) {
     let settings = [
         ("bootstrap.servers", app.kafka().bootstrap()),
         ("message.max.bytes", "100000000"),
@@ -230,7 +230,7 @@ fn oversized_compressed_record_is_forwarded_with_the_suggested_compression() {
 
 /// With compression only the broker knows whether the output and its dead letter fit.
 #[test]
-fn the_largest_record_of_an_input_yields_a_shortened_dead_letter() {
+fn the_largest_record_of_an_input_yields_a_whole_dead_letter() {
     let mut state = 1_u64;
     let mut random_byte = || {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
@@ -253,13 +253,21 @@ fn the_largest_record_of_an_input_yields_a_shortened_dead_letter() {
         stop(&streams);
         assert_eq!(app.records("out").len(), 1);
         let [letter] = <[_; 1]>::try_from(app.records("dead")).ok().unwrap();
-        let kept = letter.value.as_deref().unwrap();
-        assert!(kept.len() > 1_000_000 && value.starts_with(kept), "{}", kept.len());
         let failed = failed_record(letter);
         assert_eq!((&*failed.place.topic, failed.offset), (app.name("in"), 0));
-        assert!(
-            failed.key.is_none() && failed.value.is_none(),
-            "a redrive must not send a part"
-        );
+        assert!(failed.value.as_ref() == Some(&value));
     }
+}
+
+#[test]
+fn a_dead_letter_that_does_not_fit_stops_the_application() {
+    let mut app = copying("unfit-letter", 1_000, copy);
+    app.topic("dead", 1, &[("max.message.bytes", "5000")]);
+    let dead = app.name("dead").to_owned();
+    let app = app.with("errors.dead.letter.queue.topic.name", &dead);
+    let streams = start_resuming(&app);
+    produce(&app, [5_000]);
+    let error = wait_error(&streams);
+    assert!(error.contains(&format!("topic {dead} accepts at most 5000")), "{error}");
+    assert_eq!(app.records("dead").len(), 0);
 }

@@ -1,12 +1,9 @@
 //! Adjusts a dead-letter record so that its topic accepts it.
 
-use super::details::DETAIL_HEADERS;
-use super::generation::{GENERATION_HEADER, RESTORE_HEADER};
-use super::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER, ORIGINAL_TIMESTAMP_HEADER, TRUNCATED_HEADER, is_added};
-use crate::codec::record_size::batch_bytes_of;
-use crate::{Header, Headers};
+use super::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER, ORIGINAL_TIMESTAMP_HEADER};
+use crate::Headers;
 
-/// The length to which the error message of an oversized dead letter is cut first.
+/// The length to which the error message of an oversized dead letter is cut.
 const SHORT_MESSAGE_BYTES: usize = 256;
 
 impl DeadLetter {
@@ -19,63 +16,20 @@ impl DeadLetter {
         self.headers.add(ORIGINAL_TIMESTAMP_HEADER, Some(original.as_bytes()));
     }
 
-    /// Shortens the dead letter to a batch of `max_bytes`, if possible. Its topic, partition and offset always stay.
-    ///
-    /// The error message is cut first, because a dead letter with a complete record can be redriven.
-    pub(crate) fn shorten(&mut self, max_bytes: usize) {
-        self.cut_descriptions(SHORT_MESSAGE_BYTES);
-        if self.bytes() <= max_bytes {
-            return;
-        }
-        let length = |field: &Option<Vec<u8>>| field.as_ref().map_or(0, Vec::len);
-        let original = (length(&self.key) + length(&self.value)).to_string();
-        self.headers.add(TRUNCATED_HEADER, Some(original.as_bytes()));
-        if self.bytes_with(None, None) > max_bytes {
-            let kept = |header: &&Header| {
-                is_added(&header.key)
-                    || DETAIL_HEADERS.contains(&&*header.key)
-                    || [TRUNCATED_HEADER, GENERATION_HEADER, RESTORE_HEADER].contains(&&*header.key)
-            };
-            self.headers = pairs(self.headers.iter().filter(kept)).collect();
-        }
-        if self.bytes_with(None, None) > max_bytes {
-            self.cut_descriptions(0);
-        }
-        let excess = self.bytes().saturating_sub(max_bytes);
-        cut_end(&mut self.value, excess);
-        let excess = self.bytes().saturating_sub(max_bytes);
-        cut_end(&mut self.key, excess);
-    }
-
-    fn cut_descriptions(&mut self, max_bytes: usize) {
+    /// Shortens the description of the error. The record itself is never cut.
+    pub(crate) fn shorten_message(&mut self) {
         let [_, message, stacktrace, ..] = DEAD_LETTER_HEADERS;
-        let cut = pairs(self.headers.iter()).map(|(name, value)| match value {
-            Some(value) if [message, stacktrace, EVENT_ID_HEADER].contains(&name) => {
-                let start = value.get(..max_bytes).unwrap_or(value);
-                let text = start.utf8_chunks().next().map_or("", |chunk| chunk.valid());
-                (name, Some(text.as_bytes()))
+        let mut headers = Headers::default();
+        for header in &self.headers {
+            let mut value = header.value.as_deref();
+            if [message, stacktrace, EVENT_ID_HEADER].contains(&&*header.key)
+                && let Some(start) = value.and_then(|value| value.get(..SHORT_MESSAGE_BYTES))
+            {
+                value = start.utf8_chunks().next().map(|chunk| chunk.valid().as_bytes());
             }
-            value => (name, value),
-        });
-        self.headers = cut.collect::<Headers>();
-    }
-
-    fn bytes(&self) -> usize {
-        self.bytes_with(self.key.as_deref(), self.value.as_deref())
-    }
-
-    fn bytes_with(&self, key: Option<&[u8]>, value: Option<&[u8]>) -> usize {
-        batch_bytes_of(key, value, pairs(self.headers.iter()))
-    }
-}
-
-fn pairs<'h>(headers: impl Iterator<Item = &'h Header>) -> impl Iterator<Item = (&'h str, Option<&'h [u8]>)> {
-    headers.map(|header| (&*header.key, header.value.as_deref()))
-}
-
-fn cut_end(field: &mut Option<Vec<u8>>, bytes: usize) {
-    if let Some(field) = field {
-        field.truncate(field.len().saturating_sub(bytes));
+            headers.add(&header.key, value);
+        }
+        self.headers = headers;
     }
 }
 
@@ -103,28 +57,15 @@ mod tests {
     }
 
     #[test]
-    fn shortened_dead_letter_fits_and_has_no_partial_payload() {
-        const SIZES: [usize; 4] = [0, 100, 900, 20_000];
-        for max_bytes in [400, 1_000, 10_000] {
-            for at in 0..256 {
-                let sizes = [0, 2, 4, 6].map(|shift| *SIZES.get(at >> shift & 3).unwrap());
-                let (whole, mut short) = (read(letter(sizes)), letter(sizes));
-                short.shorten(max_bytes);
-                assert!(short.bytes() <= max_bytes, "{sizes:?}: {} > {max_bytes}", short.bytes());
-                let short = read(short);
-                assert_eq!(short.origin(), whole.origin());
-                assert!(whole.message.starts_with(&short.message));
-                let is_whole = (&short.key, &short.value, &short.headers) == (&whole.key, &whole.value, &whole.headers);
-                assert!(is_whole || (short.key, short.value) == (None, None), "{sizes:?}");
-            }
-        }
-    }
-
-    #[test]
-    fn a_long_message_is_cut_before_the_record() {
-        let mut short = letter([10, 400, 10, 20_000]);
-        short.shorten(1_000);
-        assert_eq!(read(short).value, Some(vec![3; 400]));
+    fn only_the_message_is_cut() {
+        let mut short = letter([20_000; 4]);
+        short.shorten_message();
+        let (short, whole) = (read(short), read(letter([20_000; 4])));
+        assert_eq!(short.message, "é".repeat(SHORT_MESSAGE_BYTES / 2));
+        assert_eq!(
+            (short.key, short.value, short.headers),
+            (whole.key, whole.value, whole.headers)
+        );
     }
 
     #[test]

@@ -23,8 +23,8 @@ pub use sort::{RedriveDecision, RedrivePlanner};
 use crate::processor::in_generation;
 use crate::{EventId, Headers, TopicPartition};
 
-/// The header of a dead-letter record that was truncated to fit its topic. Its value is the original length of the key
-/// and value in bytes, as a decimal string. Not in KIP-1034.
+/// The header of a dead-letter record that a release before 0.2.0 has truncated to fit its topic. Its value is the original
+/// length of the key and value in bytes, as a decimal string. Not in KIP-1034.
 pub const TRUNCATED_HEADER: &str = "__streams.errors.truncated";
 
 /// The header with the original event time (Unix epoch milliseconds, as a decimal string) if the dead-letter topic does

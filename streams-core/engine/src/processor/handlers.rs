@@ -229,15 +229,12 @@ impl ProductionHandler for LogAndContinue {
 ///   `message.timestamp.type=LogAppendTime` also works, but redriven records then have the time of their failure.
 /// - **Global tables** write no dead-letter records, because every instance reads their records, and again at each
 ///   restore. The handlers still apply, and a skipped record is counted and logged.
-/// - **Size.** A dead-letter record that exceeds its topic's limit is truncated: first the error message, then the
-///   value, the key and the original headers. If the record itself is cut, the header `__streams.errors.truncated`
-///   gives the original key and value lengths. It then cannot be redriven, and its `FailedRecord` has no key or value;
-///   the input topic still has both. To avoid truncation, set the dead-letter topic's `max.message.bytes` 2 kB above
-///   that of the inputs.
+/// - **Size.** A record is never cut. If its dead letter exceeds the topic's limit even with a shortened error message,
+///   the thread stops. The start raises a `max.message.bytes` that the topic inherits from the brokers to 64 KiB above
+///   that of the application's other topics.
 /// - **Timestamps.** A record whose timestamp the topic rejects, or that is already older than its retention, gets the
 ///   current time. `FailedRecord` and redrives use the original, from the header `__streams.errors.timestamp`.
-/// - **Other rejections** stop the thread: for example, a null key for a compacted dead-letter topic, or a record that
-///   is too large even when truncated.
+/// - **Other rejections** stop the thread: for example, a null key for a compacted dead-letter topic.
 ///
 /// # Panics
 ///

@@ -17,7 +17,7 @@ use streams_state::{ChangelogFacts, Cleanup};
 
 use super::sync::lock;
 use crate::TopicPartition;
-use crate::error::ProcessResult;
+use crate::error::{ProcessResult, is_unknown_topic};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::membership::grant_text;
@@ -104,9 +104,26 @@ impl Cluster {
     /// Creates the topic of dropped records if the application needs it. The inner error is a failed request.
     pub(super) fn prepare_dropped_records(&self, timeout_ms: u64) -> ProcessResult<Result<(), ClientError>> {
         match &self.dropped_records {
-            Some(topic) => topic.prepare(&self.admin, timeout_ms),
+            Some(topic) => topic.prepare(&self.admin, &self.limits, timeout_ms),
             None => Ok(Ok(())),
         }
+    }
+
+    /// Returns the name of the topic of dropped records, unless a dead-letter topic replaces it.
+    pub(super) fn dropped_records_topic(&self) -> Option<&str> {
+        self.dropped_records.as_ref()?.own_name()
+    }
+
+    /// Creates the topic of dropped records again if a write to `topic` failed because it was deleted. Returns whether the
+    /// write is worth repeating.
+    pub(super) fn replaces_deleted(&self, topic: &str, code: &str) -> ProcessResult<bool> {
+        if self.dropped_records_topic() != Some(topic) || !is_unknown_topic(code) {
+            return Ok(false);
+        }
+        if let Err(error) = self.prepare_dropped_records(REQUEST_TIMEOUT_MS)? {
+            tracing::debug!(%error, "failed to create the topic of dropped records; will retry");
+        }
+        Ok(true)
     }
 
     pub(super) fn admin(&self) -> &AdminClient {
@@ -145,6 +162,9 @@ impl Cluster {
             Ok(topics) => topics,
             failed => return Ok(failed),
         };
+        if let Some(topic) = &self.dropped_records {
+            topic.fit_to(plan);
+        }
         if let Err(error) = self.prepare_dropped_records(REQUEST_TIMEOUT_MS)? {
             return Ok(Err(error));
         }

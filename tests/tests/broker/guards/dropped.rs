@@ -14,6 +14,7 @@ use streams_tests::unique;
 use super::service::{Service, assert_exits, assert_fails, assert_succeeds};
 use crate::page::wait_status;
 use crate::permissions::{settle, strict_broker};
+use crate::sizes::produce_large;
 
 /// 2020-01-01T00:00:00Z.
 const OLD_MS: i64 = 1_577_836_800_000;
@@ -68,6 +69,7 @@ fn the_topic_is_created_and_an_old_drop_does_not_expire_early() {
     assert_eq!(topics.partitions(&topic_of(&app)).unwrap(), 1);
     assert_eq!(configs["cleanup.policy"], "delete");
     assert_eq!(configs["retention.ms"], (90 * 86_400_000_i64).to_string());
+    assert_eq!(configs["retention.bytes"], "-1");
     let [record] = &drops(&app)[..] else {
         panic!("{:?}", drops(&app))
     };
@@ -156,18 +158,38 @@ fn a_reset_and_a_restore_keep_the_drops_and_say_that_they_repeat() {
 }
 
 #[test]
+fn the_topic_takes_the_largest_input_also_if_an_earlier_release_has_created_it() {
+    for exists in [false, true] {
+        let app = Service::new(hourly);
+        let topics = app.kafka().topics();
+        if exists {
+            topics
+                .create(&topic_of(&app), 1, &[("retention.bytes", "1000")])
+                .unwrap();
+        }
+        let limits = [("max.message.bytes", "10000000"), ("retention.ms", "-1")];
+        topics.replace_configs(app.name("in"), &limits).unwrap();
+        app.produce("in", &[("k", Some("on time"), now_ms())]);
+        produce_large(&app, &vec![b'x'; 3_000_000], "none");
+        run_until(&app, 2);
+        let sizes = drops(&app).into_iter().map(|record| record.value.unwrap().len());
+        assert_eq!(Vec::from_iter(sizes), [3_000_000]);
+        assert_eq!(topics.configs(&topic_of(&app)).unwrap()["retention.bytes"], "-1");
+    }
+}
+
+#[test]
 fn a_deleted_topic_is_created_again_and_receives_the_next_drop() {
     let app = Service::new(hourly);
-    let app = app.with("producer.metadata.max.age.ms", "1000");
     send_late(&app, "before");
     let streams = app.start();
     app.wait_committed(&streams, "in", 2);
     let topics = app.kafka().topics();
     topics.delete(&topic_of(&app)).unwrap();
     send_late(&app, "after");
-    let exists = || Ok(topics.list()?.contains(&topic_of(&app)));
-    wait_until("the topic", LIMIT, exists).unwrap();
     app.wait_committed(&streams, "in", 4);
+    let is_as_before = || Ok(topics.configs(&topic_of(&app))?["retention.ms"] == (90 * 86_400_000_i64).to_string());
+    wait_until("the retention", LIMIT, is_as_before).unwrap();
     stop(&streams);
     assert_eq!(Vec::from_iter(drops(&app).iter().map(Record::value_text)), ["after"]);
 }

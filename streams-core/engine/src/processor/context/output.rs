@@ -16,9 +16,6 @@ use crate::topics::Topics;
 use crate::topics::limits::{INVALID_TIMESTAMP, TopicLimits, fingerprint};
 use crate::topics::retention::RetentionCheck;
 
-/// The size of a shortened dead letter when the limit of its topic is unknown, in bytes.
-const SMALL_DEAD_LETTER_BYTES: usize = 1_000;
-
 /// The limits of a topic that a task writes to.
 pub(super) struct OutputLimits {
     name: Arc<str>,
@@ -90,15 +87,6 @@ impl OutputLimits {
         self.retention = RetentionCheck::new(retention, now_ms);
         (age_ms > retention.max_age_ms()).then(|| retention.describe(&self.name, age_ms))
     }
-
-    /// Returns the size to which a dead letter is shortened after it was found too large.
-    fn dead_letter_bytes(&self, rejected: &Rejected) -> usize {
-        match rejected {
-            Rejected::TooLarge(_) => self.max_bytes,
-            // librdkafka sends a batch uncompressed if compression would make it larger.
-            Rejected::Invalid { .. } => self.topic.settings.max_bytes.unwrap_or(SMALL_DEAD_LETTER_BYTES),
-        }
-    }
 }
 
 impl TaskContext {
@@ -109,8 +97,8 @@ impl TaskContext {
         }
     }
 
-    /// Writes a dead letter. If its topic does not accept it or would delete it at once, it is shortened or given the
-    /// current time. No handler can skip it.
+    /// Writes a dead letter. If its topic does not accept it or would delete it at once, its message is shortened or
+    /// it is given the current time. No handler can skip it.
     pub(in crate::processor) fn emit_dead_letter(&mut self, letter: &DeadLetter) -> ProcessResult {
         let output = output_topic(self, &letter.topic);
         let mut letter = Cow::Borrowed(letter);
@@ -120,8 +108,8 @@ impl TaskContext {
         {
             letter.to_mut().restamp(self.now_ms);
         }
-        // The producer's size limit, the topic's size limit and the timestamp can each need a change.
-        let mut changes = 0..3;
+        // The size and the timestamp can each need a change.
+        let mut changes = 0..2;
         loop {
             let headers = letter.headers.iter();
             let headers = headers.map(|header| (&*header.key, header.value.as_deref()));
@@ -130,9 +118,8 @@ impl TaskContext {
             let Err(rejected) = self.push(output.0, partition, letter.timestamp_ms, key, value, headers, 0) else {
                 return Ok(());
             };
-            let limits = changes.next().and(self.output_limits.get(output.0 as usize));
-            match (rejected.code(), limits) {
-                (TOO_LARGE, Some(limits)) => letter.to_mut().shorten(limits.dead_letter_bytes(&rejected)),
+            match (rejected.code(), changes.next()) {
+                (TOO_LARGE, Some(_)) => letter.to_mut().shorten_message(),
                 (INVALID_TIMESTAMP, Some(_)) => letter.to_mut().restamp(self.now_ms),
                 _ => return Err(rejected.as_dead_letter(&self.place())),
             }

@@ -262,6 +262,7 @@ impl Launcher {
             sizes,
             producer_config,
             cluster,
+            has_written_drops: false,
             restorer: self.restorer(
                 number,
                 Arc::clone(&inner.queries),

@@ -53,6 +53,8 @@ pub(crate) struct Clients {
     pub(crate) buffer_metrics: BufferMetrics,
     pub(crate) sizes: Sizes,
     pub(crate) cluster: Cluster,
+    /// Whether dropped records were written since this was last taken.
+    pub(crate) has_written_drops: bool,
     pub(crate) restorer: Restorer,
     pub(crate) committed: CommittedReader,
     pub(crate) auditor: Auditor,

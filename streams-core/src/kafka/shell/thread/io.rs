@@ -167,6 +167,9 @@ impl ThreadIo for StreamThread {
     }
 
     fn start_round(&mut self, now_ms: i64) {
+        if std::mem::take(&mut self.clients.has_written_drops) {
+            self.counts.note_drops();
+        }
         self.counts
             .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
         self.shared.query_queue.serve(&mut self.core);

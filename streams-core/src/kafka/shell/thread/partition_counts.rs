@@ -21,11 +21,15 @@ use crate::topology::TopologyPlan;
 const MAX_AGE_MS: i64 = 300_000;
 /// How long a thread that already has counts waits for newer ones, in milliseconds.
 const REFRESH_TIMEOUT_MS: u64 = 1_000;
+/// How soon after writing a dropped record a thread checks that the brokers have not created its topic anew, in milliseconds.
+const DROPS_CHECK_MS: i64 = 10_000;
 
 /// The schedule on which a stream thread refreshes partition counts.
 pub(crate) struct Counts {
     max_age_ms: i64,
     next_ms: i64,
+    /// When the counts were last requested.
+    requested_ms: i64,
 }
 
 impl Counts {
@@ -36,6 +40,7 @@ impl Counts {
         Counts {
             max_age_ms: if given_ms > 0 { given_ms } else { i64::MAX },
             next_ms: i64::MAX,
+            requested_ms: 0,
         }
     }
 
@@ -51,7 +56,13 @@ impl Counts {
 
     /// Records that the counts were just requested.
     pub(crate) fn mark_requested(&mut self, now_ms: i64) {
+        self.requested_ms = now_ms;
         self.next_ms = now_ms.saturating_add(self.max_age_ms);
+    }
+
+    /// Brings the next check forward, because dropped records were written.
+    pub(super) fn note_drops(&mut self) {
+        self.next_ms = self.next_ms.min(self.requested_ms + DROPS_CHECK_MS);
     }
 
     /// Marks the counts as stale after a new group epoch, which may mean that an input gained partitions.

@@ -37,6 +37,9 @@ impl Clients {
                     failed_before = true;
                     break 'all;
                 }
+                if self.cluster.replaces_deleted(&error.topic, &error.name)? {
+                    return Ok(Some(class_failed(TxnErrorClass::Fatal, &error.name, &error.message)));
+                }
                 let record = outbox.iter_from(error.index).next();
                 let too_large = TOO_LARGE.contains(&&*error.name);
                 let message = match too_large {
@@ -143,6 +146,8 @@ impl Clients {
             if reports.acked > 0 && is_last_flush(core) && self.sizes.rejections.delivered() {
                 core.renew_producer();
             }
+            let dropped_records = self.cluster.dropped_records_topic();
+            self.has_written_drops |= dropped_records.is_some_and(|topic| reports.restamped.contains_key(topic));
             let restamped = self.sizes.is_restamped(&self.cluster, reports)?;
             let message = "an internal topic appears to overwrite record timestamps";
             return Ok((restamped && can_replay).then(|| class_failed(TxnErrorClass::Fatal, "_RESTAMPED", message)));
@@ -150,7 +155,8 @@ impl Clients {
         if offsets::replacing(reports).is_some() {
             return Ok(None);
         }
-        let learned = self.sizes.rejections.learn(self.cluster.limits(), reports);
+        let learned = self.sizes.rejections.learn(self.cluster.limits(), reports)
+            || self.cluster.replaces_deleted(&failure.topic, &failure.name)?;
         self.sizes.shrink_batches(&self.cluster, reports);
         let resized = !reports.rejected.is_empty() && self.sizes.are_batches_too_large(&self.cluster);
         if !learned && !resized {
