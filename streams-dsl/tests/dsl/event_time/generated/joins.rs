@@ -34,6 +34,8 @@ pub(super) fn check_join(clock: &Clock<'_>, join: Join) -> Verdict {
     }
     let results = items(clock.entries(Role::Result));
     let is_on_time = |input: &Entry| clock.reports_of(input).is_empty();
+    // Only in arrival order does a late record have results, as in Java.
+    let is_joined = |input: &Entry| is_on_time(input) || clock.case.order == Order::Arrival;
     let (mut required, mut allowed) = (Vec::new(), Vec::new());
     // The records that have a match, and those whose match has certainly arrived before their window closed.
     let (mut matched, mut matched_in_time) = (Vec::new(), Vec::new());
@@ -62,12 +64,15 @@ pub(super) fn check_join(clock: &Clock<'_>, join: Join) -> Verdict {
                     matched_in_time.push(first.index);
                 }
             }
-            allowed.push(pair);
+            if is_joined(left) && is_joined(right) {
+                allowed.push(pair);
+            }
         }
     }
     let mut last_steps = Vec::new();
     for input in clock.entries(Role::Input).chain(clock.entries(Role::Right)) {
         let value = match (input.role, join.kind) {
+            _ if !is_joined(input) => continue,
             (Role::Input, JoinKind::Left | JoinKind::Outer) => format!("{}|", input.value),
             (Role::Right, JoinKind::Outer) => format!("|{}", input.value),
             _ => continue,
@@ -106,18 +111,25 @@ pub(super) fn check_lookup(clock: &Clock<'_>, lookup: Lookup) -> Verdict {
             clock.check_emission(result, input.step, input.time_ms + grace * TICK_MS)?;
         }
         let tables = possible_tables(clock, lookup, input, result.step);
-        let is_too_old = |table: &Vec<&Unit>| {
-            lookup
-                .history
-                .is_some_and(|history| table.iter().any(|row| input.time_ms < row.event_ms - history * TICK_MS))
-        };
-        if row.is_empty() && reports.contains(&item) && tables.iter().any(is_too_old) {
+        let is_old = tables.iter().any(|table| is_before_history(table, lookup, input));
+        if clock.case.order == Order::Arrival && row.is_empty() && reports.contains(&item) && is_old {
             misses.push(item);
         } else if !tables
             .iter()
             .any(|table| row_of(table, lookup, input) == row.chars().next())
         {
             return Err(format!("{result} has the wrong row"));
+        }
+    }
+    // In the other orders, a reported record has no result.
+    for report in clock.entries(Role::Late).filter(|_| clock.case.order != Order::Arrival) {
+        let Some(at) = waiting.iter().position(|input| input.item() == report.item()) else {
+            return Err(format!("{report} was reported and has a result"));
+        };
+        let input = waiting.remove(at);
+        let tables = possible_tables(clock, lookup, input, report.step);
+        if tables.iter().any(|table| is_before_history(table, lookup, input)) {
+            misses.push(report.item());
         }
     }
     if let Some(report) = without(&reports, &misses).first() {
@@ -132,6 +144,11 @@ pub(super) fn check_lookup(clock: &Clock<'_>, lookup: Lookup) -> Verdict {
         }
     }
     Ok(())
+}
+
+fn is_before_history(table: &[&Unit], lookup: Lookup, input: &Entry) -> bool {
+    let Some(history) = lookup.history else { return false };
+    table.iter().any(|row| input.time_ms < row.event_ms - history * TICK_MS)
 }
 
 /// Returns each prefix of the table's partition that a record can have seen when it was joined in `step`.

@@ -74,6 +74,11 @@ impl<'a> Flow<'a> {
         units.filter(char::is_ascii_lowercase).collect()
     }
 
+    /// Returns whether a join may have a result for a record that it has dropped. In arrival order, it emits what Java does.
+    fn is_dropped_and_joined(&self, units: &str) -> bool {
+        self.case.order == ProcessingOrder::Arrival && self.dropped.iter().any(|it| it.value == units)
+    }
+
     fn may_be_late(&self, value: &str) -> bool {
         let mut sent = self.case.sent.iter().enumerate();
         sent.any(|(at, it)| it.value == value && !self.case.is_punctual(at))
@@ -202,7 +207,7 @@ impl<'a> Flow<'a> {
             }
             let places = usize::from(is_paired) + count(&one.units);
             let dropped = self.dropped.iter().filter(|it| it.value == one.units).count();
-            if places + dropped != 1 {
+            if places + dropped != 1 && (places, dropped, self.is_dropped_and_joined(&one.units)) != (1, 1, true) {
                 return Err(format!(
                     "{one:?} is in {places} kinds of results, and in {dropped} dropped records"
                 ));
@@ -263,13 +268,13 @@ impl<'a> Flow<'a> {
                         && row.event_ms <= output.time_ms
                         && Some(row.event_ms) >= valid_from_ms(output)
                 }
-                // A left join passes a record that is older than the history, without a price.
+                // In arrival order, a left join also passes a record that is older than the history, without a price.
                 None => {
                     let end_ms = output.time_ms + history[0].min(history[1]) * TICK_MS;
                     let is_old = rows
                         .iter()
                         .any(|(_, row)| row.step <= output.step && row.event_ms > end_ms);
-                    let is_late = is_old && output.units.chars().all(|unit| self.may_be_late(&unit.to_string()));
+                    let is_late = is_old && self.is_dropped_and_joined(&output.units);
                     output.price.is_empty() && (is_late || valid_from_ms(output).is_none())
                 }
             };
@@ -284,7 +289,10 @@ impl<'a> Flow<'a> {
                 .copied()
                 .filter(|it| is_left || valid_from_ms(it).is_some()),
         );
-        contains("the inputs", &units(&self.inputs), &kept)?;
+        let mut once = self.outputs.clone();
+        once.retain(|it| !it.price.is_empty() || !self.is_dropped_and_joined(&it.units));
+        let once = [units(&once), self.dropped_units()].concat();
+        contains("the inputs", &units(&self.inputs), &once)?;
         contains("the results and dropped records", &kept, &units(&owed))
     }
 
@@ -321,11 +329,12 @@ impl<'a> Flow<'a> {
                 .into_iter()
                 .map(|(_, window, unit)| (Some(*window), *unit)),
         );
-        let dropped = self
-            .dropped
-            .iter()
-            .flat_map(|it| it.value.chars().map(|unit| (it.window, unit)));
-        let dropped = Vec::from_iter(dropped);
+        let mut dropped = Vec::new();
+        for record in &self.dropped {
+            for window in missed_windows(record, shape) {
+                dropped.extend(record.value.chars().map(|unit| (window, unit)));
+            }
+        }
         match shape {
             Shape::Session => same(
                 "the units",
@@ -352,6 +361,20 @@ impl<'a> Flow<'a> {
             _ => same("the dropped units", &missing, &dropped),
         }
     }
+}
+
+/// Returns the windows that a dropped record stands for. Of sliding windows, only the first and the last are known.
+fn missed_windows(record: &Dropped, shape: Shape) -> Vec<Option<(i64, i64)>> {
+    let (Some((first_ms, end_ms)), Some(last_ms)) = (record.window, record.last_start_ms) else {
+        return vec![record.window];
+    };
+    let step_ms = if shape == Shape::Hopping {
+        TICK_MS
+    } else {
+        last_ms - first_ms
+    };
+    let starts = (first_ms..=last_ms).step_by(step_ms.try_into().unwrap());
+    Vec::from_iter(starts.map(|start_ms| Some((start_ms, start_ms + end_ms - first_ms))))
 }
 
 fn check_groups(rows: &[&Output], totals: &BTreeMap<String, String>) -> Verdict {

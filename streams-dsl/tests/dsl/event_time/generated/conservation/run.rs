@@ -29,6 +29,8 @@ pub(super) struct Dropped {
     pub(super) step: usize,
     pub(super) reason: DropReason,
     pub(super) window: Option<(i64, i64)>,
+    /// The start of the last window that it has missed, if there are several.
+    pub(super) last_start_ms: Option<i64>,
     /// Units or a price.
     pub(super) value: String,
 }
@@ -142,6 +144,7 @@ impl Outcome {
                 step,
                 reason: details.reason.ok_or("a dropped record has an unknown reason")?,
                 window: details.window.map(|window| (window.start_ms, window.end_ms)),
+                last_start_ms: details.last_window.map(|window| window.start_ms),
                 value: value.split('@').next().unwrap().to_owned(),
             });
         }
