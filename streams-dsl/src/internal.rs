@@ -5,8 +5,9 @@
 use streams_core::query::ComputedValues;
 use streams_core::topology::Attachment;
 
+pub use crate::kstream::side_output::WhenUnread;
 pub use crate::windows::zone::zone_rules;
-use crate::{StateStore, StreamsBuilder};
+use crate::{KStream, SideOutput, StateStore, StreamsBuilder};
 
 /// Adds a value to the topology; see [`streams_core::topology::attach`].
 pub fn attach(builder: &StreamsBuilder, value: Attachment) {
@@ -26,4 +27,13 @@ pub fn set_computed_values<K, V>(store: &mut StateStore<K, V>, values: ComputedV
 /// Sets the store's [definitions](streams_core::stores::StoreFactory::definitions), which the lockfile records.
 pub fn set_definitions<K, V>(store: &mut StateStore<K, V>, definitions: Vec<(String, String)>) {
     store.definitions = definitions;
+}
+
+/// Like [`KStream::side_output`], with a rule for the case that nothing reads the returned stream.
+pub fn side_output_with<K: 'static, V: 'static, KS: 'static, VS: 'static>(
+    stream: &KStream<K, V>,
+    output: &SideOutput<KS, VS>,
+    when_unread: WhenUnread<KS, VS>,
+) -> KStream<KS, VS> {
+    stream.side_output_with(output, when_unread)
 }

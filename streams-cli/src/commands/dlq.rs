@@ -197,6 +197,13 @@ fn details(letter: &FailedRecord) -> String {
             moment(window.end_ms)
         ));
     }
+    if let Some(last) = details.last_window {
+        parts.push(format!(
+            "last window {} to {}",
+            moment(last.start_ms),
+            moment(last.end_ms)
+        ));
+    }
     if let Some(released_by) = details.released_by {
         parts.push(format!("a result of {released_by}"));
     }
@@ -204,11 +211,13 @@ fn details(letter: &FailedRecord) -> String {
 }
 
 fn described(letter: &FailedRecord, fate: RedriveDecision, risk: Option<&RedriveRisk>) -> Value {
+    let span = |window: streams_core::Window| json!({ "start_ms": window.start_ms, "end_ms": window.end_ms });
     let details = letter.details().map(|details| {
         json!({
             "operator": details.operator,
             "reason": details.reason.map(|reason| reason.name()),
-            "window": details.window.map(|window| json!({ "start_ms": window.start_ms, "end_ms": window.end_ms })),
+            "window": details.window.map(span),
+            "last_window": details.last_window.map(span),
             "released_by": details.released_by,
         })
     });

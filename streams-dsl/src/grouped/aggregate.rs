@@ -117,7 +117,7 @@ where
             row: Arc::clone(&row),
         };
         if let TableStore::Versioned(store) = &node.store
-            && !node.late.is_empty()
+            && node.late.are_read()
         {
             take_expired_updates(store);
         }

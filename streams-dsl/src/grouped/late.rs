@@ -21,7 +21,8 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// sliding window of a record can still be open, it is emitted once, with the window that it would have ended.
     ///
     /// Late records are emitted in the transaction that drops them and still count in `dropped-records-total`.
-    /// Records dropped for other reasons, such as a null key, are not included.
+    /// Records dropped for other reasons, such as a null key, are not included. If the returned stream reaches no topic,
+    /// store, processor or `for_each`, its records are dropped records as before.
     ///
     /// `table` must be the direct result of an aggregation of this stream.
     ///

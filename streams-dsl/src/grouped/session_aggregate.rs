@@ -103,7 +103,7 @@ where
                 end_ms: session.end_ms.max(window.end_ms),
             });
         if self.node.clocks.is_closed(session.end_ms, observed) {
-            self.node.miss(cx, session, record)?;
+            self.node.miss(cx, &[session], record)?;
         } else {
             self.merge(cx, session, found, &stored, update)?;
         }

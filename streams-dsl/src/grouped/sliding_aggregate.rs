@@ -58,7 +58,7 @@ where
         if self.node.clocks.is_closed(last_end, observed) {
             // Report the window that would have ended with this record.
             let start = record.timestamp_ms.saturating_sub(self.windows.difference_ms()).max(0);
-            return self.node.miss(cx, self.window(start), record);
+            return self.node.miss(cx, &[self.window(start)], record);
         }
         let (time, difference) = (record.timestamp_ms, self.windows.difference_ms());
         let (from, to) = (
@@ -101,16 +101,17 @@ where
     }
 
     fn apply(&self, cx: &mut TaskContext, steps: &[WindowWrite<'_>], record: Record<'_, K, V>) -> ProcessResult {
+        let mut closed = Vec::new();
         for step in steps {
             let window = self.window(step.start_ms);
             if self.is_closed(cx, window) {
-                self.node.miss(cx, window, record)?;
+                closed.push(window);
             } else {
                 let next = |cx: &mut TaskContext, stored| self.next_row(cx, step.base, record, stored);
                 self.node.update(cx, window, record, Some(&self.pending), next)?;
             }
         }
-        Ok(())
+        self.node.miss(cx, &closed, record)
     }
 
     /// Applies the steps, unless `add` fails for one of them.
@@ -135,9 +136,7 @@ where
             let Some(row) = row else { return Ok(()) };
             rows.push((window, row));
         }
-        for window in closed {
-            self.node.miss(cx, window, record)?;
-        }
+        self.node.miss(cx, &closed, record)?;
         for (window, row) in rows {
             self.node.replace(cx, window, record, Some(&self.pending), row)?;
         }

@@ -195,15 +195,19 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         }
     }
 
-    /// Drops a record that is late for `window`: the `late` streams receive it, if there are any.
-    pub(super) fn miss(&self, cx: &mut TaskContext, window: Window, record: Record<'_, K, V>) -> ProcessResult {
-        let loss = Loss::new(&self.name, DropReason::Late).in_window(window);
-        self.lose(cx, loss.unless_kept(!self.late.is_empty()), record)?;
-        if self.late.is_empty() {
+    /// Drops a record that is late for `windows`, if there are any. The `late` streams receive it once for each.
+    #[inline]
+    pub(super) fn miss(&self, cx: &mut TaskContext, windows: &[Window], record: Record<'_, K, V>) -> ProcessResult {
+        if windows.is_empty() {
             return Ok(());
         }
-        let key = Missed(Windowed::new(record.key.clone(), window));
-        self.late.forward(cx, record.with_key(&key))
+        let loss = Loss::new(&self.name, DropReason::Late).in_windows(windows);
+        self.lose(cx, loss.unless_kept(self.late.are_read()), record)?;
+        for window in windows {
+            let key = Missed(Windowed::new(record.key.clone(), *window));
+            self.late.forward(cx, record.with_key(&key))?;
+        }
+        Ok(())
     }
 
     /// Forwards the rows that `next` yields as final results, and returns their number.

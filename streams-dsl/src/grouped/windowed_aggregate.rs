@@ -185,15 +185,17 @@ where
             self.add_to_all_or_none(cx, record, observed, add)?;
             return self.node.clocks.emit_closed(cx, self, record.headers);
         }
-        let mut has_window = false;
+        let (mut has_window, mut closed) = (false, Vec::new());
         self.windows.try_each(record.timestamp_ms, |window| {
             has_window = true;
             if self.node.clocks.is_closed(window.end_ms, observed) {
-                return self.node.miss(cx, window, record);
+                closed.push(window);
+                return Ok(());
             }
             self.note_open(window);
             self.node.add_to(cx, window, record, None)
         })?;
+        self.node.miss(cx, &closed, record)?;
         if !has_window {
             self.drop_early(cx, record)?;
         }
@@ -247,9 +249,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowedAggr
             };
             rows.push(row);
         }
-        for window in closed {
-            self.node.miss(cx, window, record)?;
-        }
+        self.node.miss(cx, &closed, record)?;
         for (window, row) in open.into_iter().zip(rows) {
             self.note_open(window);
             self.node.replace(cx, window, record, None, row)?;

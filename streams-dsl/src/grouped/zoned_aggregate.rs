@@ -57,7 +57,7 @@ where
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let window = self.windows.window_of((self.zone_of)(record.key), record.timestamp_ms);
         if self.node.clocks.is_closed(window.end_ms, observed) {
-            self.node.miss(cx, window, record)?;
+            self.node.miss(cx, &[window], record)?;
         } else {
             self.node.add_to(cx, window, record, Some(&self.pending))?;
         }

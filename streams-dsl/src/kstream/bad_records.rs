@@ -29,7 +29,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// `dropped-records-total`, and they are emitted here after the current record, in the same transaction. Effects
     /// from before the failure remain. A record is emitted once per failing step. A failure during a cache flush has
     /// the row's key and value. Failures in a punctuation, downstream of the
-    /// returned stream or while producing still go to the handlers.
+    /// returned stream or while producing still go to the handlers. If the returned stream reaches no topic, store,
+    /// processor or `for_each`, its records are dead letters.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

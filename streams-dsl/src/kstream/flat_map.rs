@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext, operator};
+use streams_core::processor::{Downstream, RecordParts, TaskContext, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -80,12 +80,11 @@ impl<K, V, K2, V2, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> Result<I, 
             (self.map)(record.key, record.value).map(I::into_iter)
         })?;
         let Some(mut made) = made else { return Ok(()) };
+        let mut parts = RecordParts::default();
         // The iterator is user code too, so each `next` may panic.
         while let Some(Some((key, value))) = operator::call_user(cx, &self.parts.name, || made.next())? {
-            self.parts
-                .children
-                .forward(cx, record.with_key(&key).with_value(&value))?;
+            parts.forward(cx, &self.parts.children, record.with_key(&key).with_value(&value))?;
         }
-        Ok(())
+        parts.finish(cx, &self.parts.name)
     }
 }

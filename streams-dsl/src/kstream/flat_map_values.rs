@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, TaskContext, Upcoming, operator, without_value};
+use streams_core::processor::{Downstream, ReadAhead, RecordParts, TaskContext, Upcoming, operator, without_value};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -75,11 +75,12 @@ impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>>
             (self.map)(record.key, record.value).map(I::into_iter)
         })?;
         let Some(mut made) = made else { return Ok(()) };
+        let mut parts = RecordParts::default();
         // The iterator is user code too, so each `next` may panic.
         while let Some(Some(value)) = operator::call_user(cx, &self.parts.name, || made.next())? {
-            self.parts.children.forward(cx, record.with_value(&value))?;
+            parts.forward(cx, &self.parts.children, record.with_value(&value))?;
         }
-        Ok(())
+        parts.finish(cx, &self.parts.name)
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {

@@ -1,14 +1,14 @@
 //! `for_each`.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, TaskContext, operator};
+use streams_core::processor::{AnyNode, Downstream, NodeBuilder, TaskContext, operator};
 use streams_core::{ProcessResult, Record};
 
 use super::KStream;
 use crate::graph::Processor;
 use crate::names::NameKind;
-use crate::node::{Parts, factory};
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Calls `action` for each record. This is a terminal operation.
@@ -26,22 +26,21 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Java counterpart: `KStream.foreach`.
     pub fn for_each(&self, action: impl Fn(&K, &V) + Send + Sync + 'static) -> crate::Step {
         let action = Arc::new(action);
-        // A terminal node has no children, so the output type parameters are placeholders.
-        let factory = factory::<K, V, K, V, _>(move |parts| ForEach {
-            parts,
-            action: Arc::clone(&action),
+        let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
+            let (name, action) = (builder.name(), Arc::clone(&action));
+            Ok(AnyNode::new::<K, V>(Rc::new(ForEach { name, action })).consuming())
         });
         self.terminal(NameKind::ForEach, None, Processor::stateless(factory))
     }
 }
 
-struct ForEach<K, V, F> {
-    parts: Parts<K, V>,
+struct ForEach<F> {
+    name: Arc<str>,
     action: Arc<F>,
 }
 
-impl<K, V, F: Fn(&K, &V)> Downstream<K, V> for ForEach<K, V, F> {
+impl<K, V, F: Fn(&K, &V)> Downstream<K, V> for ForEach<F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        operator::call_user(cx, &self.parts.name, || (self.action)(record.key, record.value)).map(|_| ())
+        operator::call_user(cx, &self.name, || (self.action)(record.key, record.value)).map(|_| ())
     }
 }

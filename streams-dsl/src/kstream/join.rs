@@ -21,8 +21,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the records of `other` that have the same key and fall within `windows`, whichever
     /// arrives first.
     ///
-    /// Records with a null key or value are [dropped](crate#dropped-records). Records that arrive after their window
-    /// has closed are late, and [`late`](Self::late) returns them. A result has the later of the two event times and
+    /// Records with a null key or value are [dropped](crate#dropped-records). So are late records, which could miss a
+    /// match; [`late`](Self::late) returns them. A result has the later of the two event times and
     /// the headers of the record that arrived last.
     ///
     /// Each side retains its records in a window store for `before + after + grace` of that store's stream time. Both
@@ -318,8 +318,11 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             names.this_windowed,
             &[left],
             Processor::with_store(
-                self.storing(JoinSide::Left, &self.value)
-                    .factory(&this_store, &this_clock, &other_clock),
+                self.storing(JoinSide::Left, &self.value, left == right).factory(
+                    &this_store,
+                    &this_clock,
+                    &other_clock,
+                ),
                 this_definition,
                 Timing::clocked(vec![Arc::clone(&this_clock)], Lookups::None),
             ),
@@ -328,8 +331,11 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             names.other_windowed,
             &[right],
             Processor::with_store(
-                self.storing(JoinSide::Right, &self.other_value)
-                    .factory(&other_store, &other_clock, &this_clock),
+                self.storing(JoinSide::Right, &self.other_value, left == right).factory(
+                    &other_store,
+                    &other_clock,
+                    &this_clock,
+                ),
                 other_definition,
                 Timing::clocked(vec![Arc::clone(&other_clock)], Lookups::None),
             ),
@@ -403,7 +409,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             windowed: [this_windowed, other_windowed],
             joins: [this, other],
             storing: self
-                .storing(JoinSide::Left, &self.value)
+                .storing(JoinSide::Left, &self.value, true)
                 .factory(&this_store, &this_clock, &this_clock),
             store: this_store,
             shared: waiting.map(|waiting| waiting.store),
@@ -417,9 +423,10 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
         [this_windowed, other_windowed, merge]
     }
 
-    fn storing<T>(&self, side: JoinSide, value: &SharedSerde<T>) -> Storing<K, T> {
+    fn storing<T>(&self, side: JoinSide, value: &SharedSerde<T>, is_self_join: bool) -> Storing<K, T> {
         Storing {
             side,
+            is_self_join,
             windows: self.windows,
             key: Arc::clone(&self.key),
             value: Arc::clone(value),

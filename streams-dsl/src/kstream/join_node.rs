@@ -7,10 +7,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::codec::JoinSide;
+use streams_core::config::ProcessingOrder;
 use streams_core::dead_letters::null_reason;
 use streams_core::processor::{
     AnyNode, Children, Counter, Downstream, DropReason, EventTimer, Loss, NodeBuilder, NodeFactory, OperatorTime,
-    ReadAhead, RowBytes, TaskContext, Upcoming, forward_released, keep_closed, operator, without_value,
+    ReadAhead, RecordParts, RowBytes, TaskContext, Upcoming, forward_released, keep_closed, lose, operator,
+    without_value,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore, first_unmatched_ms};
@@ -44,27 +46,31 @@ pub(super) type Combine<K, V, VO, V2> =
 /// Computes the result for an unmatched record from its side and serialized value.
 pub(super) type CombineBytes<K, V2> = dyn Fn(&K, JoinSide, &[u8]) -> Result<Option<V2>, BoxError> + Send + Sync;
 
-/// What the join did with a side's current record. Its two nodes share this under the key of the other side's clock.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Outcome {
-    #[default]
-    HasResult,
-    NoResult,
-    /// A match had closed, and may have been emitted as unmatched.
-    MissedMatch,
-    /// The same on a side that keeps unmatched records, so the record itself is in a result.
-    MissedMatchButKept,
-}
+/// Whether a match of a side's current record had closed, and so may have been emitted as unmatched. The side's two nodes
+/// share this under the key of the other side's clock.
+#[derive(Default)]
+struct MissedMatch(Cell<bool>);
 
 /// The parameters of the node that stores one side's records.
 pub(super) struct Storing<K, V> {
     pub(super) side: JoinSide,
+    /// Whether both sides are the same stream. A record is then late for both or for neither.
+    pub(super) is_self_join: bool,
     pub(super) windows: JoinWindows,
     pub(super) key: SharedSerde<K>,
     pub(super) value: SharedSerde<V>,
 }
 
 impl<K: 'static, V: 'static> Storing<K, V> {
+    /// Returns the event time before which a record is late, given the other side's stream time.
+    fn late_before_ms(&self, stream_time_ms: i64) -> i64 {
+        let own_ms = self.windows.late_before_ms(self.side, stream_time_ms);
+        if !self.is_self_join {
+            return own_ms;
+        }
+        own_ms.max(self.windows.late_before_ms(opposite(self.side), stream_time_ms))
+    }
+
     /// Creates the node. It forwards a record to the join before storing it, so that no record matches itself.
     pub(super) fn factory(self, store: &Arc<str>, clock: &Arc<str>, other_clock: &Arc<str>) -> Arc<dyn NodeFactory> {
         let [store, clock, other_clock] = [store, clock, other_clock].map(Arc::clone);
@@ -73,24 +79,22 @@ impl<K: 'static, V: 'static> Storing<K, V> {
             let store = builder.store::<JoinWindowStore<K, V>>(&store)?;
             let cx = builder.context();
             store.start(cx, &clock);
-            let (other_time, side, windows) = (operator::operator_time(cx, &other_clock), parts.side, parts.windows);
-            let cutoff = move |time_ms| match side {
-                JoinSide::Left => windows.close_times(time_ms).left_ms,
-                JoinSide::Right => windows.close_times(time_ms).right_ms,
-            };
-            let open_from_ms = keep_closed(cx, other_time, cutoff);
-            operator::add_late_cutoff(cx, other_time, move |time_ms| cutoff(time_ms).max(open_from_ms));
+            let other_time = operator::operator_time(cx, &other_clock);
+            let (for_closed, for_cutoff) = (Arc::clone(&parts), Arc::clone(&parts));
+            let open_from_ms = keep_closed(cx, other_time, move |time_ms| for_closed.late_before_ms(time_ms));
+            let cutoff = move |time_ms| for_cutoff.late_before_ms(time_ms).max(open_from_ms);
+            operator::add_late_cutoff(cx, other_time, cutoff);
             let node = Rc::new(StoreAfter {
                 open_from_ms,
                 name: builder.name(),
-                outcome: builder.shared(&other_clock),
+                missed_match: builder.shared(&other_clock),
                 children: builder.children::<K, V>()?,
                 late: builder.late_children::<K, V>()?,
                 store,
                 other_time,
                 parts: Arc::clone(&parts),
             });
-            let latest_ms = crate::windows::latest_before_overflow(windows.size_ms());
+            let latest_ms = crate::windows::latest_before_overflow(parts.windows.size_ms());
             Ok(crate::node::without_overflow(builder, latest_ms, node))
         })
     }
@@ -98,7 +102,7 @@ impl<K: 'static, V: 'static> Storing<K, V> {
 
 struct StoreAfter<K, V> {
     name: Arc<str>,
-    outcome: Rc<Cell<Outcome>>,
+    missed_match: Rc<MissedMatch>,
     children: Children<K, V>,
     late: Children<K, V>,
     store: Rc<JoinWindowStore<K, V>>,
@@ -110,37 +114,23 @@ struct StoreAfter<K, V> {
 
 impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
-        self.children.forward(cx, record)?;
-        let outcome = self.outcome.take();
-        let expired = cx.counters.dropped_for(DropReason::Expired);
-        self.store.put(cx, record)?;
-        let (
-            Storing {
-                side,
-                windows,
-                key,
-                value,
-            },
-            time_ms,
-        ) = (&*self.parts, record.timestamp_ms);
-        // Matches can be missed in two ways: the other store has expired them, or this store hides the record from
-        // later ones. Log time closes a window even while the other side is silent.
-        let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
-        let reached_ms = operator::observed(cx, self.other_time).max(own_ms);
-        let is_closed = windows.is_closed(*side, time_ms, reached_ms) || time_ms < self.open_from_ms;
-        let has_missed_match = matches!(outcome, Outcome::MissedMatch | Outcome::MissedMatchButKept);
-        let is_late = is_closed || !self.store.sees(cx, time_ms) || has_missed_match;
-        if !is_late || key.is_null(record.key) || value.is_null(record.value) {
-            return Ok(());
+        let time_ms = record.timestamp_ms;
+        if self.parts.key.is_null(record.key) || self.parts.value.is_null(record.value) {
+            return self.children.forward(cx, record);
         }
-        let counter = match cx.counters.dropped_for(DropReason::Expired) == expired {
-            true => Counter::ByReason,
-            false => Counter::None,
-        };
-        let has_result = matches!(outcome, Outcome::HasResult | Outcome::MissedMatchButKept);
-        let loss = Loss::new(&self.name, DropReason::Late).unless_kept(has_result || !self.late.is_empty());
-        lose_record(cx, loss.counted(counter), &**key, &**value, record)?;
-        self.late.forward(cx, record)
+        if cx.processing_order() == ProcessingOrder::Arrival {
+            return self.join_like_java(cx, record);
+        }
+        // A record that could miss a match gets no result, so that it is not both in results and dropped.
+        self.store.observe(cx, time_ms);
+        if self.is_late(cx, time_ms) {
+            return self.drop_late(cx, record, Counter::Dropped);
+        }
+        self.children.forward(cx, record)?;
+        if self.missed_match.0.take() {
+            return self.drop_late(cx, record, Counter::Dropped);
+        }
+        self.store.put(cx, record)
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, K, V>) {
@@ -148,6 +138,46 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
         // A new row is numbered after those of its key and time.
         self.store
             .read_ahead(rows, record.key(), record.timestamp_ms(), record.timestamp_ms());
+    }
+}
+
+impl<K: 'static, V: 'static> StoreAfter<K, V> {
+    /// Joins a record even if it is late, and then also reports it, because pairs can be missing.
+    fn join_like_java(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        self.children.forward(cx, record)?;
+        self.store.put(cx, record)?;
+        if !self.missed_match.0.take() && !self.is_late(cx, record.timestamp_ms) {
+            return Ok(());
+        }
+        // Java counts only a record that its store rejects.
+        let is_rejected = self.store.is_too_late(cx, record.timestamp_ms);
+        self.drop_late(
+            cx,
+            record,
+            if is_rejected {
+                Counter::Dropped
+            } else {
+                Counter::ByReason
+            },
+        )
+    }
+
+    /// Returns whether a record can miss matches: the other store has expired them, or this store hides the record from
+    /// later ones.
+    fn is_late(&self, cx: &TaskContext, time_ms: i64) -> bool {
+        // Log time closes a window even while the other side is silent.
+        let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
+        let reached_ms = operator::observed(cx, self.other_time).max(own_ms);
+        time_ms < self.parts.late_before_ms(reached_ms).max(self.open_from_ms) || !self.store.sees(cx, time_ms)
+    }
+
+    #[cold]
+    fn drop_late(&self, cx: &mut TaskContext, record: Record<'_, K, V>, counter: Counter) -> ProcessResult {
+        let is_written_by_left =
+            self.parts.is_self_join && self.parts.side == JoinSide::Right && self.is_late(cx, record.timestamp_ms);
+        let loss = Loss::new(&self.name, DropReason::Late).unless_kept(is_written_by_left || self.late.are_read());
+        lose_record(cx, loss.counted(counter), &*self.parts.key, &*self.parts.value, record)?;
+        self.late.forward(cx, record)
     }
 }
 
@@ -214,7 +244,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
                 }
             };
             let node = Rc::new(JoinNode {
-                outcome: builder.shared(&self.other_clock),
+                missed_match: builder.shared(&self.other_clock),
                 name: builder.name(),
                 children: builder.children::<K, V2>()?,
                 side: self.side,
@@ -245,7 +275,7 @@ struct OpenWaiting<K, V2> {
 }
 
 struct JoinNode<K, V, VO, V2> {
-    outcome: Rc<Cell<Outcome>>,
+    missed_match: Rc<MissedMatch>,
     name: Arc<str>,
     children: Children<K, V2>,
     side: JoinSide,
@@ -275,20 +305,14 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
             return lose_record(cx, loss, &*self.key, &*self.value, record);
         }
         if let (Some(waiting), Some(time)) = (&self.waiting, stream_time) {
-            // Only a record that is not late can close windows.
-            if record.timestamp_ms == time {
+            // Only a record that advances the clock closes windows. A hold keeps the clock behind such a record.
+            if record.timestamp_ms >= time {
                 self.emit_closed(cx, waiting, time, record.headers)?;
             }
         }
-        let Some(matched) = self.join(cx, record)? else {
+        let matched = self.join(cx, record)?;
+        if self.drops_record(cx) {
             return Ok(());
-        };
-        // A side that keeps unmatched records has each in some result.
-        match (self.keeps, matched, self.outcome.get()) {
-            (true, _, Outcome::MissedMatch) => self.outcome.set(Outcome::MissedMatchButKept),
-            (true, ..) => self.outcome.set(Outcome::HasResult),
-            (false, false, Outcome::HasResult) => self.outcome.set(Outcome::NoResult),
-            (false, ..) => {}
         }
         match (&self.waiting, stream_time) {
             (Some(waiting), Some(time)) if self.keeps && !matched => self.keep(cx, waiting, time, record),
@@ -332,31 +356,55 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> EventTimer for JoinNode<K
 }
 
 impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
-    /// Joins a record with its matches in time order. Returns whether there were any, or `None` if the handler skipped
-    /// a panic.
-    fn join(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<Option<bool>> {
+    /// Joins a record with its matches in time order. Returns whether there were any.
+    fn join(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<bool> {
         let (from_ms, to_ms) = self.windows.match_range(self.side, record.timestamp_ms);
         let mut partners = self.other.fetch(cx, record.key, from_ms, to_ms)?;
-        let mut matched = false;
-        while let Some((timestamp_ms, partner)) = partners.next(cx)? {
-            if self.has_closed(cx, timestamp_ms) {
-                self.outcome.set(Outcome::MissedMatch);
+        let (mut pairs, mut matched) = (RecordParts::default(), false);
+        // The time of the last partners that were waiting for their first match.
+        let mut waited_ms = None;
+        while let Some((partner_ms, partner)) = partners.next(cx)? {
+            if self.has_closed(cx, partner_ms) {
+                self.missed_match.0.set(true);
+                // The closed partners are the oldest, so no pair has been emitted.
+                if self.drops_record(cx) {
+                    break;
+                }
                 continue;
             }
             matched = true;
-            if let Some(waiting) = &self.waiting {
-                waiting
-                    .store
-                    .remove(cx, opposite(self.side), record.key, timestamp_ms)?;
+            if let Some(waiting) = &self.waiting
+                && waiting.store.remove(cx, opposite(self.side), record.key, partner_ms)?
+            {
+                waited_ms = Some(partner_ms);
             }
-            let joined = operator::call_user(cx, &self.name, || {
-                (self.combine)(record.key, Some(record.value), Some(&partner))
-            })?;
-            let Some(joined) = joined else { return Ok(None) };
-            let time = record.timestamp_ms.max(timestamp_ms);
-            forward_joined(cx, &self.name, &self.children, record.with_timestamp(time), joined)?;
+            let emit = |cx: &mut TaskContext| {
+                let combine = || (self.combine)(record.key, Some(record.value), Some(&partner));
+                let joined = operator::call_user(cx, &self.name, combine)?.flatten();
+                let record = record.with_timestamp(record.timestamp_ms.max(partner_ms));
+                forward_joined(cx, &self.name, &self.children, record, joined)
+            };
+            if let Some(reason) = pairs.process(cx, emit, |_| None)?
+                && waited_ms == Some(partner_ms)
+            {
+                self.drop_partner(cx, reason, record.key, &partner)?;
+            }
         }
-        Ok(Some(matched))
+        pairs.finish(cx, &self.name)?;
+        Ok(matched)
+    }
+
+    /// Returns whether the storing node is going to drop the current record as late.
+    fn drops_record(&self, cx: &TaskContext) -> bool {
+        self.missed_match.0.get() && cx.processing_order() != ProcessingOrder::Arrival
+    }
+
+    /// Writes a record that was owed a result, and whose only pair went missing.
+    #[cold]
+    fn drop_partner(&self, cx: &mut TaskContext, reason: DropReason, key: &K, partner: &VO) -> ProcessResult {
+        let loss = Loss::new(&self.name, reason).because("its pair with another record was dropped");
+        let drop = |cx: &mut TaskContext| lose(cx, loss.counted(Counter::ByReason));
+        forward_released(cx, self.other.name(), drop, |_| self.other.row_bytes(key, partner))
     }
 
     /// Returns whether a partner of this time can already be in a result as unmatched.

@@ -22,6 +22,7 @@ use crate::ktable::{KTable, TableView};
 use crate::names::NameKind;
 use crate::node::lose_record;
 use crate::windows::millis;
+use streams_core::config::ProcessingOrder;
 use streams_core::dead_letters::null_reason;
 use streams_core::error::catch_user;
 
@@ -281,10 +282,13 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         if let (Some(store), true) = (&self.history, is_miss.get())
             && operator::is_before_history(cx, store, record.timestamp_ms)?
         {
-            // A left join has a result for the record.
-            let loss = Loss::new(&self.name, DropReason::Late).unless_kept(self.is_left || !self.late.is_empty());
+            let loss = Loss::new(&self.name, DropReason::Late).unless_kept(self.late.are_read());
             lose_record(cx, loss.counted(Counter::ByReason), &*self.key, &*self.value, record)?;
             self.late.forward(cx, record)?;
+            // The record may have had a row, so a left join's result could be wrong. Java emits it.
+            if cx.processing_order() != ProcessingOrder::Arrival {
+                return Ok(());
+            }
         }
         match operator::try_user(cx, &self.name, || joined)? {
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),

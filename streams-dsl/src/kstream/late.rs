@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, operator};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{VersionedStore, on_expired};
+use streams_core::stores::{VersionedStore, on_expired, take_expired_updates};
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::KStream;
@@ -17,17 +17,18 @@ use crate::node::{Parts, PassThrough};
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Returns the records of this stream that were late for the step that produced `result`. They keep their key, value, event
     /// time and headers, are emitted in the transaction that drops them, and still count in `dropped-records-total`.
+    /// If the returned stream reaches no topic, store, processor or `for_each`, they are dropped records as before.
     ///
     /// `result` must be the stream that one of these steps returned, and this stream must be an input of that step:
     ///
     /// | step | a record is late when |
     /// |---|---|
     /// | [`drop_duplicates`](Self::drop_duplicates), `drop_duplicates_by` | it is older than the grace period. It may be a duplicate |
-    /// | [`join`](Self::join), `left_join`, `outer_join`; either stream | its window has closed on the other stream, or its own store no longer keeps it. Matches may be missing; those that were still stored were emitted |
+    /// | [`join`](Self::join), `left_join`, `outer_join`; either stream | its window or that of a match has closed, so that pairs could be missing |
     /// | [`join_table`](Self::join_table) with a versioned table, [`join_as_of`](Self::join_as_of), and their left joins | it is older than the table's history and finds no row |
     /// | the right stream of `join_as_of` | it is older than the history |
     ///
-    /// A left or outer join also emits a late record without a match as usual.
+    /// A late record has no result. In arrival order, a join also emits what Java would for it.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -144,8 +145,11 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let store = self.view.stores.first().cloned().unwrap_or_default();
         let factory = move |builder: &mut NodeBuilder<'_>| {
             let (name, children): (_, Children<K, VO>) = (builder.name(), builder.children()?);
-            let listener = make(Parts { name, children });
             let versions = builder.store::<VersionedStore<K, V>>(&store)?;
+            if children.are_read() {
+                take_expired_updates(&versions);
+            }
+            let listener = make(Parts { name, children });
             on_expired(&versions, &listener);
             Ok(AnyNode::new::<K, Change<V>>(Rc::new(ExpiredRows {
                 _listener: listener,

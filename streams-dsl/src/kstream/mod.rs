@@ -29,7 +29,7 @@ mod repartition;
 mod retries;
 mod select_key;
 mod self_join;
-mod side_output;
+pub(crate) mod side_output;
 mod split;
 mod table_key;
 mod to;

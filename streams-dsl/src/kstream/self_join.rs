@@ -15,7 +15,7 @@ use streams_core::serde::SharedSerde;
 use streams_core::stores::JoinWindowStore;
 use streams_core::{ProcessResult, Record};
 
-use super::join_node::{Combine, JoinType, Outcome, forward_joined};
+use super::join_node::{Combine, JoinType, forward_joined};
 use crate::windows::JoinWindows;
 
 /// The parameters of the node.
@@ -38,7 +38,6 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoin<K, V, V2> {
             store.start(builder.context(), &self.clock);
             Ok(AnyNode::new::<K, V>(Rc::new(SelfJoinNode {
                 name: builder.name(),
-                outcome: builder.shared(&self.clock),
                 children: builder.children::<K, V2>()?,
                 windows: self.windows,
                 key: Arc::clone(&self.key),
@@ -52,7 +51,6 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoin<K, V, V2> {
 }
 
 struct SelfJoinNode<K, V, V2> {
-    outcome: Rc<std::cell::Cell<Outcome>>,
     name: Arc<str>,
     children: Children<K, V2>,
     windows: JoinWindows,
@@ -89,7 +87,6 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
         if is_alone && self.join_type.keeps_left() {
             self.emit_unstored(cx, record, JoinSide::Left)?;
         }
-        let has_result = !is_alone || self.join_type.keeps_left();
         // A second pass reproduces the output order of a two-store join: the record acts as the right side, and matches
         // itself at its position in time order.
         let (from_ms, to_ms) = self.windows.match_range(JoinSide::Right, record.timestamp_ms);
@@ -101,9 +98,6 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             }
             is_alone = false;
             self.emit(cx, record, time, Some(&partner), Some(record.value))?;
-        }
-        if is_alone && !has_result {
-            self.outcome.set(Outcome::NoResult);
         }
         if to_itself {
             self.emit(cx, record, record.timestamp_ms, Some(record.value), Some(record.value))?;

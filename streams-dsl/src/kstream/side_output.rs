@@ -3,7 +3,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, NodeBuilder, SideOutput};
+use streams_core::processor::{
+    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, RowBytes, SideOutput, TaskContext, forward_released,
+    lose,
+};
+use streams_core::serde::SharedSerde;
+use streams_core::{ProcessResult, Record};
 
 use super::{KStream, Keys};
 use crate::graph::Processor;
@@ -15,7 +20,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// returned. The records can have any key, so grouping or joining them causes a repartition.
     ///
     /// Writing to a side output for which this was never called stops the thread, because the record would be lost. If the
-    /// returned stream has no further step, its records are discarded without an error.
+    /// returned stream reaches no topic, store or processor, its records are dropped records. `for_each` discards them.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -42,10 +47,28 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Java has no counterpart. Flink: `getSideOutput`.
     #[must_use]
     pub fn side_output<KS: 'static, VS: 'static>(&self, output: &SideOutput<KS, VS>) -> KStream<KS, VS> {
-        let output = output.name();
+        self.side_output_with(output, WhenUnread::DropInput)
+    }
+
+    pub(crate) fn side_output_with<KS: 'static, VS: 'static>(
+        &self,
+        output: &SideOutput<KS, VS>,
+        when_unread: WhenUnread<KS, VS>,
+    ) -> KStream<KS, VS> {
+        let (output, when_unread) = (output.name(), Arc::new(when_unread));
         let factory = move |builder: &mut NodeBuilder<'_>| {
             let (name, children) = (builder.name(), builder.children::<KS, VS>()?);
-            Ok(AnyNode::new::<KS, VS>(Rc::new(PassThrough(Parts { name, children }))).taking_side_output(output))
+            let node = if children.are_read() {
+                AnyNode::new::<KS, VS>(Rc::new(PassThrough(Parts { name, children })))
+            } else {
+                let when_unread = Arc::clone(&when_unread);
+                AnyNode::new::<KS, VS>(Rc::new(Unread {
+                    output,
+                    children,
+                    when_unread,
+                }))
+            };
+            Ok(node.taking_side_output(output))
         };
         let node = self.builder.with(|graph| {
             if !graph.node(self.node).is_some_and(|node| node.flags.is_processor) {
@@ -60,5 +83,37 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             node
         });
         self.at(node, Keys::Changed, None)
+    }
+}
+
+/// What becomes of the records of a side output that nothing reads.
+pub enum WhenUnread<K, V> {
+    /// They are optional, and are discarded.
+    Discard,
+    /// The input record that caused each is a dropped record.
+    DropInput,
+    /// Each is a dropped record, with these serdes.
+    Drop(SharedSerde<K>, SharedSerde<V>),
+}
+
+struct Unread<K, V> {
+    output: &'static str,
+    /// They may still have effects, as `peek` does.
+    children: Children<K, V>,
+    when_unread: Arc<WhenUnread<K, V>>,
+}
+
+impl<K: 'static, V: 'static> Downstream<K, V> for Unread<K, V> {
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        self.children.forward(cx, record)?;
+        let loss = Loss::new(self.output, DropReason::Unread).because("nothing reads this side output");
+        match &*self.when_unread {
+            WhenUnread::Discard => Ok(()),
+            WhenUnread::DropInput => lose(cx, loss),
+            WhenUnread::Drop(key, value) => {
+                let bytes = |_: &mut _| RowBytes::of(self.output, &**key, record.key, &**value, Some(record.value));
+                forward_released(cx, self.output, |cx| lose(cx, loss), bytes)
+            }
+        }
     }
 }

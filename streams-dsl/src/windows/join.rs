@@ -151,6 +151,16 @@ impl JoinWindows {
         }
     }
 
+    /// Returns the event time before which a record of `side` can have matches that the other side no longer keeps at its
+    /// stream time. With a required minimum distance, that is not when the record's window closes.
+    pub(crate) fn late_before_ms(&self, side: JoinSide, stream_time_ms: i64) -> i64 {
+        let back_ms = match side {
+            JoinSide::Left => self.before_ms,
+            JoinSide::Right => self.after_ms,
+        };
+        stream_time_ms.saturating_sub(self.retention_ms().saturating_sub(back_ms))
+    }
+
     /// Returns the first stream time at which a record's window is closed.
     pub(crate) fn due_ms(&self, side: JoinSide, timestamp_ms: i64) -> i64 {
         let reach_ms = match side {

@@ -137,7 +137,8 @@ fn row_stays_visible_while_an_on_time_match_can_arrive() {
     assert_eq!(run.pipe("L", K, "b", 10), NONE);
     assert_eq!(run.pipe("R", K, "r", 5), ["k=(a,r)@5", "k=(b,r)@10"]);
     assert_eq!(run.pipe("L", K, "c", 11), NONE);
-    assert_eq!(run.pipe("R", K, "s", 5), ["k=(b,s)@10"]);
+    assert_eq!(run.pipe("R", K, "s", 5), NONE, "it would miss a");
+    assert_eq!(run.0.dropped_records(), 1);
 }
 
 #[test]
@@ -181,7 +182,8 @@ fn late_record_waits_only_while_its_window_is_open() {
     assert_eq!(run.pipe("L", K, "1", 30), NONE);
     assert_eq!(run.pipe("R", K, "x", 35), ["k=(1,x)@35"]);
     assert_eq!(run.pipe("R", Some("t"), "t", 500), ["z=(0,null)@50"]);
-    assert_eq!(run.pipe("L", Some("y"), "2", 389), ["y=(2,null)@389"]);
+    assert_eq!(run.pipe("L", Some("y"), "2", 389), NONE);
+    assert_eq!(run.0.dropped_records(), 1);
     assert_eq!(run.pipe("L", Some("y"), "3", 390), NONE);
 }
 
@@ -323,7 +325,7 @@ fn outer_self_joins_agree_on_one_store_and_two() {
         };
         let two_stores = on(false);
         assert_eq!(two_stores[1].len(), 1 + usize::from(outer), "{two_stores:?}");
-        assert_eq!(two_stores[4].len(), 1 + usize::from(outer), "{two_stores:?}");
+        assert_eq!(two_stores[4], NONE, "{two_stores:?}");
         assert_eq!(on(true), two_stores);
     }
 }

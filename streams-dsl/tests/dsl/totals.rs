@@ -7,9 +7,13 @@ mod duplicates;
 mod formats;
 mod future_rows;
 mod grouped_tables;
+mod joins;
+mod parts;
 mod processors;
 mod released_rows;
+mod retry_steps;
 mod slow_inputs;
+mod unread;
 mod window_joins;
 
 use streams_dsl::prelude::*;
@@ -30,6 +34,14 @@ fn defaults() -> StreamsConfig {
 
 fn arrival() -> StreamsConfig {
     defaults().processing_order(ProcessingOrder::Arrival)
+}
+
+fn log_time() -> StreamsConfig {
+    defaults().processing_order(ProcessingOrder::LogTime)
+}
+
+fn wait_until(driver: &mut TopologyTestDriver, time_ms: i64) {
+    driver.advance_wall_clock_ms(time_ms - driver.now_ms()).unwrap();
 }
 
 /// Adds what `App::dead_letters` sets.

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use streams_core::codec::MetadataKey;
 use streams_core::topology::ReservedKey;
-use streams_dsl::internal::{attach, load_history_first};
+use streams_dsl::internal::{WhenUnread, attach, load_history_first, side_output_with};
 use streams_dsl::prelude::*;
 use streams_dsl::{Problem, TaskContext};
 
@@ -102,7 +102,8 @@ impl Readers {
     }
 }
 
-/// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic.
+/// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic. If you do not, rejects and
+/// conflicts are dropped records.
 #[must_use]
 #[non_exhaustive]
 pub struct Metered {
@@ -123,8 +124,13 @@ impl Metered {
     #[must_use]
     pub fn usage(&self) -> KStream<String, CountedUsage> {
         self.readers.usage.store(true, Ordering::Relaxed);
-        self.ledger.side_output(&ledger::USAGE)
+        side_output_with(&self.ledger, &ledger::USAGE, WhenUnread::Discard)
     }
+}
+
+/// Returns the rule for an output whose events would otherwise be in no bill and in no topic.
+fn keep_unread<V: DefaultSerde>() -> WhenUnread<String, V> {
+    WhenUnread::Drop(String::shared(), V::shared())
 }
 
 impl Default for Metering {
@@ -248,9 +254,9 @@ impl Metering {
                 ledger_stores.into_iter().fold(step("ledger"), Connect::store),
             );
         Ok(Metered {
-            alerts: booked.side_output(&ledger::ALERTS),
-            rejects: booked.side_output(&ledger::REJECTS),
-            conflicts: deduplicated.side_output(&CONFLICTS),
+            alerts: side_output_with(&booked, &ledger::ALERTS, WhenUnread::Discard),
+            rejects: side_output_with(&booked, &ledger::REJECTS, keep_unread()),
+            conflicts: side_output_with(&deduplicated, &CONFLICTS, keep_unread()),
             statements: booked.clone(),
             ledger: booked,
             readers,

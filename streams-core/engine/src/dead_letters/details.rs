@@ -12,10 +12,11 @@ const OPERATOR: &str = "__streams.errors.operator";
 const REASON: &str = "__streams.errors.reason";
 /// `START..END`, in decimal milliseconds since the Unix epoch.
 const WINDOW: &str = "__streams.errors.window";
+const LAST_WINDOW: &str = "__streams.errors.last.window";
 const RELEASED_BY: &str = "__streams.errors.released.by";
 
 /// The headers of [`DropDetails`].
-pub const DETAIL_HEADERS: [&str; 4] = [OPERATOR, REASON, WINDOW, RELEASED_BY];
+pub const DETAIL_HEADERS: [&str; 5] = [OPERATOR, REASON, WINDOW, RELEASED_BY, LAST_WINDOW];
 
 /// Returns the topic in which an application keeps its dropped records, unless it has a dead-letter topic.
 #[must_use]
@@ -27,13 +28,15 @@ pub fn dropped_records_topic(application_id: &str) -> String {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct DropDetails {
-    /// The node that dropped the record, or the versioned store that rejected it.
+    /// The step that dropped the record: its name, or that of its store if only the store has one.
     pub operator: Option<String>,
     /// The reason; `None` if a later release has written one that this release does not know.
     pub reason: Option<DropReason>,
     /// The window that the record missed, or else the window whose result it is.
     pub window: Option<Window>,
-    /// The store or node that released the record, if its key and value are not those of an input record. The record's
+    /// If the record missed several windows, the last of them. [`window`](Self::window) is then the first.
+    pub last_window: Option<Window>,
+    /// The store or node that released the record, if it is a stored row or one of several parts of an input record. Its
     /// position is then that of the input which caused the release, and it cannot be redriven.
     pub released_by: Option<String>,
 }
@@ -41,14 +44,14 @@ pub struct DropDetails {
 impl DropDetails {
     /// Replaces these headers, which a redriven record may already have.
     pub(crate) fn write(&self, headers: &mut Headers) {
-        let window = self
-            .window
-            .map(|window| format!("{}..{}", window.start_ms, window.end_ms));
+        let text = |window: Window| format!("{}..{}", window.start_ms, window.end_ms);
+        let (window, last_window) = (self.window.map(text), self.last_window.map(text));
         let values = [
             self.operator.as_deref(),
             self.reason.map(DropReason::name),
             window.as_deref(),
             self.released_by.as_deref(),
+            last_window.as_deref(),
         ];
         for (name, value) in DETAIL_HEADERS.into_iter().zip(values) {
             headers.remove(name);
@@ -64,10 +67,11 @@ impl FailedRecord {
     ///
     /// | Header | Value |
     /// |---|---|
-    /// | `__streams.errors.operator` | The node that dropped the record. |
+    /// | `__streams.errors.operator` | The step that dropped the record, or its store. |
     /// | `__streams.errors.reason` | The reason, such as `late`. |
     /// | `__streams.errors.window` | The window that it missed or whose result it is, as `START..END` in milliseconds. |
-    /// | `__streams.errors.released.by` | The store or node that released the row. |
+    /// | `__streams.errors.last.window` | The last of several windows that it missed. |
+    /// | `__streams.errors.released.by` | The store or node that released the row or the part. |
     #[must_use]
     pub fn details(&self) -> Option<DropDetails> {
         let text = |name: &str| {
@@ -79,6 +83,7 @@ impl FailedRecord {
             operator: text(OPERATOR),
             reason: DROP_REASONS.into_iter().find(|reason| reason.name() == name),
             window: text(WINDOW).as_deref().and_then(parse_window),
+            last_window: text(LAST_WINDOW).as_deref().and_then(parse_window),
             released_by: text(RELEASED_BY),
         })
     }

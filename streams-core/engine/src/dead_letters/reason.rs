@@ -7,6 +7,7 @@ use std::fmt;
 /// Its [`name`](Self::name) is the `reason` label of `dropped-records-total` and appears in the log line
 /// `records were dropped`. Java counts the same records without a reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum DropReason {
     /// The key is null where one is needed.
     NullKey,
@@ -31,10 +32,12 @@ pub enum DropReason {
     /// A newer version of the row has superseded the record: a late update of a versioned table, or a stale response in
     /// a foreign-key join.
     Outdated,
+    /// The record went to a side output that no step writes, stores or handles.
+    Unread,
 }
 
 /// All reasons, in numeric order.
-pub const DROP_REASONS: [DropReason; 11] = [
+pub const DROP_REASONS: [DropReason; 12] = [
     DropReason::NullKey,
     DropReason::NullValue,
     DropReason::Late,
@@ -46,6 +49,7 @@ pub const DROP_REASONS: [DropReason; 11] = [
     DropReason::TooLarge,
     DropReason::NoPartition,
     DropReason::Outdated,
+    DropReason::Unread,
 ];
 
 impl DropReason {
@@ -64,6 +68,7 @@ impl DropReason {
             DropReason::TooLarge => "too-large",
             DropReason::NoPartition => "no-partition",
             DropReason::Outdated => "outdated",
+            DropReason::Unread => "unread",
         }
     }
 }

@@ -78,6 +78,10 @@ impl DroppedRecords {
                 "replaced by a newer version of the row",
                 "nothing, unless updates should arrive in order",
             ),
+            "unread" => (
+                "sent to a side output that nothing reads",
+                "write that stream to a topic, or discard it with `for_each`",
+            ),
             "unreadable" => ("could not be deserialized", FAILED),
             "failed" => ("the application's code failed", FAILED),
             "unwritable" => ("could not be serialized or written", FAILED),

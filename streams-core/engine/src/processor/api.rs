@@ -11,7 +11,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::dropped::loss::Loss;
-use super::dropped::released::Origin;
+use super::dropped::parts::RecordParts;
+use super::dropped::released::{Origin, RowBytes};
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
 use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming, is_timer, operator, upcoming_key};
 use crate::dead_letters::DropReason;
@@ -207,12 +208,18 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     fn send<K, V>(
         &mut self,
         record: Record<'_, K, V>,
+        serialize: fn(&TaskContext, Record<'_, K, V>) -> Option<RowBytes>,
         forward: impl FnOnce(&mut TaskContext) -> ProcessResult,
     ) -> ProcessResult {
-        if self.input.is_some_and(|input| input != RecordIdentity::of(record)) {
-            return self.cx.with_origin(Origin::Unknown, forward);
+        if self.cx.has_bytes() && self.input.is_none_or(|input| input == RecordIdentity::of(record)) {
+            return forward(self.cx);
         }
-        forward(self.cx)
+        // The record stems from a timer or a store, so only a serde can supply its bytes.
+        self.cx.with_origin(Origin::Unknown, |cx| {
+            let mut parts = RecordParts::default();
+            parts.process(cx, forward, |cx| serialize(cx, record))?;
+            parts.finish(cx, &self.node.name)
+        })
     }
 
     /// Like [`TaskContext::drop_record`], and names this processor in the dropped record.
@@ -226,7 +233,8 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     /// Fails if a child fails fatally. Propagate the error with `?`.
     pub fn forward(&mut self, record: Record<'_, KOut, VOut>) -> Result<(), ForwardFailed> {
         let children = self.children;
-        self.send(record, |cx| children.forward(cx, record)).map_err(|error| {
+        let forwarded = self.send(record, children.serialize, |cx| children.forward(cx, record));
+        forwarded.map_err(|error| {
             self.failure.get_or_insert(error);
             ForwardFailed
         })
@@ -245,7 +253,7 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
             }));
         };
         let children = self.children;
-        let forwarded = self.send(record, |cx| children.forward_to(index, cx, record));
+        let forwarded = self.send(record, children.serialize, |cx| children.forward_to(index, cx, record));
         Ok(forwarded.map_err(|error| {
             self.failure.get_or_insert(error);
             ForwardFailed

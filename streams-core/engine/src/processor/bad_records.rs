@@ -62,6 +62,12 @@ impl TaskContext {
         outlets
     }
 
+    /// Returns whether one of those streams is [read](Children::are_read).
+    pub(super) fn reads_bad_records(&self) -> bool {
+        let mut outlets = self.bad_records.outlets.iter();
+        outlets.any(|outlet| outlet.topics.contains(&self.current.topic) && outlet.children.are_read())
+    }
+
     pub(super) fn queue_bad_record(&mut self, outlet: usize, place: RecordContext, letter: DeadLetter) {
         self.bad_records.waiting.push((outlet, place, letter));
     }

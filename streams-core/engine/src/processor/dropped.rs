@@ -3,7 +3,9 @@
 pub(crate) mod deduplication;
 pub(crate) mod history_start;
 pub(crate) mod loss;
+pub(crate) mod parts;
 pub(crate) mod released;
+pub(crate) mod serdes;
 
 use std::sync::Arc;
 
@@ -37,7 +39,8 @@ struct UnloggedDrops {
 pub(crate) struct DropLog {
     pub(crate) rules: DropRules,
     origin: Origin,
-    /// The drops that wait for the bytes of a released row.
+    serdes: serdes::SerdesByType,
+    /// The drops that wait for the bytes of a released row or a part.
     unwritten: Vec<Unwritten>,
     /// Those that have not been logged yet.
     reasons: [UnloggedDrops; DROP_REASONS.len()],
@@ -61,6 +64,7 @@ impl Default for DropLog {
         DropLog {
             rules: DropRules::default(),
             origin: Origin::default(),
+            serdes: serdes::SerdesByType::default(),
             unwritten: Vec::new(),
             reasons: std::array::from_fn(|_| none.clone()),
             unpartitioned: none,
@@ -128,9 +132,8 @@ impl TaskContext {
             Counter::Dropped => self.counters.count_dropped(reason),
             Counter::ByReason => self.counters.count_reason(reason),
             Counter::Unpartitioned => self.counters.unpartitioned_records += 1,
-            Counter::None => return,
+            Counter::None => {}
         }
-        self.note_dropped((counter != Counter::Unpartitioned).then_some(reason));
     }
 
     /// Counts offsets that the task's input had lost before they were read.
@@ -147,6 +150,7 @@ impl TaskContext {
         operator::advance_clock(self, last, self.now_ms);
     }
 
+    /// Logs a drop, and adds it to the committed totals. `None` is a record without a key before a repartition topic.
     fn note_dropped(&mut self, reason: Option<DropReason>) {
         let name = reason.map_or(UNPARTITIONED, DropReason::name);
         let is_written = self.writes_drops() && reason != Some(DropReason::Outdated);

@@ -33,6 +33,7 @@ pub use context::source_time::restamp_rejected_outputs;
 pub use context::{EventTimer, OperatorTime, OutputTopic, TaskContext};
 pub use delayed::{DUE_HEADER, DelayedSource};
 pub use dropped::loss::{Counter, Loss, lose};
+pub use dropped::parts::RecordParts;
 pub use dropped::released::{RowBytes, forward_released, repeat_user_code};
 pub use fixed_key::{FixedKey, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord};
 pub use handlers::{

@@ -9,6 +9,8 @@ use std::ops::ControlFlow;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::dropped::released::RowBytes;
+use super::dropped::serdes::bytes_by_type;
 use super::rows::RowReader;
 use super::{ReadAhead, RecordTimes, TaskContext, Upcoming};
 use crate::calls::CallStep;
@@ -36,12 +38,15 @@ pub trait Downstream<K, V> {
 /// The children of a node, in wiring order.
 pub struct Children<K, V> {
     nodes: Box<[Child<K, V>]>,
+    /// Returns the bytes of a record that was dropped downstream.
+    pub(super) serialize: fn(&TaskContext, Record<'_, K, V>) -> Option<RowBytes>,
 }
 
 /// A node, and how many records have reached it from all its parents.
 pub(super) struct Child<K, V> {
     node: Rc<dyn Downstream<K, V>>,
     reached: Rc<Cell<u64>>,
+    is_read: bool,
 }
 
 impl<K, V> Child<K, V> {
@@ -52,7 +57,22 @@ impl<K, V> Child<K, V> {
     }
 }
 
+impl<K: 'static, V: 'static> Children<K, V> {
+    fn new(nodes: Vec<Child<K, V>>) -> Self {
+        Children {
+            nodes: nodes.into(),
+            serialize: bytes_by_type,
+        }
+    }
+}
+
 impl<K, V> Children<K, V> {
+    /// Returns whether their records can reach a topic, a store, a processor or `for_each`.
+    #[must_use]
+    pub fn are_read(&self) -> bool {
+        self.nodes.iter().any(|child| child.is_read)
+    }
+
     /// Forwards a record to each child in turn.
     ///
     /// # Errors
@@ -100,6 +120,8 @@ pub struct AnyNode {
     types: &'static str,
     takes: Takes,
     pub(crate) reached: Rc<Cell<u64>>,
+    /// See [`Children::are_read`].
+    pub(crate) is_read: bool,
 }
 
 /// Which records of its parent a node receives.
@@ -120,7 +142,15 @@ impl AnyNode {
             types: std::any::type_name::<(K, V)>(),
             takes: Takes::Results,
             reached: Rc::default(),
+            is_read: false,
         }
+    }
+
+    /// Declares that the node's records count as [read](Children::are_read), although it has no store and no children.
+    #[must_use]
+    pub fn consuming(mut self) -> Self {
+        self.is_read = true;
+        self
     }
 
     /// Makes the node receive its parent's late records instead of its results; see [`NodeBuilder::late_children`].
@@ -141,6 +171,7 @@ impl AnyNode {
         self.node.downcast_ref::<Typed<K, V>>().map(|typed| Child {
             node: Rc::clone(&typed.0),
             reached: Rc::clone(&self.reached),
+            is_read: self.is_read,
         })
     }
 }
@@ -361,9 +392,7 @@ impl<'a> NodeBuilder<'a> {
                 takes: child.types,
             })
         });
-        Ok(Children {
-            nodes: typed.collect::<Result<_, _>>()?,
-        })
+        Ok(Children::new(typed.collect::<Result<_, _>>()?))
     }
 
     /// Returns only the named child, for a node whose children have different types.
@@ -383,7 +412,7 @@ impl<'a> NodeBuilder<'a> {
             gives: std::any::type_name::<(K, V)>(),
             takes: child.types,
         })?;
-        Ok(Children { nodes: [typed].into() })
+        Ok(Children::new(vec![typed]))
     }
 
     /// Returns the children's names in wiring order, excluding readers of side outputs.
@@ -427,7 +456,7 @@ impl<'a> NodeBuilder<'a> {
                 }
             }
         }
-        Ok((Children { nodes: first.into() }, Children { nodes: second.into() }))
+        Ok((Children::new(first), Children::new(second)))
     }
 
     /// Returns a connected store as the type it was defined with.

@@ -91,6 +91,8 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     }
 
     fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
+        builder.context().add_serde(&self.key);
+        builder.context().add_serde(&self.value);
         let writer = Writer::new(builder, self.partitioner.is_some());
         let target = match &self.target {
             SinkTarget::Fixed(topic) => {

@@ -69,6 +69,8 @@ pub struct TypedSource<K, V> {
 
 impl<K: 'static, V: 'static> TypedSource<K, V> {
     fn node(&self, builder: &mut NodeBuilder<'_>) -> Result<Source<K, V>, TopologyError> {
+        builder.context().add_serde(&self.key);
+        builder.context().add_serde(&self.value);
         Ok(Source {
             name: builder.name(),
             key: Arc::clone(&self.key),

@@ -133,17 +133,20 @@ impl<K: 'static> UnmatchedStore<K> {
         self.log(cx, &stored_key, Some(&list))
     }
 
-    /// Removes the records of a key, side and time because they found a match.
+    /// Removes the records of a key, side and time because they found a match. Returns whether there were any.
     ///
     /// # Errors
     /// Fails if the row cannot be read or written.
-    pub fn remove(&self, cx: &mut TaskContext, side: JoinSide, key: &K, timestamp_ms: i64) -> ProcessResult {
+    pub fn remove(&self, cx: &mut TaskContext, side: JoinSide, key: &K, timestamp_ms: i64) -> ProcessResult<bool> {
         if timestamp_ms < self.oldest.get().of(side) {
-            return Ok(());
+            return Ok(false);
         }
         match self.encoded(cx, side, key, timestamp_ms)? {
-            Some(stored_key) if self.rows.get(cx, &stored_key)?.is_some() => self.delete(cx, &stored_key),
-            _ => Ok(()),
+            Some(stored_key) if self.rows.get(cx, &stored_key)?.is_some() => {
+                self.delete(cx, &stored_key)?;
+                Ok(true)
+            }
+            _ => Ok(false),
         }
     }
 

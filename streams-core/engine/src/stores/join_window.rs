@@ -4,6 +4,7 @@
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use streams_state::{Direction, StateError, StoreKind, WindowIter};
 
@@ -17,8 +18,7 @@ use crate::Record;
 use crate::codec::WindowKey;
 use crate::error::ProcessResult;
 use crate::metrics::meters::{OpenIterator, StoreOp};
-use crate::processor::dropped::loss::{Loss, lose};
-use crate::processor::{DropReason, OperatorTime, ReadAhead, TaskContext, operator};
+use crate::processor::{OperatorTime, ReadAhead, RowBytes, TaskContext, operator};
 use crate::serde::SharedSerde;
 
 /// The retention and late-record policy of a join window store.
@@ -117,7 +117,25 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         self.observed_ms(cx).saturating_sub(self.options.retention_ms)
     }
 
-    /// Adds a record. A null key or value is not stored; a row that is too late for the store is dropped.
+    /// Advances the store's clock to a record's timestamp.
+    pub fn observe(&self, cx: &mut TaskContext, timestamp_ms: i64) {
+        if let Some(clock) = self.clock.get() {
+            operator::observe(cx, clock, timestamp_ms);
+        }
+    }
+
+    /// Returns the store's name.
+    #[must_use]
+    pub fn name(&self) -> &Arc<str> {
+        &self.rows.base.name
+    }
+
+    /// Serializes a row for a dead letter.
+    pub fn row_bytes(&self, key: &K, value: &V) -> Option<RowBytes> {
+        RowBytes::of(&self.rows.base.topic, &*self.key, key, &*self.value, Some(value))
+    }
+
+    /// Adds a record, unless its key or value is null or it is [too late](Self::is_too_late). The join reports those.
     ///
     /// # Errors
     /// Fails if the record cannot be written.
@@ -135,15 +153,9 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         let Some(value) = self.rows.encode(cx, "value", &*self.value, record.value)? else {
             return Ok(());
         };
-        if let Some(clock) = self.clock.get() {
-            operator::observe(cx, clock, record.timestamp_ms);
-        }
+        self.observe(cx, record.timestamp_ms);
         if self.is_too_late(cx, record.timestamp_ms) {
-            // The record has been joined, and the join reports it if that gave no result.
-            return lose(
-                cx,
-                Loss::new(&self.rows.base.name, DropReason::Expired).unless_kept(true),
-            );
+            return Ok(());
         }
         let started = self.rows.base.meter.start();
         let written = self.write(cx, &key, record.timestamp_ms, &value);
@@ -220,7 +232,9 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         self.rows.base.budget.charge(before, recent.bytes());
     }
 
-    fn is_too_late(&self, cx: &TaskContext, timestamp_ms: i64) -> bool {
+    /// Returns whether the store rejects a row with this timestamp.
+    #[must_use]
+    pub fn is_too_late(&self, cx: &TaskContext, timestamp_ms: i64) -> bool {
         let seen_from = self.seen_from_ms(cx);
         let width = self.bucket_ms.get();
         match self.options.exact {

@@ -393,11 +393,10 @@ pub fn new_versioned_store<K: 'static, V: 'static>(
 /// Passes the updates that [`put`](VersionedStore::put) and [`update`](VersionedStore::update) reject as older than the history to `listener`,
 /// for as long as the caller keeps it alive.
 pub fn on_expired<K: 'static, V: 'static>(store: &VersionedStore<K, V>, listener: &Rc<dyn Downstream<K, Option<V>>>) {
-    take_expired_updates(store);
     store.on_expired.borrow_mut().push(Rc::downgrade(listener));
 }
 
-/// Declares that a stream receives the updates which `store` rejects, so that they are not written as dropped records.
+/// Declares that a stream that is read receives the updates which `store` rejects, so that they are not written as dropped records.
 pub fn take_expired_updates<K, V>(store: &VersionedStore<K, V>) {
     store.has_late_stream.set(true);
 }

@@ -7,7 +7,7 @@ use crate::dead_letters::details::dropped_records_topic;
 use crate::processor::dropped::loss::DropRules;
 use crate::record::GLOBAL_TASK;
 use crate::topics::Topics;
-use crate::topology::{NodeKind, SinkTopic, Topology, nodes_of};
+use crate::topology::{NodeKind, SinkTopic, Topology, is_generated, nodes_of};
 
 pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> DropRules {
     let mut rules = DropRules::default();
@@ -31,6 +31,11 @@ pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> 
                 let topic = topic.full_name(topics.application_id());
                 rules.sources.insert(topic, Arc::clone(&node.name));
             }
+        }
+        if is_generated(&node.name)
+            && let Some(store) = node.stores.iter().find(|store| !is_generated(store))
+        {
+            rules.named_stores.insert(Arc::clone(&node.name), Arc::clone(store));
         }
         if !node.stores.is_empty() && topology.timing(node).delay.max_ms() > 0 {
             rules.buffering.insert(Arc::clone(&node.name));

@@ -370,22 +370,18 @@ pub(super) fn make_nodes(
         // Children run in wiring order, which is the order in which they were added.
         let mut children: Vec<_> = children.collect();
         children.sort_by_key(|child| nodes_of(topology).iter().position(|n| n.name == child.name));
-        let children = children
+        let children: Vec<_> = children
             .into_iter()
-            .filter_map(|child| Some((Arc::clone(&child.name), made.get(&child.name)?.clone())));
-        let mut builder = NodeBuilder::new(
-            Arc::clone(&node.name),
-            children.collect(),
-            node.stores.clone(),
-            stores,
-            cx,
-            graph,
-        );
+            .filter_map(|child| Some((Arc::clone(&child.name), made.get(&child.name)?.clone())))
+            .collect();
+        let is_read = topology.keeps_records(node) || children.iter().any(|(_, child)| child.is_read);
+        let mut builder = NodeBuilder::new(Arc::clone(&node.name), children, node.stores.clone(), stores, cx, graph);
         match &node.kind {
             NodeKind::Source { factory, .. } => sources.push(factory.build(&mut builder).map_err(Error::from)?),
             NodeKind::Processor { factory } | NodeKind::Sink { factory, .. } => {
                 let mut any = factory.build(&mut builder).map_err(Error::from)?;
                 report_held(&mut builder);
+                any.is_read |= is_read;
                 any.reached = cx.meters.reached(&node.name);
                 made.insert(Arc::clone(&node.name), any);
             }

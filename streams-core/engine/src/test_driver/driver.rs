@@ -387,7 +387,7 @@ impl TopologyTestDriver {
     /// - The producer, for a record that the client rejects before sending and the production handler skips, under
     ///   at-most-once: `refused`, in `refused-records-total`; logged as
     ///   `records that could not be sent were dropped`.
-    /// - A stream-stream join, for a record whose window has closed on the other stream: `late`.
+    /// - A stream-stream join in arrival order, for a late record that its store still accepts: `late`.
     /// - A join with a versioned table, for an unmatched record older than the table's history: `late`.
     /// - Unlimited windows, for a record before their start: `invalid-timestamp`.
     /// - A table's `group_by`, for a null group or value, or an older version of a row: `null-key`, `null-value` or

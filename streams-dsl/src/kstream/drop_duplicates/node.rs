@@ -144,7 +144,7 @@ impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
         if !operator::bypasses_deduplication(cx, &self.store_name, bytes) {
             if is_late {
                 let loss = Loss::new(&self.name, DropReason::Late);
-                self.lose(cx, loss.unless_kept(!self.late.is_empty()), record)?;
+                self.lose(cx, loss.unless_kept(self.late.are_read()), record)?;
                 return self.late.forward(cx, record);
             }
             let (from_ms, to_ms) = self.within.around(time_ms);

@@ -59,7 +59,7 @@ fn a_join_of_streams_offers_the_late_records_of_each_side() {
     .pipe("right", [("a", 30, at(1_001)), ("c", 40, at(498_000))])
     .gives("late-left", [("a", 1, at(1_000)), ("c", 2, at(497_999))])
     .gives("late-right", [("a", 30, at(1_001))])
-    .gives("out", [("c", 42, at(498_000)), ("c", 43, at(498_000))]);
+    .gives("out", [("c", 43, at(498_000))]);
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn losses_that_java_does_not_count_are_counted_by_reason() {
     );
     assert_eq!(
         drops(join, &[("left", 900_000), ("right", 900_000), ("left", 0)]),
-        [("expired", 1)]
+        [("late", 1)]
     );
     let as_of = |b: &StreamsBuilder| {
         let (left, right) = (b.stream::<String, i64>("left"), b.stream::<String, i64>("right"));

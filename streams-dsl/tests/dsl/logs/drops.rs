@@ -24,8 +24,10 @@ struct Case {
     records: &'static [Piped],
 }
 
-/// The cases that the test driver cannot run, with the tests that cover them.
-const ELSEWHERE: [(&str, &str); 2] = [
+/// The cases that other tests cover.
+const ELSEWHERE: [(&str, &str); 3] = [
+    // `totals/unread.rs`
+    ("a side output that nothing reads", "unread"),
     // `streams-core/engine/src/runtime/tests/sizes.rs`
     ("a sink, when the record exceeds its topic's size limit", "too-large"),
     // `streams-dsl/src/ktable/foreign/tests.rs`
@@ -286,8 +288,8 @@ const CASES: &[Case] = &[
         records: &[("other", A, None, 0)],
     },
     Case {
-        place: "a stream-stream join, for a record older than the retention; it is joined but not buffered",
-        reason: "expired",
+        place: "a stream-stream join, for a record that could miss a match",
+        reason: "late",
         build: |b| {
             let (left, right) = streams(b);
             left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE)).to("out");

@@ -2,9 +2,12 @@
 
 use std::sync::Arc;
 
+use streams_core::codec::CommitMetadata;
+use streams_core::codec::reports::drop_keys;
 use streams_core::dead_letters::{LetterFilter, RedriveDecision, RedrivePlanner, Redriven};
 use streams_core::processor::{Decision, ErrorContext, HandlerResponse, ProcessingHandler};
-use streams_core::test_driver::planned_topology;
+use streams_core::test_driver::{broker_of, planned_topology};
+use streams_core::{TaskId, TopicPartition};
 
 use super::*;
 use crate::common::pipe;
@@ -39,12 +42,12 @@ fn a_late_record_keeps_its_format() {
     }
     expect_test::expect![[r#"
         __streams.errors.exception: DroppedRecord
-        __streams.errors.message: late: KSTREAM-REDUCE-0000000001 dropped the record, because its window is closed
+        __streams.errors.message: late: sums dropped the record, because its window is closed
         __streams.errors.stacktrace: in-0 at offset 2
         __streams.errors.topic: in
         __streams.errors.partition: 0
         __streams.errors.offset: 2
-        __streams.errors.operator: KSTREAM-REDUCE-0000000001
+        __streams.errors.operator: sums
         __streams.errors.reason: late
         __streams.errors.window: 1800093600000..1800097200000
         __streams.errors.timestamp: 1800095400000
@@ -54,6 +57,58 @@ fn a_late_record_keeps_its_format() {
     assert_eq!(failed.timestamp_ms, time(10, 30));
     let window = failed.details().unwrap().window;
     assert_eq!(window, Some(Window::new(time(10, 0), time(11, 0))));
+}
+
+/// This is the fixture of the header `last.window`.
+#[test]
+fn a_record_that_is_late_for_many_windows_is_written_once() {
+    let mut driver = start(&defaults(), |b| {
+        let windows = TimeWindows::of(HOUR).advance_by(MINUTE).grace(MINUTE);
+        let grouped = b.stream::<String, i64>("in").group_by_key();
+        drop(grouped.windowed_by(windows).count("counts"));
+    });
+    send_late(&mut driver);
+    assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
+    let headers = &dropped(&driver)[0].headers;
+    let text = |name: &str| String::from_utf8_lossy(headers.last(name).unwrap().value.as_deref().unwrap());
+    let (first, last) = (text("__streams.errors.window"), text("__streams.errors.last.window"));
+    assert_eq!(first, format!("{}..{}", time(9, 31), time(10, 31)));
+    assert_eq!(last, format!("{}..{}", time(10, 9), time(11, 9)));
+    assert_eq!(driver.dropped_records(), 39, "the metric counts as Java does");
+}
+
+#[test]
+fn the_committed_totals_count_what_no_stream_has_handled() {
+    let cases: [(Build, bool); 4] = [
+        (|_, s| drop(hours(s, 0).count("counts")), true),
+        (
+            |_, s| drop(s.late(&s.drop_duplicates(MINUTE, "seen")).to("late")),
+            false,
+        ),
+        (
+            |_, s| {
+                let windows = hours(s, 0);
+                windows.late(&windows.count("counts")).to("late");
+            },
+            false,
+        ),
+        (
+            |_, s| {
+                let same = s.filter(|_, _| false);
+                let pairs = s.join(&same, |_, a, b| a + b, JoinWindows::of(MINUTE).grace(SECOND));
+                s.late(&pairs).to("late");
+            },
+            false,
+        ),
+    ];
+    for (at, (build, is_counted)) in cases.into_iter().enumerate() {
+        let mut driver = start(&defaults(), |b| build(b, &b.stream("in")));
+        send_late(&mut driver);
+        let (_, metadata) = broker_of(&driver).committed(&TopicPartition::new("in", 0)).unwrap();
+        let entries = CommitMetadata::decode(metadata).unwrap().entries;
+        let has_total = |reason: &&str| entries.contains_key(&*drop_keys(TaskId::new(0, 0), reason)[0]);
+        assert_eq!(["late", "expired"].iter().any(has_total), is_counted, "case {at}");
+    }
 }
 
 #[test]
@@ -202,12 +257,10 @@ impl FixedKeyProcessor<String, i64, i64> for DropLarge {
 
 #[test]
 fn what_a_result_or_a_late_stream_has_is_no_drop() {
-    let cases: [Build; 9] = [
+    let cases: [Build; 7] = [
         |_, s| drop(s.filter(|_, units| *units < 100).to("out")),
         |_, s| drop(s.drop_duplicates(DAY, "seen")),
         |b, s| drop(s.join_table(&b.table::<String, i64>("other").filter(|_, _| false), |_, a, b| a * b)),
-        |b, s| drop(s.left_join_table(&versions(b), |_, units, _| *units)),
-        |b, s| drop(s.left_join(&b.stream::<String, i64>("other"), |_, a, _| *a, JoinWindows::of(MINUTE))),
         |_, s| {
             let windows = hours(s, 0);
             windows.late(&windows.count("counts")).to("late");

@@ -167,7 +167,7 @@ fn replay(config: StreamsConfig, trigger: Trigger, then: fn(&Stream)) -> Result<
 }
 
 #[test]
-fn a_failed_record_without_bytes_stops_the_application() {
+fn a_failed_record_of_a_processor_is_kept_with_the_serdes_of_its_types() {
     let fail: fn(&Stream) = |stream| {
         let price = |_: &String, units: &i64| {
             if *units < 100 {
@@ -179,9 +179,35 @@ fn a_failed_record_without_bytes_stops_the_application() {
         stream.try_map_values(price).to("out");
     };
     for trigger in [Trigger::Punctuation, Trigger::Record, Trigger::Batch] {
-        let error = replay(defaults(), trigger, fail).err().unwrap().to_string();
-        assert!(error.contains("no price") && error.contains("repartition()"), "{error}");
+        let driver = replay(defaults(), trigger, fail).unwrap();
+        assert_eq!(dropped_units(&driver), [(DropReason::Failed, 100)]);
     }
+}
+
+struct WithoutSerde;
+
+impl Processor<String, i64, String, WithoutSerde> for WithoutSerde {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, WithoutSerde>,
+        record: Record<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        Ok(cx.forward(record.with_value(&WithoutSerde))?)
+    }
+}
+
+#[test]
+fn a_failed_record_without_bytes_stops_the_application() {
+    let mut driver = start(&with_dead_letters(defaults()), |b| {
+        b.add_state_store(Stores::key_value::<String, i64>("held"));
+        let connect = Connect::stores(["held"]).with_max_delay(HOUR);
+        let held = b.stream::<String, i64>("in").process_with(|| WithoutSerde, connect);
+        held.try_map_values(|_, _| Err::<i64, _>(BoxError::from("no price")))
+            .to("out");
+    });
+    let piped = TestInput::<String, i64>::of("in").pipe(&mut driver, "acme", 7, T);
+    let error = piped.unwrap_err().to_string();
+    assert!(error.contains("no price") && error.contains("repartition()"), "{error}");
 }
 
 #[test]

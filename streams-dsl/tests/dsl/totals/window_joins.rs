@@ -190,7 +190,7 @@ fn a_record_that_a_left_join_has_closed_is_in_one_result() {
 
 #[test]
 fn an_outer_join_reports_the_record_whose_match_has_closed() {
-    for config in [defaults(), arrival()] {
+    for (config, expected) in [(defaults(), vec![7]), (arrival(), vec![7, 100])] {
         let mut driver = start(&config, |b| {
             let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
             let sum = |_: &String, a: Option<&i64>, b: Option<&i64>| a.unwrap_or(&0) + b.unwrap_or(&0);
@@ -202,7 +202,7 @@ fn an_outer_join_reports_the_record_whose_match_has_closed() {
         pipe(&mut driver, "other", "zeta", 0, time(10, 15));
         pipe(&mut driver, "other", "acme", 100, time(10, 8));
         pipe(&mut driver, "other", "zeta", 0, time(11, 0));
-        assert_eq!(results(&driver), [7, 100]);
+        assert_eq!(results(&driver), expected);
         let late = crate::common::longs(&driver, "late");
         assert_eq!(late, [("acme".to_owned(), Some(100), time(10, 8))]);
     }

@@ -5,6 +5,7 @@ use std::marker::PhantomData;
 use super::{ForwardFailed, ProcessorContext};
 use crate::Record;
 use crate::error::{BoxError, Error, TopologyError};
+use crate::processor::dropped::serdes::bytes_by_type;
 
 /// Names an additional output of a processor, with keys `K` and values `V`. The processor writes to it with
 /// [`ProcessorContext::forward_side`], and the DSL's `KStream::side_output` reads it. Flink: `OutputTag`.
@@ -43,7 +44,9 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
         let named = self.node.side_children.iter().filter(|(name, _)| *name == output.name);
         let mut readers = named.filter_map(|(_, child)| child.typed::<K, V>()).peekable();
         let forwarded = match readers.peek() {
-            Some(_) => self.send(record, |cx| readers.try_for_each(|child| child.process(cx, record))),
+            Some(_) => self.send(record, bytes_by_type, |cx| {
+                readers.try_for_each(|child| child.process(cx, record))
+            }),
             None => Err(Box::new(Error::from(TopologyError::Invalid(format!(
                 "the side output `{}` of {} is not read by any node; call `side_output` on the processor's stream",
                 output.name, self.node.name

@@ -17,7 +17,10 @@ use crate::record::GLOBAL_TASK;
 pub struct Loss<'a> {
     node: Option<&'a str>,
     reason: DropReason,
-    window: Option<Window>,
+    /// The windows that the record has missed.
+    windows: &'a [Window],
+    /// Replaces the reason's usual explanation.
+    cause: Option<&'a str>,
     counter: Counter,
     destination: Destination<'a>,
     /// Serializes the record for a topic, if neither the input nor a store has its bytes.
@@ -33,14 +36,16 @@ pub enum Counter {
     ByReason,
     /// In `unpartitioned-records-total`.
     Unpartitioned,
-    /// Not again, or by the topology itself.
+    /// By the topology itself.
     None,
 }
 
 /// Where the record of a [`Loss`] goes.
 #[derive(Clone, Copy)]
 enum Destination<'a> {
-    /// Nowhere, because a result or a stream of late records has it.
+    /// Nowhere, because a result or a stream of late records has it. Only the metrics count it.
+    Handled,
+    /// Nowhere, because a handler has written it, or a newer version of its row is in the result.
     Elsewhere,
     /// To the topic of dropped records.
     DroppedRecords,
@@ -74,7 +79,8 @@ impl<'a> Loss<'a> {
         Loss {
             node: None,
             reason,
-            window: None,
+            windows: &[],
+            cause: None,
             counter: Counter::Dropped,
             // A newer version of the row is in the result.
             destination: match reason {
@@ -93,10 +99,17 @@ impl<'a> Loss<'a> {
         }
     }
 
-    /// Names the window that the record has missed.
+    /// Names the windows that the record has missed. It is written once, and the metrics count each window, as Java's do.
     #[must_use]
-    pub fn in_window(mut self, window: Window) -> Self {
-        self.window = Some(window);
+    pub fn in_windows(mut self, windows: &'a [Window]) -> Self {
+        self.windows = windows;
+        self
+    }
+
+    /// Explains the loss, in words that follow "because".
+    #[must_use]
+    pub fn because(mut self, cause: &'a str) -> Self {
+        self.cause = Some(cause);
         self
     }
 
@@ -111,7 +124,7 @@ impl<'a> Loss<'a> {
     #[must_use]
     pub fn unless_kept(mut self, is_kept: bool) -> Self {
         if is_kept {
-            self.destination = Destination::Elsewhere;
+            self.destination = Destination::Handled;
         }
         self
     }
@@ -137,9 +150,16 @@ pub(crate) struct DropRules {
     pub(crate) buffering: BTreeSet<Arc<str>>,
     /// The nodes that compute a grouped table's updates.
     pub(crate) unskippable: BTreeSet<Arc<str>>,
+    /// The named store of each node that has a generated name.
+    pub(crate) named_stores: BTreeMap<Arc<str>, Arc<str>>,
 }
 
 impl DropRules {
+    /// Returns the name by which the user knows a node.
+    fn known_name<'a>(&'a self, node: &'a str) -> &'a str {
+        self.named_stores.get(node).map_or(node, |store| store)
+    }
+
     fn is_unskippable(&self, failure: Failure<'_>) -> bool {
         failure.node.is_some_and(|node| self.unskippable.contains(node))
     }
@@ -159,10 +179,23 @@ impl DropRules {
 /// Fails if the record has no bytes, or if its topic does not accept it.
 #[cold]
 pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
-    let topic = cx.dead_letter_topic();
-    match (loss.destination, topic) {
+    for _ in 0..loss.windows.len().max(1) {
+        cx.count(loss.counter, loss.reason);
+    }
+    let mut destination = loss.destination;
+    if let Destination::BadRecords(failure) = destination {
+        for outlet in cx.bad_record_outlets() {
+            let letter = cx.default_dead_letter(Arc::clone(&cx.current.topic), failure.class, failure.message);
+            cx.write_loss(&loss, letter, Target::BadRecords(outlet))?;
+        }
+        if !cx.reads_bad_records() {
+            destination = Destination::DeadLetters(failure);
+        }
+    }
+    match (destination, cx.dead_letter_topic()) {
+        (Destination::Handled, _) => return Ok(()),
         (Destination::DroppedRecords, Some(topic)) if cx.writes_drops() => {
-            let letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss));
+            let letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss, &cx.drops.rules));
             cx.write_loss(&loss, letter, Target::Dropped)?;
         }
         (Destination::DeadLetters(failure), Some(topic)) if cx.accepts_dead_letters() => {
@@ -170,15 +203,18 @@ pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
             let letter = cx.default_dead_letter(topic, failure.class, failure.message);
             cx.write_loss(&loss, letter, Target::Failed)?;
         }
-        (Destination::BadRecords(failure), _) => {
-            for outlet in cx.bad_record_outlets() {
-                let letter = cx.default_dead_letter(Arc::clone(&cx.current.topic), failure.class, failure.message);
-                cx.write_loss(&loss, letter, Target::BadRecords(outlet))?;
-            }
-        }
         _ => {}
     }
-    cx.count(loss.counter, loss.reason);
+    if let Origin::Part { lost, .. } = &mut cx.drops.origin
+        && loss.reason != DropReason::Outdated
+    {
+        *lost = Some(loss.reason);
+    }
+    match loss.counter {
+        Counter::Dropped | Counter::ByReason => cx.note_dropped(Some(loss.reason)),
+        Counter::Unpartitioned => cx.note_dropped(None),
+        Counter::None => {}
+    }
     Ok(())
 }
 
@@ -193,10 +229,11 @@ pub(super) enum Target {
     BadRecords(usize),
 }
 
-fn describe(loss: &Loss<'_>) -> String {
-    let cause = match (loss.reason, loss.window) {
-        (DropReason::Late, Some(_)) => "its window is closed",
-        (DropReason::Late, None) => "it is older than the grace period or the table's history",
+fn describe(loss: &Loss<'_>, rules: &DropRules) -> String {
+    let usual_cause = match (loss.reason, loss.windows) {
+        (DropReason::Late, [_]) => "its window is closed",
+        (DropReason::Late, [_, ..]) => "its windows are closed",
+        (DropReason::Late, []) => "it is older than the grace period or the table's history",
         (DropReason::Expired, _) => "it is older than the store's history",
         (DropReason::NullKey, _) => "its key is null",
         (DropReason::NullValue, _) => "its value is null",
@@ -204,7 +241,8 @@ fn describe(loss: &Loss<'_>) -> String {
         (DropReason::NoPartition, _) => "the partitioner chose no partition",
         (reason, _) => reason.name(),
     };
-    let node = loss.node.unwrap_or("a processor");
+    let cause = loss.cause.unwrap_or(usual_cause);
+    let node = loss.node.map_or("a processor", |node| rules.known_name(node));
     format!("{}: {node} dropped the record, because {cause}", loss.reason)
 }
 
@@ -289,33 +327,44 @@ impl TaskContext {
         false
     }
 
-    fn has_input_bytes(&self) -> bool {
-        self.drops.origin == Origin::Input && self.current.raw.is_some()
-    }
-
-    /// Writes a dead letter with the record's bytes as they were last serialized, now or when the release of its row ends.
+    /// Writes a dead letter with the record's bytes as they were last serialized.
     fn write_loss(&mut self, loss: &Loss<'_>, letter: DeadLetter, target: Target) -> ProcessResult {
-        let unwritten = Unwritten {
+        let by_time = |window: &Window| (window.start_ms, window.end_ms);
+        let windows = loss.windows.iter().copied();
+        let mut unwritten = Unwritten {
             letter,
             target,
             place: self.current.without_raw(),
             details: DropDetails {
-                operator: loss.node.map(str::to_owned),
+                operator: loss.node.map(|node| self.drops.rules.known_name(node).to_owned()),
                 reason: Some(loss.reason),
-                window: loss.window,
+                window: windows.clone().min_by_key(by_time),
+                last_window: windows.max_by_key(by_time).filter(|_| loss.windows.len() > 1),
                 released_by: None,
             },
+            row: None,
         };
-        if self.has_input_bytes() {
-            return self.send_loss(unwritten);
+        if let Some(serialize) = loss.serialize
+            && (!self.has_bytes() || matches!(self.drops.origin, Origin::Part { .. }))
+        {
+            unwritten.row = serialize(&unwritten.letter.topic);
         }
-        if self.drops.origin == Origin::Released {
-            self.drops.unwritten.push(unwritten);
-            return Ok(());
+        self.send_or_defer(unwritten, loss.node.unwrap_or_default())
+    }
+
+    /// Sends a dead letter now, or when the release of its row or part ends.
+    pub(super) fn send_or_defer(&mut self, unwritten: Unwritten, node: &str) -> ProcessResult {
+        match self.drops.origin {
+            Origin::Input if self.has_bytes() => self.send_loss(unwritten),
+            Origin::Released | Origin::Part { .. } => {
+                self.drops.unwritten.push(unwritten);
+                Ok(())
+            }
+            Origin::Input | Origin::Unknown | Origin::Repeated => {
+                let row = unwritten.row.clone();
+                self.send_with_rows(unwritten, node, row.as_slice())
+            }
         }
-        let row = loss.serialize.and_then(|serialize| serialize(&unwritten.letter.topic));
-        let rows = Vec::from_iter(row);
-        self.send_with_rows(unwritten, loss.node.unwrap_or_default(), &rows)
     }
 
     /// Sends one dead letter for each row. Fails if there are none.
@@ -366,6 +415,7 @@ impl TaskContext {
             target,
             place,
             details,
+            ..
         } = unwritten;
         let is_bad_record = matches!(target, Target::BadRecords(_));
         if details.released_by.is_some() || !is_bad_record {

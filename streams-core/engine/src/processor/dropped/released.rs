@@ -4,7 +4,7 @@
 
 use super::loss::Target;
 use crate::Window;
-use crate::dead_letters::DropDetails;
+use crate::dead_letters::{DropDetails, DropReason};
 use crate::error::ProcessResult;
 use crate::processor::{DeadLetter, GuardedSerde, RecordContext, TaskContext};
 use crate::serde::Serde;
@@ -17,6 +17,13 @@ pub(crate) enum Origin {
     Input,
     /// In the row that is being released.
     Released,
+    /// It is one of the [parts](super::parts) of a record.
+    Part {
+        /// Whether that record stems from the current input record.
+        is_of_input: bool,
+        /// Why the part went missing downstream, if it did.
+        lost: Option<DropReason>,
+    },
     /// Nowhere, because a user's processor has held the record.
     Unknown,
     /// It is a row whose failures have already been reported.
@@ -30,6 +37,8 @@ pub(super) struct Unwritten {
     pub(super) target: Target,
     pub(super) place: RecordContext,
     pub(super) details: DropDetails,
+    /// The record as the node that dropped it has serialized it, if its other bytes may not do.
+    pub(super) row: Option<RowBytes>,
 }
 
 /// The serialized form of a released row.
@@ -96,6 +105,25 @@ pub fn repeat_user_code<R>(cx: &mut TaskContext, work: impl FnOnce(&mut TaskCont
 }
 
 impl TaskContext {
+    /// Returns whether the record that is being forwarded stems from the current input record, whose bytes handlers are passed.
+    pub(super) fn has_input_bytes(&self) -> bool {
+        let is_of_input = matches!(
+            self.drops.origin,
+            Origin::Input | Origin::Part { is_of_input: true, .. }
+        );
+        is_of_input && self.current.raw.is_some()
+    }
+
+    /// Returns whether the input, or a node upstream, supplies the bytes of the record that is being forwarded.
+    #[inline]
+    pub(in crate::processor) fn has_bytes(&self) -> bool {
+        match self.drops.origin {
+            Origin::Input => self.current.raw.is_some(),
+            Origin::Released | Origin::Part { .. } => true,
+            Origin::Unknown | Origin::Repeated => false,
+        }
+    }
+
     pub(crate) fn repeats_user_code(&self) -> bool {
         self.drops.origin == Origin::Repeated
     }
