@@ -326,7 +326,7 @@ mod tests {
         let hours = builder
             .stream_with("usage", by_value)
             .group_by_key()
-            .windowed_by(TimeWindows::of(HOUR));
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
         let counts = hours
             .emit_strategy(EmitStrategy::OnWindowClose)
             .count("hours")

@@ -81,6 +81,9 @@ pub struct AppArgs {
     /// With --events: sort each topic by event time first
     #[arg(long, requires = "events")]
     pub(crate) sort: bool,
+    /// With --events: do not close the windows and join buffers that are open at the end of the files
+    #[arg(long, requires = "events")]
+    pub(crate) leave_open: bool,
     /// In memory: set a topic's partition count, or create one that the topology chooses per record; can be repeated
     #[arg(long, value_name = "TOPIC[:PARTITIONS]", conflicts_with = "bootstrap", value_parser = topic)]
     pub(crate) topic: Vec<(String, i32)>,

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use streams_core::config;
-use streams_core::test_driver::broker_of;
+use streams_core::test_driver::{LeftOut, broker_of, left_out};
 use streams_core::topology::check_config;
 use streams_dsl::{
     BoxError, DriverOptions, FailedRecord, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
@@ -210,12 +210,15 @@ impl InMemory {
         for hook in self.after {
             hook(&mut run).map_err(AppError::failed)?;
         }
-        let (dropped, retrying) = (run.driver.dropped_records(), waiting_retry_topic(&run.driver));
+        if !args.events.is_empty() && !args.leave_open {
+            run.close_windows()?;
+        }
+        let (left_out, retrying) = (left_out(&run.driver), waiting_retry_topic(&run.driver));
         for record in run.driver.read_all(&dead_letters) {
             letters.add(FailedRecord::of(None, None, record.timestamp_ms, &record.headers));
         }
         letters.print(&run);
-        let dropped = dropped.max(letters.records);
+        let dropped = left_out.dropped.max(letters.records);
         let remedy = if (letters.has_late || letters.records == 0) && !args.sort {
             "; if the file is not in the order of event time, add --sort"
         } else {
@@ -226,6 +229,9 @@ impl InMemory {
             None => output::print(&run, &outputs),
         };
         run.notes.iter().for_each(|text| note(text));
+        if !args.events.is_empty() {
+            note_left_out(left_out);
+        }
         reported.map_err(AppError::failed)?;
         run.failure.map_or(Ok(()), |message| Err(AppError::failed(message)))?;
         if let Some(topic) = retrying.filter(|_| !args.events.is_empty()) {
@@ -238,6 +244,23 @@ impl InMemory {
                 "{dropped} record(s) were dropped or dead-lettered, so the output is incomplete{remedy}"
             ))),
         }
+    }
+}
+
+/// Reports the records that the topology has left out by design, because that is easily overlooked.
+fn note_left_out(left_out: LeftOut) {
+    let LeftOut {
+        unmatched, unbranched, ..
+    } = left_out;
+    if unmatched > 0 {
+        note(&format!(
+            "{unmatched} record(s) found no row in an inner join, and have no result; a left join would keep them"
+        ));
+    }
+    if unbranched > 0 {
+        note(&format!(
+            "{unbranched} record(s) matched no branch of a split, and have no result; a default branch would keep them"
+        ));
     }
 }
 

@@ -1,4 +1,4 @@
-//! The declarations that `streams-metering` needs.
+//! The declarations that `streams-metering` and this workspace's tests need.
 //!
 //! **This module is internal, and may change in any release.**
 
@@ -36,4 +36,9 @@ pub fn side_output_with<K: 'static, V: 'static, KS: 'static, VS: 'static>(
     when_unread: WhenUnread<KS, VS>,
 ) -> KStream<KS, VS> {
     stream.side_output_with(output, when_unread)
+}
+
+/// Lets a topology start although it has one of the traps that Java accepts, for the comparison with Java.
+pub fn accept_traps(builder: &StreamsBuilder) {
+    builder.shared.with(|graph| graph.refusals.clear());
 }

@@ -17,6 +17,8 @@
 //! # Ok::<(), TopologyError>(())
 //! ```
 
+pub use std::time::Duration;
+
 pub use crate::serdes::{DefaultSerde, Json, Serde, SerdeError, SessionWindowed, TimeWindowed};
 pub use crate::{
     AutoOffsetReset, CogroupedKStream, Direction, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, KeyValueStore,

@@ -34,7 +34,9 @@ fn topology() -> Topology {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     grouped.reduce(|_, new, sum| sum + new, "sums");
-    grouped.windowed_by(TimeWindows::of(MINUTE)).count("minutes");
+    grouped
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
+        .count("minutes");
     builder.build().unwrap()
 }
 
@@ -159,7 +161,7 @@ fn key_query_returns_json_rows_or_none_if_absent() {
 #[test]
 fn calendar_windows_are_found_by_key() {
     let builder = StreamsBuilder::new();
-    let days = CalendarWindows::of(Calendar::days("UTC"));
+    let days = CalendarWindows::of(Calendar::days("UTC")).grace(Duration::ZERO);
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     grouped.windowed_by(days).count("days");
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();

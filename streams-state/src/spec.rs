@@ -11,6 +11,8 @@ pub struct StoreSpec {
     pub kind: StoreKind,
     /// `true`: RocksDB; `false`: memory, restored from the beginning of its changelog at each start.
     pub persistent: bool,
+    /// Whether it has a changelog of its own, which has every row that the store has accepted and no other.
+    pub has_own_changelog: bool,
 }
 
 /// Layout of a store's keys.
@@ -74,6 +76,7 @@ impl StoreSpec {
             name: name.into(),
             kind: StoreKind::KeyValue,
             persistent: true,
+            has_own_changelog: false,
         }
     }
 
@@ -91,6 +94,7 @@ impl StoreSpec {
             name: name.into(),
             kind,
             persistent: true,
+            has_own_changelog: false,
         }
     }
 
@@ -106,6 +110,7 @@ impl StoreSpec {
             name: name.into(),
             kind,
             persistent: true,
+            has_own_changelog: false,
         }
     }
 
@@ -127,6 +132,7 @@ impl StoreSpec {
             name: name.into(),
             kind,
             persistent: true,
+            has_own_changelog: false,
         }
     }
 
@@ -137,6 +143,7 @@ impl StoreSpec {
             name: name.into(),
             kind: StoreKind::Expiring { default_ttl_ms },
             persistent: true,
+            has_own_changelog: false,
         }
     }
 

@@ -175,20 +175,17 @@ impl<S: KeyValueStore> Versioned<S> {
         Ok(VersionPut::Latest)
     }
 
-    /// Applies a changelog record. A repaired one is accepted even if it is older than the history, because it can still be its
-    /// key's latest version.
-    pub(crate) fn restore(&mut self, record: &RestoredVersion<'_>) -> Result<VersionPut, StateError> {
-        let latest_ms = self.latest_ms;
-        if record.is_repaired {
-            self.latest_ms = 0;
+    /// Applies a changelog record. One that `was_accepted` before is accepted even if it is older than the history, because it
+    /// can still be its key's latest version. Returns whether that was the case.
+    pub(crate) fn restore(&mut self, record: &RestoredVersion<'_>, was_accepted: bool) -> Result<bool, StateError> {
+        let times_ms = (record.known_ms.max(0), record.from_ms.max(0));
+        if self.put_scheduled(record.key, times_ms, record.value)? != VersionPut::Expired || !was_accepted {
+            return Ok(false);
         }
-        let put = self.put_scheduled(
-            record.key,
-            (record.known_ms.max(0), record.from_ms.max(0)),
-            record.value,
-        );
+        let latest_ms = std::mem::replace(&mut self.latest_ms, 0);
+        let put = self.put_scheduled(record.key, times_ms, record.value);
         self.latest_ms = latest_ms;
-        put
+        put.map(|_| true)
     }
 
     /// Inserts a version into the history. Returns the end of its validity.

@@ -18,7 +18,7 @@ pub(super) fn measure(app: &str, input: &str, output: &str) -> anyhow::Result<()
         );
         match has_windows {
             true => grouped
-                .windowed_by(TimeWindows::of(Duration::from_secs(60)))
+                .windowed_by(TimeWindows::of(Duration::from_secs(60)).grace(Duration::ZERO))
                 .count("counts")
                 .to_stream()
                 .to(output),

@@ -33,7 +33,7 @@ fn an_hour_before_the_first_price_has_no_amount() -> Result<(), BoxError> {
 
 #[test]
 fn the_sample_prints_what_the_readme_shows() -> Result<(), BoxError> {
-    for flags in [&[][..], &["--crash"], &["--events", "events.jsonl"]] {
+    for flags in [&[][..], &["--crash"], &["--events", "events.jsonl", "--leave-open"]] {
         let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_invoices"));
         let output = program.args(flags).env_clear().output()?;
         assert!(output.status.success(), "{output:?}");
@@ -41,6 +41,15 @@ fn the_sample_prints_what_the_readme_shows() -> Result<(), BoxError> {
         let shown = format!("$ cargo run -p invoices\n{}```", String::from_utf8(output.stdout)?);
         assert!(include_str!("../../../README.md").contains(&shown), "{shown}");
     }
+    Ok(())
+}
+
+#[test]
+fn the_end_of_a_file_closes_the_last_hour() -> Result<(), BoxError> {
+    let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_invoices"));
+    let output = program.args(["--events", "events.jsonl"]).env_clear().output()?;
+    let printed = String::from_utf8(output.stdout)?;
+    assert!(printed.ends_with("12:00  acme   6 units  30 cents\n"), "{printed}");
     Ok(())
 }
 

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use streams_core::progress_bar::ProgressBar;
-use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker, process_backlog};
+use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker, close_windows, process_backlog};
 use streams_dsl::{BoxError, DriverOptions, Error, StreamsConfig, TopicPartition, Topology, TopologyTestDriver};
 
 use super::dead_letters::DeadLetters;
@@ -137,6 +137,10 @@ impl EventsRun {
             )),
         }
         Ok(run)
+    }
+
+    pub(super) fn close_windows(&mut self) -> Result<(), AppError> {
+        close_windows(&mut self.driver).map_err(|error| self.located(&error))
     }
 
     /// Returns the driver, to read its stores or to pipe more records. After more than 32 MiB of events, its topics are

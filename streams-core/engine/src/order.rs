@@ -10,6 +10,9 @@ pub(crate) use timelines::{MaxLeads, Timeline, Timelines};
 /// A delay or hold without a known bound.
 pub(crate) const UNBOUNDED: i64 = i64::MAX;
 
+/// Source time never gets further ahead than this, so that it cannot overflow a window downstream.
+pub(crate) const CENTURY_MS: i64 = 36_525 * 86_400_000;
+
 /// How a topology is ordered. Topic names are full names.
 #[derive(Debug, Default)]
 pub(crate) struct OrderPlan {

@@ -14,7 +14,7 @@ use crate::serdes::Chosen;
 /// let builder = StreamsBuilder::new();
 /// let (orders, payments) = (builder.stream::<String, i64>("orders"), builder.stream::<String, i64>("payments"));
 /// let how = StreamJoined::named("paid").store_named("paid");
-/// orders.join_with(&payments, |_order, price, paid| price - paid, JoinWindows::of(5 * MINUTE), how).to("open");
+/// orders.join_with(&payments, |_order, price, paid| price - paid, JoinWindows::of(5 * MINUTE).grace(Duration::ZERO), how).to("open");
 /// assert!(builder.build()?.describe().contains("Processor: paid-this-windowed (stores: [paid-this-join-store])"));
 /// # Ok::<(), streams_dsl::TopologyError>(())
 /// ```

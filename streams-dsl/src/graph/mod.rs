@@ -7,6 +7,7 @@ mod joins;
 mod node;
 mod optimize;
 mod role;
+mod traps;
 mod windows;
 mod write;
 
@@ -25,6 +26,7 @@ pub(crate) use node::{
 };
 pub(crate) use role::{Role, Suppression};
 pub(crate) use streams_core::topology::timing::{Delay, Lookups, Timing};
+pub(crate) use traps::TableLookup;
 
 /// The recorded graph, shared by the builder and all handles.
 #[derive(Clone, Default)]
@@ -67,6 +69,8 @@ pub(crate) struct Graph {
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
     /// Where `late` can attach a stream.
     pub(crate) late_outlets: Vec<LateOutlet>,
+    /// Why the topology must not start, although it can be built and described.
+    pub(crate) refusals: Vec<String>,
     /// The problems found so far.
     pub(crate) findings: Vec<TopologyError>,
 }

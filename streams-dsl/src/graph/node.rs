@@ -89,6 +89,10 @@ pub(crate) struct NodeFlags {
     pub(crate) regroups_table: bool,
     /// What the program must choose for this step before it can start. The text follows the node's name.
     pub(crate) open_choice: Option<&'static str>,
+    /// It turns the changes of its parent, a table, into a stream.
+    pub(crate) streams_table: bool,
+    /// The program has called `as_events` on its stream.
+    pub(crate) counts_as_events: bool,
     /// It is a table's `filter` or `map_values`.
     pub(crate) is_row_function: bool,
     /// The node may change values, so a downstream repartition cannot move above it.

@@ -1,6 +1,6 @@
 //! From the recorded steps to a topology, in Java's order (`InternalStreamsBuilder.buildAndOptimizeTopology`).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use streams_core::topology::timing::{Versions, add_operator};
@@ -63,16 +63,14 @@ impl Graph {
     }
 
     fn refuse_open_choices(&self, topology: &mut Topology) {
+        let mut messages = BTreeSet::from_iter(self.refusals.iter().cloned());
         for node in &self.nodes {
             if let Some(choice) = node.flags.open_choice {
-                attach(
-                    topology,
-                    Arc::new(Refusal {
-                        message: format!("{} {choice}", node.name),
-                        only_in: None,
-                    }),
-                );
+                messages.insert(format!("{} {choice}", node.name));
             }
+        }
+        for message in messages {
+            attach(topology, Arc::new(Refusal { message, only_in: None }));
         }
     }
 

@@ -15,7 +15,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
-    ///     let grouped = b.stream::<String, i64>("in").group_by_key().windowed_by(TimeWindows::of(HOUR));
+    ///     let grouped = b.stream::<String, i64>("in").group_by_key().windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
     ///     // A zero deletes the sum.
     ///     grouped.aggregate_opt(|_, n, sum: Option<i64>| (*n != 0).then(|| sum.unwrap_or(0) + n), "sums").to_stream().to("out")
     /// })
@@ -40,7 +40,7 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
-    ///     let visits = b.stream::<String, i64>("in").group_by_key().windowed_by(SessionWindows::of(MINUTE));
+    ///     let visits = b.stream::<String, i64>("in").group_by_key().windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO));
     ///     // A zero ends a visit without a result.
     ///     let add = |_: &String, n: &i64, sum: Option<i64>| (*n != 0).then(|| sum.unwrap_or(0) + n);
     ///     visits.aggregate_opt(add, |_, one, other| Some(one + other), "visits").to_stream().to("out")

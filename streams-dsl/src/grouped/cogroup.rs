@@ -138,8 +138,8 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
     /// run(|b| {
     ///     let (bought, sold) = (b.stream::<String, i64>("bought"), b.stream::<String, i64>("sold"));
     ///     let both = bought.group_by_key().cogroup(|_, n, sum: i64| sum + n).cogroup(&sold.group_by_key(), |_, n, sum| sum - n);
-    ///     both.windowed_by(TimeWindows::of(HOUR)).aggregate(|| 0, "hourly-stock").to_stream().to("hourly");
-    ///     both.windowed_by(SessionWindows::of(MINUTE)).aggregate(|| 0, |_, a, b| a + b, "sessions").to_stream().to("sessions")
+    ///     both.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO)).aggregate(|| 0, "hourly-stock").to_stream().to("hourly");
+    ///     both.windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO)).aggregate(|| 0, |_, a, b| a + b, "sessions").to_stream().to("sessions")
     /// })
     /// .pipe("bought", [("tea", 5, at(0))])
     /// .pipe("sold", [("tea", 2, at(1))])
@@ -277,6 +277,10 @@ impl<K, A> CogroupWindows<K, A> for TimeWindows {
     type Windowed = TimeWindowedCogroupedKStream<K, A>;
 
     fn window(self, cogrouped: &CogroupedKStream<K, A>) -> Self::Windowed {
+        cogrouped
+            .first
+            .builder()
+            .with(|graph| graph.refuse_missing_grace("TimeWindows", self.lacks_grace()));
         TimeWindowedCogroupedKStream {
             cogrouped: cogrouped.clone(),
             windows: WindowKind::Time(self),
@@ -289,6 +293,10 @@ impl<K, A> CogroupWindows<K, A> for CalendarWindows {
     type Windowed = TimeWindowedCogroupedKStream<K, A>;
 
     fn window(self, cogrouped: &CogroupedKStream<K, A>) -> Self::Windowed {
+        cogrouped
+            .first
+            .builder()
+            .with(|graph| graph.refuse_missing_grace("CalendarWindows", self.lacks_grace()));
         TimeWindowedCogroupedKStream {
             cogrouped: cogrouped.clone(),
             windows: WindowKind::Calendar(self),
@@ -301,6 +309,10 @@ impl<K, A> CogroupWindows<K, A> for SlidingWindows {
     type Windowed = TimeWindowedCogroupedKStream<K, A>;
 
     fn window(self, cogrouped: &CogroupedKStream<K, A>) -> Self::Windowed {
+        cogrouped
+            .first
+            .builder()
+            .with(|graph| graph.refuse_missing_grace("SlidingWindows", self.lacks_grace()));
         TimeWindowedCogroupedKStream {
             cogrouped: cogrouped.clone(),
             windows: WindowKind::Sliding(self),
@@ -313,6 +325,10 @@ impl<K, A> CogroupWindows<K, A> for SessionWindows {
     type Windowed = SessionWindowedCogroupedKStream<K, A>;
 
     fn window(self, cogrouped: &CogroupedKStream<K, A>) -> Self::Windowed {
+        cogrouped
+            .first
+            .builder()
+            .with(|graph| graph.refuse_missing_grace("SessionWindows", self.lacks_grace()));
         SessionWindowedCogroupedKStream {
             cogrouped: cogrouped.clone(),
             windows: self,

@@ -71,7 +71,7 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
-    ///     let hours = b.stream::<String, i64>("latencies").group_by_key().windowed_by(TimeWindows::of(HOUR));
+    ///     let hours = b.stream::<String, i64>("latencies").group_by_key().windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
     ///     let medians = hours.collect(
     ///         |_hour, values| {
     ///             let mut sorted: Vec<i64> = values.collect();
@@ -254,6 +254,9 @@ impl<V: 'static> Collection<V> {
                 &[counts.node],
                 Processor::using(factory, uses, Timing::immediate(Lookups::None)),
             );
+            if let Some(added) = graph.node_mut(node) {
+                added.flags.streams_table = true;
+            }
             graph.late_outlets.push(LateOutlet {
                 result: node,
                 input: grouped.stream.node,

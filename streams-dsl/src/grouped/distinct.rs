@@ -89,7 +89,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
-    ///     let days = b.stream::<String, String>("logins").group_by_key().windowed_by(TimeWindows::of(DAY));
+    ///     let days = b.stream::<String, String>("logins").group_by_key().windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO));
     ///     days.count_distinct(|_tenant, user| user.clone(), "active").to_stream().to("active")
     /// })
     /// .pipe("logins", [("t", "u1", at(0)), ("t", "u1", at(1)), ("t", "u1", at(86_400_000))])

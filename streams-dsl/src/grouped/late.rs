@@ -56,7 +56,7 @@ impl<K: 'static, V: 'static> SessionWindowedKStream<K, V> {
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
-    ///     let visits = b.stream::<String, i64>("clicks").group_by_key().windowed_by(SessionWindows::of(10 * MILLISECOND));
+    ///     let visits = b.stream::<String, i64>("clicks").group_by_key().windowed_by(SessionWindows::of(10 * MILLISECOND).grace(Duration::ZERO));
     ///     let clicks = visits.count("clicks-by-visit");
     ///     visits.late(&clicks).to("late-clicks")
     /// })
@@ -78,7 +78,7 @@ impl<K: 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
     /// run(|b| {
     ///     let (bought, sold) = (b.stream::<String, i64>("bought").group_by_key(), b.stream::<String, i64>("sold").group_by_key());
     ///     let both = bought.cogroup(|_, n, sum: i64| sum + n).cogroup(&sold, |_, n, sum| sum - n);
-    ///     let hourly = both.windowed_by(TimeWindows::of(HOUR));
+    ///     let hourly = both.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
     ///     hourly.late(&hourly.aggregate(|| 0, "hourly-stock"), &sold).to("late-sales")
     /// })
     /// .pipe("sold", [("tea", 2, at(3_600_000)), ("tea", 5, at(0))])

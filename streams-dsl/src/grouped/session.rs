@@ -44,6 +44,10 @@ impl<K: 'static, V: 'static> WindowsOf<K, V> for SessionWindows {
     type Windowed = SessionWindowedKStream<K, V>;
 
     fn window(self, grouped: &KGroupedStream<K, V>) -> SessionWindowedKStream<K, V> {
+        grouped
+            .stream
+            .builder
+            .with(|graph| graph.refuse_missing_grace("SessionWindows", self.lacks_grace()));
         if let Some(problem) = self.problem() {
             grouped.stream.builder.with(|graph| graph.found(problem));
         }
@@ -90,7 +94,7 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
     ///     let clicks = b.stream::<String, i64>("clicks").group_by_key();
-    ///     clicks.windowed_by(SessionWindows::of(10 * SECOND)).count("visits").to_stream().to("visits-by-user")
+    ///     clicks.windowed_by(SessionWindows::of(10 * SECOND).grace(Duration::ZERO)).count("visits").to_stream().to("visits-by-user")
     /// })
     /// .pipe("clicks", [("ann", 1, at(0)), ("ann", 2, at(9_000)), ("ann", 3, at(19_001))])
     /// .gives("visits-by-user", [

@@ -222,6 +222,7 @@ pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added, lookups: Lookups)
         stored_by: vec![added.node],
         stores: vec![store],
         lookups,
+        is_latest: false,
         open: Arc::new(open),
     }
 }

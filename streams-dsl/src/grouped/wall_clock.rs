@@ -26,7 +26,7 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
-    ///     let minutes = b.stream::<String, i64>("usage").group_by_key().windowed_by(TimeWindows::of(MINUTE));
+    ///     let minutes = b.stream::<String, i64>("usage").group_by_key().windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     ///     let final_counts = minutes.emit_strategy(EmitStrategy::OnWindowClose).close_when_idle(10 * SECOND).count("counts");
     ///     final_counts.to_stream().to("counts-by-minute")
     /// })

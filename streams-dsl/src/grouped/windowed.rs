@@ -25,7 +25,7 @@ use crate::windows::{
 /// use streams_dsl::serdes::{Long, Utf8};
 ///
 /// let builder = StreamsBuilder::new();
-/// let clicks = builder.stream::<String, String>("clicks").group_by_key().windowed_by(TimeWindows::of(MINUTE));
+/// let clicks = builder.stream::<String, String>("clicks").group_by_key().windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
 /// clicks.count("clicks-by-minute").to_stream().to("counts");
 /// let mut driver = TopologyTestDriver::new(&builder.build()?, DriverOptions::default())?;
 /// TestInput::<String, String>::of("clicks").pipe(&mut driver, "ann", "home".to_owned(), 61_000)?;
@@ -114,6 +114,10 @@ impl<K: 'static, V: 'static> WindowsOf<K, V> for TimeWindows {
     type Windowed = TimeWindowedKStream<K, V>;
 
     fn window(self, grouped: &KGroupedStream<K, V>) -> TimeWindowedKStream<K, V> {
+        grouped
+            .stream
+            .builder
+            .with(|graph| graph.refuse_missing_grace("TimeWindows", self.lacks_grace()));
         TimeWindowedKStream::of(grouped, WindowKind::Time(self), self.problem())
     }
 }
@@ -122,6 +126,10 @@ impl<K: 'static, V: 'static> WindowsOf<K, V> for CalendarWindows {
     type Windowed = TimeWindowedKStream<K, V>;
 
     fn window(self, grouped: &KGroupedStream<K, V>) -> TimeWindowedKStream<K, V> {
+        grouped
+            .stream
+            .builder
+            .with(|graph| graph.refuse_missing_grace("CalendarWindows", self.lacks_grace()));
         TimeWindowedKStream::of(grouped, WindowKind::Calendar(self), self.problem())
     }
 }
@@ -130,6 +138,10 @@ impl<K: 'static, V: 'static> WindowsOf<Zoned<K>, V> for ZonedWindows {
     type Windowed = TimeWindowedKStream<Zoned<K>, V>;
 
     fn window(self, grouped: &KGroupedStream<Zoned<K>, V>) -> Self::Windowed {
+        grouped
+            .stream
+            .builder
+            .with(|graph| graph.refuse_missing_grace("ZonedWindows", self.lacks_grace()));
         TimeWindowedKStream::of(grouped, WindowKind::Zoned(self, |key| &key.zone), None)
     }
 }
@@ -146,6 +158,10 @@ impl<K: 'static, V: 'static> WindowsOf<K, V> for SlidingWindows {
     type Windowed = TimeWindowedKStream<K, V>;
 
     fn window(self, grouped: &KGroupedStream<K, V>) -> TimeWindowedKStream<K, V> {
+        grouped
+            .stream
+            .builder
+            .with(|graph| graph.refuse_missing_grace("SlidingWindows", self.lacks_grace()));
         TimeWindowedKStream::of(grouped, WindowKind::Sliding(self), None)
     }
 }
@@ -203,7 +219,7 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// run(|b| {
     ///     b.stream::<String, i64>("usage")
     ///         .group_by_key()
-    ///         .windowed_by(TimeWindows::of(HOUR))
+    ///         .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
     ///         .emit_strategy(EmitStrategy::OnWindowClose)
     ///         .count("hourly")
     ///         .to_stream()

@@ -305,7 +305,9 @@ mod tests {
     #[test]
     fn cutoff_separates_exactly_the_records_that_miss_a_window() {
         let of = |size_ms: u32, advance_ms: u32| {
-            TimeWindows::of(size_ms * crate::MILLISECOND).advance_by(advance_ms * crate::MILLISECOND)
+            TimeWindows::of(size_ms * crate::MILLISECOND)
+                .advance_by(advance_ms * crate::MILLISECOND)
+                .grace(std::time::Duration::ZERO)
         };
         for windows in [of(10, 10), of(10, 5), of(10, 3).grace(4 * crate::MILLISECOND)] {
             for (stream_time_ms, time_ms) in (0..50).flat_map(|now| (0..=now).map(move |time| (now, time))) {

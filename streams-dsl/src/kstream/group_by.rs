@@ -34,6 +34,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Groups like [`group_by_key`](Self::group_by_key), with the settings in `grouped`.
     #[must_use]
     pub fn group_by_key_with(&self, grouped: Grouped<K, V>) -> KGroupedStream<K, V> {
+        self.builder.with(|graph| graph.refuse_grouped_updates(self.node));
         KGroupedStream {
             key: grouped.key.resolve(self.key.as_ref()),
             value: grouped.value.resolve(self.value.as_ref()),
@@ -83,5 +84,32 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             None => selected,
         };
         selected.group_by_key_with(grouped)
+    }
+
+    /// Declares that each record of this stream counts in an aggregation, even if it updates an earlier one.
+    ///
+    /// The start otherwise refuses to group the updates of a windowed table, because their sum would count a window once per
+    /// update. Use this for an aggregate that repeated updates do not change, such as a maximum. It adds no step.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let hours = b.stream::<String, i64>("usage").group_by_key().windowed_by(TimeWindows::of(HOUR).grace(MINUTE));
+    ///     let calls = hours.count("hourly-calls").values().as_events();
+    ///     calls.group_by(|hour, _| hour.key.clone()).reduce(|_, calls, most| most.max(*calls), "peaks").values().to("peak-calls")
+    /// })
+    /// .pipe("usage", [("ann", 7, at(0)), ("ann", 7, at(1))])
+    /// .gives("peak-calls", [("ann", 1, at(0)), ("ann", 2, at(1))]);
+    /// ```
+    ///
+    /// Not in Java, which accepts any stream.
+    #[must_use]
+    pub fn as_events(&self) -> Self {
+        self.builder.with(|graph| {
+            if let Some(node) = graph.node_mut(self.node) {
+                node.flags.counts_as_events = true;
+            }
+        });
+        self.clone()
     }
 }

@@ -32,7 +32,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
     ///     let (orders, payments) = (b.stream::<String, i64>("orders"), b.stream::<String, i64>("payments"));
-    ///     orders.join(&payments, |_order, price, paid| price - paid, JoinWindows::of(5 * MINUTE)).to("open")
+    ///     orders.join(&payments, |_order, price, paid| price - paid, JoinWindows::of(5 * MINUTE).grace(Duration::ZERO)).to("open")
     /// })
     /// .pipe("orders", [("o1", 50, at(0))])
     /// .pipe("payments", [("o1", 20, at(60_000)), ("o2", 9, at(61_000)), ("o1", 30, at(300_001))])
@@ -82,7 +82,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// run(|b| {
     ///     let (orders, payments) = (b.stream::<String, i64>("orders"), b.stream::<String, i64>("payments"));
     ///     let open = |_order: &String, price: &i64, paid: Option<&i64>| price - paid.unwrap_or(&0);
-    ///     orders.left_join(&payments, open, JoinWindows::of(5 * MINUTE)).to("open")
+    ///     orders.left_join(&payments, open, JoinWindows::of(5 * MINUTE).grace(Duration::ZERO)).to("open")
     /// })
     /// .pipe("orders", [("o1", 50, at(0)), ("o2", 10, at(1))])
     /// .pipe("payments", [("o1", 20, at(60_000))])
@@ -133,7 +133,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// run(|b| {
     ///     let (out, back) = (b.stream::<String, i64>("out"), b.stream::<String, i64>("back"));
     ///     let sum = |_tail: &String, out: Option<&i64>, back: Option<&i64>| out.unwrap_or(&0) + back.unwrap_or(&0);
-    ///     out.outer_join(&back, sum, JoinWindows::of(5 * SECOND)).to("trips")
+    ///     out.outer_join(&back, sum, JoinWindows::of(5 * SECOND).grace(Duration::ZERO)).to("trips")
     /// })
     /// .pipe("out", [("n1", 1, at(10_000))])
     /// .pipe("back", [("n2", 2, at(2_000)), ("n1", 4, at(15_000)), ("n3", 8, at(20_001))])
@@ -183,6 +183,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             self.builder
                 .with(|graph| graph.found("cannot join streams from different builders"));
         }
+        self.builder
+            .with(|graph| graph.refuse_missing_grace("JoinWindows", windows.lacks_grace()));
         if let Some(problem) = windows.problem() {
             self.builder.with(|graph| graph.found(problem));
         }

@@ -1,5 +1,6 @@
 //! Joins of a stream with a global table.
 
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -168,8 +169,9 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
         if null_key && !self.is_left {
             return lose(cx, Loss::new(&self.name, DropReason::NullKey));
         }
+        let is_miss = Cell::new(false);
         let join = |row: Option<&VG>| {
-            self.meter.joined(row.is_some() || null_key);
+            is_miss.set(row.is_none() && !null_key);
             catch_user(|| (self.joiner)(record.key, record.value, row))?
         };
         let joined = if null_key {
@@ -177,6 +179,10 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
         } else {
             join_row(cx, &*self.rows, (&selected, record.timestamp_ms), &join)?
         };
+        self.meter.joined(!is_miss.get());
+        if is_miss.get() && !self.is_left {
+            cx.counters.unmatched_records += 1;
+        }
         match operator::try_user(cx, &self.name, || joined)? {
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
             Some(None) | None => Ok(()),

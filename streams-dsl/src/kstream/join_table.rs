@@ -17,7 +17,7 @@ use super::join_grace::{self, Grace};
 use super::table_key::TableKey;
 use super::{KStream, Keys};
 use crate::config::Joined;
-use crate::graph::{Processor, Timing};
+use crate::graph::{Processor, TableLookup, Timing};
 use crate::ktable::{KTable, TableView};
 use crate::names::NameKind;
 use crate::node::lose_record;
@@ -61,7 +61,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///     let prices = b.table::<String, i64>("prices");
     ///     b.stream::<String, i64>("usage")
     ///         .group_by_key()
-    ///         .windowed_by(TimeWindows::of(HOUR))
+    ///         .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
     ///         .reduce(|_customer, units, sum| sum + units, "hourly-usage")
     ///         .to_stream()
     ///         .join_table(&prices, |_hour, units, price| units.unwrap_or_default() * price)
@@ -164,7 +164,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let (key_serde, same_builder) = (Arc::clone(&key), self.builder.same_as(&table.builder));
         let history_ms = self.builder.with(|graph| graph.history_ms(&stored_by));
         let is_versioned = history_ms.is_some();
-        let history = stores.first().filter(|_| is_versioned).cloned();
+        let is_latest = view.is_latest;
+        let history = stores.first().filter(|_| is_versioned && !is_latest).cloned();
         let grace = joined.grace.map(|grace| Grace {
             grace_ms: millis(grace),
             key: Arc::clone(&key),
@@ -182,6 +183,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 joiner: Arc::clone(&joiner),
                 meter: builder.meter(),
                 is_left,
+                is_latest,
             };
             match (&grace, buffer) {
                 (Some(grace), Some(buffer)) => grace.before(builder, buffer, join),
@@ -209,6 +211,14 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                     "join `{name}` has a grace period of {grace_ms} ms, but its table's history retention is only \
                      {history_ms} ms; pass at least the grace period to `Materialized::versioned`"
                 ));
+            }
+            if same_builder && !is_latest {
+                graph.refuse_rows_of_another_time(&TableLookup {
+                    join: &name,
+                    stream: stream.node,
+                    table: table.node,
+                    history_ms,
+                });
             }
             graph.copartitions.push(sources.clone());
             let kind = if with_grace {
@@ -254,6 +264,8 @@ struct TableJoin<K, V, KT, VT, V2> {
     joiner: Arc<Joiner<K, V, VT, V2>>,
     meter: Rc<NodeMeter>,
     is_left: bool,
+    /// Whether a versioned table is read as of the task's stream time instead of the record's.
+    is_latest: bool,
 }
 
 impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for TableJoin<K, V, KT, VT, V2> {
@@ -271,12 +283,11 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         let joined = if null_key {
             join(None)
         } else {
-            join_row(
-                cx,
-                &*self.rows,
-                (TableKey::<KT>::table_key(record.key), record.timestamp_ms),
-                &join,
-            )?
+            let mut time_ms = record.timestamp_ms;
+            if self.is_latest {
+                time_ms = time_ms.max(cx.stream_time_ms());
+            }
+            join_row(cx, &*self.rows, (TableKey::<KT>::table_key(record.key), time_ms), &join)?
         };
         self.meter.joined(!is_miss.get());
         if let (Some(store), true) = (&self.history, is_miss.get())
@@ -289,6 +300,8 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
             if cx.processing_order() != ProcessingOrder::Arrival {
                 return Ok(());
             }
+        } else if is_miss.get() && !self.is_left {
+            cx.counters.unmatched_records += 1;
         }
         match operator::try_user(cx, &self.name, || joined)? {
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),

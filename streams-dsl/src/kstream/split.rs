@@ -144,6 +144,7 @@ impl<K, V> Downstream<K, V> for Split<K, V> {
                 return self.children.forward_to(child, cx, record);
             }
         }
+        cx.counters.unbranched_records += 1;
         Ok(())
     }
 

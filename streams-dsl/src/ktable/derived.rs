@@ -125,6 +125,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             stored_by,
             stores,
             lookups: self.view.lookups,
+            is_latest: self.view.is_latest,
             open: Arc::new(open),
         }
     }

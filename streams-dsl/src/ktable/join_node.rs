@@ -143,6 +143,7 @@ impl<K: 'static, V: Clone + 'static, VO: 'static, V2: 'static> JoinedView<K, V, 
             stored_by,
             stores,
             lookups,
+            is_latest: false,
             open: Arc::new(open),
         }
     }

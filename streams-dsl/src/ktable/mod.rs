@@ -98,6 +98,34 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         self
     }
 
+    /// Returns this table for a stream-table join that looks up the current row, whatever the time of the stream's record.
+    ///
+    /// The start otherwise refuses to join final results with a table whose history does not cover their window, because an hour
+    /// would get the price of the time at which it closes. The current row is right for a table of names, for example. It adds no
+    /// step, and keeps the table's rows.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let names = b.table::<String, String>("names");
+    ///     let hours = b.stream::<String, i64>("usage").group_by_key().windowed_by(TimeWindows::of(HOUR).grace(MINUTE));
+    ///     let calls = hours.emit_strategy(EmitStrategy::OnWindowClose).count("calls").values();
+    ///     calls.join_table(&names.latest(), |_, calls, name| format!("{name}: {calls}")).to("report")
+    /// })
+    /// .pipe("usage", [("c1", 7, at(0))])
+    /// .pipe("names", [("c1", "Acme", at(1_000))])
+    /// .pipe("usage", [("c1", 7, at(7_200_000))])
+    /// .gives("report", [(window("c1", 0), "Acme: 1", at(0))]);
+    /// ```
+    ///
+    /// Not in Java, where an unversioned table always gives its current row.
+    #[must_use]
+    pub fn latest(&self) -> Self {
+        let mut table = self.clone();
+        table.view.is_latest = true;
+        table
+    }
+
     /// Returns the key serde and a store in which rows are looked up.
     pub(crate) fn stored_key(&self) -> (&SharedSerde<K>, Option<&str>) {
         (&self.key, self.view.stores.first().map(|store| &**store))

@@ -29,7 +29,11 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let factory = factory::<K, Change<V>, K, Option<V>, _>(ToStream);
         let node = self.builder.with(|graph| {
             let name = graph.names.node(NameKind::ToStream, None);
-            graph.add(name, &[self.node], Processor::stateless(factory))
+            let node = graph.add(name, &[self.node], Processor::stateless(factory));
+            if let Some(added) = graph.node_mut(node) {
+                added.flags.streams_table = true;
+            }
+            node
         });
         self.updates_at(node)
     }

@@ -335,6 +335,7 @@ fn transformed_view<K: 'static, V: Clone + 'static, V2: 'static, T: ValueTransfo
         stored_by,
         stores,
         lookups: Lookups::Unknown,
+        is_latest: false,
         open: Arc::new(open),
     }
 }

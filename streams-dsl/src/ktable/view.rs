@@ -104,6 +104,8 @@ pub(crate) struct View<K, V> {
     pub(crate) stores: Vec<Arc<str>>,
     /// `Windows` if a row is read from time windows, and otherwise `Tables`. `Unknown` if it runs a user's transformer.
     pub(crate) lookups: Lookups,
+    /// Whether a stream looks up the current row, whatever the time of its record.
+    pub(crate) is_latest: bool,
     pub(crate) open: Arc<Open<K, V>>,
 }
 
@@ -113,6 +115,7 @@ impl<K, V> Clone for View<K, V> {
             stored_by: self.stored_by.clone(),
             stores: self.stores.clone(),
             lookups: self.lookups,
+            is_latest: self.is_latest,
             open: Arc::clone(&self.open),
         }
     }
@@ -149,6 +152,7 @@ impl<K: 'static, V: 'static> View<K, V> {
             stored_by: vec![stored_by],
             stores: vec![store],
             lookups: Lookups::Tables,
+            is_latest: false,
             open: Arc::new(open),
         }
     }

@@ -23,7 +23,7 @@ use super::{Calendar, Closing, Enumerable, millis};
 /// run(|b| {
 ///     b.stream::<String, i64>("usage")
 ///         .group_by_key()
-///         .windowed_by(CalendarWindows::of(Calendar::days("Europe/Berlin")))
+///         .windowed_by(CalendarWindows::of(Calendar::days("Europe/Berlin")).grace(Duration::ZERO))
 ///         .emit_strategy(EmitStrategy::OnWindowClose)
 ///         .reduce(|_tenant, bytes, sum| sum + bytes, "daily-bytes")
 ///         .to_stream()
@@ -38,7 +38,8 @@ use super::{Calendar, Closing, Enumerable, millis};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CalendarWindows {
     calendar: Calendar,
-    grace_ms: i64,
+    /// `None` until the program states it.
+    grace_ms: Option<i64>,
     closes: Option<Calendar>,
 }
 
@@ -48,7 +49,7 @@ impl CalendarWindows {
     pub fn of(calendar: Calendar) -> Self {
         CalendarWindows {
             calendar,
-            grace_ms: 0,
+            grace_ms: None,
             closes: None,
         }
     }
@@ -56,7 +57,7 @@ impl CalendarWindows {
     /// Sets how long, in event time, a window accepts records after its end or the end of its `close_with` period.
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
-        self.grace_ms = millis(grace);
+        self.grace_ms = Some(millis(grace));
         self
     }
 
@@ -84,7 +85,12 @@ impl CalendarWindows {
     /// Returns the grace period in milliseconds.
     #[must_use]
     pub fn grace_ms(&self) -> i64 {
-        self.grace_ms
+        self.grace_ms.unwrap_or(0)
+    }
+
+    /// Returns whether the program has yet to state how late a record may be.
+    pub(crate) fn lacks_grace(&self) -> bool {
+        self.grace_ms.is_none() && self.closes.is_none()
     }
 
     /// Returns the window that contains an event time (ms since the Unix epoch).
@@ -118,7 +124,7 @@ impl CalendarWindows {
     /// Returns the rule for closing windows.
     pub(crate) fn closing(&self) -> Closing {
         Closing {
-            lag_ms: self.grace_ms,
+            lag_ms: self.grace_ms(),
             end_is_inside: false,
             calendar: self.closes,
         }

@@ -29,7 +29,8 @@ use super::millis;
 pub struct JoinWindows {
     before_ms: i64,
     after_ms: i64,
-    grace_ms: i64,
+    /// `None` until the program states it.
+    grace_ms: Option<i64>,
 }
 
 impl JoinWindows {
@@ -39,7 +40,7 @@ impl JoinWindows {
         JoinWindows {
             before_ms: millis(difference),
             after_ms: millis(difference),
-            grace_ms: 0,
+            grace_ms: None,
         }
     }
 
@@ -64,7 +65,7 @@ impl JoinWindows {
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
     ///     let (sent, opened) = (b.stream::<String, i64>("sent"), b.stream::<String, i64>("opened"));
-    ///     let not_at_once = JoinWindows::of(HOUR).later_by_at_least(MINUTE);
+    ///     let not_at_once = JoinWindows::of(HOUR).later_by_at_least(MINUTE).grace(Duration::ZERO);
     ///     sent.join(&opened, |_mail, sent, opened| sent + opened, not_at_once).to("read")
     /// })
     /// .pipe("sent", [("m1", 1, at(0)), ("m2", 2, at(0))])
@@ -88,7 +89,7 @@ impl JoinWindows {
     /// Sets how late, in event time, a matching record may arrive.
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
-        self.grace_ms = millis(grace);
+        self.grace_ms = Some(millis(grace));
         self
     }
 
@@ -101,14 +102,19 @@ impl JoinWindows {
     /// Returns the grace period in milliseconds.
     #[must_use]
     pub fn grace_ms(&self) -> i64 {
-        self.grace_ms
+        self.grace_ms.unwrap_or(0)
+    }
+
+    /// Returns whether the program has yet to state how late a record may be.
+    pub(crate) fn lacks_grace(&self) -> bool {
+        self.grace_ms.is_none()
     }
 
     /// Returns how long a record can still be matched: `before + after + grace`, as in Java. With a required minimum
     /// distance, the earlier side's records are needed for longer (Java loses these matches).
     pub(crate) fn retention_ms(&self) -> i64 {
         let reach_ms = self.size_ms().max(self.before_ms).max(self.after_ms);
-        reach_ms.saturating_add(self.grace_ms)
+        reach_ms.saturating_add(self.grace_ms())
     }
 
     /// Returns whether two records with the same event time match.
@@ -144,7 +150,7 @@ impl JoinWindows {
     /// Returns each side's cutoff at a stream time: the windows of older records are closed. Immediate and deferred
     /// emission share this rule.
     pub(crate) fn close_times(&self, stream_time_ms: i64) -> CloseTimes {
-        let graced = stream_time_ms.saturating_sub(self.grace_ms);
+        let graced = stream_time_ms.saturating_sub(self.grace_ms());
         CloseTimes {
             left_ms: graced.saturating_sub(self.after_ms),
             right_ms: graced.saturating_sub(self.before_ms),
@@ -169,7 +175,7 @@ impl JoinWindows {
         };
         timestamp_ms
             .saturating_add(reach_ms)
-            .saturating_add(self.grace_ms)
+            .saturating_add(self.grace_ms())
             .saturating_add(1)
     }
 

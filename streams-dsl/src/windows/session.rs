@@ -22,7 +22,8 @@ use super::{Closing, millis};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SessionWindows {
     gap_ms: i64,
-    grace_ms: i64,
+    /// `None` until the program states it.
+    grace_ms: Option<i64>,
 }
 
 impl SessionWindows {
@@ -31,14 +32,14 @@ impl SessionWindows {
     pub fn of(gap: Duration) -> Self {
         SessionWindows {
             gap_ms: millis(gap),
-            grace_ms: 0,
+            grace_ms: None,
         }
     }
 
     /// Sets how long after the gap, in event time, a session accepts records.
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
-        self.grace_ms = millis(grace);
+        self.grace_ms = Some(millis(grace));
         self
     }
 
@@ -51,13 +52,18 @@ impl SessionWindows {
     /// Returns the grace period in milliseconds.
     #[must_use]
     pub fn grace_ms(&self) -> i64 {
-        self.grace_ms
+        self.grace_ms.unwrap_or(0)
+    }
+
+    /// Returns whether the program has yet to state how late a record may be.
+    pub(crate) fn lacks_grace(&self) -> bool {
+        self.grace_ms.is_none()
     }
 
     /// Returns the rule for closing sessions: one stays open while another record could still extend it.
     pub(crate) fn closing(&self) -> Closing {
         Closing {
-            lag_ms: self.gap_ms.saturating_add(self.grace_ms),
+            lag_ms: self.gap_ms.saturating_add(self.grace_ms()),
             end_is_inside: true,
             calendar: None,
         }

@@ -24,7 +24,8 @@ use super::{Closing, millis};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SlidingWindows {
     difference_ms: i64,
-    grace_ms: i64,
+    /// `None` until the program states it.
+    grace_ms: Option<i64>,
 }
 
 impl SlidingWindows {
@@ -33,14 +34,14 @@ impl SlidingWindows {
     pub fn of(difference: Duration) -> Self {
         SlidingWindows {
             difference_ms: millis(difference),
-            grace_ms: 0,
+            grace_ms: None,
         }
     }
 
     /// Sets how long after its end, in event time, a window accepts records.
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
-        self.grace_ms = millis(grace);
+        self.grace_ms = Some(millis(grace));
         self
     }
 
@@ -53,13 +54,18 @@ impl SlidingWindows {
     /// Returns the grace period in milliseconds.
     #[must_use]
     pub fn grace_ms(&self) -> i64 {
-        self.grace_ms
+        self.grace_ms.unwrap_or(0)
+    }
+
+    /// Returns whether the program has yet to state how late a record may be.
+    pub(crate) fn lacks_grace(&self) -> bool {
+        self.grace_ms.is_none()
     }
 
     /// Returns the rule for closing windows. The window end is inclusive.
     pub(crate) fn closing(&self) -> Closing {
         Closing {
-            lag_ms: self.grace_ms,
+            lag_ms: self.grace_ms(),
             end_is_inside: true,
             calendar: None,
         }

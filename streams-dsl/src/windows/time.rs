@@ -32,7 +32,8 @@ use super::{Calendar, Closing, Enumerable, millis};
 pub struct TimeWindows {
     size_ms: i64,
     advance_ms: i64,
-    grace_ms: i64,
+    /// `None` until the program states it.
+    grace_ms: Option<i64>,
     closes: Option<Calendar>,
 }
 
@@ -43,7 +44,7 @@ impl TimeWindows {
         TimeWindows {
             size_ms: millis(size),
             advance_ms: millis(size),
-            grace_ms: 0,
+            grace_ms: None,
             closes: None,
         }
     }
@@ -58,7 +59,7 @@ impl TimeWindows {
     /// Sets how long after its end, in event time, a window accepts records.
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
-        self.grace_ms = millis(grace);
+        self.grace_ms = Some(millis(grace));
         self
     }
 
@@ -90,7 +91,12 @@ impl TimeWindows {
     /// Returns the grace period in milliseconds.
     #[must_use]
     pub fn grace_ms(&self) -> i64 {
-        self.grace_ms
+        self.grace_ms.unwrap_or(0)
+    }
+
+    /// Returns whether the program has yet to state how late a record may be.
+    pub(crate) fn lacks_grace(&self) -> bool {
+        self.grace_ms.is_none() && self.closes.is_none()
     }
 
     /// Returns the windows that contain an event time (ms since the Unix epoch), by ascending start. No window starts
@@ -107,7 +113,7 @@ impl TimeWindows {
     /// Returns the rule for closing windows, which aggregation, emission, suppression and expiry share.
     pub(crate) fn closing(&self) -> Closing {
         Closing {
-            lag_ms: self.grace_ms,
+            lag_ms: self.grace_ms(),
             end_is_inside: false,
             calendar: self.closes,
         }

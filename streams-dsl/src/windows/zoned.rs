@@ -94,7 +94,7 @@ const ZONED: &str = "zoned ";
 ///     let zone_of = move |customer: &str| if customer == "in" { india.clone() } else { utc.clone() };
 ///     b.stream::<String, i64>("usage")
 ///         .group_by(move |customer, _| Zoned::new(customer.clone(), zone_of(customer)))
-///         .windowed_by(ZonedWindows::days())
+///         .windowed_by(ZonedWindows::days().grace(Duration::ZERO))
 ///         .count("daily")
 ///         .to_stream()
 ///         .select_key(|day, _| format!("{} until {}", day.key.key, day.window.end_ms))
@@ -109,7 +109,8 @@ const ZONED: &str = "zoned ";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ZonedWindows {
     rule: &'static ZonePerKey,
-    grace_ms: i64,
+    /// `None` until the program states it.
+    grace_ms: Option<i64>,
 }
 
 /// Derives a window's end from its start and the zone in its key.
@@ -142,13 +143,13 @@ impl ZonedWindows {
     }
 
     fn of(rule: &'static ZonePerKey) -> Self {
-        ZonedWindows { rule, grace_ms: 0 }
+        ZonedWindows { rule, grace_ms: None }
     }
 
     /// Sets how long, in event time, a window accepts records after its end.
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
-        self.grace_ms = millis(grace);
+        self.grace_ms = Some(millis(grace));
         self
     }
 
@@ -170,13 +171,18 @@ impl ZonedWindows {
         )
     }
 
+    /// Returns whether the program has yet to state how late a record may be.
+    pub(crate) fn lacks_grace(&self) -> bool {
+        self.grace_ms.is_none()
+    }
+
     pub(crate) fn ends(&self) -> WindowEnds {
         WindowEnds::Rule(self.rule)
     }
 
     pub(crate) fn closing(&self) -> Closing {
         Closing {
-            lag_ms: self.grace_ms,
+            lag_ms: self.grace_ms.unwrap_or(0),
             end_is_inside: false,
             calendar: None,
         }

@@ -67,7 +67,7 @@ fn a_backlog_behind_a_repartition_loses_records_only_in_arrival_order() {
         let mut driver = driver(order, 4, |b| {
             final_sums(
                 &b.stream::<String, i64>("in").select_key(|_, _| "all".to_owned()),
-                TimeWindows::of(SECOND),
+                TimeWindows::of(SECOND).grace(Duration::ZERO),
             );
         });
         // Partitions of different densities advance at different speeds.
@@ -85,7 +85,7 @@ fn a_backlog_behind_a_repartition_loses_records_only_in_arrival_order() {
 fn fast_sender_clock_makes_no_other_records_late() {
     let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
         let usage = b.stream::<String, i64>("in");
-        final_sums(&usage, TimeWindows::of(MINUTE));
+        final_sums(&usage, TimeWindows::of(MINUTE).grace(Duration::ZERO));
         usage.bad_records().to("bad");
     });
     let start_ms = NOW_MS - NOW_MS % 60_000 - 60_000;
@@ -112,29 +112,53 @@ fn a_timestamp_whose_window_would_overflow_is_dropped_and_moves_no_clock() {
     type Operator = fn(&KStream<String, i64>);
     let operators: [(Operator, i64); 5] = [
         (
-            |s| drop(s.group_by_key().windowed_by(TimeWindows::of(HOUR)).count("n")),
-            i64::MAX - 5,
-        ),
-        (
-            |s| drop(s.group_by_key().windowed_by(SlidingWindows::of(HOUR)).count("n")),
-            i64::MAX - 5,
-        ),
-        (
-            |s| drop(s.group_by_key().windowed_by(SessionWindows::of(HOUR)).count("n")),
+            |s| {
+                drop(
+                    s.group_by_key()
+                        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
+                        .count("n"),
+                )
+            },
             i64::MAX - 5,
         ),
         (
             |s| {
                 drop(
                     s.group_by_key()
-                        .windowed_by(CalendarWindows::of(Calendar::days("UTC")))
+                        .windowed_by(SlidingWindows::of(HOUR).grace(Duration::ZERO))
+                        .count("n"),
+                )
+            },
+            i64::MAX - 5,
+        ),
+        (
+            |s| {
+                drop(
+                    s.group_by_key()
+                        .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO))
+                        .count("n"),
+                )
+            },
+            i64::MAX - 5,
+        ),
+        (
+            |s| {
+                drop(
+                    s.group_by_key()
+                        .windowed_by(CalendarWindows::of(Calendar::days("UTC")).grace(Duration::ZERO))
                         .count("n"),
                 )
             },
             1 << 50,
         ),
         (
-            |s| drop(s.join(&s.filter(|_, _| false), |_, a, b| a + b, JoinWindows::of(HOUR))),
+            |s| {
+                drop(s.join(
+                    &s.filter(|_, _| false),
+                    |_, a, b| a + b,
+                    JoinWindows::of(HOUR).grace(Duration::ZERO),
+                ))
+            },
             i64::MAX,
         ),
     ];
@@ -228,7 +252,7 @@ fn a_timer_waits_for_the_results_that_a_window_upstream_holds_back() {
         let windows = b
             .stream::<String, i64>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(SECOND));
+            .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
         let last = windows
             .emit_strategy(EmitStrategy::OnWindowClose)
             .reduce(|_, value, _| *value, "last")
@@ -324,7 +348,7 @@ fn a_declared_delay_lets_windows_behind_a_processor_close_without_records() {
                 .filter(|key, _| key == "a")
                 .process_values_with(|| Aside, connect);
             main.side_output(&SIDE).to("side");
-            final_sums(&main, TimeWindows::of(SECOND));
+            final_sums(&main, TimeWindows::of(SECOND).grace(Duration::ZERO));
         });
         pipe(&mut driver, &[("a", 5, 0), ("other", 0, 1_999)]).unwrap();
         assert_eq!(read(&mut driver), [""; 0]);
@@ -348,7 +372,7 @@ fn a_final_result_behind_a_processor_is_joined_or_reported() {
             let minutes = events
                 .filter(|key, _| key == "a")
                 .group_by_key()
-                .windowed_by(TimeWindows::of(MINUTE));
+                .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
             let counts = minutes
                 .emit_strategy(EmitStrategy::OnWindowClose)
                 .count("counts")
@@ -357,7 +381,11 @@ fn a_final_result_behind_a_processor_is_joined_or_reported() {
                 .select_key(|key, _| key.key.clone())
                 .process_values_with(|| Aside, connect);
             main.side_output(&SIDE).to("side");
-            let joined = main.join(&events.repartition(), |_, _, value| *value, JoinWindows::of(SECOND));
+            let joined = main.join(
+                &events.repartition(),
+                |_, _, value| *value,
+                JoinWindows::of(SECOND).grace(Duration::ZERO),
+            );
             joined.to("out");
             main.late(&joined).to("late");
         });
@@ -379,7 +407,7 @@ fn event_time_order_rejects_windows_after_foreign_key_joins() {
             let priced = orders.join_foreign_key(&prices, |_, id| Some(id.to_string()), |_, _, price| *price);
             final_sums(
                 &priced.to_stream().map_values(|_, price| price.unwrap_or(0)),
-                TimeWindows::of(SECOND),
+                TimeWindows::of(SECOND).grace(Duration::ZERO),
             );
         })
         .map(drop)

@@ -68,7 +68,7 @@ fn the_prelude_has_zoned_windows() {
     builder
         .stream::<String, Zone>("zones")
         .group_by(|customer, zone| Zoned::new(customer.clone(), zone.clone()))
-        .windowed_by(ZonedWindows::months())
+        .windowed_by(ZonedWindows::months().grace(Duration::ZERO))
         .count("counts");
     builder.build().unwrap();
 }

@@ -39,7 +39,7 @@ fn lockfile_text_is_stable_and_round_trips() {
         by_tenant.count("sizes");
         let clicks = b.stream::<String, i64>("clicks").group_by_key();
         clicks
-            .windowed_by(TimeWindows::of(HOUR))
+            .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
             .count(Materialized::named("hourly").in_memory());
     });
     let lock = TopologyLock::of(&topology).unwrap();
@@ -450,7 +450,7 @@ fn the_lockfile_reports_changed_ttls_and_join_windows() {
             let _ = left.join_with(
                 &right,
                 |_, l, r| l + r,
-                JoinWindows::of(within),
+                JoinWindows::of(within).grace(std::time::Duration::ZERO),
                 StreamJoined::named("j").store_named("j"),
             );
         }

@@ -97,7 +97,7 @@ fn topology() -> Topology {
         .to("joined");
     let by_value = texts.group_by(|_, text| text.clone());
     by_value
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
         .count("windows")
         .to_stream()
         .select_key(|window, _| window.key.clone())
@@ -155,7 +155,9 @@ fn warnings_about_old_records(materialized: Materialized<String, i64>, age_ms: i
     let log = logged(|| {
         let builder = StreamsBuilder::new();
         let grouped = builder.stream::<String, String>("in").group_by_key();
-        grouped.windowed_by(TimeWindows::of(HOUR)).count(materialized);
+        grouped
+            .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
+            .count(materialized);
         let now_ms = 1_700_000_000_000;
         let options = DriverOptions {
             now_ms,

@@ -86,7 +86,7 @@ fn a_suppressed_table_tells_what_it_holds_and_what_it_emits() {
 fn results_on_close_are_counted_and_timed_from_debug_on() {
     for (level, timed) in [(RecordingLevel::Info, false), (RecordingLevel::Debug, true)] {
         let mut driver = measured(level, |b| {
-            let windows = TimeWindows::of(Duration::from_millis(10));
+            let windows = TimeWindows::of(Duration::from_millis(10)).grace(Duration::ZERO);
             let grouped = b.stream::<String, i64>("in").group_by_key();
             let on_close = grouped.windowed_by(windows).emit_strategy(EmitStrategy::OnWindowClose);
             on_close.count(Materialized::named("counts")).to_stream().to("out");

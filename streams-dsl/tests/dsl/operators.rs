@@ -76,7 +76,7 @@ fn only_windowed_counts_include_null_values() {
     let grouped = builder.stream::<Option<String>, Option<i64>>("in").group_by_key();
     grouped.count("plain").to_stream().to("plain-out");
     grouped
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
         .count("windowed")
         .to_stream()
         .to("windowed-out");
@@ -154,7 +154,11 @@ fn build_reports_every_finding() {
     builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(HOUR).advance_by(2 * HOUR))
+        .windowed_by(
+            TimeWindows::of(HOUR)
+                .advance_by(2 * HOUR)
+                .grace(std::time::Duration::ZERO),
+        )
         .count("a b");
     builder.stream::<String, String>("in").to("out").named("not a name");
     let Err(TopologyError::Several(findings)) = builder.build() else {

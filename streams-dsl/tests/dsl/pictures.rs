@@ -40,7 +40,7 @@ fn orders() -> Result<Topology, TopologyError> {
         .join_with(
             &payments,
             |_, price, paid| price - paid,
-            JoinWindows::of(5 * MINUTE),
+            JoinWindows::of(5 * MINUTE).grace(std::time::Duration::ZERO),
             StreamJoined::named("paid").store_named("paid"),
         )
         .join_table_with(&customers, |_, _, country| *country, Joined::named("of-customer"))

@@ -102,13 +102,15 @@ fn table_updates_before_a_join() {
 #[test]
 fn final_windows_and_their_lookups() {
     check(&["usage", "plans"], |builder| {
-        let hours = usage(builder).group_by_key().windowed_by(TimeWindows::of(HOUR));
+        let hours = usage(builder)
+            .group_by_key()
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
         let counts = hours
             .emit_strategy(EmitStrategy::OnWindowClose)
             .count("counts")
             .to_stream();
         let join = |_: &Windowed<String>, count: &Option<i64>, plan: Option<&String>| format!("{count:?}{plan:?}");
-        let priced = counts.left_join_table(&plans(builder), join);
+        let priced = counts.left_join_table(&plans(builder).latest(), join);
         priced.select_key(|key, _| key.key.clone()).to("out");
     });
 }
@@ -117,7 +119,9 @@ fn final_windows_and_their_lookups() {
 fn sessions_and_their_closing() {
     // Only the cache knows the latest end of a session, which limits a scan to a few time buckets.
     check_with_caches(&[1 << 20], &["usage"], |builder| {
-        let sessions = usage(builder).group_by_key().windowed_by(SessionWindows::of(HOUR));
+        let sessions = usage(builder)
+            .group_by_key()
+            .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO));
         let counts = sessions.emit_strategy(EmitStrategy::OnWindowClose).count("counts");
         counts.to_stream().select_key(|key, _| key.key.clone()).to("out");
     });
@@ -134,7 +138,7 @@ fn deduplication_by_key() {
 fn a_stream_join() {
     check(&["usage", "plans"], |builder| {
         let other = builder.stream::<String, String>("plans");
-        let windows = JoinWindows::of(HOUR);
+        let windows = JoinWindows::of(HOUR).grace(Duration::ZERO);
         usage(builder)
             .join(&other, |_, a, b| format!("{a}{b}"), windows)
             .to("out");

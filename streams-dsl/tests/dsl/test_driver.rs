@@ -66,7 +66,7 @@ fn windowed_key_end_requires_a_serde_with_the_window_size() {
     let mut driver = driver(|builder| {
         let words = builder.stream::<String, i64>("in").group_by_key();
         words
-            .windowed_by(TimeWindows::of(MINUTE))
+            .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
             .count("counts")
             .to_stream()
             .to("out");

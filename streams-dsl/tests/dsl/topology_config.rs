@@ -73,8 +73,12 @@ fn stores_that_do_not_say_where_are_where_the_settings_say() {
     let grouped = stream.group_by_key();
     grouped.count("open");
     grouped.reduce(|_, new, sum| sum + new, Materialized::named("disk").on_disk());
-    grouped.windowed_by(TimeWindows::of(HOUR)).count("window");
-    grouped.windowed_by(SessionWindows::of(HOUR)).count("session");
+    grouped
+        .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
+        .count("window");
+    grouped
+        .windowed_by(SessionWindows::of(HOUR).grace(std::time::Duration::ZERO))
+        .count("session");
     let versions = Materialized::named("versions").versioned(HOUR);
     builder.table_with::<String, i64>("table", Consumed::default(), versions);
     builder.global_table_with::<String, i64>("global", Consumed::default(), "everywhere");
@@ -82,7 +86,7 @@ fn stores_that_do_not_say_where_are_where_the_settings_say() {
         let _ = stream.left_join_with(
             &builder.stream("other"),
             |_, left, _: Option<&i64>| *left,
-            JoinWindows::of(HOUR),
+            JoinWindows::of(HOUR).grace(std::time::Duration::ZERO),
             named,
         );
     };
@@ -147,14 +151,21 @@ fn every_generated_name_is_told_and_named_ones_are_not() {
                 Suppressed::until_window_closes(),
             ),
         };
-        let windows = stream.group_by_key_with(grouped).windowed_by(TimeWindows::of(HOUR));
+        let windows = stream
+            .group_by_key_with(grouped)
+            .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO));
         let _ = windows.count(stored).suppress(suppressed).to_stream();
         let joined = match named {
             true => StreamJoined::named("join").store_named("join"),
             false => StreamJoined::default(),
         };
         let other = builder.stream::<String, i64>("other");
-        let _ = stream.join_with(&other, |_, left, right| left + right, JoinWindows::of(HOUR), joined);
+        let _ = stream.join_with(
+            &other,
+            |_, left, right| left + right,
+            JoinWindows::of(HOUR).grace(std::time::Duration::ZERO),
+            joined,
+        );
         builder.build_with(&config("ensure.explicit.internal.resource.naming", "true"))
     };
     assert!(build(true).is_ok(), "{:?}", build(true).err());
@@ -192,7 +203,9 @@ fn with_headers_the_tombstones_of_changelogs_carry_them() {
         let builder = StreamsBuilder::new();
         builder.table_with::<String, String>("in1", Consumed::default(), Materialized::named("t"));
         let grouped = builder.stream::<String, String>("in2").group_by_key();
-        grouped.windowed_by(SessionWindows::of(HOUR)).count("sessions");
+        grouped
+            .windowed_by(SessionWindows::of(HOUR).grace(std::time::Duration::ZERO))
+            .count("sessions");
         let config = TopologyConfig {
             store_format: format,
             ..TopologyConfig::default()

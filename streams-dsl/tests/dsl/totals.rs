@@ -4,6 +4,7 @@ mod changed_grace;
 mod defaults;
 mod drops;
 mod duplicates;
+mod end_of_input;
 mod formats;
 mod future_rows;
 mod grouped_tables;
@@ -13,6 +14,7 @@ mod processors;
 mod released_rows;
 mod retry_steps;
 mod slow_inputs;
+mod traps;
 mod unread;
 mod window_joins;
 

@@ -489,7 +489,7 @@ mod suppress {
     fn final_results_need_windows_and_a_strict_buffer() {
         let builder = StreamsBuilder::new();
         let grouped = builder.stream::<String, i64>("in").group_by_key();
-        let windows = grouped.windowed_by(TimeWindows::of(ms(10)));
+        let windows = grouped.windowed_by(TimeWindows::of(ms(10)).grace(std::time::Duration::ZERO));
         let _ = windows
             .count("s")
             .suppress(Suppressed::until_window_closes().emit_early_when_full());

@@ -285,7 +285,7 @@ fn a_window_named_like_a_metering_entry_is_reported() {
         let days = builder
             .stream::<String, i64>("visits")
             .group_by_key()
-            .windowed_by(TimeWindows::of(DAY));
+            .windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO));
         // The merge puts the window into the ledger's task.
         let counts = days.count(store).to_stream().map_values(|_, _| ());
         let joined = metered.statements.map_values(|_, _| ());

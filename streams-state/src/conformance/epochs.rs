@@ -40,16 +40,19 @@ pub fn tested_specs(persistent: [bool; 3]) -> Vec<StoreSpec> {
             name: "rows".to_owned(),
             kind: StoreKind::KeyValue,
             persistent: rows,
+            has_own_changelog: false,
         },
         StoreSpec {
             name: "windows".to_owned(),
             kind: window(false),
             persistent: windows,
+            has_own_changelog: false,
         },
         StoreSpec {
             name: "duplicates".to_owned(),
             kind: window(true),
             persistent: duplicates,
+            has_own_changelog: false,
         },
     ]
 }

@@ -261,6 +261,7 @@ mod tests {
                 segment_interval_ms: 7,
             },
             persistent: false,
+            has_own_changelog: false,
         }
     }
 

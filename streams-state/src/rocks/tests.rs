@@ -323,9 +323,8 @@ fn a_window_store_keeps_the_bucket_width_it_was_created_with() {
             retain_duplicates: false,
         };
         vec![StoreSpec {
-            name: "w".to_owned(),
             kind,
-            persistent: true,
+            ..StoreSpec::key_value("w")
         }]
     };
     let mut state = home.try_open(spec(100)).unwrap();
@@ -353,6 +352,33 @@ fn a_window_store_keeps_the_bucket_width_it_was_created_with() {
         ),
         "{error}"
     );
+}
+
+#[test]
+fn a_plain_store_that_becomes_versioned_starts_empty_only_if_its_changelog_has_the_rows() {
+    for has_own_changelog in [false, true] {
+        let home = Home::new();
+        let mut state = home.try_open(vec![StoreSpec::key_value("counts")]).unwrap();
+        commit(&mut state, b"k", Some(b"1"), 1);
+        state.close().unwrap();
+        let versioned = StoreSpec {
+            has_own_changelog,
+            ..StoreSpec::versioned("counts", 1_000)
+        };
+        let opened = home.try_open(vec![versioned.clone()]);
+        if !has_own_changelog {
+            assert!(matches!(opened, Err(StateError::WrongKind { .. })));
+            continue;
+        }
+        opened.unwrap().close().unwrap();
+        let mut state = home.try_open(vec![versioned]).unwrap();
+        let id = state.store_id("counts").unwrap();
+        assert_eq!(state.store_metadata(id), None, "it is restored from the start");
+        let mut rows = 0;
+        let view = state.view(id).unwrap();
+        crate::KeyValueStore::get(&view, b"k", &mut |row| rows += usize::from(row.is_some())).unwrap();
+        assert_eq!(rows, 0);
+    }
 }
 
 fn home_kind_change(home: Home, state: TaskState) -> Result<TaskState, StateError> {

@@ -166,6 +166,15 @@ impl Known {
         let mut emptied = Vec::new();
         for ((spec, place), id) in places.iter_mut().zip(0_u32..) {
             let Place::Durable(family) = *place else { continue };
+            if self.becomes_versioned(spec) {
+                tracing::info!(
+                    task,
+                    store = spec.name,
+                    "the store is now versioned; restoring it from its changelog"
+                );
+                database.remove_row(&mut batch, &MetadataRow::Store(&spec.name, NO_METADATA));
+                self.from_zero.insert(spec.name.clone(), None);
+            }
             let begins_empty = matches!(self.from_zero.get(&spec.name), Some(None));
             match self.layouts.get(&spec.name) {
                 // The store is about to get compact rows, so a release that would misread them must not open it again.
@@ -211,6 +220,15 @@ impl Known {
         metadata.input_offsets = self.input_offsets;
         metadata.operator_times = self.operator_times;
         Ok(metadata)
+    }
+
+    /// Returns whether a plain store on disk is now versioned, and can get its rows from the changelog, whose format is the same.
+    fn becomes_versioned(&self, spec: &StoreSpec) -> bool {
+        matches!(spec.kind, StoreKind::Versioned { .. })
+            && matches!(self.layouts.get(&spec.name), Some(StoredLayout::KeyValue))
+            && spec.has_own_changelog
+            // Only a store with a changelog has a position.
+            && self.positions.contains_key(&spec.name)
     }
 
     /// Applies the time of the task's last apply to a store's position, because it counts for all stores.

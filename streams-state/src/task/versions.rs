@@ -168,12 +168,12 @@ impl TaskState {
         metadata: StoreMetadata,
     ) -> Result<(), StateError> {
         self.restore_gathered(id, metadata, |state| {
-            let (mut versions, mut has_repaired) = (state.versioned(id)?, false);
+            let has_own_changelog = state.shape.store(id)?.0.has_own_changelog;
+            let (mut versions, mut has_old_rows) = (state.versioned(id)?, false);
             for record in records {
-                has_repaired |= record.is_repaired;
-                versions.restore(&record)?;
+                has_old_rows |= versions.restore(&record, record.is_repaired || has_own_changelog)?;
             }
-            if has_repaired {
+            if has_old_rows {
                 // Expired buckets can have rows again.
                 state.store_mut(id)?.expired_below = 0;
             }

@@ -144,7 +144,9 @@ mod tests {
         let stream = builder
             .stream::<String, String>("in")
             .select_key(|_, _| "all".to_owned());
-        let windows = stream.group_by_key().windowed_by(TimeWindows::of(MINUTE));
+        let windows = stream
+            .group_by_key()
+            .windowed_by(TimeWindows::of(MINUTE).grace(std::time::Duration::ZERO));
         windows.count("counts").to_stream().to("out");
         let inputs = (0..50).map(|at| InputRecord::new("in", format!("key-{}", at % 7), "value", 10_000 * at));
         let (topology, inputs) = (builder.build().unwrap(), Vec::from_iter(inputs));

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
+use std::time::Duration;
 
 use serde_json::json;
 use streams_app::App;
@@ -100,7 +101,7 @@ pub(crate) fn billing(id: &str) -> Topology {
     let paid = orders.left_join_with(
         &payments,
         |_, order, payment| (*order, payment.copied()),
-        JoinWindows::of(15 * MINUTE),
+        JoinWindows::of(15 * MINUTE).grace(Duration::ZERO),
         StreamJoined::named("paid").store_named("paid"),
     );
     write(id, "paid", &paid);
@@ -168,6 +169,12 @@ pub(crate) fn outputs(service: &Service<'_>) -> Outputs {
     if service.kafka.topics().list().unwrap().contains(&dropped_records) {
         for record in service.kafka.collect(&dropped_records).unwrap() {
             let operator = String::from_utf8_lossy(record.header("__streams.errors.operator").unwrap());
+            // The release named the processor, and later versions name its store.
+            let operator = match &*operator {
+                "sums" => "KSTREAM-REDUCE-0000000012",
+                "counts" => "KSTREAM-AGGREGATE-0000000013",
+                processor => processor,
+            };
             let values = outputs.entry(format!("dropped {} {operator}", record.key_text()));
             let units = i64::from_be_bytes(record.value.clone().unwrap().try_into().unwrap());
             values.or_default().push(json!(units));

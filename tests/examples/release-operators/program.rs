@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
+use std::time::Duration;
 
 use serde_json::json;
 use streams_app::App;
@@ -25,9 +26,9 @@ pub(crate) fn app() -> App {
     let prices = builder.table_with::<String, i64>("operators-prices", Consumed::default(), "prices");
     let (grouped, sum) = (events.group_by_key(), |_: &String, value: &i64, sum: i64| sum + value);
 
-    let hours = grouped.windowed_by(TimeWindows::of(HOUR));
+    let hours = grouped.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
     write_windows("values", &hours.collect(|_, values| Vec::from_iter(values), "values"));
-    let sessions = grouped.windowed_by(SessionWindows::of(5 * MINUTE));
+    let sessions = grouped.windowed_by(SessionWindows::of(5 * MINUTE).grace(Duration::ZERO));
     write_windows(
         "visits",
         &sessions.collect(|_, values| Vec::from_iter(values), "visits"),
@@ -44,7 +45,7 @@ pub(crate) fn app() -> App {
     let suppressed = suppressed.to_stream().flat_map_values(|_, sum| *sum);
     write_windows("hours", &suppressed);
     let by_remainder = suppressed.group_by_with(|_, sum| (sum % 3).to_string(), Grouped::named("by-remainder"));
-    let days = by_remainder.windowed_by(TimeWindows::of(DAY));
+    let days = by_remainder.windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO));
     let days = days.emit_strategy(EmitStrategy::OnWindowClose);
     write_windows(
         "days",

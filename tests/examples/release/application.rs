@@ -225,17 +225,24 @@ fn aggregations(events: &KStream<String, i64>, out: &Output) {
     let sum = |_: &String, cents: &i64, sum: i64| sum + cents;
     out.stream("batch", &grouped.count_windowed(4).reduce(sum, "batches"));
 
-    out.windows("minute", &grouped.windowed_by(TimeWindows::of(MINUTE)).count("minutes"));
-    let on_close = grouped.windowed_by(TimeWindows::of(30 * SECOND));
+    out.windows(
+        "minute",
+        &grouped
+            .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
+            .count("minutes"),
+    );
+    let on_close = grouped.windowed_by(TimeWindows::of(30 * SECOND).grace(Duration::ZERO));
     let on_close = on_close.emit_strategy(EmitStrategy::OnWindowClose);
     out.windows("closed", &on_close.count("half-minutes"));
     // The last update of these windows is before the end of the stored events, so only the buffer has them.
     let early = events.filter(|_, n| n % 100 < 10 || n % 100 > 70).group_by_key();
-    let early = early.windowed_by(TimeWindows::of(MINUTE)).count("early");
+    let early = early
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
+        .count("early");
     out.windows("early", &early.suppress(Suppressed::until_window_closes()));
-    let sliding = grouped.windowed_by(SlidingWindows::of(8 * SECOND));
+    let sliding = grouped.windowed_by(SlidingWindows::of(8 * SECOND).grace(Duration::ZERO));
     out.windows("sliding", &sliding.count("sliding"));
-    let sessions = grouped.windowed_by(SessionWindows::of(20 * SECOND));
+    let sessions = grouped.windowed_by(SessionWindows::of(20 * SECOND).grace(Duration::ZERO));
     out.windows("session", &sessions.count("sessions"));
 
     let by_parity = events.group_by_with(|_, n| (n % 2).to_string(), Grouped::named("by-parity"));
@@ -247,7 +254,7 @@ fn joins(builder: &StreamsBuilder, id: &str, events: &KStream<String, i64>, out:
     let paid = orders.left_join_with(
         &payments,
         |_, order, payment| (*order, payment.copied()),
-        JoinWindows::of(15 * SECOND),
+        JoinWindows::of(15 * SECOND).grace(Duration::ZERO),
         StreamJoined::named("paid").store_named("paid"),
     );
     out.stream("paid", &paid);

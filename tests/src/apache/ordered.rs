@@ -37,7 +37,7 @@ pub fn topology() -> Result<Topology, TopologyError> {
         .repartition();
     let windows = spread
         .group_by(|_, value| key_of(*value))
-        .windowed_by(TimeWindows::of(WINDOW_MS * MILLISECOND));
+        .windowed_by(TimeWindows::of(WINDOW_MS * MILLISECOND).grace(Duration::ZERO));
     let checksums = windows.emit_strategy(EmitStrategy::OnWindowClose).aggregate(
         || 0,
         |_, value, sum| chain(sum, *value),

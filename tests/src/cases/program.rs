@@ -70,6 +70,7 @@ pub(crate) fn build(calls: &[Value], builder: &StreamsBuilder) -> Step<()> {
             named.insert(name.to_owned(), made);
         }
     }
+    streams_dsl::internal::accept_traps(builder);
     Ok(())
 }
 

@@ -59,7 +59,7 @@ fn concatenating(case: &str, protocol: &str) -> Local {
             .stream::<String, String>(names.of("in"))
             .group_by_with(|_, _| "all".to_owned(), Grouped::named("all"));
         let days = all
-            .windowed_by(TimeWindows::of(DAY))
+            .windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO))
             .reduce(|_, value, all| all + value, "days");
         days.to_stream()
             .select_key(|day, _| day.key.clone())
@@ -358,7 +358,7 @@ fn purges(restarts: bool) {
         let days = builder
             .stream::<String, String>(names.of("in"))
             .group_by_key()
-            .windowed_by(TimeWindows::of(DAY));
+            .windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO));
         let days = days.reduce(|_, value, all| all + value, "days").to_stream();
         days.select_key(|day, _| day.key.clone()).to(names.of("out"));
     });

@@ -210,7 +210,10 @@ fn count_between_future_timestamps(order: &str) {
     const MANY: i64 = 100;
     let app = Local::without_topics("ahead-windows", |builder, names| {
         let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
-        let counts = grouped.windowed_by(TimeWindows::of(HOUR)).count("c").to_stream();
+        let counts = grouped
+            .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
+            .count("c")
+            .to_stream();
         counts.map(|key, count| (key.key.clone(), *count)).to(names.of("out"));
     });
     let app = with_topics(app, &[ONE_HOUR_AHEAD])

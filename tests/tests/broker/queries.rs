@@ -22,7 +22,9 @@ fn counting(case: &str) -> Local {
     let app = Local::new(case, &[("in", 4)], |builder, names| {
         let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
         grouped.count("counts");
-        grouped.windowed_by(TimeWindows::of(MINUTE)).count("minutes");
+        grouped
+            .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
+            .count("minutes");
     });
     app.with("streams.heartbeat.max.ms", "500")
 }

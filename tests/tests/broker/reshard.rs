@@ -96,7 +96,7 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         builder.stream::<String, String>(right),
     );
     let (grouped, on_close) = (left.group_by_key(), EmitStrategy::OnWindowClose);
-    let halves = || grouped.windowed_by(TimeWindows::of(30 * SECOND));
+    let halves = || grouped.windowed_by(TimeWindows::of(30 * SECOND).grace(std::time::Duration::ZERO));
     write_debug(
         "window",
         &halves().emit_strategy(on_close).count("window").to_stream(),
@@ -105,7 +105,7 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
     let suppressed = halves().count("suppressed").suppress(Suppressed::until_window_closes());
     write_debug("suppressed", &suppressed.to_stream(), events);
     let sessions = grouped
-        .windowed_by(SessionWindows::of(15 * SECOND))
+        .windowed_by(SessionWindows::of(15 * SECOND).grace(std::time::Duration::ZERO))
         .emit_strategy(on_close);
     write_debug("session", &sessions.count("session").to_stream(), events);
     let list = |_: &_, values: streams_dsl::WindowValues<'_, String>| Vec::from_iter(values);
@@ -117,7 +117,7 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         &sliding.emit_strategy(on_close).count("sliding").to_stream(),
         events,
     );
-    let near = JoinWindows::of(12 * SECOND);
+    let near = JoinWindows::of(12 * SECOND).grace(std::time::Duration::ZERO);
     write_debug(
         "outer",
         &left.outer_join(&right, |_, left, right| format!("{left:?} {right:?}"), near),

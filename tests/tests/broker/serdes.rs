@@ -31,10 +31,10 @@ fn appending(builder: &StreamsBuilder, input: &str, serde: &Versioned<String>) {
     let append = |_: &String, more: &String, text: String| text + more;
     grouped.reduce(append, stored("all"));
     grouped
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
         .reduce(append, stored("hours"));
     grouped
-        .windowed_by(SessionWindows::of(HOUR))
+        .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO))
         .reduce(append, stored("sessions"));
 }
 

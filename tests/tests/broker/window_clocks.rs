@@ -14,7 +14,7 @@ const HOUR_MS: i64 = 3_600_000;
 fn count_hours(builder: &StreamsBuilder, store: &str, input: &str, output: &str) {
     let usage = builder.stream::<String, String>(input).group_by_key();
     let hours = usage
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
         .emit_strategy(EmitStrategy::OnWindowClose);
     let counts = hours.count(Materialized::named(store).retention(DAY)).to_stream();
     counts.select_key(|hour, _| hour.key.clone()).to(output);

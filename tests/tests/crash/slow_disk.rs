@@ -29,7 +29,7 @@ fn app() {
     let builder = StreamsBuilder::new();
     let hours = builder.stream::<String, String>(&input).group_by_key();
     let hours = hours
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
         .emit_strategy(EmitStrategy::OnWindowClose);
     let counts = hours.count("hours").values().select_key(|hour, _| hour.key.clone());
     counts.map_values(|_, count| count.to_string()).to(&output);

@@ -12,6 +12,12 @@ pub struct TaskCounters {
     pub dropped_records: u64,
     /// The same by [`DropReason`] (`dropped-records-total`), plus the records that Java's operators lose without counting them.
     pub dropped_by: [u64; DROP_REASONS.len()],
+    /// The part of `dropped_by` that needs no attention: what a `late` stream has handled, and a record's further windows.
+    pub handled_by: [u64; DROP_REASONS.len()],
+    /// Records that found no row in an inner join with a table.
+    pub unmatched_records: u64,
+    /// Records that no branch of a `split` has taken.
+    pub unbranched_records: u64,
     /// Records with a null key that were dropped before a repartition topic. They are not in `dropped_records`, because
     /// Java drops them silently.
     pub unpartitioned_records: u64,
@@ -60,6 +66,12 @@ impl TaskCounters {
         }
     }
 
+    pub(crate) fn count_handled(&mut self, reason: DropReason) {
+        if let Some(count) = self.handled_by.get_mut(reason as usize) {
+            *count += 1;
+        }
+    }
+
     /// Counts a failed record.
     pub(crate) fn count_error(&mut self, stage: ErrorStage) {
         if let Some(count) = self.record_errors.get_mut(stage as usize) {
@@ -73,6 +85,9 @@ impl TaskCounters {
             processed_records,
             dropped_records,
             dropped_by,
+            handled_by,
+            unmatched_records,
+            unbranched_records,
             unpartitioned_records,
             punctuations,
             enforced_processing,
@@ -92,6 +107,11 @@ impl TaskCounters {
         for (sum, more) in self.dropped_by.iter_mut().zip(dropped_by) {
             *sum += more;
         }
+        for (sum, more) in self.handled_by.iter_mut().zip(handled_by) {
+            *sum += more;
+        }
+        self.unmatched_records += unmatched_records;
+        self.unbranched_records += unbranched_records;
         self.unpartitioned_records += unpartitioned_records;
         self.punctuations += punctuations;
         self.enforced_processing += enforced_processing;

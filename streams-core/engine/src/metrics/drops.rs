@@ -28,9 +28,13 @@ impl DroppedRecords {
     /// How long a drop counts as a problem by default, in milliseconds. Older drops are shown as notes.
     pub const RECENT_MS: i64 = 24 * 3_600_000;
 
-    /// Returns the non-zero counts of a task by reason.
+    /// Returns the non-zero counts of a task by reason, without the records that a `late` stream has handled.
     pub fn by_reason(counters: &TaskCounters) -> impl Iterator<Item = (&'static str, u64)> {
-        let dropped = DROP_REASONS.map(DropReason::name).into_iter().zip(counters.dropped_by);
+        let mut unhandled = counters.dropped_by;
+        for (count, handled) in unhandled.iter_mut().zip(counters.handled_by) {
+            *count = count.saturating_sub(handled);
+        }
+        let dropped = DROP_REASONS.map(DropReason::name).into_iter().zip(unhandled);
         let all = dropped.chain([(UNPARTITIONED, counters.unpartitioned_records)]);
         all.filter(|(_, records)| *records > 0)
     }

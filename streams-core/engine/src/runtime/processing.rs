@@ -145,6 +145,18 @@ impl StreamThreadCore {
         Ok(done)
     }
 
+    /// Makes the tasks of a sub-topology emit what their operators hold, because the input has ended.
+    pub(crate) fn close_windows(&mut self, subtopology: u32) -> ProcessResult {
+        for (id, slot) in &mut self.tasks {
+            let Slot::Running(task) = slot else { continue };
+            task.end_input();
+            if id.subtopology == subtopology {
+                guarded(task, |task| task.close_windows())?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the tasks in the order in which they are served. With slow user code a turn is only a few records, and
     /// without rotation one task with a backlog would take them all until it caught up.
     fn turns(&mut self) -> Vec<TaskId> {

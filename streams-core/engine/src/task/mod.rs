@@ -321,6 +321,18 @@ impl Task {
         self.punctuate(Timeline::Task, PunctuationType::WallClockTime, now_ms)
     }
 
+    /// Notes that only the results of closing windows follow.
+    pub(crate) fn end_input(&mut self) {
+        self.cx.source.has_input_ended = true;
+    }
+
+    pub(crate) fn close_windows(&mut self) -> ProcessResult {
+        let span = self.span.clone();
+        let _task = span.enter();
+        self.touched = true;
+        self.cx.close_windows()
+    }
+
     fn has_waiting_input(&self) -> bool {
         let has_nothing = |queue: &PartitionQueue| queue.is_drained() || queue.held_until_ms().is_some();
         !self.queues.iter().all(has_nothing)

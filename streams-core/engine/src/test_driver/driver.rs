@@ -397,7 +397,7 @@ impl TopologyTestDriver {
     /// are not dropped.
     #[must_use]
     pub fn dropped_records(&self) -> u64 {
-        self.dropped_by_tasks() + self.global.as_ref().map_or(0, GlobalCore::dropped_records)
+        self.counted_by_tasks().dropped_records + self.global.as_ref().map_or(0, GlobalCore::dropped_records)
     }
 
     /// Returns the cases of the application's [problems](crate::metrics::Problem). Watched ones are measured again after five

@@ -7,6 +7,7 @@ use streams_state::{MemoryDisk, StoreSpec, TaskState};
 use super::driver::TopologyTestDriver;
 use super::shell::MemoryShell;
 use crate::error::ProcessResult;
+use crate::metrics::TaskCounters;
 use crate::processor::ErrorHandlers;
 use crate::query::QueryRegistry;
 use crate::runtime::{CoreParts, GroupIdentity, RuntimeSettings, StreamThreadCore};
@@ -72,8 +73,8 @@ pub(super) struct Crashes {
     remaining: Option<usize>,
     happened: usize,
     /// The records that were dropped in committed work, by all processes and by those that have crashed.
-    dropped_at_commit: u64,
-    dropped_by_crashed: u64,
+    counted_at_commit: TaskCounters,
+    counted_by_crashed: TaskCounters,
 }
 
 impl Crashes {
@@ -105,7 +106,7 @@ impl TopologyTestDriver {
     /// ```
     pub fn crash_after(&mut self, records: usize) {
         self.crashes.remaining = Some(records);
-        self.crashes.dropped_at_commit = self.dropped_by_tasks();
+        self.crashes.counted_at_commit = self.counted_by_tasks();
     }
 
     /// Returns the number of [planned crashes](Self::crash_after) that have happened.
@@ -118,22 +119,24 @@ impl TopologyTestDriver {
     pub(super) fn crash_if_due(&mut self) -> bool {
         match self.crashes.remaining {
             None => return false,
-            Some(1..) => self.crashes.dropped_at_commit = self.dropped_by_tasks(),
+            Some(1..) => self.crashes.counted_at_commit = self.counted_by_tasks(),
             Some(0) => {
                 self.crashes.remaining = None;
                 self.crashes.happened += 1;
-                self.crashes.dropped_by_crashed = self.crashes.dropped_at_commit;
+                self.crashes.counted_by_crashed = self.crashes.counted_at_commit;
                 (self.core, self.shell) = self.process.start(self.now_ms);
             }
         }
         !self.crashes.is_planned()
     }
 
-    /// Returns the number of records that the tasks dropped. One that is dropped again after a planned crash counts once.
-    pub(super) fn dropped_by_tasks(&self) -> u64 {
-        let status = self.core.status();
-        let dropped = status.tasks.iter().map(|task| task.counters.dropped_records);
-        self.crashes.dropped_by_crashed + dropped.sum::<u64>()
+    /// Returns the sum of the tasks' counters. A record that is processed again after a planned crash counts once.
+    pub(super) fn counted_by_tasks(&self) -> TaskCounters {
+        let mut sum = self.crashes.counted_by_crashed;
+        for task in self.core.status().tasks {
+            sum.add(task.counters);
+        }
+        sum
     }
 
     /// Simulates a crash and a restart on another host: topics and committed offsets survive, local state does not.

@@ -20,12 +20,9 @@ use super::{
 use crate::codec::MetadataKey;
 use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig, is_ordered};
 use crate::membership::ORDER_MARK;
-use crate::order::OrderPlan;
+use crate::order::{CENTURY_MS, OrderPlan};
 use crate::topics::Topics;
 use crate::{TaskId, config};
-
-/// Source time never gets further ahead than this, so that it cannot overflow a window downstream.
-const CENTURY_MS: i64 = 36_525 * 86_400_000;
 
 /// The settings that decide the order of processing. [`Topology::with_time_settings`] lists them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -58,21 +58,39 @@ fn grouped(builder: &StreamsBuilder) -> KGroupedStream<String, i64> {
 fn each_kind_of_step_commits_its_cutoff() {
     let cases: [(fn(&StreamsBuilder), i64); 5] = [
         (
-            |b| drop(grouped(b).windowed_by(TimeWindows::of(HOUR)).count("step")),
+            |b| {
+                drop(
+                    grouped(b)
+                        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
+                        .count("step"),
+                )
+            },
             7_200_000,
         ),
         (
-            |b| drop(grouped(b).windowed_by(SessionWindows::of(SECOND)).count("step")),
+            |b| {
+                drop(
+                    grouped(b)
+                        .windowed_by(SessionWindows::of(SECOND).grace(Duration::ZERO))
+                        .count("step"),
+                )
+            },
             NOW_MS - 1_000,
         ),
         (
-            |b| drop(grouped(b).windowed_by(SlidingWindows::of(SECOND)).count("step")),
+            |b| {
+                drop(
+                    grouped(b)
+                        .windowed_by(SlidingWindows::of(SECOND).grace(Duration::ZERO))
+                        .count("step"),
+                )
+            },
             NOW_MS,
         ),
         (
             |b| {
                 let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
-                drop(left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND)));
+                drop(left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND).grace(Duration::ZERO)));
             },
             NOW_MS - 1_000,
         ),
@@ -99,7 +117,11 @@ fn each_kind_of_step_commits_its_cutoff() {
 fn the_topology_rules_out_steps_that_a_record_cannot_reach() {
     let build = |b: &StreamsBuilder| {
         let other = b.stream::<String, i64>("other").group_by(|_, value| *value);
-        drop(other.windowed_by(TimeWindows::of(HOUR)).count("step"));
+        drop(
+            other
+                .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
+                .count("step"),
+        );
     };
     assert_eq!(
         risks(build, (true, false), [0]),
@@ -110,7 +132,13 @@ fn the_topology_rules_out_steps_that_a_record_cannot_reach() {
 
 #[test]
 fn missing_information_is_reported() {
-    let hours = |b: &StreamsBuilder| drop(grouped(b).windowed_by(TimeWindows::of(HOUR)).count("step"));
+    let hours = |b: &StreamsBuilder| {
+        drop(
+            grouped(b)
+                .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
+                .count("step"),
+        )
+    };
     assert_eq!(
         risks(hours, (false, false), [0, NOW_MS]),
         [Some(RedriveRisk::Unknown), None]

@@ -12,7 +12,7 @@ const SPRING_MS: i64 = 1_743_289_200_000;
 const AUTUMN_MS: i64 = 1_761_429_600_000;
 
 fn days() -> CalendarWindows {
-    CalendarWindows::of(Calendar::days("Europe/Berlin"))
+    CalendarWindows::of(Calendar::days("Europe/Berlin")).grace(Duration::ZERO)
 }
 
 fn sums(builder: &StreamsBuilder, windows: CalendarWindows, emit: EmitStrategy) {
@@ -223,7 +223,7 @@ fn late_record_is_emitted_with_its_day_window() {
 fn lockfile_requires_a_reset_after_a_time_zone_change() {
     let lock = |zone| {
         let builder = StreamsBuilder::new();
-        let windows = CalendarWindows::of(Calendar::days(zone));
+        let windows = CalendarWindows::of(Calendar::days(zone)).grace(Duration::ZERO);
         sums(&builder, windows, EmitStrategy::OnWindowUpdate);
         streams_dsl::lock::TopologyLock::of(&builder.build().unwrap()).unwrap()
     };
@@ -245,7 +245,7 @@ fn unknown_time_zone_fails_the_build() {
     let builder = StreamsBuilder::new();
     sums(
         &builder,
-        CalendarWindows::of(Calendar::days("Europe/Atlantis")),
+        CalendarWindows::of(Calendar::days("Europe/Atlantis")).grace(Duration::ZERO),
         EmitStrategy::OnWindowUpdate,
     );
     let error = builder.build().err().unwrap().to_string();

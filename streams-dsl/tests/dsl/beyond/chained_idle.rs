@@ -48,7 +48,7 @@ fn roll_up(_: &StreamsBuilder, stream: &Stream) -> Stream {
     finals(
         stream
             .group_by_key()
-            .windowed_by(TimeWindows::of(4 * SECOND))
+            .windowed_by(TimeWindows::of(4 * SECOND).grace(Duration::ZERO))
             .close_when_idle(IDLE),
         "second",
     )
@@ -94,7 +94,9 @@ fn chained_windows_lose_nothing() {
         ],
         &[idle_windows, |_, stream| stream.repartition().repartition(), roll_up],
         &[idle_windows, |_, stream| {
-            let sliding = stream.group_by_key().windowed_by(SlidingWindows::of(10 * MILLISECOND));
+            let sliding = stream
+                .group_by_key()
+                .windowed_by(SlidingWindows::of(10 * MILLISECOND).grace(Duration::ZERO));
             finals(sliding.close_by_wall_clock(SECOND), "second")
         }],
     ];
@@ -167,7 +169,7 @@ fn records_held_upstream_keep_their_window_open() {
         |_, stream| {
             let cogroup = stream.group_by_key().cogroup(|_, units, sum: i64| sum + units);
             let sums = cogroup
-                .windowed_by(TimeWindows::of(20 * SECOND))
+                .windowed_by(TimeWindows::of(20 * SECOND).grace(Duration::ZERO))
                 .aggregate(|| 0, "first");
             units(&sums.suppress(Suppressed::until_window_closes()))
         },

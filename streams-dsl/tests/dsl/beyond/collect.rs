@@ -111,7 +111,7 @@ fn overlapping_sessions_share_no_value() {
         let sessions = b
             .stream::<String, i64>("in")
             .group_by_key()
-            .windowed_by(SessionWindows::of(ms(10)));
+            .windowed_by(SessionWindows::of(ms(10)).grace(Duration::ZERO));
         sessions.collect(list, "lists").to("out")
     })
     .pipe(
@@ -140,7 +140,7 @@ fn the_values_of_closed_sessions_are_deleted() {
         let mut driver = start(order, options(), |b| {
             let grouped = b.stream::<String, i64>("in").group_by_key();
             grouped
-                .windowed_by(SessionWindows::of(ms(10)))
+                .windowed_by(SessionWindows::of(ms(10)).grace(Duration::ZERO))
                 .collect(list, "lists")
                 .to("out");
         });
@@ -165,7 +165,7 @@ fn late_and_null_values_are_reported() {
         let minutes = b
             .stream::<String, Option<i64>>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(MINUTE));
+            .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
         let minutes = minutes.close_when_idle(SECOND);
         let sums = minutes.collect(|_, values| values.flatten().sum::<i64>(), "lists");
         sums.to("out");
@@ -183,7 +183,7 @@ fn hourly_sums(b: &StreamsBuilder) {
     let hours = b
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(HOUR));
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
     hours.collect(|_, values| values.sum::<i64>(), "lists").to("out");
 }
 
@@ -225,7 +225,7 @@ fn an_unreadable_value_gives_no_partial_result() {
         let seconds = b
             .stream::<String, i64>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(SECOND));
+            .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
         seconds
             .collect(list, Materialized::with(String::shared(), NoTwo))
             .to("out");

@@ -58,7 +58,11 @@ const JOINS: [(fn(&StreamsBuilder), usize); 6] = [
         |b| {
             let (events, prices): (Stream, Stream) = (b.stream("events"), b.stream("prices"));
             events
-                .join(&prices, |_, units, price| units * price, JoinWindows::of(HOUR))
+                .join(
+                    &prices,
+                    |_, units, price| units * price,
+                    JoinWindows::of(HOUR).grace(Duration::ZERO),
+                )
                 .to("out");
         },
         1,

@@ -53,7 +53,7 @@ fn final_count_is_emitted_once_and_late_items_are_diverted() {
         let windows = b
             .stream::<String, i64>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(SECOND));
+            .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
         let windows = windows.emit_strategy(EmitStrategy::OnWindowClose);
         let counts = windows.count_distinct(|_, item| *item, "counts");
         counts.to_stream().to("out");
@@ -72,7 +72,7 @@ fn items_expire_with_their_window() -> Result<(), BoxError> {
     let windows = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(SECOND));
+        .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
     windows.count_distinct(|_, item| *item, "counts");
     let mut driver = TopologyTestDriver::new(&builder.build()?, DriverOptions::default())?;
     let input = TestInput::<String, i64>::of("in");
@@ -105,7 +105,7 @@ fn sliding_windows_are_rejected() {
     let windows = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(SlidingWindows::of(SECOND));
+        .windowed_by(SlidingWindows::of(SECOND).grace(Duration::ZERO));
     windows.count_distinct(|_, item| *item, "counts");
     let error = builder.build().err().unwrap().to_string();
     assert!(error.contains("does not support sliding windows"), "{error}");

@@ -38,7 +38,7 @@ impl Counting {
     fn sessions(&self, stream: &KStream<String, i64>, emit: EmitStrategy) -> KTable<Windowed<String>, String> {
         let sessions = stream
             .group_by_key()
-            .windowed_by(SessionWindows::of(MINUTE))
+            .windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO))
             .emit_strategy(emit);
         sessions.aggregate(
             String::new,
@@ -94,13 +94,15 @@ fn on_close<K: 'static>(windows: TimeWindowedKStream<K, i64>) -> TimeWindowedKSt
 }
 
 fn hours(stream: &KStream<String, i64>) -> TimeWindowedKStream<String, i64> {
-    stream.group_by_key().windowed_by(TimeWindows::of(HOUR))
+    stream
+        .group_by_key()
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
 }
 
 #[test]
 fn final_windows_write_a_row_once_per_commit() {
-    let hopping = TimeWindows::of(HOUR).advance_by(30 * MINUTE);
-    let days = CalendarWindows::of(Calendar::days("UTC"));
+    let hopping = TimeWindows::of(HOUR).advance_by(30 * MINUTE).grace(Duration::ZERO);
+    let days = CalendarWindows::of(Calendar::days("UTC")).grace(Duration::ZERO);
     let calls = [
         run(1, 1, |stream, lists| lists.windows(&on_close(hours(stream)))),
         run(2, 1, |stream, lists| {
@@ -111,7 +113,7 @@ fn final_windows_write_a_row_once_per_commit() {
         }),
         run(1, 1, |stream, lists| {
             let zoned = stream.group_by(|key, _| Zoned::new(key.clone(), "UTC".parse().unwrap()));
-            lists.windows(&on_close(zoned.windowed_by(ZonedWindows::days())))
+            lists.windows(&on_close(zoned.windowed_by(ZonedWindows::days().grace(Duration::ZERO))))
         }),
         run(1, 1, |stream, lists| {
             lists.sessions(stream, EmitStrategy::OnWindowClose)
@@ -156,7 +158,7 @@ fn suppress_serializes_a_row_per_commit() {
 fn try_aggregate_needs_no_backup_to_skip_a_record() {
     let options = skipping(1 << 20);
     let add = |_: &String, _: &i64, list: &String| Ok::<_, BoxError>(format!("{list}x"));
-    let hopping = TimeWindows::of(HOUR).advance_by(30 * MINUTE);
+    let hopping = TimeWindows::of(HOUR).advance_by(30 * MINUTE).grace(Duration::ZERO);
     let calls = [
         run_with(&options, 1, 1, |stream, lists| {
             on_close(hours(stream)).try_aggregate(String::new, add, lists.store())

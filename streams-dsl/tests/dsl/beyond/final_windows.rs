@@ -169,7 +169,7 @@ fn check_backlog(store: fn() -> Materialized<String, i64>, rows: usize) {
     let all = batch_sums(&events, SIZE_MS);
     for form in [Form::OnClose, Form::Suppress] {
         let mut driver = start(ProcessingOrder::EventTime, options(), |b| {
-            let windows = TimeWindows::of(ms(SIZE_MS.unsigned_abs()));
+            let windows = TimeWindows::of(ms(SIZE_MS.unsigned_abs())).grace(Duration::ZERO);
             sums(&b.stream("in"), form, windows, store()).to_stream().to("out");
         });
         send(&mut driver, &events);
@@ -199,7 +199,10 @@ fn at_least_once_logs_every_window() {
         let mut options = options();
         options.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
         let mut driver = start(ProcessingOrder::EventTime, options, |b| {
-            let (windows, store) = (TimeWindows::of(ms(SIZE_MS.unsigned_abs())), Materialized::named("sums"));
+            let (windows, store) = (
+                TimeWindows::of(ms(SIZE_MS.unsigned_abs())).grace(Duration::ZERO),
+                Materialized::named("sums"),
+            );
             sums(&b.stream("in"), form, windows, store).to_stream().to("out");
         });
         send(&mut driver, &events);
@@ -214,7 +217,10 @@ fn a_join_finds_the_window_that_closed_last() {
         let mut options = options();
         options.settings.cache_bytes = cache_bytes;
         let mut driver = start(ProcessingOrder::EventTime, options, |b| {
-            let (stream, windows) = (b.stream::<String, i64>("in"), TimeWindows::of(ms(60)));
+            let (stream, windows) = (
+                b.stream::<String, i64>("in"),
+                TimeWindows::of(ms(60)).grace(Duration::ZERO),
+            );
             let early = sums(&stream, Form::OnClose, windows, Materialized::named("early"));
             let late = sums(
                 &stream,

@@ -6,7 +6,9 @@ use streams_dsl::testing::{at, run, session, window};
 #[test]
 fn a_record_is_told_once_for_each_window_that_it_misses() {
     run(|b| {
-        let windows = TimeWindows::of(10 * MILLISECOND).advance_by(5 * MILLISECOND);
+        let windows = TimeWindows::of(10 * MILLISECOND)
+            .advance_by(5 * MILLISECOND)
+            .grace(Duration::ZERO);
         let hopping = b.stream::<String, i64>("in").group_by_key().windowed_by(windows);
         let counts = hopping.count("counts");
         counts.to_stream().to("counts-out");
@@ -39,7 +41,7 @@ fn a_restart_knows_what_is_late() {
         let minutes = b
             .stream::<String, i64>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(MINUTE));
+            .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
         let minutes = minutes.emit_strategy(EmitStrategy::OnWindowClose);
         let counts = minutes.count("counts");
         minutes.late(&counts).to("late");
@@ -54,7 +56,7 @@ fn a_restart_knows_what_is_late() {
 fn sliding_windows_tell_the_window_that_the_record_would_have_ended() {
     run(|b| {
         let sliding = b.stream::<String, i64>("in").group_by_key();
-        let sliding = sliding.windowed_by(SlidingWindows::of(10 * MILLISECOND));
+        let sliding = sliding.windowed_by(SlidingWindows::of(10 * MILLISECOND).grace(Duration::ZERO));
         let sums = sliding.reduce(|_, new, sum| sum + new, "sums");
         sliding.late(&sums).to("late");
     })
@@ -78,7 +80,7 @@ fn sliding_windows_tell_the_window_that_the_record_would_have_ended() {
 fn sessions_tell_the_session_that_the_record_would_have_made() {
     run(|b| {
         let sessions = b.stream::<String, i64>("in").group_by_key();
-        let sessions = sessions.windowed_by(SessionWindows::of(10 * MILLISECOND));
+        let sessions = sessions.windowed_by(SessionWindows::of(10 * MILLISECOND).grace(Duration::ZERO));
         let counts = sessions.count("counts");
         sessions.late(&counts).to("late");
     })
@@ -95,7 +97,7 @@ fn sessions_tell_the_session_that_the_record_would_have_made() {
 fn nulls_are_dropped_and_are_not_late() {
     run(|b| {
         let minutes = b.stream::<Option<String>, i64>("in").group_by_key();
-        let minutes = minutes.windowed_by(TimeWindows::of(MINUTE));
+        let minutes = minutes.windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
         let counts = minutes.count("counts");
         minutes.late(&counts).to("late");
     })
@@ -111,7 +113,7 @@ fn nulls_are_dropped_and_are_not_late() {
 fn late_records_behind_a_repartition_are_those_of_the_aggregation() {
     run(|b| {
         let by_parity = b.stream::<String, i64>("in").group_by(|_, value| value % 2);
-        let minutes = by_parity.windowed_by(TimeWindows::of(MINUTE));
+        let minutes = by_parity.windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
         let sums = minutes.reduce(|_, new, sum| sum + new, "sums");
         sums.to_stream().to("sums-out");
         minutes.late(&sums).to("late");
@@ -130,7 +132,7 @@ fn late_records_can_be_grouped_and_keep_their_partition() {
     let minutes = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(MINUTE));
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     let sums = minutes.reduce(|_, new, sum| sum + new, "sums");
     let late = minutes.late(&sums).named("late-usage");
     late.group_by_key()
@@ -150,7 +152,7 @@ fn only_the_table_of_an_aggregation_of_the_stream_has_late_records() {
     let minutes = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(MINUTE));
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     let large = minutes.count("counts").filter(|_, count| *count > 1);
     minutes.late(&large).to("late");
     let error = builder.build().err().unwrap().to_string();
@@ -163,11 +165,11 @@ fn only_the_table_of_an_aggregation_of_the_stream_has_late_records() {
     let minutes = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(MINUTE));
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     let words = builder
         .stream::<String, String>("words")
         .group_by_key()
-        .windowed_by(TimeWindows::of(MINUTE));
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     minutes.late(&words.count("counts")).to("late");
     let error = builder.build().err().unwrap().to_string();
     assert!(

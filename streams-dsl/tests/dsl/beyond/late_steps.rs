@@ -67,7 +67,7 @@ fn a_self_join_offers_late_records_with_one_store_and_with_two() {
     for optimization in [Optimization::default(), Optimization::ALL] {
         let builder = StreamsBuilder::new();
         let (left, right) = (builder.stream::<String, i64>("in"), builder.stream::<String, i64>("in"));
-        let joined = left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND));
+        let joined = left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND).grace(Duration::ZERO));
         left.late(&joined).to("late-left");
         right.late(&joined).to("late-right");
         let config = TopologyConfig {
@@ -169,11 +169,11 @@ fn cogroups_offer_the_late_records_of_each_input() {
         let both = bought
             .cogroup(|_, n, sum: i64| sum + n)
             .cogroup(&notes, |_, _, sum| sum);
-        let hourly = both.windowed_by(TimeWindows::of(HOUR));
+        let hourly = both.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
         let hours = hourly.aggregate(|| 0, "hours");
         hourly.late(&hours, &bought).to("late-bought");
         hourly.late(&hours, &notes).to("late-notes");
-        let visits = both.windowed_by(SessionWindows::of(MINUTE));
+        let visits = both.windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO));
         let sessions = visits.aggregate(|| 0, |_, one, other| one + other, "sessions");
         visits.late(&sessions, &bought).to("late-visits");
         bought.late(&both.aggregate(|| 0, versioned("stock"))).to("late-stock");
@@ -215,7 +215,8 @@ fn late_needs_a_step_that_has_late_records_of_that_stream() {
 fn losses_that_java_does_not_count_are_counted_by_reason() {
     let join = |b: &StreamsBuilder| {
         let (left, right) = (b.stream::<String, i64>("left"), b.stream::<String, i64>("right"));
-        left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND)).to("out");
+        left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND).grace(Duration::ZERO))
+            .to("out");
     };
     assert_eq!(
         drops(join, &[("right", 0), ("right", 900_000), ("left", 0)]),

@@ -15,7 +15,9 @@ fn collisions(build: impl FnOnce(&StreamsBuilder)) -> Vec<String> {
 
 fn hours(b: &StreamsBuilder, topic: &str) -> TimeWindowedKStream<String, i64> {
     let usage = b.stream::<String, i64>(topic);
-    usage.group_by_key().windowed_by(TimeWindows::of(HOUR))
+    usage
+        .group_by_key()
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
 }
 
 #[test]
@@ -37,7 +39,11 @@ fn a_store_named_like_a_cogroups_input_is_reported_in_the_same_task() {
         let found = collisions(|b| {
             let cogroup = b.stream::<String, i64>("in").group_by_key();
             let cogroup = cogroup.cogroup(|_, units, sum: i64| sum + units);
-            drop(cogroup.windowed_by(TimeWindows::of(DAY)).aggregate(|| 0, "sums"));
+            drop(
+                cogroup
+                    .windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO))
+                    .aggregate(|| 0, "sums"),
+            );
             drop(hours(b, topic).count("sums-0"));
         });
         assert_eq!(found.len(), count, "{found:?}");
@@ -52,7 +58,7 @@ fn the_sides_of_a_join_may_share_clocks() {
             .count("counts");
         let left = finals.to_stream().select_key(|window, _| window.key.clone());
         let right = b.stream::<String, i64>("other");
-        left.outer_join(&right, |_, _, _| 0_i64, JoinWindows::of(HOUR))
+        left.outer_join(&right, |_, _, _| 0_i64, JoinWindows::of(HOUR).grace(Duration::ZERO))
             .to("out");
     });
     assert_eq!(found, [""; 0]);

@@ -81,7 +81,9 @@ fn topology(timing: Timing) -> Topology {
         let all = b
             .stream::<String, i64>("prompt")
             .repartition_with(Repartitioned::named("all"));
-        let windows = all.group_by_key().windowed_by(TimeWindows::of(2 * SECOND));
+        let windows = all
+            .group_by_key()
+            .windowed_by(TimeWindows::of(2 * SECOND).grace(Duration::ZERO));
         let windows = windows
             .emit_strategy(EmitStrategy::OnWindowClose)
             .close_when_idle(SECOND);

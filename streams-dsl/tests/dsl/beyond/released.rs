@@ -60,21 +60,27 @@ fn check<K: 'static, V: 'static>(results: impl Fn(&StreamsBuilder, &KStream<Stri
 #[test]
 fn closed_windows_get_their_own_ids_and_bytes() {
     check(|_, input| {
-        let windows = input.group_by_key().windowed_by(TimeWindows::of(SECOND));
+        let windows = input
+            .group_by_key()
+            .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
         windows
             .emit_strategy(EmitStrategy::OnWindowClose)
             .count("counts")
             .to_stream()
     });
     check(|_, input| {
-        let windows = input.group_by_key().windowed_by(SlidingWindows::of(SECOND));
+        let windows = input
+            .group_by_key()
+            .windowed_by(SlidingWindows::of(SECOND).grace(Duration::ZERO));
         windows
             .emit_strategy(EmitStrategy::OnWindowClose)
             .count("counts")
             .to_stream()
     });
     check(|_, input| {
-        let windows = input.group_by_key().windowed_by(SessionWindows::of(SECOND));
+        let windows = input
+            .group_by_key()
+            .windowed_by(SessionWindows::of(SECOND).grace(Duration::ZERO));
         windows
             .emit_strategy(EmitStrategy::OnWindowClose)
             .count("counts")
@@ -89,7 +95,7 @@ fn unmatched_records_get_their_own_ids_and_bytes() {
         input.left_join_with(
             &other,
             |_, left, _| *left,
-            JoinWindows::of(SECOND),
+            JoinWindows::of(SECOND).grace(Duration::ZERO),
             StreamJoined::named("j").store_named("j"),
         )
     });
@@ -99,7 +105,7 @@ fn final_counts(b: &StreamsBuilder, name: &str) -> KTable<Windowed<String>, i64>
     let windows = b
         .stream::<String, i64>(name)
         .group_by_key()
-        .windowed_by(TimeWindows::of(SECOND));
+        .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
     windows.emit_strategy(EmitStrategy::OnWindowClose).count(name)
 }
 
@@ -131,7 +137,7 @@ fn equal_results_have_different_ids() {
             results.map_values_with_id(|_, _, id| id.to_string()).to("out");
         }
         let (one, other) = (b.stream::<String, i64>("one"), b.stream::<String, i64>("other"));
-        let unmatched = one.left_join(&other, |_, one, _| *one, JoinWindows::of(SECOND));
+        let unmatched = one.left_join(&other, |_, one, _| *one, JoinWindows::of(SECOND).grace(Duration::ZERO));
         unmatched.map_values_with_id(|_, _, id| id.to_string()).to("out");
     });
     for time_ms in [5_000, 7_000, 60_000] {

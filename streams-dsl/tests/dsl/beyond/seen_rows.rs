@@ -176,7 +176,7 @@ fn windowed_count_distinct_loses_no_item() {
             let mut hours = b
                 .stream::<String, i64>("in")
                 .group_by_key()
-                .windowed_by(TimeWindows::of(HOUR));
+                .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
             if is_final {
                 hours = hours.emit_strategy(EmitStrategy::OnWindowClose);
             }
@@ -219,7 +219,7 @@ fn suppressed_count_distinct_loses_no_item() {
         let hours = b
             .stream::<String, i64>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(HOUR));
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
         let counts = hours.count_distinct(|_, item| *item, "n");
         counts.suppress(Suppressed::until_window_closes()).to_stream().to("out");
     });
@@ -250,7 +250,11 @@ fn a_left_join_loses_no_unmatched_record() {
         let events = b.stream::<String, i64>("in");
         let nothing = events.filter(|_, _| false);
         events
-            .left_join(&nothing, |_, value, _| *value, JoinWindows::of(SECOND))
+            .left_join(
+                &nothing,
+                |_, value, _| *value,
+                JoinWindows::of(SECOND).grace(Duration::ZERO),
+            )
             .to("out");
     });
 }

@@ -108,7 +108,9 @@ fn a_failure_before_suppress_is_a_bad_record() {
         let mut driver = start(ProcessingOrder::EventTime, options, |b| {
             let stream = b.stream::<String, i64>("in");
             stream.bad_records().to("bad");
-            let seconds = stream.group_by_key().windowed_by(TimeWindows::of(SECOND));
+            let seconds = stream
+                .group_by_key()
+                .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
             let shares = seconds
                 .reduce(|_, units, sum| sum + units, "sums")
                 .map_values(|_, sum| 100 / sum);

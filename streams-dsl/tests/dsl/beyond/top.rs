@@ -45,7 +45,7 @@ fn a_window_keeps_its_top_values_and_the_earlier_of_equal_ones() {
         let windows = b
             .stream::<String, String>("in")
             .group_by_key()
-            .windowed_by(TimeWindows::of(SECOND));
+            .windowed_by(TimeWindows::of(SECOND).grace(Duration::ZERO));
         let top = windows
             .emit_strategy(EmitStrategy::OnWindowClose)
             .top_n(2, String::len, "longest");

@@ -56,7 +56,7 @@ fn outcome(build: impl FnOnce(&StreamsBuilder, Stream) -> Stream, records: &[(&s
 }
 
 fn windows() -> JoinWindows {
-    JoinWindows::of(ms(10))
+    JoinWindows::of(ms(10)).grace(Duration::ZERO)
 }
 
 const INNER: [fn(&StreamsBuilder, Stream) -> Stream; 3] = [
@@ -140,11 +140,11 @@ fn try_reduce_skips_only_the_failed_record() {
     let reductions: [fn(KGroupedStream<String, i64>) -> Stream; 4] = [
         |grouped| grouped.try_reduce(|_, new, old| sum(new, old), "sums").values(),
         |grouped| {
-            let hours = grouped.windowed_by(TimeWindows::of(HOUR));
+            let hours = grouped.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
             inner_keys(&hours.try_reduce(|_, new, old| sum(new, old), "sums").values())
         },
         |grouped| {
-            let sessions = grouped.windowed_by(SessionWindows::of(MINUTE));
+            let sessions = grouped.windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO));
             inner_keys(&sessions.try_reduce(|_, new, old| sum(new, old), "sums").values())
         },
         |grouped| {
@@ -178,11 +178,15 @@ fn try_reduce_takes_the_new_value_first() {
 fn try_collect_skips_only_the_failed_window() {
     let collections: [fn(&StreamsBuilder, Stream) -> Stream; 2] = [
         |_, s| {
-            let windowed = s.group_by_key().windowed_by(TimeWindows::of(ms(10)));
+            let windowed = s
+                .group_by_key()
+                .windowed_by(TimeWindows::of(ms(10)).grace(Duration::ZERO));
             inner_keys(&windowed.try_collect(|_, values| sum(&values.sum(), &0), "values"))
         },
         |_, s| {
-            let windowed = s.group_by_key().windowed_by(SessionWindows::of(ms(10)));
+            let windowed = s
+                .group_by_key()
+                .windowed_by(SessionWindows::of(ms(10)).grace(Duration::ZERO));
             inner_keys(&windowed.try_collect(|_, values| sum(&values.sum(), &0), "values"))
         },
     ];

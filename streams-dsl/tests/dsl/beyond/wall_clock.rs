@@ -11,7 +11,7 @@ const NONE: [(Windowed<&str>, i64, At); 0] = [];
 fn counts(builder: &StreamsBuilder, close: impl FnOnce(Minutes) -> Minutes) {
     let minutes = builder.stream::<String, i64>("in").group_by_key();
     let minutes = minutes
-        .windowed_by(TimeWindows::of(MINUTE))
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
         .emit_strategy(EmitStrategy::OnWindowClose);
     let minutes = close(minutes);
     let counts = minutes.count("counts");
@@ -69,7 +69,7 @@ fn sessions_and_sliding_windows_close_too() {
     run(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key();
         let sessions = grouped
-            .windowed_by(SessionWindows::of(10 * SECOND))
+            .windowed_by(SessionWindows::of(10 * SECOND).grace(Duration::ZERO))
             .emit_strategy(EmitStrategy::OnWindowClose);
         sessions
             .close_when_idle(5 * SECOND)
@@ -77,7 +77,7 @@ fn sessions_and_sliding_windows_close_too() {
             .to_stream()
             .to("sessions-out");
         let sliding = grouped
-            .windowed_by(SlidingWindows::of(10 * SECOND))
+            .windowed_by(SlidingWindows::of(10 * SECOND).grace(Duration::ZERO))
             .emit_strategy(EmitStrategy::OnWindowClose);
         sliding
             .close_by_wall_clock(5 * SECOND)
@@ -105,7 +105,7 @@ fn rule_2_2_crash_rolls_back_window_close_with_its_results() {
     let builder = StreamsBuilder::new();
     let minutes = builder.stream::<String, i64>("in").group_by_key();
     let minutes = minutes
-        .windowed_by(TimeWindows::of(MINUTE))
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
         .emit_strategy(EmitStrategy::OnWindowClose);
     let shared = Arc::clone(&fails);
     let counts = minutes.close_when_idle(10 * SECOND).count("counts").to_stream();
@@ -141,7 +141,9 @@ fn rule_2_2_crash_rolls_back_window_close_with_its_results() {
 fn idle_close_does_not_make_buffered_records_late() {
     let builder = StreamsBuilder::new();
     let both = builder.stream::<String, i64>("x").merge(&builder.stream("y"));
-    let minutes = both.group_by_key().windowed_by(TimeWindows::of(MINUTE));
+    let minutes = both
+        .group_by_key()
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     let minutes = minutes.emit_strategy(EmitStrategy::OnWindowClose);
     minutes
         .close_when_idle(10 * SECOND)
@@ -174,7 +176,7 @@ fn idle_close_does_not_make_buffered_records_late() {
 fn days_close_by_the_wall_clock_at_their_own_midnight() {
     let day = 1_743_289_200_000_i64;
     run(|b| {
-        let days = CalendarWindows::of(Calendar::days("Europe/Berlin"));
+        let days = CalendarWindows::of(Calendar::days("Europe/Berlin")).grace(Duration::ZERO);
         let daily = b.stream::<String, i64>("in").group_by_key().windowed_by(days);
         let daily = daily.emit_strategy(EmitStrategy::OnWindowClose).close_when_idle(MINUTE);
         daily.count("counts").to_stream().to("out");
@@ -193,12 +195,12 @@ fn wall_clock_close_without_emit_on_close_fails_the_build() {
     let minutes = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(TimeWindows::of(MINUTE));
+        .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
     minutes.close_when_idle(SECOND).count("counts").to_stream().to("out");
     let sessions = builder
         .stream::<String, i64>("in")
         .group_by_key()
-        .windowed_by(SessionWindows::of(MINUTE));
+        .windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO));
     sessions
         .close_by_wall_clock(SECOND)
         .count("sessions")
@@ -214,7 +216,10 @@ fn record_waiting_upstream_of_a_repartition_is_not_made_late() {
     for close in closers {
         let builder = StreamsBuilder::new();
         let both = builder.stream::<String, i64>("x").merge(&builder.stream("y"));
-        let minutes = both.repartition().group_by_key().windowed_by(TimeWindows::of(MINUTE));
+        let minutes = both
+            .repartition()
+            .group_by_key()
+            .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO));
         let minutes = close(minutes.emit_strategy(EmitStrategy::OnWindowClose));
         minutes.count("counts").to_stream().to("out");
         let mut options = DriverOptions::default();

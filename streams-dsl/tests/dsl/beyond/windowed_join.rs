@@ -53,7 +53,7 @@ fn expected(price_of: impl Fn(i64) -> i64) -> BTreeMap<String, i64> {
 fn windowed_results_join_table_rows_in_every_partition() {
     let in_windows = bills(|usage, prices| {
         let sums = usage
-            .windowed_by(TimeWindows::of(HOUR))
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
             .reduce(|_, new, sum| sum + new, "sums");
         let bills = sums
             .to_stream()
@@ -63,7 +63,7 @@ fn windowed_results_join_table_rows_in_every_partition() {
     assert_eq!(in_windows, expected(|number| number));
     let in_sessions = bills(|usage, prices| {
         let sums = usage
-            .windowed_by(SessionWindows::of(HOUR))
+            .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO))
             .reduce(|_, new, sum| sum + new, "sums");
         let bills = sums.to_stream().left_join_table(prices, |_session, units, price| {
             units.unwrap_or_default() * price.copied().unwrap_or(-1)
@@ -78,7 +78,7 @@ fn changed_windowed_keys_are_repartitioned_by_the_inner_key() {
     let next = |number: i64| (number + 1) % CUSTOMERS;
     let bills = bills(|usage, prices| {
         let sums = usage
-            .windowed_by(TimeWindows::of(HOUR))
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
             .reduce(|_, new, sum| sum + new, "sums");
         let of_the_next = sums.to_stream().select_key(move |hour, _| {
             let number = hour.key.rsplit('-').next().unwrap().parse().unwrap();
@@ -97,7 +97,7 @@ fn the_join_adds_no_topic() {
     let counts = builder
         .stream::<String, i64>("usage")
         .group_by_key()
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
         .count("counts");
     counts.to_stream().join_table(&prices, |_, _, price| *price).to("bills");
     let described = builder.build().unwrap().describe();

@@ -59,7 +59,7 @@ fn check_finals(test: Run) {
 fn each_window_is_emitted_once_when_its_own_day_ends() {
     check_finals(run(|b| {
         let days = grouped(b)
-            .windowed_by(ZonedWindows::days())
+            .windowed_by(ZonedWindows::days().grace(Duration::ZERO))
             .emit_strategy(EmitStrategy::OnWindowClose);
         let sums = days.reduce(|_, value, sum| sum + value, "sums");
         sums.to_stream().select_key(|key, _| describe(key)).to("out")
@@ -70,7 +70,7 @@ fn each_window_is_emitted_once_when_its_own_day_ends() {
 fn suppression_keeps_the_end_of_each_window() {
     check_finals(run(|b| {
         let sums = grouped(b)
-            .windowed_by(ZonedWindows::days())
+            .windowed_by(ZonedWindows::days().grace(Duration::ZERO))
             .reduce(|_, value, sum| sum + value, "sums");
         let finals = sums.suppress(Suppressed::until_window_closes());
         finals.to_stream().select_key(|key, _| describe(key)).to("out")
@@ -79,7 +79,7 @@ fn suppression_keeps_the_end_of_each_window() {
 
 #[test]
 fn the_key_serde_restores_the_end_and_rejects_an_unknown_zone() {
-    let (months, zone) = (ZonedWindows::months(), "+05:30".parse().unwrap());
+    let (months, zone) = (ZonedWindows::months().grace(Duration::ZERO), "+05:30".parse().unwrap());
     let window = months.window_of(&zone, SPRING_MS);
     assert_eq!((window.start_ms, window.end_ms), (1_740_767_400_000, 1_743_445_800_000));
     let (key, mut bytes) = (Windowed::new(Zoned::new("a".to_owned(), zone), window), Vec::new());

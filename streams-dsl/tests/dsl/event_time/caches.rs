@@ -38,7 +38,10 @@ fn regrouped_sums(stream: &KStream<String, i64>) {
 }
 
 fn final_sessions(stream: &KStream<String, i64>) {
-    let sessions = stream.group_by_key().windowed_by(SessionWindows::of(SECOND)).count("s");
+    let sessions = stream
+        .group_by_key()
+        .windowed_by(SessionWindows::of(SECOND).grace(Duration::ZERO))
+        .count("s");
     let finals = sessions.suppress(Suppressed::until_window_closes()).to_stream();
     finals
         .map(|key, count| (key.key.clone(), count.unwrap_or(-1)))

@@ -81,7 +81,7 @@ fn a_price_makes_usage_late_only_without_the_setting() {
     let shapes: [fn(&StreamsBuilder); 6] = [
         invoices,
         |b| {
-            priced(&hours(&b.stream("usage")), &b.table("prices")).to("out");
+            priced(&hours(&b.stream("usage")), &b.table("prices").latest()).to("out");
         },
         |b| {
             hours(&priced(&b.stream("usage"), &b.table("prices"))).to("out");
@@ -91,7 +91,7 @@ fn a_price_makes_usage_late_only_without_the_setting() {
         },
         |b| {
             let hours = hours(&priced(&b.stream("usage"), &b.table("prices")));
-            sums(&hours, TimeWindows::of(2 * HOUR), "pairs").to("out");
+            sums(&hours, TimeWindows::of(2 * HOUR).grace(Duration::ZERO), "pairs").to("out");
         },
         |b| {
             hours(&b.stream("usage"))
@@ -113,13 +113,15 @@ fn a_price_closes_no_session_join_or_suppression() {
         |usage| {
             let sessions = usage
                 .group_by_key()
-                .windowed_by(SessionWindows::of(5 * MINUTE))
+                .windowed_by(SessionWindows::of(5 * MINUTE).grace(Duration::ZERO))
                 .emit_strategy(EmitStrategy::OnWindowClose);
             let sums = sessions.reduce(|_, value, sum| sum + value, "sessions").to_stream();
             sums.map(|key, sum| (key.key.clone(), sum.unwrap_or(0)))
         },
         |usage| {
-            let hours = usage.group_by_key().windowed_by(TimeWindows::of(HOUR));
+            let hours = usage
+                .group_by_key()
+                .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
             let table = hours.reduce(|_, value, sum| sum + value, "hours");
             let sums = table.suppress(Suppressed::until_window_closes()).to_stream();
             sums.map(|key, sum| (key.key.clone(), sum.unwrap_or(0)))
@@ -151,7 +153,11 @@ fn a_stream_join_keeps_its_rows_for_final_results() {
                 sides.reverse();
             }
             sides[0]
-                .join(&sides[1], |_, left, right| left * right, JoinWindows::of(MINUTE))
+                .join(
+                    &sides[1],
+                    |_, left, right| left * right,
+                    JoinWindows::of(MINUTE).grace(Duration::ZERO),
+                )
                 .to("out");
         };
         let mut driver = start(&built(build), 1);
@@ -203,7 +209,7 @@ fn a_later_result_finds_the_price_of_its_time() {
             let prices = if is_versioned {
                 versioned_prices(b)
             } else {
-                b.table("prices")
+                b.table("prices").latest()
             };
             priced(&hours(&b.stream("usage")), &prices).to("out");
             prices.to_stream().to("updates");

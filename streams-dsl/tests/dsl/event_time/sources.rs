@@ -104,7 +104,7 @@ fn a_stream_that_fills_a_store_still_goes_after_its_own_tables() {
         let (usage, other) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("a-other"));
         let priced = usage.join_table(&b.table::<String, i64>("prices"), |_, _, price| *price);
         usage
-            .outer_join(&other, |_, _, _| 0, JoinWindows::of(SECOND))
+            .outer_join(&other, |_, _, _| 0, JoinWindows::of(SECOND).grace(Duration::ZERO))
             .to("pairs");
         let sums = priced.group_by_key().reduce(|_, price, sum| sum + price, "sums");
         other.join_table(&sums, |_, _, sum| *sum).to("out");
@@ -123,14 +123,24 @@ fn delayed_join_result_is_not_late_downstream() {
     let operators: [Operator; 3] = [
         |joined| joined,
         |joined| joined.drop_duplicates(DuplicatesWithin::of(SECOND), "ids"),
-        |joined| joined.join(&joined, |_, value, _| *value, JoinWindows::of(SECOND)),
+        |joined| {
+            joined.join(
+                &joined,
+                |_, value, _| *value,
+                JoinWindows::of(SECOND).grace(Duration::ZERO),
+            )
+        },
     ];
     for operator in operators {
         let mut driver = driver(ProcessingOrder::EventTime, 1, |b| {
             let input = b.stream::<String, i64>("in");
             let (orders, payments) = (input.filter(|_, n| *n > 0), input.filter(|_, n| *n < 0));
-            let joined = orders.left_join(&payments, |_, order, _| *order, JoinWindows::of(MINUTE));
-            final_sums(&operator(joined), TimeWindows::of(SECOND));
+            let joined = orders.left_join(
+                &payments,
+                |_, order, _| *order,
+                JoinWindows::of(MINUTE).grace(Duration::ZERO),
+            );
+            final_sums(&operator(joined), TimeWindows::of(SECOND).grace(Duration::ZERO));
         });
         // The unpaid order is emitted a minute after its timestamp, and so after the paid one.
         let records = [

@@ -48,7 +48,7 @@ fn no_column(column: &str) -> ! {
 
 fn stream_stream(column: &str, b: &StreamsBuilder) {
     let (left, right) = (b.stream::<String, String>("left"), b.stream::<String, String>("right"));
-    let within = JoinWindows::of(10 * SECOND);
+    let within = JoinWindows::of(10 * SECOND).grace(std::time::Duration::ZERO);
     let joined: KStream<String, Text> = match column {
         "join" => left.join(&right, |_, l, r| pair(Some(l), Some(r)), within),
         "left_join" => left.left_join(&right, |_, l, r| pair(Some(l), r), within),

@@ -173,11 +173,11 @@ fn cogrouped_streams_are_aggregated_in_windows_and_sessions() {
             .group_by_key()
             .cogroup(|_, n, sum: i64| sum + n)
             .cogroup(&minus.group_by_key(), |_, n, sum| sum - n);
-        both.windowed_by(TimeWindows::of(10 * MILLISECOND))
+        both.windowed_by(TimeWindows::of(10 * MILLISECOND).grace(Duration::ZERO))
             .aggregate(|| 0, "windows");
-        both.windowed_by(SlidingWindows::of(10 * MILLISECOND))
+        both.windowed_by(SlidingWindows::of(10 * MILLISECOND).grace(Duration::ZERO))
             .aggregate(|| 0, "sliding");
-        both.windowed_by(SessionWindows::of(10 * MILLISECOND))
+        both.windowed_by(SessionWindows::of(10 * MILLISECOND).grace(Duration::ZERO))
             .aggregate(|| 0, |_, a, b| a + b, "sessions");
     });
     pipe(&mut driver, "plus", "a", 5, 8);

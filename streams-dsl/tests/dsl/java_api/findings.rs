@@ -43,7 +43,7 @@ const MISTAKES: [Mistake; 16] = [
         numbers(b, "in").group_by_key().windowed_by(windows).count(short);
     }),
     ("windowed stores cannot be versioned", |b| {
-        let windows = TimeWindows::of(SECOND);
+        let windows = TimeWindows::of(SECOND).grace(Duration::ZERO);
         numbers(b, "in")
             .group_by_key()
             .windowed_by(windows)
@@ -52,10 +52,11 @@ const MISTAKES: [Mistake; 16] = [
     ("equal partition counts: l-repartition: 2, r-repartition: 3", |b| {
         let left = numbers(b, "l").repartition_with(Repartitioned::named("l").partitions(2));
         let right = numbers(b, "r").repartition_with(Repartitioned::named("r").partitions(3));
-        left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND)).to("out");
+        left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND).grace(Duration::ZERO))
+            .to("out");
     }),
     ("the join window is empty", |b| {
-        let windows = JoinWindows::of(SECOND).later_by_at_least(MINUTE);
+        let windows = JoinWindows::of(SECOND).later_by_at_least(MINUTE).grace(Duration::ZERO);
         numbers(b, "l")
             .join(&numbers(b, "r"), |_, l, r| l + r, windows)
             .to("out");

@@ -66,7 +66,7 @@ fn every_kind_of_store_works_in_memory() {
             let joined = left.join_with(
                 &right,
                 |_, l, r| l + r,
-                JoinWindows::of(SECOND),
+                JoinWindows::of(SECOND).grace(Duration::ZERO),
                 if in_memory { how.in_memory() } else { how },
             );
             joined.to("joined");
@@ -170,7 +170,7 @@ fn logging_settings_control_changelogs_and_their_configs() {
     table.suppress(late("unsup").without_logging()).to_stream().to("b");
     let (left, right) = (builder.stream::<String, i64>("l"), builder.stream::<String, i64>("r"));
     let joined = |name: &str| StreamJoined::named(name).store_named(name);
-    let windows = JoinWindows::of(SECOND);
+    let windows = JoinWindows::of(SECOND).grace(Duration::ZERO);
     left.join_with(&right, |_, l, r| l + r, windows, joined("j").logging(CONFIG))
         .to("c");
     left.join_with(&right, |_, l, r| l + r, windows, joined("k").without_logging())

@@ -133,7 +133,7 @@ const CASES: &[Case] = &[
                 streams(b)
                     .0
                     .group_by_key()
-                    .windowed_by(TimeWindows::of(HOUR))
+                    .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
                     .count("counts"),
             )
         },
@@ -147,7 +147,7 @@ const CASES: &[Case] = &[
                 streams(b)
                     .0
                     .group_by_key()
-                    .windowed_by(SessionWindows::of(HOUR))
+                    .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO))
                     .count("counts"),
             )
         },
@@ -167,7 +167,7 @@ const CASES: &[Case] = &[
                 streams(b)
                     .0
                     .group_by_key()
-                    .windowed_by(SlidingWindows::of(HOUR))
+                    .windowed_by(SlidingWindows::of(HOUR).grace(Duration::ZERO))
                     .count("counts"),
             )
         },
@@ -181,7 +181,7 @@ const CASES: &[Case] = &[
                 streams(b)
                     .0
                     .group_by_key()
-                    .windowed_by(TimeWindows::of(HOUR))
+                    .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
                     .count("counts"),
             )
         },
@@ -195,7 +195,7 @@ const CASES: &[Case] = &[
                 streams(b)
                     .0
                     .group_by_key()
-                    .windowed_by(SessionWindows::of(HOUR))
+                    .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO))
                     .count("counts"),
             )
         },
@@ -209,7 +209,7 @@ const CASES: &[Case] = &[
                 streams(b)
                     .0
                     .group_by_key()
-                    .windowed_by(SlidingWindows::of(HOUR))
+                    .windowed_by(SlidingWindows::of(HOUR).grace(Duration::ZERO))
                     .count("counts"),
             )
         },
@@ -274,7 +274,8 @@ const CASES: &[Case] = &[
         reason: "null-key",
         build: |b| {
             let (left, right) = streams(b);
-            left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE)).to("out");
+            left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE).grace(Duration::ZERO))
+                .to("out");
         },
         records: &[("in", None, A, 0)],
     },
@@ -283,7 +284,8 @@ const CASES: &[Case] = &[
         reason: "null-value",
         build: |b| {
             let (left, right) = streams(b);
-            left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE)).to("out");
+            left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE).grace(Duration::ZERO))
+                .to("out");
         },
         records: &[("other", A, None, 0)],
     },
@@ -292,7 +294,8 @@ const CASES: &[Case] = &[
         reason: "late",
         build: |b| {
             let (left, right) = streams(b);
-            left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE)).to("out");
+            left.join(&right, |_, _, _| 1_i64, JoinWindows::of(MINUTE).grace(Duration::ZERO))
+                .to("out");
         },
         records: &[("in", A, A, 5 * HOUR_MS), ("in", A, A, 0)],
     },

@@ -154,7 +154,7 @@ const STAGES: &[Stage] = &[
             let windows = b
                 .stream::<String, i64>("in")
                 .group_by_key()
-                .windowed_by(TimeWindows::of(HOUR));
+                .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
             windows
                 .aggregate(|| 0_i64, |_, value, sum| sum + unlucky(*value), "sums")
                 .to_stream()

@@ -14,14 +14,14 @@ fn null_values_are_dropped_by_sliding_windows_and_counted_by_sessions() {
     let one =
         |key: &Windowed<Text>, count: &Option<i64>| (key.key.clone().unwrap_or_default(), count.unwrap_or_default());
     counts(|grouped| {
-        let sliding = grouped.windowed_by(SlidingWindows::of(ms(10)));
+        let sliding = grouped.windowed_by(SlidingWindows::of(ms(10)).grace(std::time::Duration::ZERO));
         sliding.count("c").to_stream().map(one)
     })
     .pipe("in", records)
     .gives("out", NOTHING)
     .dropped(2);
     counts(|grouped| {
-        let sessions = grouped.windowed_by(SessionWindows::of(ms(10)));
+        let sessions = grouped.windowed_by(SessionWindows::of(ms(10)).grace(std::time::Duration::ZERO));
         sessions.count("c").to_stream().map(one)
     })
     .pipe("in", records)
@@ -56,7 +56,7 @@ fn each_input_of_cogrouped_windows_has_a_stream_time_of_its_own() {
         let cogrouped = of("a")
             .cogroup(|_, value, sum: i64| sum + value)
             .cogroup(&of("b"), |_, value, sum| sum + value);
-        let windows = cogrouped.windowed_by(TimeWindows::of(ms(10)));
+        let windows = cogrouped.windowed_by(TimeWindows::of(ms(10)).grace(std::time::Duration::ZERO));
         let sums = windows.aggregate(|| 0, "sums").to_stream();
         sums.select_key(|it, _| format!("{}@{}", it.key, it.window.start_ms))
             .to("out");

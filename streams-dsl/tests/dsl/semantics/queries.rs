@@ -30,8 +30,12 @@ fn filled() -> TopologyTestDriver {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     grouped.reduce(|_, new, sum| sum + new, "sums");
-    grouped.windowed_by(TimeWindows::of(ms(10_000))).count("windows");
-    grouped.windowed_by(SessionWindows::of(ms(12_000))).count("sessions");
+    grouped
+        .windowed_by(TimeWindows::of(ms(10_000)).grace(std::time::Duration::ZERO))
+        .count("windows");
+    grouped
+        .windowed_by(SessionWindows::of(ms(12_000)).grace(std::time::Duration::ZERO))
+        .count("sessions");
     builder.table_with::<String, i64>(
         "versions-in",
         Consumed::default(),

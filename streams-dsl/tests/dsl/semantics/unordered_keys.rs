@@ -89,20 +89,31 @@ fn two_labels_stop_every_run() {
 
 #[test]
 fn operators_stop() {
-    assert_step_stops(|stream| stream.group_by_key().windowed_by(TimeWindows::of(HOUR)).count("rows"));
     assert_step_stops(|stream| {
         stream
             .group_by_key()
-            .windowed_by(SessionWindows::of(HOUR))
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
             .count("rows")
     });
     assert_step_stops(|stream| {
         stream
             .group_by_key()
-            .windowed_by(SlidingWindows::of(HOUR))
+            .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO))
             .count("rows")
     });
-    assert_step_stops(|stream| stream.join(&stream.filter(|_, _| false), |_, _, _| 1, JoinWindows::of(HOUR)));
+    assert_step_stops(|stream| {
+        stream
+            .group_by_key()
+            .windowed_by(SlidingWindows::of(HOUR).grace(Duration::ZERO))
+            .count("rows")
+    });
+    assert_step_stops(|stream| {
+        stream.join(
+            &stream.filter(|_, _| false),
+            |_, _, _| 1,
+            JoinWindows::of(HOUR).grace(Duration::ZERO),
+        )
+    });
     assert_step_stops(|stream| stream.drop_duplicates(HOUR, "rows"));
 }
 

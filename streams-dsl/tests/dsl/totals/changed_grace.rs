@@ -135,7 +135,9 @@ fn a_shorter_grace_makes_no_result_late_downstream() {
     let daily: Stage = |_, s, grace| {
         let hourly = units(&final_sums(hours(s, grace), "sums"));
         units(&final_sums(
-            hourly.group_by_key().windowed_by(TimeWindows::of(DAY)),
+            hourly
+                .group_by_key()
+                .windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO)),
             "days",
         ))
     };

@@ -186,14 +186,14 @@ fn every_operator_writes_what_it_drops() {
         (DropReason::Late, |_, s| {
             drop(
                 s.group_by_key()
-                    .windowed_by(SessionWindows::of(MINUTE))
+                    .windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO))
                     .count("sessions"),
             );
         }),
         (DropReason::Late, |_, s| {
             drop(
                 s.group_by_key()
-                    .windowed_by(SlidingWindows::of(MINUTE))
+                    .windowed_by(SlidingWindows::of(MINUTE).grace(Duration::ZERO))
                     .count("sliding"),
             );
         }),
@@ -202,7 +202,7 @@ fn every_operator_writes_what_it_drops() {
             drop(s.join(
                 &b.stream::<String, i64>("other"),
                 |_, a, b| a + b,
-                JoinWindows::of(MINUTE),
+                JoinWindows::of(MINUTE).grace(Duration::ZERO),
             ));
         }),
         (DropReason::Late, |b, s| {

@@ -85,8 +85,12 @@ fn in_arrival_order_it_also_has_the_results_of_java() {
 
 #[test]
 fn a_required_distance_makes_no_punctual_record_late() {
-    let earlier = JoinWindows::of(HOUR).earlier_by_at_least(10 * MINUTE);
-    let later = JoinWindows::of(HOUR).later_by_at_least(10 * MINUTE);
+    let earlier = JoinWindows::of(HOUR)
+        .earlier_by_at_least(10 * MINUTE)
+        .grace(Duration::ZERO);
+    let later = JoinWindows::of(HOUR)
+        .later_by_at_least(10 * MINUTE)
+        .grace(Duration::ZERO);
     for (windows, first, second) in [(earlier, "other", "in"), (later, "in", "other")] {
         let mut driver = start(&defaults(), |b| {
             let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));

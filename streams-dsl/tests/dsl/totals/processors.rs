@@ -20,7 +20,9 @@ impl FixedKeyProcessor<String, i64, i64> for Forward {
 fn hourly_then_daily(stream: &Stream) {
     let hourly = units(&final_sums(hours(stream, 0), "hours")).select_key(|_, _| "all".to_owned());
     units(&final_sums(
-        hourly.group_by_key().windowed_by(TimeWindows::of(DAY)),
+        hourly
+            .group_by_key()
+            .windowed_by(TimeWindows::of(DAY).grace(Duration::ZERO)),
         "days",
     ))
     .to("out");
@@ -68,7 +70,8 @@ fn a_join_waits_for_results_that_pass_a_processor() {
     let mut driver = start(&defaults(), |b| {
         let sums = units(&final_sums(hours(&b.stream("in"), 9), "hours")).process_values(|| Forward);
         let other = b.stream::<String, i64>("other");
-        sums.join(&other, |_, a, b| a + b, JoinWindows::of(MINUTE)).to("out");
+        sums.join(&other, |_, a, b| a + b, JoinWindows::of(MINUTE).grace(Duration::ZERO))
+            .to("out");
     });
     pipe(&mut driver, "in", "acme", 7, time(10, 10));
     pipe(&mut driver, "other", "acme", 100, time(10, 10));

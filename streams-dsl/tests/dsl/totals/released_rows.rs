@@ -54,7 +54,9 @@ fn a_failed_result_has_its_customer_window_and_units() {
 fn every_buffer_keeps_the_units_of_a_failed_result() {
     let cases: [(&[i64], Stage); 5] = [
         (&[12], |_, s| {
-            let sessions = s.group_by_key().windowed_by(SessionWindows::of(HOUR));
+            let sessions = s
+                .group_by_key()
+                .windowed_by(SessionWindows::of(HOUR).grace(Duration::ZERO));
             let sessions = sessions.emit_strategy(EmitStrategy::OnWindowClose);
             units(&sessions.reduce(|_, units, sum| sum + units, "sums"))
         }),
@@ -71,7 +73,7 @@ fn every_buffer_keeps_the_units_of_a_failed_result() {
             s.left_join(
                 &b.stream::<String, i64>("other"),
                 |_, units, _| *units,
-                JoinWindows::of(HOUR),
+                JoinWindows::of(HOUR).grace(Duration::ZERO),
             )
         }),
         (&[5, 7], |b, s| {

@@ -30,7 +30,7 @@ fn a_row_waits_for_the_delayed_side() {
             let sessions = b
                 .stream::<String, i64>("in")
                 .group_by_key()
-                .windowed_by(SessionWindows::of(4 * HOUR));
+                .windowed_by(SessionWindows::of(4 * HOUR).grace(Duration::ZERO));
             let sessions = sessions.emit_strategy(EmitStrategy::OnWindowClose);
             let delayed = units(&sessions.reduce(|_, units, sum| sum + units, "sessions"));
             let joined = sums(&delayed, 0, "left").outer_join(&sums(&b.stream("other"), 0, "right"), add);
@@ -177,8 +177,12 @@ fn a_record_that_a_left_join_has_closed_is_in_one_result() {
     for config in [defaults(), arrival()] {
         let mut driver = start(&config, |b| {
             let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
-            left.left_join(&right, |_, a, b| a + b.unwrap_or(&0), JoinWindows::of(10 * MINUTE))
-                .to("out");
+            left.left_join(
+                &right,
+                |_, a, b| a + b.unwrap_or(&0),
+                JoinWindows::of(10 * MINUTE).grace(Duration::ZERO),
+            )
+            .to("out");
         });
         pipe(&mut driver, "in", "acme", 7, time(10, 0));
         pipe(&mut driver, "other", "zeta", 0, time(10, 15));
@@ -194,7 +198,7 @@ fn an_outer_join_reports_the_record_whose_match_has_closed() {
         let mut driver = start(&config, |b| {
             let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
             let sum = |_: &String, a: Option<&i64>, b: Option<&i64>| a.unwrap_or(&0) + b.unwrap_or(&0);
-            let joined = left.outer_join(&right, sum, JoinWindows::of(10 * MINUTE));
+            let joined = left.outer_join(&right, sum, JoinWindows::of(10 * MINUTE).grace(Duration::ZERO));
             joined.to("out");
             right.late(&joined).to("late");
         });
@@ -303,7 +307,7 @@ fn a_cogroup_keeps_its_rows_for_an_input_without_records() {
         let both = left
             .cogroup(sum)
             .cogroup(&right, sum)
-            .windowed_by(TimeWindows::of(HOUR));
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
         units(&both.aggregate(|| 0, "sums")).to("out");
     });
     pipe(&mut driver, "in", "acme", 7, time(10, 10));

@@ -106,7 +106,9 @@ fn windows(rng: &mut Seeded) -> Simulation {
         let all = counts
             .to_stream()
             .map(|_, count| ("all".to_owned(), count.unwrap_or(0)));
-        let totals = all.group_by_key().windowed_by(TimeWindows::of(4 * SECOND));
+        let totals = all
+            .group_by_key()
+            .windowed_by(TimeWindows::of(4 * SECOND).grace(Duration::ZERO));
         let totals = totals.emit_strategy(on_close);
         windowed::send(&totals.reduce(|_, count, sum| sum + count, "totals"), "totals");
         let sessions = grouped.windowed_by(SessionWindows::of(2 * SECOND).grace(SECOND));

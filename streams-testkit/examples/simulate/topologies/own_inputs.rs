@@ -34,7 +34,7 @@ pub(super) fn invoices(rng: &mut Seeded) -> Simulation {
         });
         let prices = b.table::<String, String>("prices");
         lines
-            .left_join_table(&prices, |_, line, price| format!("{line} {price:?}"))
+            .left_join_table(&prices.latest(), |_, line, price| format!("{line} {price:?}"))
             .to("invoices");
     });
     let mut inputs = Vec::new();

@@ -47,7 +47,9 @@ fn ranks(rng: &mut Seeded) -> Simulation {
             Zoned::new(key.clone(), zone.parse().expect("a valid offset"))
         };
         let item = |value: &String| i64::from(value.bytes().last().unwrap_or(0));
-        let days = stream.group_by(zoned).windowed_by(ZonedWindows::days());
+        let days = stream
+            .group_by(zoned)
+            .windowed_by(ZonedWindows::days().grace(Duration::ZERO));
         let days = days.emit_strategy(EmitStrategy::OnWindowClose);
         let counts = days.count_distinct(move |_, value| item(value), "daily").to_stream();
         counts

@@ -115,7 +115,7 @@ fn records_that_failed_before_deduplication_are_redriven_unless_late() {
 fn redrive_withholds_records_of_closed_windows_until_forced() {
     let billing = Billing::start("redrive-window", |input, price| {
         let by_key = input.map_values(price).group_by(|key, _| key.to_uppercase());
-        let hours = by_key.windowed_by(TimeWindows::of(HOUR));
+        let hours = by_key.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
         let counts = hours.count("hours");
         let counted = counts.to_stream().map(|key, _| (key.key.clone(), key.key.clone()));
         let late = hours.late(&counts);

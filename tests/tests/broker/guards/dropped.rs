@@ -21,7 +21,10 @@ const OLD_MS: i64 = 1_577_836_800_000;
 
 fn hourly(builder: &StreamsBuilder, id: &str) {
     let usage = builder.stream::<String, String>(&format!("{id}.in"));
-    let hours = usage.group_by_key().windowed_by(TimeWindows::of(HOUR)).count("hours");
+    let hours = usage
+        .group_by_key()
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
+        .count("hours");
     let counts = hours.to_stream().map(|hour, count| (hour.key.clone(), *count));
     counts.to(&format!("{id}.out"));
 }

@@ -15,7 +15,10 @@ fn hourly(case: &str) -> Local {
         let _ = builder.global_table::<Option<String>, String>(names.of("prices"));
         let stream = |topic| builder.stream::<Option<String>, String>(names.of(topic));
         let usage = stream("in").merge(&stream("more"));
-        usage.group_by_key().windowed_by(TimeWindows::of(HOUR)).count("hours");
+        usage
+            .group_by_key()
+            .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
+            .count("hours");
     })
 }
 

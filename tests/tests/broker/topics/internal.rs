@@ -38,7 +38,10 @@ fn hourly(protocol: &str) -> Local {
         let grouped = stream
             .select_key(|key, _| key.clone())
             .group_by_key_with(Grouped::named("keys"));
-        let counts = grouped.windowed_by(TimeWindows::of(HOUR)).count("hours").to_stream();
+        let counts = grouped
+            .windowed_by(TimeWindows::of(HOUR).grace(std::time::Duration::ZERO))
+            .count("hours")
+            .to_stream();
         let hours = counts.map(|key, count| (key.window.start_ms.to_string(), *count));
         hours.to(names.of("out"));
     });

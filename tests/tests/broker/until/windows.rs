@@ -17,7 +17,7 @@ fn hourly(builder: &StreamsBuilder, input: &str, output: &str) {
     let stream = builder.stream::<String, String>(input);
     let grouped = stream.group_by_with(|_, value| value.clone(), Grouped::named("by-value"));
     grouped
-        .windowed_by(TimeWindows::of(HOUR))
+        .windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO))
         .count("hours")
         .to_stream()
         .to(output);

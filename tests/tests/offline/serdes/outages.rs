@@ -48,7 +48,7 @@ fn topology(serde: &Failing) -> Topology {
     left.left_join_with(
         &right,
         add,
-        JoinWindows::of(SECOND),
+        JoinWindows::of(SECOND).grace(Duration::ZERO),
         StreamJoined::with(Utf8, serde(), serde()),
     )
     .to("out");

@@ -52,6 +52,10 @@ pub trait EventTimer {
 pub(crate) struct SourceClock {
     /// `None` in arrival order.
     pub(crate) plan: Option<Arc<OrderPlan>>,
+    /// Whether a run over files is closing its windows. Their results have no place in source time.
+    pub(crate) has_input_ended: bool,
+    /// The clocks and timers of the operators, from the last to the first. It is filled in every order.
+    operators: Vec<followers::Operator>,
     /// In log-time order, the source time from which it is log time.
     pub(crate) cutover_ms: Option<i64>,
     pub(crate) max_time_ahead_ms: i64,
@@ -81,6 +85,8 @@ impl Default for SourceClock {
     fn default() -> Self {
         SourceClock {
             plan: None,
+            has_input_ended: false,
+            operators: Vec::new(),
             cutover_ms: None,
             max_time_ahead_ms: i64::MAX,
             clock_skew_ms: 0,

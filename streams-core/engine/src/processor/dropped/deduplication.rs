@@ -22,6 +22,13 @@ pub(super) struct Deduplication {
     bypassed: Option<((Arc<str>, i64), Vec<String>)>,
 }
 
+impl Deduplication {
+    /// Returns the number of steps that are forwarding the current record.
+    pub(super) fn depth(&self) -> usize {
+        self.passing.len()
+    }
+}
+
 fn entry(store: &str, hash: [u8; 16]) -> String {
     format!("{store}/{:032x}", u128::from_be_bytes(hash))
 }

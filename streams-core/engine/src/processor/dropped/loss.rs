@@ -179,8 +179,11 @@ impl DropRules {
 /// Fails if the record has no bytes, or if its topic does not accept it.
 #[cold]
 pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
-    for _ in 0..loss.windows.len().max(1) {
+    for window in 0..loss.windows.len().max(1) {
         cx.count(loss.counter, loss.reason);
+        if window > 0 || matches!(loss.destination, Destination::Handled) {
+            cx.counters.count_handled(loss.reason);
+        }
     }
     let mut destination = loss.destination;
     if let Destination::BadRecords(failure) = destination {
@@ -343,6 +346,7 @@ impl TaskContext {
                 released_by: None,
             },
             row: None,
+            deduplications: self.drops.deduplication.depth(),
         };
         if let Some(serialize) = loss.serialize
             && (!self.has_bytes() || matches!(self.drops.origin, Origin::Part { .. }))

@@ -99,7 +99,11 @@ impl RecordParts {
         for letters in self.lost {
             let is_repeat = is_record_written;
             for mut letter in letters {
-                if let Some(row) = letter.row.take() {
+                if letter.deduplications > cx.drops.deduplication.depth() && cx.has_input_bytes() {
+                    // A redrive of the record is exact, because the deduplication step discards its other parts.
+                    letter.row = None;
+                    cx.send_or_defer(letter, node)?;
+                } else if let Some(row) = letter.row.take() {
                     cx.send_with_rows(letter, node, &[row])?;
                 } else if !is_repeat {
                     // Without a serde the whole record is kept, and this header prevents its redrive.

@@ -39,6 +39,8 @@ pub(super) struct Unwritten {
     pub(super) details: DropDetails,
     /// The record as the node that dropped it has serialized it, if its other bytes may not do.
     pub(super) row: Option<RowBytes>,
+    /// The number of deduplication steps that it had passed.
+    pub(super) deduplications: usize,
 }
 
 /// The serialized form of a released row.

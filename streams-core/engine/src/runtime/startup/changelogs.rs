@@ -296,7 +296,15 @@ impl StreamThreadCore {
 
     fn specs(&self, plan: &SubtopologyPlan) -> Vec<StoreSpec> {
         let stores = plan.stores.iter().filter_map(|name| find_store(&self.topology, name));
-        stores.map(|store| store.spec.clone()).collect()
+        let mut specs = Vec::new();
+        for store in stores {
+            let changelog = store.changelog.as_ref();
+            specs.push(StoreSpec {
+                has_own_changelog: changelog.is_some_and(|changelog| changelog.source_topic.is_none()),
+                ..store.spec.clone()
+            });
+        }
+        specs
     }
 
     /// Opens a task's state. Returns `None` if another thread of this process still holds it; retry later.

@@ -183,7 +183,7 @@ impl Task {
         if is_latest && !is_passed {
             order.rank = rank;
         }
-        if (is_passed || !is_in_time || overtakes) && time_ms != i64::MIN {
+        if (is_passed || !is_in_time || overtakes) && time_ms != i64::MIN && !self.cx.source.has_input_ended {
             let count = &self.cx.meters.order.out_of_order;
             count.set(count.get() + 1);
             order.out_of_order += 1;

@@ -121,7 +121,8 @@ impl Found {
             let other_log = !renamed && old.get("changelog") != new.get("changelog");
             self.facts(&format!("store `{is}`"), old, new, |fact, values| {
                 let told = (renamed && fact == "changelog") || (other_log && fact.starts_with("changelog."));
-                (!told).then(|| rules::of_store(fact, values))
+                (!told)
+                    .then(|| rules::of_added_history(fact, old, new).unwrap_or_else(|| rules::of_store(fact, values)))
             });
         }
         for name in &pairs.removed {

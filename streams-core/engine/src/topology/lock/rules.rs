@@ -39,6 +39,18 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
     }
 }
 
+/// Returns the rule for the facts that change when a plain table becomes versioned, if its own changelog has its rows.
+pub(super) fn of_added_history(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
+    let changelog = new.get("changelog")?;
+    let has_own_changelog = changelog != "off" && !changelog.starts_with("topic ");
+    let becomes_versioned =
+        old.get("kind")? == "key-value" && old.contains_key("value.time") && new.get("kind")? == "versioned";
+    (becomes_versioned && has_own_changelog && ["kind", "value.time"].contains(&fact)).then_some((
+        Compatible,
+        "the rows are restored from the changelog once, each as a version of its own time; going back needs a reset",
+    ))
+}
+
 /// Returns the rule for a fact of a store whose name is unchanged.
 pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> Rule {
     match fact {

@@ -19,7 +19,7 @@ use crate::topology::TopologyPlan;
 
 const RETENTION: &str = "retention.ms";
 const RETENTION_BYTES: &str = "retention.bytes";
-const MAX_MESSAGE_BYTES: &str = "max.message.bytes";
+const SIZE_SETTING: &str = "max.message.bytes";
 /// The records are kept for 90 days from their drop, whatever their event time is.
 const RETENTION_MS: i64 = 90 * 86_400_000;
 /// Room for the headers that a dropped record gains.
@@ -149,10 +149,10 @@ impl DroppedRecordsTopic {
         let mut spec = self.spec.clone();
         // The size is set here too, because raising it takes another permission.
         if let Some(bytes) = self.needed_bytes(admin, timeout_ms)? {
-            let given = spec.configs.iter().find(|(key, _)| key == MAX_MESSAGE_BYTES);
+            let given = spec.configs.iter().find(|(key, _)| key == SIZE_SETTING);
             let bytes = given.and_then(|(_, value)| value.parse().ok()).unwrap_or(0).max(bytes);
-            spec.configs.retain(|(key, _)| key != MAX_MESSAGE_BYTES);
-            spec.configs.push((MAX_MESSAGE_BYTES.to_owned(), bytes.to_string()));
+            spec.configs.retain(|(key, _)| key != SIZE_SETTING);
+            spec.configs.push((SIZE_SETTING.to_owned(), bytes.to_string()));
         }
         for (topic, created) in admin.create_topics(&[spec], timeout_ms)? {
             match created {
@@ -171,7 +171,7 @@ impl DroppedRecordsTopic {
         let mut largest = None;
         for (_, configs) in admin.describe_configs_of(&topics, timeout_ms)? {
             let Ok(configs) = configs else { continue };
-            largest = largest.max(number(&configs, MAX_MESSAGE_BYTES).map(|limit| limit.value));
+            largest = largest.max(number(&configs, SIZE_SETTING).map(|limit| limit.value));
         }
         Ok(largest.map(|bytes| (bytes + HEADER_BYTES).min(i32::MAX.into())))
     }
@@ -214,10 +214,10 @@ impl DroppedRecordsTopic {
         let is_own = self.owner == Owner::Application;
         let changeable = |key| number(configs, key).filter(|limit| is_own || limit.is_inherited);
         let mut raised = Vec::new();
-        if let (Some(limit), Some(needed)) = (changeable(MAX_MESSAGE_BYTES), needed_bytes)
+        if let (Some(limit), Some(needed)) = (changeable(SIZE_SETTING), needed_bytes)
             && limit.value < needed
         {
-            raised.push((MAX_MESSAGE_BYTES.to_owned(), needed.to_string()));
+            raised.push((SIZE_SETTING.to_owned(), needed.to_string()));
         }
         if changeable(RETENTION_BYTES).is_some_and(|limit| limit.value >= 0) {
             raised.push((RETENTION_BYTES.to_owned(), "-1".to_owned()));

@@ -84,6 +84,8 @@ pub(super) fn topology(case: &Case) -> Result<Topology, TopologyError> {
         Flow::Plain(stream) => chain.trace(&stream, Role::Input),
         Flow::Windowed(stream) => chain.trace(&stream, Role::Input),
     }
+    // The oracle also checks lookups of final results in a table whose history is too short.
+    streams_dsl::internal::accept_traps(&chain.builder);
     chain.builder.build()
 }
 

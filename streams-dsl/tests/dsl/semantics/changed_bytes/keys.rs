@@ -15,8 +15,16 @@ fn count_by<K: Clone + 'static>(key: impl Serde<K> + Clone, store: &str) -> Topo
         let grouped: KGroupedStream<K, String> = grouped.group_by_key_with(Grouped::with(key.clone(), Utf8));
         let stored = Materialized::with(key, Long).with_name(store);
         match store {
-            "windows" => drop(grouped.windowed_by(TimeWindows::of(MINUTE)).count(stored)),
-            "sessions" => drop(grouped.windowed_by(SessionWindows::of(MINUTE)).count(stored)),
+            "windows" => drop(
+                grouped
+                    .windowed_by(TimeWindows::of(MINUTE).grace(Duration::ZERO))
+                    .count(stored),
+            ),
+            "sessions" => drop(
+                grouped
+                    .windowed_by(SessionWindows::of(MINUTE).grace(Duration::ZERO))
+                    .count(stored),
+            ),
             _ => drop(grouped.count(stored)),
         }
     })
@@ -73,7 +81,8 @@ fn the_keys_in_the_buffer_of_a_windowed_join_are_checked_too() {
     let mut driver = driver(|builder| {
         let [left, right] = ["in", "other"].map(|topic| builder.stream_with(topic, Consumed::with(key.clone(), Utf8)));
         let pair = |_: &String, left: &String, right: &String| format!("{left}{right}");
-        left.join(&right, pair, JoinWindows::of(MINUTE)).to("out");
+        left.join(&right, pair, JoinWindows::of(MINUTE).grace(Duration::ZERO))
+            .to("out");
     });
     send(&mut driver, "k").unwrap();
     key.deploy(1);
@@ -87,7 +96,12 @@ fn a_windowed_join_rejects_keys_with_a_hash_set() {
         let read = |topic| builder.stream_with(topic, Consumed::with(Json::<HashSet<u8>>::new(), Utf8));
         let joined = StreamJoined::with(Json::<HashSet<u8>>::new(), Utf8, Utf8);
         let pair = |_: &HashSet<u8>, left: &String, right: &String| format!("{left}{right}");
-        let _ = read("in").join_with(&read("other"), pair, JoinWindows::of(MINUTE), joined);
+        let _ = read("in").join_with(
+            &read("other"),
+            pair,
+            JoinWindows::of(MINUTE).grace(Duration::ZERO),
+            joined,
+        );
     });
     let error = send(&mut driver, "[1,2,3,4,5,6,7,8,9,10]").unwrap_err();
     assert!(error.contains("`BTreeSet`"), "{error}");

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use super::EventTimer;
 use crate::error::{ProcessResult, bug};
-use crate::order::{Timeline, UNBOUNDED};
+use crate::order::{CENTURY_MS, Timeline, UNBOUNDED};
 use crate::processor::{OperatorTime, RecordContext, TaskContext, operator};
 
 /// An operator clock that stays at most `hold_ms` behind source time.
@@ -15,7 +15,35 @@ pub(super) struct Follower {
     timer: Option<Rc<dyn EventTimer>>,
 }
 
+/// The clock of an operator, and its timer if it holds records.
+#[derive(Clone)]
+pub(super) struct Operator {
+    clock: OperatorTime,
+    timer: Option<Rc<dyn EventTimer>>,
+}
+
 impl TaskContext {
+    /// Makes each operator emit what it holds, from the first to the last.
+    pub(crate) fn close_windows(&mut self) -> ProcessResult {
+        let time_ms = self.stream_time_ms.max(self.source.time_ms).max(0);
+        let mut reached = Vec::new();
+        for Operator { clock, timer } in self.source.operators.clone().into_iter().rev() {
+            reached.push((clock, operator::observed(self, clock)));
+            operator::advance_clock(self, clock, time_ms.saturating_add(CENTURY_MS));
+            if let Some(timer) = timer {
+                self.current = RecordContext::of_punctuation(time_ms);
+                let fired = timer.fire(self).and_then(|()| self.forward_bad_records());
+                self.unlogged()?;
+                fired?;
+            }
+        }
+        // The next commit would otherwise expire every row.
+        for (clock, time_ms) in reached.into_iter().rev() {
+            self.set_clock(clock, time_ms);
+        }
+        Ok(())
+    }
+
     /// Advances the source time of the task and of `timeline`, and the clocks that follow them.
     pub(crate) fn advance_source_time(&mut self, timeline: Timeline, time_ms: i64) {
         if self.source.time_ms < 0 && time_ms >= 0 {
@@ -105,6 +133,10 @@ impl TaskContext {
 /// if no record arrives. Does nothing in arrival order, or if the node has no watermark.
 pub fn follow_watermark(cx: &mut TaskContext, node: &str, clock: OperatorTime, timer: Option<Rc<dyn EventTimer>>) {
     cx.progress.add_timer(clock, timer.as_ref());
+    cx.source.operators.push(Operator {
+        clock,
+        timer: timer.clone(),
+    });
     let Some(plan) = &cx.source.plan else { return };
     let timeline = cx.source.timeline_of(node);
     let (hold_ms, followers) = (plan.hold_ms(node), &mut cx.source.followers);
