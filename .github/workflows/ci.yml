@@ -21,8 +21,8 @@ jobs:
     runs-on: ${{ matrix.host }}
     timeout-minutes: 90
     container:
-      # The compiler whose messages streams-dsl/tests/compile_errors.rs pins.
-      image: rust:1.95.0-bookworm
+      # The compiler whose messages tests/compile-errors pins.
+      image: rust:1.100.1-trixie
       # Tests leave killed processes to be reaped, and run PostgreSQL as another user with root's read access.
       options: --init --cap-add DAC_READ_SEARCH
     steps:
@@ -33,8 +33,8 @@ jobs:
           path: |
             ~/.cache/kafka-streams-rust
             /usr/local/cargo/registry
-          key: rust-1.95.0-${{ runner.arch }}-${{ hashFiles('Cargo.lock') }}
-          restore-keys: rust-1.95.0-${{ runner.arch }}-
+          key: rust-1.100.1-${{ runner.arch }}-${{ hashFiles('Cargo.lock') }}
+          restore-keys: rust-1.100.1-${{ runner.arch }}-
       - run: bash .ci/run
 
   macos:

@@ -235,7 +235,7 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let [first, last] = [from, Time(to.0 - 1)].map(|time| query.intervals.period_of(time));
     let (series, levels, next) = request.read(|account| {
         let series = account.series(&query)?;
-        let next = series.next.as_ref().map(postcard::to_stdvec).transpose()?;
+        let next = series.next.as_ref().map(postcard::to_vec).transpose()?;
         let levels = query
             .after
             .is_none()

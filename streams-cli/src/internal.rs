@@ -12,7 +12,6 @@ use crate::report::Console;
 use crate::{WORD, run};
 
 /// Runs the `streams` command with these arguments, the first of which is the binary's name.
-#[must_use]
 pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     run(arguments.into_iter().collect(), None, &mut Console::Process).into()
 }

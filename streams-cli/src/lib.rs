@@ -53,7 +53,6 @@ pub use report::Printed;
 const WORD: &str = "streams";
 
 /// Runs the `streams` command with this process's arguments.
-#[must_use]
 pub fn main() -> ExitCode {
     internal::main_with(std::env::args_os())
 }

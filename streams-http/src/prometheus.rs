@@ -193,7 +193,7 @@ impl PrometheusRecorder {
         let series = find().or_else(|| {
             let _admission = lock(&self.0.admission);
             let fits = |count| (count < self.0.max_series).then_some(count + 1);
-            find().or_else(|| self.0.series.fetch_update(Relaxed, Relaxed, fits).is_ok().then(make))
+            find().or_else(|| self.0.series.try_update(Relaxed, Relaxed, fits).is_ok().then(make))
         });
         if series.is_none() && self.0.refused.fetch_add(1, Relaxed) == 0 {
             tracing::warn!(

@@ -166,7 +166,7 @@ impl Decimal {
         let has_short_exponent = text.split(['e', 'E']).nth(1).is_none_or(|exponent| exponent.len() <= 4);
         let has_inner_sign = text.contains(".-") || text.contains(".+");
         let is_readable = text.len() <= MAX_TEXT_BYTES && text.chars().all(is_plain) && !has_inner_sign;
-        let value = Some(text).filter(|_| is_readable && has_short_exponent);
+        let value = (is_readable && has_short_exponent).then_some(text);
         let value = value.and_then(|text| BigDecimal::from_str(text).ok());
         let value = value.ok_or_else(|| {
             let text = quoted(text);

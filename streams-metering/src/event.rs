@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use streams_dsl::{BoxError, DefaultSerde, Headers};
 
+use crate::binary::transcode;
 use crate::error::{check_name, ensure, quoted};
 use crate::meter::Reading;
-use crate::pipeline::wire::transcode;
 use crate::{Error, Meter, Time};
 
 /// The most bytes in an event's source and id and in the names and values of its data. An amendment holds two in one record.

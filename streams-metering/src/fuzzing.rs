@@ -4,13 +4,14 @@
 use streams_core::fuzzing::{Target, law, read_back, serde_is_stable, valid};
 use streams_dsl::{DefaultSerde, Headers, Serde};
 
+use crate::binary::{self, append, encode, transcode};
 use crate::event::Decoded;
 use crate::import::ImportMarker;
 use crate::issued::{Approval, figures};
 use crate::ledger::page::{PageWriter, expand};
 use crate::ledger::{AccountRow, AccountRowSerde, outcomes};
 use crate::meter::Reading;
-use crate::pipeline::wire::{Entry, Received, append, encode, transcode};
+use crate::pipeline::wire::{Entry, Received};
 use crate::pipeline::{key_of, measured};
 use crate::rating::Fact;
 use crate::{AccountCommand, CloudEvent, Message, Meter, Metering, Origin, Statement, Time, UsageEvent};
@@ -200,13 +201,13 @@ fn page(bytes: &[u8]) -> Result<(), String> {
         return Ok(());
     };
     law(
-        repeats_facts(writer, &plain) == Ok(true),
+        repeats_facts(writer, &plain).unwrap_or(false),
         "a page keeps its facts, and those that are added",
     )
 }
 
 /// Adds a page's own facts to it, and returns whether it then has them twice.
-fn repeats_facts(mut writer: PageWriter, mut plain: &[u8]) -> postcard::Result<bool> {
+fn repeats_facts(mut writer: PageWriter, mut plain: &[u8]) -> binary::Result<bool> {
     let mut expected = plain.to_vec();
     while let Ok(((statements, fact), rest)) = postcard::take_from_bytes::<(u32, Fact<Reading<&str, &str>>)>(plain) {
         writer.push(statements, &encode(&fact)?)?;

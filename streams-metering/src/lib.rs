@@ -18,6 +18,7 @@
 
 mod account;
 mod account_command;
+mod binary;
 mod cloud_events;
 mod credits;
 mod decimal;

@@ -184,15 +184,37 @@ serde_of! {
 impl<T: serde::Serialize + serde::de::DeserializeOwned> Postcard<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
         write_checked(value, out, Self::read, |value, out| {
-            postcard::to_io(value, out).map(drop)
+            postcard::to_extend(value, out).map_err(|error| match error {
+                postcard::SerializerError::SeqLengthUnknown => {
+                    "postcard needs the length of each sequence and map in advance, which `flatten` does not give"
+                        .to_owned()
+                }
+                postcard::SerializerError::Custom(error) => error.message().unwrap_or_default().to_owned(),
+                error => format!("postcard cannot write the value ({error:?})"),
+            })
         })
     }
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         let mut reader = postcard::Deserializer::from_bytes(rest);
-        let value = round_trip::read_limited(&mut reader, MAX_DEPTH, convert::<T>)?;
-        *rest = reader.finalize().map_err(convert::<T>)?;
+        let value = round_trip::read_limited(&mut reader, MAX_DEPTH, Self::read_error)?;
+        *rest = reader.finalize().map_err(Self::read_error)?;
         Ok(value)
+    }
+
+    /// Postcard's own errors print only the name of a variant, such as `Pop`.
+    fn read_error(error: postcard::DeserializerError<postcard::UnexpectedEnd, std::convert::Infallible>) -> SerdeError {
+        use postcard::{DecodeError, DeserializerError};
+        convert::<T>(match error {
+            DeserializerError::Decode(DecodeError::Pop(_)) => "the bytes end before the value does".to_owned(),
+            DeserializerError::Custom(error) => error.message().unwrap_or_default().to_owned(),
+            DeserializerError::UnsupportedDeserAny
+            | DeserializerError::UnsupportedDeserIdent
+            | DeserializerError::UnsupportedDeserIgnoredAny => {
+                "postcard stores no names or types, which this type needs to be read".to_owned()
+            }
+            error => format!("the bytes are not postcard of this type ({error:?})"),
+        })
     }
 }
 

@@ -79,7 +79,7 @@ impl SstWriterPool {
         let one_more = |writing: usize| (writing < self.max_writers).then_some(writing + 1);
         let taken = self
             .writing
-            .fetch_update(Ordering::AcqRel, Ordering::Acquire, one_more)
+            .try_update(Ordering::AcqRel, Ordering::Acquire, one_more)
             .is_ok();
         taken.then(|| Counted(Arc::clone(self), |pool| &pool.writing))
     }

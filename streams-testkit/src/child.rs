@@ -63,7 +63,8 @@ impl ChildApp {
     /// [`Error::Usage`] if it has not been built. Cargo builds other packages' binaries only on request.
     pub fn built(name: &str) -> Result<Self> {
         let here = current_exe()?;
-        let folders = here.ancestors().skip(1).take(2);
+        // A test binary is in `build/PACKAGE/HASH/out`, below the directory of the programs.
+        let folders = here.ancestors().skip(1).take(5);
         let found = folders.map(|folder| folder.join(name)).find(|path| path.is_file());
         found.map(Self::new).ok_or_else(|| {
             Error::Usage(format!(

@@ -16,7 +16,7 @@ pub enum Error {
     /// Java was not found. Install it or use a running broker.
     #[error(
         "Java not found (searched {searched}). A test broker needs Java {needed} or later: on Debian or Ubuntu run \
-         `apt-get install openjdk-17-jre-headless maven`; elsewhere install any JDK {needed}+ and put `java` in PATH \
+         `apt-get install openjdk-25-jre-headless maven`; elsewhere install any JDK {needed}+ and put `java` in PATH \
          or set JAVA_HOME. Or set KAFKA_BOOTSTRAP=host:port to use a running broker"
     )]
     JavaMissing {
@@ -28,7 +28,7 @@ pub enum Error {
     /// The installed Java is too old for the broker.
     #[error(
         "{path} is Java {found}, but a test broker needs Java {needed} or newer: on Debian or Ubuntu \
-         `apt-get install openjdk-17-jre-headless`, then point JAVA_HOME at it"
+         `apt-get install openjdk-25-jre-headless`, then point JAVA_HOME at it"
     )]
     JavaTooOld {
         /// The Java executable.

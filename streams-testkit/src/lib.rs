@@ -18,8 +18,8 @@
 //! ```
 //!
 //! The broker comes from `KAFKA_BOOTSTRAP` (a running broker), or else `KAFKA_HOME` (an unpacked distribution), or else
-//! jars that Maven fetches once into the user's cache. The last option requires Java 17 or later and Maven (on Debian
-//! or Ubuntu: `apt-get install openjdk-17-jre-headless maven`); the error reports any missing tool.
+//! jars that Maven fetches once into the user's cache. The last option requires Java 25 and Maven 3.10 or later;
+//! the error reports any missing tool.
 //!
 //! The first start also creates a JVM class-data archive, which halves later startup times. Dropping the [`Kafka`]
 //! stops the broker and deletes its temporary directory. The broker also exits if the test process is killed.

@@ -22,7 +22,6 @@ pub fn script(child: &str) -> String {
 ///
 /// # Panics
 /// When the script did not call it.
-#[must_use]
 pub fn run(child: &str) -> ExitCode {
     if !is_child_of_test(child) {
         return ExitCode::SUCCESS;

@@ -145,19 +145,6 @@ impl Invocation {
         Ok(())
     }
 
-    /// Like [`run`](Self::run), but uses the cargo of a rustup toolchain.
-    pub(crate) fn run_on_toolchain(&self, toolchain: &str) -> Result<()> {
-        let mut rustup = Command::new("rustup");
-        rustup.args(["run", toolchain, "cargo"]);
-        let status = guarded::status(&self.appended_to(rustup)).context("cannot start rustup")?;
-        anyhow::ensure!(
-            status.success(),
-            "`{}` on Rust {toolchain} ended with {status}",
-            self.shown()
-        );
-        Ok(())
-    }
-
     /// Like [`status`](Self::status), but writes both outputs to the file `log`, without colors.
     pub(crate) fn status_logged(&self, log: &Path, priority: Priority) -> Result<ExitStatus> {
         let mut shell = Command::new("sh");

@@ -13,7 +13,6 @@ mod differential;
 mod features;
 mod fuzz;
 mod lint;
-mod msrv;
 mod mutants;
 mod new;
 mod nightly;

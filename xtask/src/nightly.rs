@@ -8,7 +8,7 @@ use anyhow::{Result, bail};
 use crate::cargo::{Invocation, Metadata, cache_dir};
 use crate::prebuilt::Prebuilt;
 use crate::progress::{self, Stage, Work};
-use crate::{chaos, differential, fuzz, lint, msrv, release, sbom, setup, simulate, test};
+use crate::{chaos, differential, fuzz, lint, release, sbom, setup, simulate, test};
 
 /// Runs all long stages, or those named; `--list` lists them. A named stage that lacks a program or data is an error.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
@@ -99,7 +99,6 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(Stage::cargo("differential", differential::call(&differential)));
     stages.extend(security());
     stages.push(Stage::check("fuzz", fuzz::run));
-    stages.push(Stage::check("msrv", msrv::check));
     stages.push(Stage::check("platforms", crate::platforms::check));
     stages.push(lint::deny::advisories());
     Ok(stages)

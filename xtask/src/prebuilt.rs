@@ -319,7 +319,7 @@ mod tests {
             ("ROCKSDB_STATIC", "1".into()),
         ];
         assert_eq!(variables, Some(expected.into()));
-        replace(&folder.join("debug/build/librocksdb-sys-0123/out").join(ARCHIVE), b"")?;
+        replace(&folder.join("debug/build/librocksdb-sys/0123/out").join(ARCHIVE), b"")?;
         assert_eq!(Prebuilt::for_target(&folder, &folder), None);
         Ok(fs::remove_dir_all(folder)?)
     }

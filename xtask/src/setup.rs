@@ -83,23 +83,25 @@ const TOOLS: [Tool; 7] = [
         packages: ["libssl-dev", "openssl-devel", "openssl", "openssl@3"],
     },
     Tool {
-        name: "JDK 17 or newer",
+        name: "JDK 25 or newer",
         why: "runs Kafka for the tests and the demo; JAVA_HOME can name one",
         find: find::jdk,
         unless: &["KAFKA_BOOTSTRAP"],
-        packages: [DEBIAN_JDK, "java-21-openjdk-devel", "jdk21-openjdk", "openjdk@21"],
+        packages: [
+            "openjdk-25-jdk-headless",
+            "java-25-openjdk-devel",
+            "jdk25-openjdk",
+            "openjdk@25",
+        ],
     },
     Tool {
-        name: "Maven",
+        name: "Maven 3.10 or newer",
         why: "fetches Kafka's jars once",
-        find: || find::program("mvn"),
+        find: find::maven,
         unless: &["KAFKA_BOOTSTRAP", "KAFKA_HOME"],
         packages: ["maven", "maven", "maven", "maven"],
     },
 ];
-
-/// A placeholder for the newest long-term JDK that the release has; Debian 12 has 17, Debian 13 has 21, Ubuntu has both.
-const DEBIAN_JDK: &str = "JDK";
 
 /// `cargo xtask setup`.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
@@ -109,7 +111,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     ensure(Needs::Everything)?;
     for tool in &TOOLS {
         if let Some(found) = (tool.find)() {
-            eprintln!("  found    {:18}  {found}", tool.name);
+            eprintln!("  found    {:19}  {found}", tool.name);
         }
     }
     Ok(ExitCode::SUCCESS)
@@ -166,7 +168,7 @@ fn ensure_tools(tools: &[&'static Tool]) -> Result<()> {
     let Some(installer) = platform.installer() else {
         bail!("{}", advice(&missing, platform))
     };
-    install(&installer, &missing)?;
+    install(&installer, &missing).with_context(|| advice(&missing, platform))?;
     let still = report(&missing);
     if !still.is_empty() {
         bail!("still missing after the installation\n{}", advice(&still, platform));
@@ -178,7 +180,7 @@ fn ensure_tools(tools: &[&'static Tool]) -> Result<()> {
 fn report(tools: &[&'static Tool]) -> Vec<&'static Tool> {
     let missing: Vec<_> = tools.iter().copied().filter(|tool| (tool.find)().is_none()).collect();
     for tool in &missing {
-        eprintln!("  missing  {:18}  ({})", tool.name, tool.why);
+        eprintln!("  missing  {:19}  ({})", tool.name, tool.why);
     }
     missing
 }

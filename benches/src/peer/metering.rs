@@ -13,7 +13,8 @@ use crate::application::env;
 /// Runs the topology as a billing service. The first of `flags` is ignored.
 pub(super) fn service(topology: Topology, config: StreamsConfig, flags: &[String]) -> anyhow::Result<()> {
     let app = App::new("billing", topology).defaults(|_| config);
-    app.args(AppArgs::try_parse_from(flags)?)
+    let _ = app
+        .args(AppArgs::try_parse_from(flags)?)
         .extend::<Billing>()
         .try_run()?;
     Ok(())
@@ -31,7 +32,7 @@ struct Flags {
 pub(super) fn command(topology: Topology, config: StreamsConfig, words: &str) -> anyhow::Result<()> {
     let flags = Flags::try_parse_from(["billing"].into_iter().chain(words.split(' ')))?;
     let app = App::new("billing", topology).defaults(|_| config).args(flags.app);
-    flags.billing.apply(app).try_run()?;
+    let _ = flags.billing.apply(app).try_run()?;
     println!("DONE");
     loop {
         std::thread::park();

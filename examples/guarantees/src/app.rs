@@ -21,7 +21,7 @@ const WORK: Duration = Duration::from_micros(300);
 pub fn run(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path, kill_at: Option<u64>) -> Result<()> {
     let config = config(bootstrap, guarantee, names, state_dir)?;
     let app = App::new(names.prefix(), topology(names, on_order(kill_at))).without_rolling_deploys();
-    app.args(AppArgs::default()).defaults(|_| config).try_run()?;
+    let _ = app.args(AppArgs::default()).defaults(|_| config).try_run()?;
     Ok(())
 }
 

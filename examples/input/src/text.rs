@@ -24,8 +24,13 @@ pub fn read(path: &Path) -> Result<Vec<u8>> {
         [0x1f, 0x8b, ..] => read_limited(flate2::bufread::MultiGzDecoder::new(file)),
         [b'P', b'K', 3, 4, ..] => {
             let mut archive = zip::ZipArchive::new(file)?;
-            let is_csv = |name: &&str| name.to_lowercase().ends_with(".csv") && !name.starts_with("__MACOSX/");
-            let names: Vec<String> = archive.file_names().filter(is_csv).map(str::to_owned).collect();
+            let mut names = Vec::new();
+            for name in archive.file_names() {
+                let name = name?;
+                if name.to_lowercase().ends_with(".csv") && !name.starts_with("__MACOSX/") {
+                    names.push(name.into_owned());
+                }
+            }
             let [name] = names.as_slice() else {
                 bail!("the archive has {} CSV files, but must have one", names.len());
             };

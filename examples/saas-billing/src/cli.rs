@@ -34,7 +34,6 @@ struct Args {
 }
 
 /// Runs the program.
-#[must_use]
 pub fn main() -> ExitCode {
     let args: Args = streams_app::parse();
     #[cfg(feature = "demo")]

@@ -193,7 +193,8 @@ mod tests {
         let args = AppArgs::parse_from(["app", "--events", file.path().to_str().unwrap()]);
         let (sender, costs) = std::sync::mpsc::channel();
         let app = App::new("app", builder.build().unwrap()).args(args);
-        app.report(move |driver| Ok(sender.send(driver.read_record("costs"))?))
+        let _ = app
+            .report(move |driver| Ok(sender.send(driver.read_record("costs"))?))
             .try_run()
             .unwrap();
         let cost = costs.try_recv().unwrap().unwrap();

@@ -174,7 +174,9 @@ fn from_hex(text: &str) -> Vec<u8> {
         .filter_map(|digit| u8::try_from(digit.to_digit(16)?).ok())
         .collect();
     digits
-        .chunks_exact(2)
+        .as_chunks::<2>()
+        .0
+        .iter()
         .map(|pair| pair.iter().fold(0, |byte, digit| byte << 4 | digit))
         .collect()
 }

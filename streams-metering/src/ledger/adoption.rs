@@ -8,6 +8,7 @@ use super::past_statements::statement_expiry;
 use super::rows::Table;
 use super::window::{PeriodRow, period_key};
 use super::{Fallible, Output};
+use crate::binary;
 use crate::credits::drawn_credits;
 use crate::issued::{Approval, Approved, number_of};
 use crate::output::split_id;
@@ -86,7 +87,7 @@ impl Book<'_> {
             found.counts.insert(row.id(self.customer), count);
         }
         for (period, row) in self.tables.all(Table::Adopted, &[])? {
-            found.adopted.insert(period, postcard::from_bytes(&row)?);
+            found.adopted.insert(period, binary::decode(&row)?);
         }
         Ok(found)
     }

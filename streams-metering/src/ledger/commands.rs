@@ -10,6 +10,7 @@ use super::rows::{Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
 use super::{Fallible, STEP_INTERVAL_MS};
+use crate::binary;
 use crate::credits::drawn_credits;
 use crate::rating::Contract;
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, Origin, RejectReason, StatementKind, Time, lines};
@@ -212,7 +213,7 @@ impl Book<'_> {
         let mut first = None;
         self.tables
             .scan(Table::Deferred, (&[], &[]), Direction::Forward, |key, row| {
-                first = Some((key.to_vec(), postcard::from_bytes(row)?));
+                first = Some((key.to_vec(), binary::decode(row)?));
                 Ok(false)
             })?;
         Ok(first)

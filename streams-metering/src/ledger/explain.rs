@@ -10,11 +10,12 @@ use super::book::Book;
 use super::rows::Table;
 use super::slices::Slice;
 use super::window::{PeriodRow, period_key};
+use crate::binary::encode;
 use crate::credits::drawn_credits;
 use crate::digest::{LineDigest, group_digest};
 use crate::meter::Aggregation;
 use crate::output::split_id;
-use crate::pipeline::wire::{EventKey, encode};
+use crate::pipeline::wire::EventKey;
 use crate::rating::{Extent, Extents, Fact, without_voided};
 use crate::{Decimal, Group, Line, Statement, StatementKind, Time};
 
@@ -102,7 +103,7 @@ impl Book<'_> {
     pub(super) fn keep_extents(&mut self, row: &PeriodRow, name: &str, lines: &[Line], extents: &Extents) -> Fallible {
         self.head.statements += 1;
         let (key, number) = (self.statement_key(&row.key(), name), self.head.statements);
-        self.tables.put_uncached(&key, postcard::to_stdvec(&number)?)?;
+        self.tables.put_uncached(&key, postcard::to_vec(&number)?)?;
         let (whole, nothing) = (Extent::whole(row.start..row.end), Extent::default());
         for line in by_key(lines).keys() {
             let extent = extents.get(line).unwrap_or(&nothing);

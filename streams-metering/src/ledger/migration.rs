@@ -254,7 +254,7 @@ impl Book<'_> {
             open_from: open.map_or(row.opened_until, |period| period.start),
             kept_from,
             outside,
-            pending_at: Some(now).filter(|_| row.outside_periods.pending > 0),
+            pending_at: (row.outside_periods.pending > 0).then_some(now),
             expires_at: Some(self.settings.expiry(now)),
             ..self.progress()?.clone()
         };

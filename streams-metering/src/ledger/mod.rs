@@ -74,6 +74,7 @@ pub use self::slices::Memo;
 pub use self::subscriptions::{Change, SubscriptionHistory};
 use self::unbilled::{PENDING_PREFIX, Pending};
 pub use self::usage::CORRECTION_DELAY_MS;
+use crate::binary;
 use crate::meter::Reading;
 use crate::output::LinePage;
 use crate::pipeline::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Usage};
@@ -264,12 +265,12 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             Entry::Added(fact) => self.update(cx, customer, now, |book| {
                 let billed = match book.add_plain(fact)? {
                     true => 1,
-                    false => book.book(&[postcard::from_bytes(&fact.bytes)?])?,
+                    false => book.book(&[binary::decode(&fact.bytes)?])?,
                 };
                 let stores = self.stores()?;
                 stores.billed.increment(billed);
                 if billed > 0 {
-                    let decoded = || postcard::from_bytes::<Fact<Reading<&str, &str>>>(&fact.bytes);
+                    let decoded = || binary::decode::<Fact<Reading<&str, &str>>>(&fact.bytes);
                     book.check_prices(&stores.charges, || Ok(decoded()?))?;
                 }
                 Ok(())

@@ -6,6 +6,7 @@ use super::Fallible;
 use super::book::Book;
 use super::command_ids::Content;
 use super::rows::Table;
+use crate::binary;
 use crate::digest::digest;
 use crate::{Decimal, Origin, Time};
 
@@ -136,30 +137,30 @@ fn shorten(records: &mut Vec<CommandRecord>) {
 }
 
 /// Returns the row of one id.
-pub(crate) fn encode(records: &[CommandRecord]) -> postcard::Result<Vec<u8>> {
+pub(crate) fn encode(records: &[CommandRecord]) -> binary::Result<Vec<u8>> {
     let generations = Vec::from_iter(records.iter().map(|record| record.generation));
     let extras = Vec::from_iter(records.iter().map(|record| &record.extra));
     if extras.iter().any(|extra| **extra != Extra::default()) {
-        postcard::to_stdvec(&(records, generations, EXTRAS_VERSION, extras))
+        binary::encode(&(records, generations, EXTRAS_VERSION, extras))
     } else if generations.iter().any(|generation| *generation != 0) {
-        postcard::to_stdvec(&(records, generations))
+        binary::encode(&(records, generations))
     } else {
-        postcard::to_stdvec(records)
+        binary::encode(records)
     }
 }
 
 /// Returns the records of a row.
-pub(crate) fn decode(row: &[u8]) -> postcard::Result<Vec<CommandRecord>> {
-    let (mut records, rest) = postcard::take_from_bytes::<Vec<CommandRecord>>(row)?;
+pub(crate) fn decode(mut rest: &[u8]) -> binary::Result<Vec<CommandRecord>> {
+    let mut records: Vec<CommandRecord> = binary::take(&mut rest)?;
     if rest.is_empty() {
         return Ok(records);
     }
-    let (generations, rest) = postcard::take_from_bytes::<Vec<i64>>(rest)?;
+    let generations: Vec<i64> = binary::take(&mut rest)?;
     for (record, generation) in records.iter_mut().zip(generations) {
         record.generation = generation;
     }
     if let [EXTRAS_VERSION, extras @ ..] = rest {
-        for (record, extra) in records.iter_mut().zip(postcard::from_bytes::<Vec<Extra>>(extras)?) {
+        for (record, extra) in records.iter_mut().zip(binary::decode::<Vec<Extra>>(extras)?) {
             record.extra = extra;
         }
     }

@@ -21,6 +21,7 @@ use super::series::{LevelRow, Series, SeriesQuery};
 use super::slices::{Memo, Slice};
 use super::subscriptions::SubscriptionHistory;
 use super::window::{PeriodRow, Window, period_id, period_key};
+use crate::binary;
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
 use crate::rating::{Balance, Contract, FactKind, without_voided};
 use crate::{Account, Counts, Credits, Line, Origin, PeriodState, PricePlan, Statement, Time};
@@ -332,7 +333,7 @@ impl Book<'_> {
         }
         let open = self.open_periods(&contract, &slices)?;
         let deferred = self.tables.all(Table::Deferred, &[])?.into_iter();
-        let deferred = deferred.map(|(_, row)| postcard::from_bytes::<Deferred>(&row).map(|(_, origin, _)| origin));
+        let deferred = deferred.map(|(_, row)| binary::decode::<Deferred>(&row).map(|(_, origin, _)| origin));
         let origin = |(partition, offset)| Origin {
             topic: self.settings.usage_topic.clone(),
             partition,

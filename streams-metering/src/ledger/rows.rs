@@ -11,6 +11,7 @@ use streams_dsl::prelude::*;
 
 use super::Fallible;
 use crate::Time;
+use crate::binary;
 
 /// All rows of an account besides its head. A key is the customer, a zero byte, the byte of a table and the rest.
 pub const LEDGER_STORE: &str = "metering-ledger";
@@ -165,15 +166,11 @@ impl<'a> Tables<'a> {
     }
 
     pub(super) fn get<T: DeserializeOwned>(&mut self, key: &Vec<u8>) -> Fallible<Option<T>> {
-        Ok(self
-            .rows
-            .get(key)?
-            .map(|bytes| postcard::from_bytes(&bytes))
-            .transpose()?)
+        Ok(self.rows.get(key)?.map(|bytes| binary::decode(&bytes)).transpose()?)
     }
 
     pub(super) fn put<T: Serialize>(&mut self, key: &Vec<u8>, value: &T) -> Fallible {
-        self.rows.put(key, Some(postcard::to_stdvec(value)?))
+        self.rows.put(key, Some(postcard::to_vec(value)?))
     }
 
     /// Visits the rows from the key `from` to the last one that starts with `through`, with the part of each key after its

@@ -12,6 +12,7 @@ use super::rows::StoreRows;
 use super::slices::Slice;
 use super::{CORRECTIONS_TIMER, Fallible, Handles, Output};
 use crate::Time;
+use crate::binary;
 use crate::pipeline::Metering;
 
 /// The ledger's rows with the number of each customer's pending events start with this. The customer follows.
@@ -60,7 +61,7 @@ impl Handles {
         let mut events = self.pending.0.get().unwrap_or(0);
         if self.pending.0.get().is_none() {
             for row in self.ledger.prefix_scan(cx, PENDING_PREFIX)? {
-                events += postcard::from_bytes::<i64>(&row?.1.value)?;
+                events += binary::decode::<i64>(&row?.1.value)?;
             }
             for row in self.old.pending.range(cx, None, None, Direction::Forward)? {
                 events += row.map(|_| 1)?;

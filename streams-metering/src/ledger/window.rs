@@ -10,6 +10,7 @@ use super::Fallible;
 use super::book::Book;
 use super::rows::{Table, time_key};
 use super::slices::Slice;
+use crate::binary;
 use crate::credits::drawn_credits;
 use crate::pipeline::RunMode;
 use crate::rating::{self, Balance, Contract, Facts, Opening, Rated, Span};
@@ -205,12 +206,12 @@ impl Book<'_> {
             },
         )?;
         // Decoding ignores the last parts of a row that has shrunk.
-        rows.iter().map(|(_, bytes)| Ok(postcard::from_bytes(bytes)?)).collect()
+        rows.iter().map(|(_, bytes)| Ok(binary::decode(bytes)?)).collect()
     }
 
     /// Stores a row in parts of about 256 KiB, because it can have any number of draws.
     pub(super) fn put_period_row(&mut self, row: &PeriodRow) -> Fallible {
-        let (bytes, key) = (postcard::to_stdvec(row)?, row.key());
+        let (bytes, key) = (postcard::to_vec(row)?, row.key());
         for (number, part) in (0_u32..).zip(bytes.chunks(64 + 8 * self.settings.slice_facts as usize)) {
             let suffix = if number > 0 { &number.to_be_bytes()[..] } else { &[] };
             self.tables

@@ -11,8 +11,9 @@ use streams_dsl::prelude::*;
 use streams_dsl::{ReadAhead, Upcoming};
 
 use super::horizon::Horizon;
-use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, append, binary_by_default, encode, transcode};
+use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default};
 use super::{Metering, counter, now};
+use crate::binary::{self, append, encode, transcode};
 use crate::digest::digest;
 use crate::event::Details;
 use crate::import::UNSORTED;
@@ -99,7 +100,7 @@ fn content_of(event: &Event) -> Content {
 }
 
 /// Sorts readings by meter, and returns the checksum of their encoding. `buffer` must be empty, and is left empty.
-fn checksum<'r, R>(readings: &mut [R], buffer: &mut Vec<u8>) -> postcard::Result<[u8; 4]>
+fn checksum<'r, R>(readings: &mut [R], buffer: &mut Vec<u8>) -> binary::Result<[u8; 4]>
 where
     R: Borrow<ReadingRef<'r>> + Serialize,
 {
@@ -271,14 +272,14 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
                 if self.pass_new(cx, record.key, usage)? {
                     return Ok(());
                 }
-                let fact: FactRef<'_> = postcard::from_bytes(&usage.fact.bytes)?;
+                let fact: FactRef<'_> = binary::decode(&usage.fact.bytes)?;
                 let (topic, partition, offset) = (self.settings.usage_topic.clone(), fact.partition, fact.offset);
                 let origin = Origin {
                     topic,
                     partition,
                     offset,
                 };
-                decoded = (postcard::from_bytes(&usage.message)?, origin, Details::default());
+                decoded = (binary::decode(&usage.message)?, origin, Details::default());
                 (&decoded.0, &decoded.1, &decoded.2)
             }
             Received::Detailed(message, origin, details) => (&**message, origin, details),

@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use streams_dsl::SerdeError;
 
+use crate::binary::{self, append};
 use crate::event::Details;
 use crate::meter::Reading;
 use crate::rating::{Fact, FactKind};
@@ -49,46 +50,6 @@ pub(crate) struct EncodedFact {
     pub(crate) has_levels: bool,
     #[serde(with = "serde_bytes")]
     pub(crate) bytes: Vec<u8>,
-}
-
-pub(crate) fn encode(value: &impl Serialize) -> postcard::Result<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(128);
-    append(value, &mut bytes).map(|()| bytes)
-}
-
-pub(crate) fn append(value: &impl Serialize, out: &mut Vec<u8>) -> postcard::Result<()> {
-    postcard::serialize_with_flavor(value, Append(out))
-}
-
-/// Lets postcard append to a buffer. Its own flavors call `memcpy` for each number, most of which have one byte.
-struct Append<'a>(&'a mut Vec<u8>);
-
-impl postcard::ser_flavors::Flavor for Append<'_> {
-    type Output = ();
-
-    #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        self.0.push(byte);
-        Ok(())
-    }
-
-    #[inline]
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        match bytes {
-            [byte] => self.0.push(*byte),
-            _ => self.0.extend_from_slice(bytes),
-        }
-        Ok(())
-    }
-
-    fn finalize(self) -> postcard::Result<()> {
-        Ok(())
-    }
-}
-
-/// Converts a value to another type with the same encoding.
-pub(crate) fn transcode<T: DeserializeOwned>(value: &impl Serialize) -> postcard::Result<T> {
-    postcard::from_bytes(&encode(value)?)
 }
 
 /// Something to book in a customer's account.
@@ -155,9 +116,7 @@ impl<T: Serialize + DeserializeOwned + 'static, const VERSION: u8> streams_dsl::
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         match bytes.and_then(<[u8]>::split_first) {
-            Some((version, rest)) if (1..=VERSION).contains(version) => {
-                postcard::from_bytes(rest).map_err(convert::<T>)
-            }
+            Some((version, rest)) if (1..=VERSION).contains(version) => binary::decode(rest).map_err(convert::<T>),
             // Unlike a conversion error, this cannot be skipped by a handler.
             _ => Err(SerdeError::Unavailable {
                 message: format!(
@@ -176,7 +135,7 @@ impl<T: Serialize + DeserializeOwned + 'static, const VERSION: u8> streams_dsl::
     }
 }
 
-fn convert<T>(error: postcard::Error) -> SerdeError {
+fn convert<T>(error: binary::Error) -> SerdeError {
     SerdeError::Convert {
         type_name: std::any::type_name::<T>(),
         message: error.to_string(),

@@ -196,9 +196,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn segments_only_append_to_the_stored_bytes() -> postcard::Result<()> {
+    fn segments_only_append_to_the_stored_bytes() -> crate::binary::Result<()> {
         let (mut headroom, mut segments) = (Headroom::default(), Segments::new(Time(1)..Time(2)));
-        let without = postcard::to_io(&headroom, Vec::new())?;
+        let without = postcard::to_vec(&headroom)?;
         let (left, per_unit, rounding) = (Some(7.into()), 2.into(), 1.into());
         segments.add(
             Segment {
@@ -212,7 +212,7 @@ mod tests {
         let appended =
             b"\x01\x01m\x02\x04\x01\xe3\xb0\xc4\x42\x98\xfc\x1c\x14\x9a\xfb\xf4\xc8\x00\x01\x01\x017\x012\x011";
         let with = [&without[..], appended].concat();
-        assert_eq!(postcard::to_io(&headroom, Vec::new())?, with);
+        assert_eq!(postcard::to_vec(&headroom)?, with);
         assert!(postcard::from_bytes::<Headroom>(&with)? == headroom);
         assert!(postcard::from_bytes::<Headroom>(&without)? == Headroom::default());
         Ok(())

@@ -150,9 +150,7 @@ impl ReaderPool {
 
     pub(super) fn reserve(&self, bytes: usize) -> bool {
         let add = |used: usize| Some(used + bytes).filter(|sum| *sum <= self.max_bytes);
-        self.bytes
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, add)
-            .is_ok()
+        self.bytes.try_update(Ordering::Relaxed, Ordering::Relaxed, add).is_ok()
     }
 
     pub(super) fn free(&self, bytes: usize) {

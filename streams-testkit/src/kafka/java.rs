@@ -6,8 +6,8 @@ use std::process::Command;
 use crate::error::{Error, Result};
 use crate::supervise::{find_in_path, is_executable};
 
-/// The oldest Java that Kafka 4 brokers run on (KIP-1013).
-pub(super) const OLDEST_JAVA: u32 = 17;
+/// The oldest Java that the test broker is tested on.
+pub(super) const OLDEST_JAVA: u32 = 25;
 
 /// A supported Java installation.
 #[derive(Debug, Clone)]

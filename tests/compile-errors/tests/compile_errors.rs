@@ -6,7 +6,7 @@
 //! project with the features of its package. This package has none, so that needs no C++.
 #![allow(missing_docs)]
 
-#[rustversion::attr(not(stable(1.95)), ignore = "the expected errors are those of rustc 1.95")]
+#[rustversion::attr(not(stable(1.100)), ignore = "the expected errors are those of rustc 1.100")]
 #[test]
 fn errors_point_at_the_users_code() {
     trybuild::TestCases::new().compile_fail("tests/compile_errors/*.rs");

@@ -39,7 +39,8 @@ fn app() {
         let config = config.property("max.input.delay.ms", &i64::MAX.to_string()).unwrap();
         config.property("memory.max.bytes", "33554432").unwrap()
     });
-    app.args(streams_app::AppArgs::default())
+    let _ = app
+        .args(streams_app::AppArgs::default())
         .listen(([127, 0, 0, 1], 0))
         .try_run()
         .unwrap();

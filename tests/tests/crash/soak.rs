@@ -293,7 +293,7 @@ fn application() {
     grouped
         .windowed_by(TimeWindows::of(MINUTE).grace(10 * SECOND))
         .count("minutes");
-    App::new(id, builder.build())
+    let _ = App::new(id, builder.build())
         .args(AppArgs::default())
         .defaults(|config| {
             config

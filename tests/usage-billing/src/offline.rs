@@ -84,7 +84,7 @@ pub fn bill(data: &DataDir, crash: bool) -> Result<()> {
         println!("cancelled, not billed: {cancelled}; dead letters: {dead_letters}");
         Ok(verdict(&results, &expected, &feed)?)
     });
-    app.args(AppArgs::try_parse_from(flags)?).try_run()?;
+    let _ = app.args(AppArgs::try_parse_from(flags)?).try_run()?;
     Ok(())
 }
 

@@ -69,7 +69,7 @@ pub fn run(options: &RunOptions) -> Result<Statistics> {
         let thread = std::thread::spawn(move || follow(&streams, &taken, started));
         Ok(Progress { thread, result })
     });
-    app.try_run()?;
+    let _ = app.try_run()?;
     let statistics = statistics.take();
     println!("{statistics}");
     Ok(statistics)

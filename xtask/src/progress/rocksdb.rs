@@ -19,7 +19,7 @@ impl RocksDb {
 
     /// Watches the builds in a target directory.
     pub(crate) fn new(target_dir: &Path) -> Self {
-        let build = target_dir.join("debug").join("build");
+        let build = target_dir.join("debug").join("build").join(CPP_PACKAGES[0]);
         Self { build }
     }
 
@@ -63,12 +63,8 @@ impl RocksDb {
     }
 
     fn folders(&self) -> Vec<PathBuf> {
-        let is_rocksdb = |path: &PathBuf| {
-            let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-            CPP_PACKAGES.first().is_some_and(|package| name.starts_with(package))
-        };
         let entries = std::fs::read_dir(&self.build).into_iter().flatten().flatten();
-        entries.map(|entry| entry.path()).filter(is_rocksdb).collect()
+        entries.map(|entry| entry.path()).collect()
     }
 }
 
@@ -95,7 +91,7 @@ mod tests {
     #[test]
     fn a_build_is_counted_until_its_archive_is_there_and_then_kept() -> std::io::Result<()> {
         let target = std::env::temp_dir().join(format!("xtask-rocksdb-{}", std::process::id()));
-        let out = target.join("debug/build/librocksdb-sys-0123/out");
+        let out = target.join("debug/build/librocksdb-sys/0123/out");
         std::fs::create_dir_all(out.join("db"))?;
         let watch = RocksDb::new(&target);
         std::fs::write(out.join("db/a.o"), "")?;

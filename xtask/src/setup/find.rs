@@ -74,13 +74,28 @@ pub(crate) fn openssl() -> Option<String> {
     })
 }
 
+/// Finds Maven 3.10 or later.
+pub(crate) fn maven() -> Option<String> {
+    let path = program("mvn")?;
+    let mut mvn = Command::new(&path);
+    mvn.arg("--version").envs(jdk_home().map(|home| ("JAVA_HOME", home)));
+    let output = String::from_utf8(mvn.output().ok()?.stdout).ok()?;
+    is_supported_maven(&output)?.then_some(path)
+}
+
+fn is_supported_maven(version_output: &str) -> Option<bool> {
+    let (_, version) = version_output.split_once("Apache Maven ")?;
+    let mut numbers = version.split('.').map(str::parse::<u32>);
+    Some([numbers.next()?.ok()?, numbers.next()?.ok()?] >= [3, 10])
+}
+
 /// Describes the JDK that [`jdk_home`] finds.
 pub(crate) fn jdk() -> Option<String> {
     let home = jdk_home()?;
     Some(format!("{} (version {})", home.display(), jdk_version(&home)?))
 }
 
-/// Finds JDK 17 or later in `JAVA_HOME`, on the PATH, through macOS's `java_home` or in the usual directories.
+/// Finds JDK 25 or later in `JAVA_HOME`, on the PATH, through macOS's `java_home` or in the usual directories.
 pub(crate) fn jdk_home() -> Option<PathBuf> {
     let mut homes = Vec::from_iter(std::env::var_os("JAVA_HOME").map(PathBuf::from));
     if let Some(javac) = on_path("javac").and_then(|path| path.canonicalize().ok()) {
@@ -100,7 +115,7 @@ fn first_jdk(directories: Vec<PathBuf>) -> Option<PathBuf> {
         // Homebrew keeps the JDK there, and links only its programs to the top.
         let of_homebrew = directory.join("libexec/openjdk.jdk/Contents/Home");
         for home in [directory, of_homebrew] {
-            if jdk_version(&home) >= Some(17) {
+            if jdk_version(&home) >= Some(25) {
                 return Some(home);
             }
         }
@@ -222,19 +237,27 @@ mod tests {
     }
 
     #[test]
+    fn mavens_version_is_compared_by_number() {
+        assert_eq!(is_supported_maven("Apache Maven 3.10.3 (4234abdc)"), Some(true));
+        assert_eq!(is_supported_maven("Apache Maven 4.0.0-rc-4"), Some(true));
+        assert_eq!(is_supported_maven("Apache Maven 3.9.9"), Some(false));
+        assert_eq!(is_supported_maven("JAVA_HOME is not defined"), None);
+    }
+
+    #[test]
     fn a_folder_without_a_compiler_is_no_jdk() {
         assert_eq!(jdk_version(Path::new("/usr")), None);
     }
 
     #[test]
     fn homebrews_jdk_is_found() -> std::io::Result<()> {
-        let keg = std::env::temp_dir().join(format!("xtask-openjdk@21-{}", std::process::id()));
+        let keg = std::env::temp_dir().join(format!("xtask-openjdk@25-{}", std::process::id()));
         let home = keg.join("libexec/openjdk.jdk/Contents/Home");
         for directory in [&keg, &home] {
             std::fs::create_dir_all(directory.join("bin"))?;
             std::fs::write(directory.join("bin/javac"), "")?;
         }
-        std::fs::write(home.join("release"), "JAVA_VERSION=\"21.0.9\"\n")?;
+        std::fs::write(home.join("release"), "JAVA_VERSION=\"25.0.3\"\n")?;
         assert_eq!(first_jdk(vec!["/usr".into(), keg.clone()]), Some(home));
         std::fs::remove_dir_all(keg)
     }

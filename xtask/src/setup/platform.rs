@@ -4,7 +4,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
 
-use super::{DEBIAN_JDK, Tool};
+use super::Tool;
 use crate::cargo::quoted;
 
 /// A family of systems with one package manager.
@@ -79,7 +79,7 @@ pub(super) fn advice(missing: &[&Tool], platform: Platform) -> String {
         .filter_map(|tool| tool.packages.get(column).copied())
         .filter(|name| !name.is_empty())
         .collect();
-    let packages = packages.join(" ").replace(DEBIAN_JDK, "openjdk-17-jdk-headless");
+    let packages = packages.join(" ");
     let names: Vec<&str> = missing.iter().map(|tool| tool.name).collect();
     let mut text = format!("missing: {}\n", names.join(", "));
     let sudo = if platform == Platform::MacOs { "" } else { "sudo " };
@@ -98,21 +98,18 @@ pub(super) fn advice(missing: &[&Tool], platform: Platform) -> String {
     if !packages.is_empty() {
         text.push_str(&format!("  {sudo}{line} {packages}\n"));
     }
+    if missing.iter().any(|tool| !tool.unless.is_empty()) {
+        text.push_str(
+            "if your system's versions are too old, get the JDK from adoptium.net and Maven from maven.apache.org\n",
+        );
+    }
     text
 }
 
 /// Prints the size of the missing packages and installs them. apt's output is shown only if it fails.
 pub(super) fn install(sudo: &[&str], missing: &[&Tool]) -> Result<()> {
     run(&mut apt(sudo, &["update", "-q"]))?;
-    let mut packages: Vec<String> = Vec::new();
-    for name in missing.iter().filter_map(|tool| tool.packages.first()) {
-        packages.push(if *name == DEBIAN_JDK {
-            debian_jdk()?
-        } else {
-            (*name).to_owned()
-        });
-    }
-    let packages: Vec<&str> = packages.iter().map(String::as_str).collect();
+    let packages: Vec<&str> = missing.iter().map(|tool| tool.packages[0]).collect();
     let install = |answer: &str| {
         apt(
             sudo,
@@ -139,20 +136,6 @@ fn cost(text: &str) -> Vec<String> {
         .filter(|line| tells(line) || tells_newer(line))
         .map(str::to_owned)
         .collect()
-}
-
-fn debian_jdk() -> Result<String> {
-    for version in ["21", "17", "25"] {
-        let name = format!("openjdk-{version}-jdk-headless");
-        let known = Command::new("apt-cache")
-            .args(["show", "--quiet=0", &name])
-            .stderr(Stdio::null())
-            .output();
-        if known.is_ok_and(|output| output.status.success() && !output.stdout.is_empty()) {
-            return Ok(name);
-        }
-    }
-    bail!("this release has no openjdk-21-jdk-headless, -17 or -25: install a JDK of at least 17 and set JAVA_HOME")
 }
 
 fn apt(sudo: &[&str], args: &[&str]) -> Command {
@@ -219,12 +202,12 @@ mod tests {
         );
         let debian = advice(&all, Platform::Debian);
         assert!(
-            debian.contains("libclang-dev libssl-dev openjdk-17-jdk-headless maven"),
+            debian.contains("libclang-dev libssl-dev openjdk-25-jdk-headless maven"),
             "{debian}"
         );
         let mac = advice(&all, Platform::MacOs);
         assert!(
-            mac.contains("xcode-select --install\n  brew install pkgconf llvm openssl@3 openjdk@21 maven"),
+            mac.contains("xcode-select --install\n  brew install pkgconf llvm openssl@3 openjdk@25 maven"),
             "{mac}"
         );
     }

@@ -174,7 +174,7 @@ impl StreamThreadCore {
 
     /// Returns every non-empty output buffer. The shell sends them and then calls [`outboxes_sent`](Self::outboxes_sent).
     pub fn outboxes(&self) -> impl Iterator<Item = &OutputBuffer> {
-        let packer = Some(&self.packer).filter(|_| self.in_flight == Some(Step::Send));
+        let packer = (self.in_flight == Some(Step::Send)).then_some(&self.packer);
         let is_unpacked = move |task: &&Task| packer.is_none_or(|packer| !packer.tasks.contains(&task.id()));
         let own = self.running().filter(is_unpacked).map(Task::outbox);
         let packed = packer.map(|packer| &packer.packed);

@@ -43,7 +43,10 @@ impl<'s> ChunkWriter<'s> {
     }
 
     fn write(&mut self) -> Result<()> {
-        let (file, bytes) = (file_name(self.written.len()), lz4_flex::compress(self.open.bytes()));
+        let (file, bytes) = (
+            file_name(self.written.len()),
+            lz4_flex::block::compress(self.open.bytes()),
+        );
         self.written.push(Chunk {
             bytes: bytes.len() as u64,
             uncompressed_bytes: self.open.bytes().len(),
@@ -80,7 +83,7 @@ pub(super) fn read(
             return Err(damaged("differs from its checksum"));
         }
         records.resize(chunk.uncompressed_bytes.min(bytes.len() * LZ4_BEST_RATIO), 0);
-        if lz4_flex::decompress_into(&bytes, &mut records).ok() != Some(chunk.uncompressed_bytes) {
+        if lz4_flex::block::decompress_into(&bytes, &mut records).ok() != Some(chunk.uncompressed_bytes) {
             return Err(damaged("cannot be decompressed"));
         }
         let mut decoder = ChunkDecoder::new(&records);

@@ -31,7 +31,7 @@ impl Bank {
         match cents >= 100
             && self
                 .refusals
-                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, refuses)
+                .try_update(Ordering::Relaxed, Ordering::Relaxed, refuses)
                 .is_ok()
         {
             true => Err("closed".into()),

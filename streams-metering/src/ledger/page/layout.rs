@@ -4,12 +4,12 @@
 //! 0 and a byte string, or a decimal integer plus 1. The *layout* is a [`LayoutHeader`], and then the encoded fact's bytes before,
 //! between and after the fields, as byte strings. So it has the names of the meters and their dimensions.
 
-use postcard::Result;
 use serde::{Deserialize, Serialize};
 
-use super::{append_bytes, take};
+use super::append_bytes;
+use crate::binary::{Result, append, take};
 use crate::meter::Aggregation;
-use crate::pipeline::wire::{EventKey, append};
+use crate::pipeline::wire::EventKey;
 use crate::rating::FactKind;
 
 /// Every integer with this many digits fits in a field.

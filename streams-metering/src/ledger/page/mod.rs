@@ -19,12 +19,8 @@ mod tests;
 use std::borrow::Cow;
 use std::ops::Range;
 
-use postcard::Error::DeserializeBadEncoding;
-use postcard::Result;
-use serde::Deserialize;
-
 use self::layout::{FactHeader, LayoutHeader, SplitFact};
-use crate::pipeline::wire::append;
+use crate::binary::{Error, Result, append, take};
 use crate::rating::Fact;
 
 /// No plain page starts like this, because the second byte is no kind of fact.
@@ -39,12 +35,6 @@ const OTHER_PARTITION: u8 = PARTITIONS - 1;
 const USUAL_FACT_BYTES: usize = 28;
 /// The most that a page's first layout adds to its size. Otherwise many meters would leave room for only one fact.
 const COUNTED_LAYOUT_BYTES: usize = 64;
-
-fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Result<T> {
-    let (value, rest) = postcard::take_from_bytes(bytes)?;
-    *bytes = rest;
-    Ok(value)
-}
 
 fn append_bytes(bytes: &[u8], out: &mut Vec<u8>) -> Result<()> {
     append(&serde_bytes::Bytes::new(bytes), out)
@@ -87,7 +77,7 @@ impl Context {
     fn read_fact(&mut self, page: &[u8], tag: u8, rest: &mut &[u8], plain: Option<&mut Vec<u8>>) -> Result<()> {
         let mut layout = self
             .layout(page, usize::from(tag / PARTITIONS))
-            .ok_or(DeserializeBadEncoding)?;
+            .ok_or(Error::UnknownLayout)?;
         let shared: LayoutHeader = take(&mut layout)?;
         let partition: i32 = match tag % PARTITIONS {
             OTHER_PARTITION => take(rest)?,

@@ -2,8 +2,8 @@ use fastrand::Rng;
 
 use super::{PageWriter, decode, expand};
 use crate::Time;
+use crate::binary::encode;
 use crate::meter::{Aggregation, Reading};
-use crate::pipeline::wire::encode;
 use crate::rating::{Fact, FactKind};
 
 type TextReading = Reading<&'static str, &'static str>;
@@ -98,13 +98,13 @@ fn any_page_expands_to_its_facts() {
         let mut plain = Vec::new();
         for _ in 0..random.choice([0, 0, 1, 20]).unwrap() {
             let fact = random_fact(random);
-            plain.extend(postcard::to_stdvec(&(fact.statements, &fact)).unwrap());
+            plain.extend(encode(&(fact.statements, &fact)).unwrap());
         }
         assert_eq!(expand(&plain).unwrap().into_owned(), plain, "seed {seed}");
         let mut writer = PageWriter::resume(plain.clone()).unwrap();
         for _ in 0..random.usize(1..40) {
             let fact = random_fact(random);
-            plain.extend(postcard::to_stdvec(&(fact.statements, &fact)).unwrap());
+            plain.extend(encode(&(fact.statements, &fact)).unwrap());
             if random.bool() {
                 writer = PageWriter::resume(writer.finish()).unwrap();
             }
@@ -136,7 +136,7 @@ fn compact_pages_keep_their_format() {
         usage(999, 40, 110, "-1.5"),
         void,
     ];
-    let plain = postcard::to_stdvec(&(facts[0].statements, &facts[0])).unwrap();
+    let plain = encode(&(facts[0].statements, &facts[0])).unwrap();
     let mut writer = PageWriter::resume(plain).unwrap();
     for fact in &facts[1..] {
         push(&mut writer, fact);

@@ -6,10 +6,11 @@ use streams_dsl::Direction;
 
 use super::{Slice, Slices};
 use crate::Time;
+use crate::binary::encode;
 use crate::ledger::Fallible;
 use crate::ledger::page::{self, PageWriter};
 use crate::ledger::rows::Table;
-use crate::pipeline::wire::{EncodedFact, encode};
+use crate::pipeline::wire::EncodedFact;
 use crate::rating::{Contract, Fact, FactKind};
 
 /// The newest facts stay in their slice up to this size, so that most events write only the account's row.

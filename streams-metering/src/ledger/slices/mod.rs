@@ -17,6 +17,7 @@ pub use self::tallies::Memo;
 use super::Fallible;
 use super::assignment::Assignment;
 use super::rows::{Table, Tables, time_key};
+use crate::binary;
 use crate::pipeline::Metering;
 use crate::{Counts, Time};
 
@@ -122,7 +123,7 @@ impl<'a, 'r> Slices<'a, 'r> {
             (&[], &time)
         };
         self.tables.scan(Table::Slices, keys, direction, |_, row| {
-            found = Some(postcard::from_bytes(row)?);
+            found = Some(binary::decode(row)?);
             Ok(false)
         })?;
         Ok(found)
@@ -133,7 +134,7 @@ impl<'a, 'r> Slices<'a, 'r> {
         let (mut slices, current) = (Vec::new(), self.current.slice.as_ref());
         self.tables
             .scan(Table::Slices, (&[], &[]), Direction::Reverse, |_, row| {
-                let stored: Slice = postcard::from_bytes(row)?;
+                let stored: Slice = binary::decode(row)?;
                 let slice = current.filter(|it| it.id == stored.id).cloned().unwrap_or(stored);
                 let is_wanted = slice.range.end > time;
                 slices.extend(is_wanted.then_some(slice));

@@ -3,6 +3,7 @@
 use streams_dsl::Direction;
 
 use super::{Slice, Slices};
+use crate::binary;
 use crate::digest::{LineDigest, group_digest};
 use crate::ledger::Fallible;
 use crate::ledger::rows::Table;
@@ -177,9 +178,9 @@ impl Slices<'_, '_> {
                         (Some(member), Some((_, tally))) => {
                             tally
                                 .members
-                                .insert(String::from_utf8(member.to_vec())?, postcard::from_bytes(row)?);
+                                .insert(String::from_utf8(member.to_vec())?, binary::decode(row)?);
                         }
-                        _ => stored.push(postcard::from_bytes(row)?),
+                        _ => stored.push(binary::decode(row)?),
                     }
                     Ok(true)
                 })?;
@@ -279,7 +280,7 @@ impl Slices<'_, '_> {
             return Ok(usage);
         }
         for (_, row) in self.tables.all(Table::Levels, &[])? {
-            let (line, level) = postcard::from_bytes(&row)?;
+            let (line, level) = binary::decode(&row)?;
             usage.entry(line).or_default().level = level;
         }
         Ok(usage)

@@ -35,7 +35,11 @@ impl<'a> Reached<'a> {
         let lacked_tiers = previous.map_or(self.began_without_tiers, |it| it.tiers().is_none());
         let (old, new) = (starts(self.tiers), starts(tiers));
         let is_reached = |(position, start): (usize, &Option<&Decimal>)| {
-            let moved = || Some(position).filter(|_| old.get(position).is_some_and(|start| !new.contains(start)));
+            let moved = || {
+                old.get(position)
+                    .is_some_and(|start| !new.contains(start))
+                    .then_some(position)
+            };
             let same = old.iter().position(|old| old == start).or_else(moved);
             // A tier that usage has passed while it did not exist is free.
             let is_free = start.is_some_and(|start| units > start && (same.is_none() || lacked_tiers));

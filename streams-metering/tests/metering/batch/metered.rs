@@ -68,7 +68,7 @@ impl Metered<'_> {
     pub(super) fn cost(&self) -> f64 {
         let (period, meter) = (self.period, self.meter);
         let is_pooled = self.is_pooled();
-        let general = |plan: &Plan, groups| Some((plan.charge_of(meter), groups)).filter(|_| !is_pooled);
+        let general = |plan: &Plan, groups| (!is_pooled).then_some((plan.charge_of(meter), groups));
         let first = period.runs(meter, |Part { plan, .. }| {
             plan.special.map(|it| (it, vec![0])).or(general(plan, vec![0]))
         });

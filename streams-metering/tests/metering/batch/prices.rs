@@ -269,7 +269,7 @@ pub(super) fn sum_shares(
             if is_new {
                 fees += money(price.flat[1]);
             }
-            volume_tier = Some(last).filter(|_| is_volume && (is_new || last == 0) && price.flat[last] > 0);
+            volume_tier = (is_volume && (is_new || last == 0) && price.flat[last] > 0).then_some(last);
         }
         let FirstFee { until, share } = first_fees[number];
         if run.has_tiers() && until > paid_until && !(is_volume && (last == 1 || volume_tier == Some(1))) {

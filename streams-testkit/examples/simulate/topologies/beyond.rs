@@ -181,7 +181,7 @@ fn count_windows(rng: &mut Seeded) -> Simulation {
         of_keys.entry(text(record.key.as_ref())).or_default().push(record);
     }
     let threes = of_keys.iter().flat_map(|(key, given)| {
-        given.chunks_exact(3).map(move |three| {
+        given.as_chunks::<3>().0.iter().map(move |three| {
             let words: Vec<String> = three.iter().map(|record| text(record.value.as_ref())).collect();
             let last_ms = three.iter().map(|record| record.timestamp_ms).max().unwrap_or(0);
             InputRecord::new("threes", key.clone(), words.join(" "), last_ms)

@@ -85,11 +85,11 @@ fn app() {
         if let Ok(words) = std::env::var("COMMAND") {
             let matches = Billing::augment_args(AppArgs::command()).get_matches_from(words.split_whitespace());
             let billing = Billing::from_arg_matches(&matches).unwrap();
-            billing.apply(kind.app(&id)).try_run().unwrap();
+            let _ = billing.apply(kind.app(&id)).try_run().unwrap();
             return;
         }
         let address: std::net::SocketAddr = address.parse().unwrap();
-        kind.app(&id).listen(address).try_run().unwrap();
+        let _ = kind.app(&id).listen(address).try_run().unwrap();
     }
 }
 

@@ -44,7 +44,7 @@ fn current_service() {
 pub(super) fn run_and_count_restored(app: App) {
     let app = app.args(AppArgs::default());
     let app = app.before_start(|streams| Ok(streams.set_global_state_restore_listener(CountRestored)?));
-    app.try_run().unwrap();
+    let _ = app.try_run().unwrap();
     println!("{RESTORED_LINE}{}", RESTORED.load(Ordering::Relaxed));
 }
 

@@ -1,6 +1,6 @@
 //! A real Schema Registry, Apicurio's Confluent-compatible API, with Confluent's Python client on the other side.
 //!
-//! Needs Java 21, Maven and Python with `venv`. The first run installs the registry and the client in the cache directory.
+//! Needs Java 25, Maven and Python with `venv`. The first run installs the registry and the client in the cache directory.
 
 use std::fs::File;
 use std::net::TcpListener;
@@ -101,8 +101,8 @@ fn java() -> PathBuf {
     let installed = std::fs::read_dir("/usr/lib/jvm").into_iter().flatten().flatten();
     let chosen = std::env::var_os("JAVA_HOME").map(PathBuf::from);
     let mut homes = chosen.into_iter().chain(installed.map(|entry| entry.path()));
-    let home = homes.find(|home| version(home) >= Some(21));
-    home.expect("Apicurio needs Java 21 or later; set JAVA_HOME")
+    let home = homes.find(|home| version(home) >= Some(25));
+    home.expect("Apicurio needs Java 25 or later; set JAVA_HOME")
         .join("bin/java")
 }
 

@@ -30,7 +30,7 @@ impl Volume {
         let mut compiler = Command::new("cc");
         finish(
             compiler
-                .args(["-O2", "-shared", "-fPIC", "benches/slow_disk.c", "-o"])
+                .args(["-std=gnu23", "-O2", "-shared", "-fPIC", "benches/slow_disk.c", "-o"])
                 .arg(&library),
         )?;
         fs::write(&control_path, [0; 24])?;

@@ -144,7 +144,7 @@ impl RestorePlan<'_> {
                 "another command has changed the offsets".to_owned(),
             ));
         }
-        cluster.restart_history(Some(&self.target.lock).filter(|_| !self.options.is_subset))?;
+        cluster.restart_history((!self.options.is_subset).then_some(&self.target.lock))?;
         cluster.commit(&self.offsets(&written, restored_ms)?)
     }
 

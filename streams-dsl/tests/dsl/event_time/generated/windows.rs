@@ -64,7 +64,7 @@ pub(super) fn check_pairs(clock: &Clock<'_>) -> Verdict {
     let mut expected = Vec::new();
     for key in 0..2 {
         let inputs = Vec::from_iter(clock.entries(Role::Input).filter(|entry| entry.key == key));
-        for pair in inputs.chunks_exact(2) {
+        for pair in inputs.as_chunks::<2>().0 {
             expected.push(Item {
                 key,
                 value: concat(&pair[0].value, &pair[1].value),
