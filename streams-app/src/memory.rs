@@ -254,7 +254,7 @@ fn note_left_out(left_out: LeftOut) {
     } = left_out;
     if unmatched > 0 {
         note(&format!(
-            "{unmatched} record(s) found no row in an inner join, and have no result; a left join would keep them"
+            "{unmatched} record(s) found no match in an inner join, and have no result; a left or outer join would keep them"
         ));
     }
     if unbranched > 0 {
@@ -289,7 +289,9 @@ pub(crate) fn driver(
     options: DriverOptions,
 ) -> Result<TopologyTestDriver, AppError> {
     check_config(topology, config).map_err(AppError::invalid)?;
-    TopologyTestDriver::new(topology, options).map_err(AppError::invalid)
+    let mut driver = TopologyTestDriver::new(topology, options).map_err(AppError::invalid)?;
+    streams_core::test_driver::count_unmatched(&mut driver);
+    Ok(driver)
 }
 
 fn note(text: &str) {

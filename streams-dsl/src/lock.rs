@@ -102,8 +102,8 @@ fn next_steps(verdict: LockVerdict) -> String {
 
 /// Compares a topology with its lockfile. Call this from a test.
 ///
-/// If the environment variable `UPDATE_TOPOLOGY_LOCK` permits the change, writes the file instead. A relative path starts at the
-/// package root, where `cargo test` runs.
+/// If the environment variable `UPDATE_TOPOLOGY_LOCK` permits the change, writes the file instead. It also adds the facts
+/// that an earlier release did not record. A relative path starts at the package root, where `cargo test` runs.
 ///
 /// # Errors
 /// Fails if the topology differs or is invalid, or if the file is missing or unreadable. The error explains each
@@ -111,10 +111,11 @@ fn next_steps(verdict: LockVerdict) -> String {
 pub fn check(topology: &Topology, path: impl AsRef<Path>) -> Result<(), CheckError> {
     let wanted = std::env::var(UPDATE).unwrap_or_default();
     let path = path.as_ref();
-    match compare(topology, path) {
+    match compare_locks(topology, path) {
+        Ok(Recorded::FewerFacts) => write(topology, path),
         Err(CheckError::Missing { .. }) if wanted == "1" || wanted == "reset" => write(topology, path),
         Err(CheckError::Changed { verdict, .. }) if may_write(&wanted, verdict) => write(topology, path),
-        result => result,
+        result => result.map(drop),
     }
 }
 
@@ -127,7 +128,17 @@ fn may_write(wanted: &str, verdict: LockVerdict) -> bool {
 /// # Errors
 /// See [`check`].
 pub fn compare(topology: &Topology, path: impl AsRef<Path>) -> Result<(), CheckError> {
-    let path = path.as_ref();
+    compare_locks(topology, path.as_ref()).map(drop)
+}
+
+/// How much the lockfile of an unchanged topology says.
+enum Recorded {
+    Everything,
+    /// An earlier release of the library wrote it.
+    FewerFacts,
+}
+
+fn compare_locks(topology: &Topology, path: &Path) -> Result<Recorded, CheckError> {
     let new = TopologyLock::of(topology)?;
     let text = match std::fs::File::open(path).and_then(read_text) {
         Ok(text) => text,
@@ -143,9 +154,12 @@ pub fn compare(topology: &Topology, path: impl AsRef<Path>) -> Result<(), CheckE
         let path = path.to_owned();
         CheckError::Unreadable { path, source }
     })?;
+    if streams_core::topology::only_adds_facts(&new, &old) {
+        return Ok(Recorded::FewerFacts);
+    }
     let report = new.compare(&old);
     match report.verdict() {
-        None => Ok(()),
+        None => Ok(Recorded::Everything),
         Some(verdict) => Err(CheckError::Changed {
             path: path.to_owned(),
             verdict,

@@ -15,7 +15,7 @@ use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
     Layout, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, StoreOptions, TypedStore, WindowEnds,
 };
-use streams_core::topology::{ChangelogDefinition, Placement, StoreDefinition};
+use streams_core::topology::{ChangelogDefinition, Placement, StoreDefinition, StoreRole};
 use streams_state::StoreSpec;
 
 use crate::config::{Materialized, StoreSettings, store_settings};
@@ -122,6 +122,7 @@ pub struct StateStore<K, V> {
     /// Replaces the factory of a `TypedStore`.
     special: Option<Arc<dyn StoreFactory>>,
     placement: Placement,
+    role: StoreRole,
     pub(crate) computed: Option<ComputedValues>,
     pub(crate) definitions: Vec<(String, String)>,
 }
@@ -140,6 +141,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             },
             of_operation: false,
             placement: Placement::Unknown,
+            role: StoreRole::Rows,
             logs_headers: false,
             life: Retention::Last,
             timestamped: true,
@@ -179,6 +181,11 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
     /// Writes each update's headers to its changelog record.
     pub(crate) fn logging_headers(mut self) -> Self {
         self.logs_headers = true;
+        self
+    }
+
+    pub(crate) fn in_role(mut self, role: StoreRole) -> Self {
+        self.role = role;
         self
     }
 
@@ -228,6 +235,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             headers_of_deletes,
             place_is_open,
             placement: self.placement,
+            role: self.role,
         }
     }
 }

@@ -37,7 +37,7 @@ fn write_checked<T: serde::Serialize, E: ToString>(
 
 /// Defines a serde without settings from its `write` and `read` functions. `read` must not consume trailing bytes.
 macro_rules! serde_of {
-    ($(#[$doc:meta])* $name:ident, $format:literal, $heap_bytes:expr, $($bounds:tt)+) => {
+    ($(#[$doc:meta])* $name:ident, $format:literal, $heap_bytes:expr, $field_names:expr, $($bounds:tt)+) => {
         $(#[$doc])*
         pub struct $name<T>(PhantomData<fn() -> T>);
 
@@ -83,6 +83,10 @@ macro_rules! serde_of {
                 $heap_bytes(value)
             }
 
+            fn field_names(&self) -> Vec<String> {
+                $field_names()
+            }
+
             fn format(&self) -> String {
                 $format.to_owned()
             }
@@ -102,7 +106,8 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    MessagePack, "messagepack", streams_core::serde::heap_size, serde::Serialize + serde::de::DeserializeOwned
+    MessagePack, "messagepack", streams_core::serde::heap_size, streams_core::serde::field_names::<T>,
+    serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "messagepack")]
@@ -139,7 +144,8 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Cbor, "cbor", streams_core::serde::heap_size, serde::Serialize + serde::de::DeserializeOwned
+    Cbor, "cbor", streams_core::serde::heap_size, streams_core::serde::field_names::<T>,
+    serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "cbor")]
@@ -177,7 +183,7 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Postcard, "postcard", streams_core::serde::heap_size, serde::Serialize + serde::de::DeserializeOwned
+    Postcard, "postcard", streams_core::serde::heap_size, Vec::new, serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "postcard")]
@@ -232,7 +238,7 @@ serde_of! {
     /// assert_eq!(name, "ann");
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Protobuf, "protobuf", |_| None, prost::Message + Default
+    Protobuf, "protobuf", |_| None, Vec::new, prost::Message + Default
 }
 
 #[cfg(feature = "protobuf")]

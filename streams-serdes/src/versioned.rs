@@ -180,6 +180,10 @@ impl<T: 'static> Serde<T> for Versioned<T> {
         }
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.serde.field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         self.older_formats.clone()
     }

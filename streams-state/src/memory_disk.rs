@@ -73,6 +73,7 @@ impl PendingRead {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SavedTask {
     pub(crate) rows: BTreeMap<String, MemoryStore>,
+    pub(crate) layouts: BTreeMap<String, crate::codec::metadata::StoredLayout>,
     pub(crate) positions: BTreeMap<String, StoreMetadata>,
     /// The stores with a full restore in progress, and the position of the rows already written to files.
     pub(crate) from_zero: BTreeMap<String, Option<StoreMetadata>>,

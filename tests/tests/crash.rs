@@ -49,6 +49,8 @@ mod event_time;
 mod exact;
 #[path = "crash/examples_beyond.rs"]
 mod examples_beyond;
+#[path = "crash/fan_out.rs"]
+mod fan_out;
 #[path = "crash/guarantees.rs"]
 mod guarantees;
 #[path = "crash/harness.rs"]

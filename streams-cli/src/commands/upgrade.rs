@@ -30,7 +30,8 @@ pub(crate) struct Args {
     /// A repartition topic that the new version reads, if no lockfile lists it; may be repeated
     #[arg(long, value_name = "TOPIC")]
     reads: Vec<String>,
-    /// A repartition topic whose unprocessed records, or a changelog whose rows, may be discarded; may be repeated
+    /// A repartition topic whose unprocessed records, or a changelog whose rows, may be discarded; may be repeated.
+    /// Rows that still owe a result become dropped records
     #[arg(long, value_name = "TOPIC")]
     give_up: Vec<String>,
     /// Upgrade even if the group appears to have the new topology but still rejects it. Without --to, also confirms

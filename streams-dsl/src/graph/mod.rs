@@ -7,6 +7,7 @@ mod joins;
 mod node;
 mod optimize;
 mod role;
+mod store_roles;
 mod traps;
 mod windows;
 mod write;

@@ -4,6 +4,7 @@ use std::any::TypeId;
 use std::sync::Arc;
 
 use streams_core::processor::{NodeFactory, SourceFactory};
+use streams_core::topology::WindowAdvance;
 use streams_core::topology::timing::{Delay, Lookups, Timing};
 use streams_core::topology::{AutoOffsetReset, SinkTopic, StoreDefinition, TopicPattern};
 
@@ -114,11 +115,16 @@ pub(crate) struct WindowSizes {
     pub(crate) span_ms: i64,
     /// The distance between the times at which the windows close, or 1 if that varies.
     pub(crate) step_ms: i64,
+    pub(crate) advance: WindowAdvance,
 }
 
 impl WindowSizes {
     /// A session's result has the timestamp of its end.
-    pub(crate) const SESSIONS: WindowSizes = WindowSizes { span_ms: 0, step_ms: 1 };
+    pub(crate) const SESSIONS: WindowSizes = WindowSizes {
+        span_ms: 0,
+        step_ms: 1,
+        advance: WindowAdvance::Free,
+    };
 }
 
 impl GraphNode {

@@ -31,6 +31,7 @@ impl Graph {
         graph.register_readers();
         graph.watch_silent_inputs();
         graph.assign_roles();
+        graph.declare_store_roles();
         let mut topology = Topology::new();
         Editor::of(&mut topology).built_with(config);
         graph.declare_final_results(&mut topology);

@@ -9,6 +9,7 @@ use streams_core::processor::{
 };
 use streams_core::serde::{Part, PartOfValue, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp};
+use streams_core::topology::{Holds, StoreRole};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::KGroupedStream;
@@ -144,6 +145,11 @@ impl<K: 'static, V: 'static> CountWindowedKStream<K, V> {
             .factory(seed, self.grouped.store_key(&rows))
         };
         let added = self.grouped.add(COUNT_WINDOW, &rows, row, KeyValueShape, None, made);
+        let role = StoreRole::Buffer(Holds::IncompleteWindows);
+        self.grouped
+            .stream
+            .builder
+            .with(|graph| graph.set_store_role(added.node, role));
         KStream {
             builder: self.grouped.stream.builder.clone(),
             node: added.node,

@@ -94,6 +94,14 @@ impl Clocks {
             open_from_ms: keep_closed(cx, observed, open_from),
             finals,
         };
+        // An earlier deploy emitted updates, or had a `suppress`. Either way, its closed windows have their results.
+        if let Some(emitted) = clocks.emitted
+            && operator::observed(cx, emitted) < 0
+            && operator::observed(cx, observed) >= 0
+        {
+            let close_ms = clocks.open_from_ms - 1 + i64::from(closing.end_is_inside);
+            operator::advance_clock(cx, emitted, close_ms.max(0));
+        }
         // Releases before 0.1.5 committed only what they had emitted.
         clocks.open_from_ms = clocks.open_from_ms.max(clocks.first_open_end_ms(cx));
         clocks.finals.resume(clocks.first_open_end_ms(cx) - 1);
@@ -141,12 +149,14 @@ impl EventTimer for CloseTimer {
     }
 }
 
-/// Schedules the closing of a node's windows by the watermark, and by the wall clock if there is one.
+/// Schedules the closing of a node's windows by the watermark, and by the wall clock if there is one. A node that emits
+/// updates has no such timer, but can have that of a [handover](super::handover).
 pub(super) fn schedule_closing(
     builder: &mut NodeBuilder<'_>,
     node: Rc<dyn EmitsClosed>,
     clocks: Rc<OpenClocks>,
     wall: Option<WallClock>,
+    handover: Option<Rc<dyn EventTimer>>,
 ) {
     let timer = clocks.emits_on_close().then(|| {
         let (node, clocks) = (Rc::clone(&node), Rc::clone(&clocks));
@@ -168,7 +178,7 @@ pub(super) fn schedule_closing(
         });
     }
     let name = builder.name();
-    operator::follow_watermark(builder.context(), &name, clocks.observed, timer);
+    operator::follow_watermark(builder.context(), &name, clocks.observed, timer.or(handover));
     if let Some(wall) = wall {
         wall.watch(builder, node, clocks);
     }

@@ -9,6 +9,7 @@ mod count;
 mod count_windows;
 mod distinct;
 mod emission;
+mod handover;
 mod late;
 pub(crate) mod pair;
 mod reduce;

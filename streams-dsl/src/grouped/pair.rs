@@ -46,6 +46,14 @@ impl<K: 'static, I: 'static> Serde<(K, I)> for PairSerde<K, I> {
         Ok((self.0.deserialize(topic, Some(key))?, self.1.deserialize(topic, item)?))
     }
 
+    fn field_names(&self) -> Vec<String> {
+        [
+            self.0.field_names(),
+            streams_core::serde::fields_inside("item", &self.1.field_names()),
+        ]
+        .concat()
+    }
+
     fn format(&self) -> String {
         format!("pair of {} and {}", self.0.format(), self.1.format())
     }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use streams_core::processor::{NodeBuilder, NodeFactory, ReadAhead, TaskContext};
 use streams_core::serde::{Serde, SessionWindowed, SharedSerde, with_window_ends};
 use streams_core::stores::{Layout, SessionLayout, StoredBytes, TypedStore, WindowEnds, WindowLayout};
+use streams_core::topology::StoreRole;
 use streams_core::{ProcessResult, Windowed};
 
 use super::KGroupedStream;
@@ -52,7 +53,12 @@ impl<K: 'static, A: 'static> Materialized<K, A> {
     ) -> StateStore<K2, V2> {
         let mut rows = Materialized::none(Arc::clone(&key), Arc::clone(&value));
         rows.store = self.store.clone();
-        StateStore::of(name, key, value, shape, &rows.caching(false))
+        let store = StateStore::of(name, key, value, shape, &rows.caching(false));
+        // Generated names change together, which the lockfile notices anyway.
+        match &self.name {
+            Some(owner) => store.in_role(StoreRole::ItemsOf(owner.as_str().into())),
+            None => store,
+        }
     }
 
     /// Reports a versioned result, which could drop an update that the operator's other store has taken.

@@ -51,6 +51,10 @@ impl<V, S: Serde<V>> Serde<Top<V>> for TopSerde<S> {
         Serde::<Vec<V>>::format(&self.0)
     }
 
+    fn field_names(&self) -> Vec<String> {
+        Serde::<Vec<V>>::field_names(&self.0)
+    }
+
     fn older_formats(&self) -> Vec<String> {
         Serde::<Vec<V>>::older_formats(&self.0)
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, OperatorTime, ReadAhead, TaskContext, Upcoming,
-    forward_released, operator, upcoming_key,
+    AnyNode, Children, Downstream, DropReason, EventTimer, Loss, NodeBuilder, OperatorTime, ReadAhead, TaskContext,
+    Upcoming, forward_released, operator, upcoming_key,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
@@ -19,6 +19,7 @@ use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 use super::adder::{Adder, TryAdd};
 use super::aggregate::before_and_time;
 use super::emission::{EmitsClosed, OpenClocks, WallClock, schedule_closing};
+use super::handover::{AfterHandover, Handover, emitted_earlier};
 use super::store::Seed;
 use super::suppress_link;
 use crate::graph::{Kind, Processor, Timing};
@@ -161,9 +162,28 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         N: Downstream<K, V> + EmitsClosed + 'static,
     {
         let (wall, clocks) = (self.parts.wall, Rc::clone(&self.clocks));
+        let handover = self.handover(builder);
         let node = Rc::new(wrap(self));
-        schedule_closing(builder, node.clone(), clocks, wall);
-        node::without_overflow(builder, latest_ms, node)
+        schedule_closing(builder, node.clone(), clocks, wall, handover.clone());
+        match handover {
+            Some(handover) => node::without_overflow(builder, latest_ms, Rc::new(AfterHandover { handover, node })),
+            None => node::without_overflow(builder, latest_ms, node),
+        }
+    }
+
+    /// Returns the handover, if this node emits updates and an earlier deploy has left windows without a result.
+    fn handover(&self, builder: &mut NodeBuilder<'_>) -> Option<Rc<dyn EventTimer>> {
+        if self.clocks.emits_on_close() {
+            return None;
+        }
+        Some(Rc::new(Handover {
+            emitted: emitted_earlier(builder, self.store.name())?,
+            store: Rc::clone(&self.store),
+            changelog: Arc::clone(&self.changelog),
+            children: Rc::clone(&self.children),
+            closing: self.clocks.closing,
+            open_from_ms: self.clocks.open_from_ms,
+        }))
     }
 
     /// Drops a record whose key is null, or whose value must not be. Returns whether it did.

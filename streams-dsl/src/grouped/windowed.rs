@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use streams_core::stores::WindowEnds;
+use streams_core::topology::WindowAdvance;
 
 use super::KGroupedStream;
 use super::emission::{EmitStrategy, WallClock};
@@ -79,6 +80,12 @@ impl<K> WindowKind<K> {
         WindowSizes {
             span_ms: ends.longest_ms(),
             step_ms,
+            advance: match self {
+                WindowKind::Time(windows) => WindowAdvance::Every(windows.advance_ms()),
+                WindowKind::Sliding(_) => WindowAdvance::Sliding,
+                WindowKind::Calendar(_) | WindowKind::Zoned(..) => WindowAdvance::Calendar(ends.longest_ms()),
+                WindowKind::Unlimited(_) => WindowAdvance::Free,
+            },
         }
     }
 }

@@ -18,6 +18,7 @@ use streams_core::serde::SharedSerde;
 use streams_core::stores::{JoinWindowStore, Unmatched, UnmatchedStore, first_unmatched_ms};
 use streams_core::{BoxError, Headers, ProcessResult, Record};
 
+use super::join_misses::{Misses, Place};
 use crate::node::lose_record;
 use crate::windows::JoinWindows;
 
@@ -207,6 +208,8 @@ pub(super) struct Side<K, V, VO, V2> {
     pub(super) value: SharedSerde<V>,
     pub(super) other_store: Arc<str>,
     pub(super) other_clock: Arc<str>,
+    /// A name that both sides have in common.
+    pub(super) left_store: Arc<str>,
     /// Combines this side's value (first) with a matching value.
     pub(super) combine: Arc<Combine<K, V, VO, V2>>,
     /// Whether this side's unmatched records are emitted.
@@ -245,6 +248,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Side<K, V, VO, V2> {
             };
             let node = Rc::new(JoinNode {
                 missed_match: builder.shared(&self.other_clock),
+                misses: (!self.keeps && !self.other_keeps).then(|| builder.shared(&self.left_store)),
                 name: builder.name(),
                 children: builder.children::<K, V2>()?,
                 side: self.side,
@@ -276,6 +280,8 @@ struct OpenWaiting<K, V2> {
 
 struct JoinNode<K, V, VO, V2> {
     missed_match: Rc<MissedMatch>,
+    /// Set for an inner join.
+    misses: Option<Rc<Misses>>,
     name: Arc<str>,
     children: Children<K, V2>,
     side: JoinSide,
@@ -313,6 +319,11 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
         let matched = self.join(cx, record)?;
         if self.drops_record(cx) {
             return Ok(());
+        }
+        if !matched && let Some((misses, place)) = self.miss_at(cx, self.side, record.key, record.timestamp_ms) {
+            let open_ms = self.windows.size_ms().saturating_add(self.windows.grace_ms());
+            let keep_from_ms = self.other.observed_ms(cx).saturating_sub(open_ms);
+            misses.add(cx, place, keep_from_ms);
         }
         match (&self.waiting, stream_time) {
             (Some(waiting), Some(time)) if self.keeps && !matched => self.keep(cx, waiting, time, record),
@@ -373,6 +384,9 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
                 continue;
             }
             matched = true;
+            if let Some((misses, place)) = self.miss_at(cx, opposite(self.side), record.key, partner_ms) {
+                misses.remove(cx, &place);
+            }
             if let Some(waiting) = &self.waiting
                 && waiting.store.remove(cx, opposite(self.side), record.key, partner_ms)?
             {
@@ -392,6 +406,23 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         }
         pairs.finish(cx, &self.name)?;
         Ok(matched)
+    }
+
+    /// Returns where the misses of these records are counted, if they are.
+    #[inline]
+    fn miss_at(&self, cx: &TaskContext, side: JoinSide, key: &K, time_ms: i64) -> Option<(&Misses, Place)> {
+        let misses = self.misses.as_deref().filter(|_| operator::counts_unmatched(cx))?;
+        let mut bytes = Vec::new();
+        // The store reports a key that cannot be serialized.
+        self.key.serialize(&self.name, key, &mut bytes).ok()?;
+        Some((
+            misses,
+            Place {
+                time_ms,
+                side,
+                key: bytes,
+            },
+        ))
     }
 
     /// Returns whether the storing node is going to drop the current record as late.

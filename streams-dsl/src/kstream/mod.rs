@@ -12,6 +12,7 @@ mod join;
 mod join_as_of;
 mod join_global;
 mod join_grace;
+mod join_misses;
 mod join_node;
 mod join_table;
 mod late;

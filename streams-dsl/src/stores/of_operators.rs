@@ -10,7 +10,7 @@ use streams_core::stores::{
     JoinWindowOptions, JoinWindowStore, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, SuppressBuffer,
     UnmatchedStore,
 };
-use streams_core::topology::{ChangelogDefinition, Placement, StoreDefinition};
+use streams_core::topology::{ChangelogDefinition, Holds, Placement, StoreDefinition, StoreRole};
 use streams_state::StoreSpec;
 
 /// The changelog's topic configs (`None`: no changelog), and whether the store is in memory (`None`: the topology's
@@ -74,6 +74,7 @@ fn plain_store(
         headers_of_deletes: false,
         place_is_open: in_memory.is_none(),
         placement,
+        role: StoreRole::Rows,
     }
 }
 
@@ -110,6 +111,7 @@ pub(crate) fn unmatched_store<K: 'static>(name: &str, key: &SharedSerde<K>, kept
     let either: Format = Format {
         format: "either side's".to_owned(),
         older: Vec::new(),
+        fields: Vec::new(),
         type_name: "either side's".to_owned(),
     };
     let formats = StoreFormats {
@@ -118,13 +120,17 @@ pub(crate) fn unmatched_store<K: 'static>(name: &str, key: &SharedSerde<K>, kept
         window_size_ms: None,
     };
     let part = Placement::key_part(&key, |row| Some(TimestampedSideKey::decode(row).ok()?.key));
-    plain_store(
+    let definition = plain_store(
         StoreSpec::key_value(name),
         kept,
         formats,
         Placement::Key(part),
         move |builder| Rc::new(UnmatchedStore::new(builder, Arc::clone(&key))),
-    )
+    );
+    StoreDefinition {
+        role: StoreRole::Buffer(Holds::UnmatchedRecords),
+        ..definition
+    }
 }
 
 /// Defines the buffer of a suppressed table.

@@ -8,7 +8,7 @@ use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{
     ManagedStore, StoreBuilder, StoreFactory, StoreFormats, new_lru_store, new_timer_store, timer_record_key,
 };
-use streams_core::topology::Placement;
+use streams_core::topology::{Holds, Placement, StoreRole};
 
 use super::{KeyValueShape, StateStore, Stores};
 
@@ -136,6 +136,7 @@ impl Stores {
         let make: Special<K, ()> = Arc::new(|builder, key, _| Rc::new(new_timer_store(builder, key)));
         let store = StateStore {
             placement: Placement::Key(Placement::key_part(&K::shared(), timer_record_key)),
+            role: StoreRole::Buffer(Holds::Timers),
             ..StateStore::new(name, K::shared(), <()>::shared(), KeyValueShape)
         };
         store.without_times().made_by(make)

@@ -66,6 +66,10 @@ impl<K, S: Serde<K>> Serde<Zoned<K>> for ZonedSerde<S> {
         self.0.is_null(&zoned.key)
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
+
     fn format(&self) -> String {
         format!("{ZONED}{}", self.0.format())
     }

@@ -63,6 +63,7 @@ changelog = hourly-changelog
 changelog.cleanup.policy = compact,delete
 changelog.message.timestamp.type = CreateTime
 changelog.retention.ms = 90000000
+emits = updates
 from = clicks
 key = string
 key.type = String
@@ -72,6 +73,7 @@ retention.ms = 3600000
 value = long
 value.time = in front
 value.type = i64
+window.advance.ms = 3600000
 window.size.ms = 3600000
 
 [store sizes]

@@ -4,6 +4,7 @@ mod changed_grace;
 mod defaults;
 mod drops;
 mod duplicates;
+mod edits;
 mod end_of_input;
 mod formats;
 mod future_rows;

@@ -1,6 +1,7 @@
 //! A task's state on a [`MemoryDisk`]: the in-memory stores, written through.
 
 use super::{TaskState, check_specs};
+use crate::codec::metadata::StoredLayout;
 use crate::error::StateError;
 use crate::memory_disk::{MemoryDisk, SavedTask};
 use crate::snapshot::Place;
@@ -12,11 +13,16 @@ impl TaskState {
     ///
     /// # Errors
     /// Fails if the task is already open on this disk, or a store's settings are invalid.
-    pub fn on_memory_disk(disk: &MemoryDisk, task: &str, specs: Vec<StoreSpec>) -> Result<Self, StateError> {
+    pub fn on_memory_disk(disk: &MemoryDisk, task: &str, mut specs: Vec<StoreSpec>) -> Result<Self, StateError> {
         check_specs(task, &specs)?;
         let opened = disk.open(task)?;
-        let mut state = Self::in_memory(task, specs)?;
         let mut saved = opened.load();
+        for spec in specs.iter_mut().filter(|spec| spec.persistent) {
+            if let Some(layout) = saved.layouts.get(&spec.name) {
+                super::open::adopt_layout(task, spec, *layout)?;
+            }
+        }
+        let mut state = Self::in_memory(task, specs)?;
         state.published.write(|committed| {
             for (spec, place) in state.shape.stores.iter().filter(|(spec, _)| spec.persistent) {
                 let rows = saved.rows.remove(&spec.name);
@@ -81,6 +87,7 @@ impl TaskState {
                 let rows = self.published.read(|committed| committed.stores.get(*number).cloned());
                 saved.rows.insert(spec.name.clone(), rows.unwrap_or_default());
             }
+            saved.layouts.insert(spec.name.clone(), StoredLayout::of(spec.kind));
             if store.from_zero {
                 saved.from_zero.insert(spec.name.clone(), store.in_files);
             }

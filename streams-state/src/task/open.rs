@@ -9,19 +9,20 @@ use super::Store;
 #[cfg(feature = "rocksdb")]
 use super::restore::NO_METADATA;
 use super::{TaskState, check_specs};
+use crate::codec::metadata::StoredLayout;
 use crate::directory::StateDirectory;
 use crate::error::StateError;
-use crate::spec::StoreSpec;
+use crate::spec::{StoreKind, StoreSpec};
 
 #[cfg(feature = "rocksdb")]
 use crate::{
-    codec::metadata::{MetadataRow, StoredLayout},
+    codec::metadata::MetadataRow,
     durable::Database,
     family::{Family, Published},
     metadata::{StoreMetadata, TaskMetadata},
     rocks::RocksFamily,
     snapshot::Place,
-    spec::{StoreId, StoreKind},
+    spec::StoreId,
 };
 
 impl TaskState {
@@ -241,8 +242,7 @@ impl Known {
 }
 
 /// Adopts the bucket width that an on-disk store was created with. Its kind must be unchanged.
-#[cfg(feature = "rocksdb")]
-fn adopt_layout(task: &str, spec: &mut StoreSpec, stored: StoredLayout) -> Result<(), StateError> {
+pub(super) fn adopt_layout(task: &str, spec: &mut StoreSpec, stored: StoredLayout) -> Result<(), StateError> {
     match (&mut spec.kind, stored) {
         (StoreKind::KeyValue, StoredLayout::KeyValue)
         | (StoreKind::Expiring { .. }, StoredLayout::Expiring | StoredLayout::CompactExpiring) => Ok(()),

@@ -1,6 +1,8 @@
 //! Rolling deploys of an `App` with a changed topology, in event-time order and under load.
 #![allow(clippy::disallowed_methods, reason = "the tests measure the pause")]
 
+#[path = "rolling/buffers.rs"]
+mod buffers;
 #[path = "rolling/coordinator.rs"]
 mod coordinator;
 #[path = "rolling/failover.rs"]
@@ -36,7 +38,7 @@ const PARTITIONS: i32 = 3;
 
 /// Every version writes `VERSION COUNT` to `.out` for each record. Its name lists its other parts: `r` repartitions the
 /// input, `l` logs every value in a store, `s` adds a store, `t` adds a store behind a new repartition topic, `x` renames the first store and `m` reads a
-/// missing topic. `p` turns rolling deploys off. The version `b` is the example `saas-billing` instead.
+/// missing topic. `w` has count windows, and `p` turns rolling deploys off. The version `b` is the example `saas-billing` instead.
 fn topology(id: &str, version: &str) -> Topology {
     if version == "b" {
         return saas_billing::topology(&format!("{id}.")).unwrap();
@@ -66,6 +68,10 @@ fn topology(id: &str, version: &str) -> Topology {
             .count("added")
             .to_stream()
             .to(&format!("{id}.added"));
+    }
+    if version.contains('w') {
+        let halves = builder.stream::<String, String>(&format!("{id}.pairs")).group_by_key();
+        let _ = halves.count_windowed(2).reduce(|_, half, pair| pair + half, "pairs");
     }
     if version.contains('m') {
         builder

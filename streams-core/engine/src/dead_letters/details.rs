@@ -81,7 +81,10 @@ impl FailedRecord {
         let name = text(REASON)?;
         Some(DropDetails {
             operator: text(OPERATOR),
-            reason: DROP_REASONS.into_iter().find(|reason| reason.name() == name),
+            reason: DROP_REASONS
+                .into_iter()
+                .chain([DropReason::Removed])
+                .find(|reason| reason.name() == name),
             window: text(WINDOW).as_deref().and_then(parse_window),
             last_window: text(LAST_WINDOW).as_deref().and_then(parse_window),
             released_by: text(RELEASED_BY),

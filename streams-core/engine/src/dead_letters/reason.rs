@@ -34,9 +34,11 @@ pub enum DropReason {
     Outdated,
     /// The record went to a side output that no step writes, stores or handles.
     Unread,
+    /// `streams upgrade` has removed the store in which the record waited.
+    Removed,
 }
 
-/// All reasons, in numeric order.
+/// The reasons of a running application, in numeric order.
 pub const DROP_REASONS: [DropReason; 12] = [
     DropReason::NullKey,
     DropReason::NullValue,
@@ -69,6 +71,7 @@ impl DropReason {
             DropReason::NoPartition => "no-partition",
             DropReason::Outdated => "outdated",
             DropReason::Unread => "unread",
+            DropReason::Removed => "removed",
         }
     }
 }

@@ -14,7 +14,7 @@ pub struct TaskCounters {
     pub dropped_by: [u64; DROP_REASONS.len()],
     /// The part of `dropped_by` that needs no attention: what a `late` stream has handled, and a record's further windows.
     pub handled_by: [u64; DROP_REASONS.len()],
-    /// Records that found no row in an inner join with a table.
+    /// Records that found no match in an inner join. Joins of two streams count only in a run over files.
     pub unmatched_records: u64,
     /// Records that no branch of a `split` has taken.
     pub unbranched_records: u64,

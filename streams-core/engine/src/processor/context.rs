@@ -5,6 +5,7 @@ mod failures;
 pub(crate) mod output;
 mod problems;
 pub(crate) mod progress;
+pub(crate) mod remainders;
 pub(crate) mod source_time;
 mod spans;
 
@@ -65,6 +66,7 @@ pub struct TaskContext {
     pub(crate) dependent_reads: Vec<super::read_ahead::DependentRead>,
     pub(crate) traces: TaskTraces,
     pub(crate) outbox: OutputBuffer,
+    pub(crate) remainders: remainders::Remainders,
     pub(crate) postponed: PostponedRows,
     pub(crate) punctuations: PunctuationQueue,
     pub(crate) commit_requested: bool,
@@ -81,6 +83,8 @@ pub struct TaskContext {
     pub(super) bad_records: BadRecords,
     pub(crate) drops: DropLog,
     problems: problems::Problems,
+    /// Whether inner joins of streams count their records without a match, which costs time and memory.
+    pub(crate) counts_unmatched: bool,
     /// The task's counters.
     pub counters: TaskCounters,
     /// The task's meters, shared with its nodes and stores.
@@ -111,6 +115,7 @@ impl TaskContext {
             dependent_reads: Vec::new(),
             traces: TaskTraces::default(),
             outbox: OutputBuffer::default(),
+            remainders: remainders::Remainders::default(),
             postponed: PostponedRows::default(),
             punctuations: PunctuationQueue::default(),
             commit_requested: false,
@@ -123,6 +128,7 @@ impl TaskContext {
             bad_records: BadRecords::default(),
             drops: DropLog::default(),
             problems: problems::Problems::default(),
+            counts_unmatched: false,
             counters: TaskCounters::default(),
             meters: Rc::default(),
         }
@@ -278,6 +284,13 @@ impl TaskContext {
             offset: self.current.offset,
         }
     }
+}
+
+/// Returns whether an inner join of streams must keep `unmatched_records` up to date.
+#[must_use]
+#[inline]
+pub fn counts_unmatched(cx: &TaskContext) -> bool {
+    cx.counts_unmatched
 }
 
 /// Returns the application's error handlers.

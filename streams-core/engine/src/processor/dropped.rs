@@ -38,7 +38,7 @@ struct UnloggedDrops {
 #[derive(Debug)]
 pub(crate) struct DropLog {
     pub(crate) rules: DropRules,
-    origin: Origin,
+    pub(super) origin: Origin,
     serdes: serdes::SerdesByType,
     /// The drops that wait for the bytes of a released row or a part.
     unwritten: Vec<Unwritten>,

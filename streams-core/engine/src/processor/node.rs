@@ -304,6 +304,11 @@ pub trait SourceFactory: Send + Sync {
         None
     }
 
+    /// Returns whether the program's extractor finds the event time, so that the record's own timestamp is free for the broker.
+    fn extracts_time(&self) -> bool {
+        false
+    }
+
     /// Returns whether its records wait until they are due, as retries do.
     fn is_delayed(&self) -> bool {
         false

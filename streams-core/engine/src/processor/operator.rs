@@ -3,12 +3,13 @@
 //! These are functions instead of methods, because users have that type too.
 
 pub use super::bad_records::take_bad_records;
-pub use super::context::clocks::{add_late_cutoff, advance_clock, observe, observed, operator_time};
+pub use super::context::clocks::{add_late_cutoff, advance_clock, clear_clock, observe, observed, operator_time};
 pub use super::context::output::{emit_on, output_topic};
 pub use super::context::progress::{input_drained_at_ms, track_input_progress};
+pub use super::context::remainders::{forward_later, has_output_room};
 pub use super::context::source_time::followers::follow_watermark;
 pub use super::context::source_time::limit_stream_time;
-pub use super::context::{at_place, exchange_record_context, for_released, handlers, topics};
+pub use super::context::{at_place, counts_unmatched, exchange_record_context, for_released, handlers, topics};
 pub use super::dropped::deduplication::{add_deduplication, bypasses_deduplication, forward_deduplicated};
 pub use super::dropped::history_start::is_before_history;
 pub use super::user::{call_user, count_retried, failed_for_good, init_user, try_user, user_code_failed};

@@ -112,6 +112,10 @@ impl<K: 'static, V: 'static> SourceFactory for TypedSource<K, V> {
         Some((Format::of(&*self.key), Format::of(&*self.value)))
     }
 
+    fn extracts_time(&self) -> bool {
+        matches!(self.timestamps, Timestamps::Extracted(_))
+    }
+
     fn rows(&self, node: &Arc<str>) -> Option<Arc<dyn RowReader>> {
         Some(Arc::new(self.typed_rows(node)))
     }
@@ -146,6 +150,10 @@ impl<K: 'static, V: 'static> SourceFactory for ExtractingSource<K, V> {
 
     fn formats(&self) -> Option<(Format, Format)> {
         self.source.formats()
+    }
+
+    fn extracts_time(&self) -> bool {
+        self.try_extractor.is_some() || self.source.extracts_time()
     }
 
     fn rows(&self, node: &Arc<str>) -> Option<Arc<dyn RowReader>> {

@@ -4,6 +4,7 @@
 pub(super) mod adaptive;
 pub(super) mod epoch_size;
 pub(super) mod non_transactional;
+mod overruns;
 pub(super) mod pipelining;
 mod purge;
 pub(super) mod rebuild;
@@ -18,6 +19,7 @@ use super::effect::{Effect, Outcome};
 use super::slot::Slot;
 use super::status::meter::CommitSample;
 use super::step::Step;
+use super::uncaught::guarded;
 use crate::error::{ProcessResult, bug};
 use crate::record::CommittedOffset;
 use crate::task::TaskEpoch;
@@ -66,6 +68,7 @@ pub(super) struct CommitState {
     last_commit_ms: i64,
     pace: Pace,
     epoch_size: EpochSize,
+    pub(super) overruns: overruns::Overruns,
     pipelining: Pipelining,
     non_transactional: NonTransactionalState,
     last_purge_ms: i64,
@@ -224,6 +227,20 @@ impl StreamThreadCore {
         self.steps.push_back(Step::Send);
     }
 
+    /// Refills the output buffers of the tasks whose record has more output, and sends them before any other step.
+    fn plan_next_portion(&mut self) -> ProcessResult {
+        if !self.has_remainder() {
+            return Ok(());
+        }
+        for slot in self.tasks.values_mut() {
+            if let Slot::Running(task) = slot {
+                guarded(task, |task| task.parts().1.forward_next_portion())?;
+            }
+        }
+        self.steps.push_front(Step::Send);
+        Ok(())
+    }
+
     pub(super) fn commit_effect(&mut self, step: &Step) -> ProcessResult<Option<Effect>> {
         let epoch = self.commit.epoch;
         Ok(Some(match step {
@@ -265,7 +282,10 @@ impl StreamThreadCore {
 
     pub(super) fn commit_step_done(&mut self, step: &Step, outcome: Outcome, now_ms: i64) -> ProcessResult {
         match (step, outcome) {
-            (Step::Begin, Outcome::Done) => self.producer.begin_transaction(now_ms),
+            (Step::Begin, Outcome::Done) => {
+                self.producer.begin_transaction(now_ms);
+                self.commit.overruns.begin_transaction();
+            }
             (Step::Flush, Outcome::Flushed(reports)) => {
                 if self.abort_if_clock_was_wrong() {
                     return Ok(());
@@ -294,7 +314,8 @@ impl StreamThreadCore {
             }
             (Step::Apply, Outcome::Done) => self.epoch_ended(now_ms),
             (Step::CommitOffsets, Outcome::Done) => self.offsets_committed(now_ms),
-            (Step::Send | Step::SendOffsets, Outcome::Done) => {}
+            (Step::Send, Outcome::Done) => self.plan_next_portion()?,
+            (Step::SendOffsets, Outcome::Done) => {}
             (step, outcome) => return Err(bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
@@ -329,6 +350,9 @@ impl StreamThreadCore {
             self.settings.transaction_timeout_ms,
         );
         self.commit.epoch_size.committed(took_ms, timeout_ms);
+        if self.commit.epoch_size.limit().is_none() {
+            self.commit.overruns.clear();
+        }
         self.commit.pipelining.committed(timeout_ms);
         let epoch = self.commit.epoch;
         self.commit.epoch = epoch.wrapping_add(1).max(1);

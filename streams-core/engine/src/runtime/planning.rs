@@ -34,6 +34,9 @@ impl StreamThreadCore {
             }
             if let Some(effect) = self.effect_of(&step, now_ms)? {
                 if step == Step::Send {
+                    let records = self.running().map(|task| task.outbox().len()).sum();
+                    let bytes = self.outbox_bytes();
+                    self.commit.overruns.note_output(records, bytes);
                     self.pack(now_ms)?;
                 }
                 if !matches!(effect, Effect::Restore(_)) {

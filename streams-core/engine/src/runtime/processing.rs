@@ -19,6 +19,7 @@ use super::step::Step;
 use super::uncaught::guarded;
 use crate::TaskId;
 use crate::error::ProcessResult;
+use crate::task::Task;
 use crate::topology::TopologyPlan;
 
 /// Decides which task processes next, and how much.
@@ -101,6 +102,7 @@ impl StreamThreadCore {
         let unthrottled = budget.min(self.commit.epoch_size().room());
         let budget = unthrottled.min(self.throttle_room(now_ms)).min(self.in_flight_room());
         let (mut done, mut is_cut, last_served) = (0, false, self.processing.last_served);
+        let portion_bytes = self.portion_bytes();
         for id in self.turns() {
             if self.is_task_paused(id) {
                 continue;
@@ -109,9 +111,10 @@ impl StreamThreadCore {
             let budget = if last_chance { unthrottled } else { budget };
             if let Some(Slot::Running(task)) = self.tasks.get_mut(&id) {
                 task.enforce_processing(last_chance);
+                task.parts().1.remainders.portion_bytes = portion_bytes;
                 let started = self.settings.recording.now_ns();
                 let room = if is_cut { 0 } else { budget.saturating_sub(done) };
-                done += guarded(task, |task| {
+                let done_by_task = guarded(task, |task| {
                     let done = task.process(now_ms, room, &mut || {
                         is_cut = !goes_on();
                         !is_cut
@@ -122,6 +125,10 @@ impl StreamThreadCore {
                     task.punctuate_wall_clock(now_ms)?;
                     Ok(done)
                 })?;
+                done += done_by_task;
+                if done_by_task > 0 && self.commit.epoch_size().limit().is_some() {
+                    self.commit.overruns.note_record(id, task.parts().1.place());
+                }
                 if let Some(took_ns) = self.settings.recording.since_ns(started) {
                     let busy_ns = &task.meters().busy_ns;
                     busy_ns.set(busy_ns.get() + took_ns);
@@ -143,6 +150,25 @@ impl StreamThreadCore {
         self.throttle_took(done);
         self.commit.processed(done, now_ms);
         Ok(done)
+    }
+
+    /// Returns how much output a task buffers before a record with unlimited output pauses. Packing copies it once more.
+    fn portion_bytes(&self) -> usize {
+        let share_bytes = self.settings.max_uncommitted_bytes / 4 / self.tasks.len().max(1);
+        share_bytes.max(self.settings.send_bytes).max(1)
+    }
+
+    pub(super) fn has_remainder(&self) -> bool {
+        self.running().any(Task::has_remainder)
+    }
+
+    /// Makes the running tasks count the records that inner joins of streams leave out.
+    pub(crate) fn count_unmatched(&mut self) {
+        for slot in self.tasks.values_mut() {
+            if let Slot::Running(task) = slot {
+                task.parts().1.counts_unmatched = true;
+            }
+        }
     }
 
     /// Makes the tasks of a sub-topology emit what their operators hold, because the input has ended.
@@ -204,6 +230,7 @@ impl StreamThreadCore {
             || self.changes_tasks()
             || self.claims()
             || self.commit.has_postponed_rows()
+            || self.has_remainder()
             || (self.is_transactional() && slow);
         let has_no_room = self.commit.epoch_size().room() == 0;
         self.is_committing() && (waits || has_no_room || self.is_full() || much() || self.has_ordered_output())

@@ -261,6 +261,11 @@ impl StreamThreadCore {
         }
     }
 
+    /// Ends the pause before the next attempt at a start-up, for a caller whose clock stands still.
+    pub(crate) fn skip_start_up_pause(&mut self) {
+        self.start_ups.after_ms = 0;
+    }
+
     /// Retries a failed part of a start-up, until it has failed for `task.timeout.ms` without progress.
     pub(super) fn start_up_failed(&mut self, what: Failing, failure: CallFailure, now_ms: i64) -> ProcessResult {
         let since_ms = self.start_ups.failed(what, now_ms);

@@ -15,7 +15,7 @@ use super::purge::ChangelogPurge;
 use super::queue::PartitionQueue;
 use super::{Task, TaskLimits};
 use crate::calls::CallRunner;
-use crate::codec::{CommitMetadata, advance_position};
+use crate::codec::{CommitMetadata, MetadataKey, advance_position};
 use crate::error::{Error, ProcessResult, bug};
 use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
@@ -258,8 +258,12 @@ pub(super) fn committed_times(
             *known = time.max(*known);
         }
     }
+    let is_committed = std::collections::BTreeSet::from_iter(operator_times.keys().cloned());
     for (key, time) in state.operator_times() {
-        operator_times.entry(key.clone()).or_insert(*time);
+        // A store's name is the key of what it has emitted on close. If the commit has only its clock, it now emits updates.
+        if !is_committed.contains(&MetadataKey::Clock.with(key)) {
+            operator_times.entry(key.clone()).or_insert(*time);
+        }
     }
     Ok((partition_times, operator_times))
 }

@@ -179,6 +179,9 @@ impl Task {
         let _task = span.enter();
         self.cx.now_ms = now_ms;
         self.cx.log_dropped(false);
+        if self.has_remainder() {
+            return Ok(0);
+        }
         let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.set_wall_clock(now_ms));
         self.release_held_records();
@@ -207,7 +210,7 @@ impl Task {
         goes_on: &mut dyn FnMut() -> bool,
     ) -> ProcessResult<usize> {
         let mut done = 0;
-        while done < budget {
+        while done < budget && !self.has_remainder() {
             let is_enforced = match self
                 .idle
                 .readiness(&self.queues, self.limits.max_idle_ms, self.cx.now_ms)
@@ -312,7 +315,7 @@ impl Task {
     pub(crate) fn punctuate_wall_clock(&mut self, now_ms: i64) -> ProcessResult<usize> {
         self.cx.now_ms = now_ms;
         self.touched |= self.cx.check_problems();
-        if self.cx.punctuations.is_empty() {
+        if self.cx.punctuations.is_empty() || self.has_remainder() {
             return Ok(0);
         }
         let span = self.span.clone();
@@ -492,6 +495,12 @@ impl Task {
     /// Returns the task's output buffer.
     pub(crate) fn outbox(&self) -> &crate::output::OutputBuffer {
         &self.cx.outbox
+    }
+
+    /// Returns whether a record has yet to produce the [rest of its output](crate::processor::operator::forward_later).
+    #[inline]
+    pub(crate) fn has_remainder(&self) -> bool {
+        self.cx.has_remainder()
     }
 
     /// Clears the output buffer after it was passed to the client, keeping at most `keep_bytes` of its memory for

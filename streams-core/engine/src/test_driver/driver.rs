@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::LogRecord;
 use super::backlog::{Backlog, FETCH_RECORDS};
 use super::broker::MemoryBroker;
-use super::restart::{Crashes, ProcessSeed};
+use super::restart::{Crashes, Disk, ProcessSeed};
 use super::shell::MemoryShell;
 use crate::config::{ProcessingOrder, StreamsConfig, tracing_of};
 use crate::dead_letters::details::dropped_records_topic;
@@ -159,7 +159,8 @@ impl TopologyTestDriver {
             globals: Arc::default(),
             tasks: Vec::new(),
             queries: Arc::default(),
-            slow_disk: None,
+            partitions: options.partitions,
+            disk: Disk::Lost,
         };
         let global_state = GlobalState::open(&process.parts())?;
         if let Some(state) = &global_state {
@@ -435,6 +436,7 @@ impl TopologyTestDriver {
         let partitions = backlog.as_ref().map(|backlog| backlog.partitions()).unwrap_or_default();
         let mut uncommitted = 0;
         for _ in 0..ROUNDS + partitions.iter().map(|(_, records)| records).sum::<i64>() {
+            self.core.skip_start_up_pause();
             self.perform_effects()?;
             backlog.as_deref_mut().map_or(Ok(()), |backlog| self.load(backlog))?;
             let mut fetched = self.shell.fetch(&self.broker, FETCH_RECORDS);
@@ -527,7 +529,11 @@ pub fn pass_time_to(driver: &mut TopologyTestDriver, time_ms: i64) -> ProcessRes
     driver.advance_wall_clock_ms(time_ms.saturating_sub(driver.now_ms).max(0))
 }
 
-fn make_topics(plan: &TopologyPlan, options: &DriverOptions, broker: &mut MemoryBroker) -> ProcessResult<Topics> {
+pub(super) fn make_topics(
+    plan: &TopologyPlan,
+    options: &DriverOptions,
+    broker: &mut MemoryBroker,
+) -> ProcessResult<Topics> {
     let mut topics = Topics::new(&options.application_id);
     let external = plan
         .subtopologies

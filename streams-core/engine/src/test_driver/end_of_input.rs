@@ -12,10 +12,15 @@ use crate::topology::SubtopologyPlan;
 pub struct LeftOut {
     /// They were dropped, and no `late` stream has handled them.
     pub dropped: u64,
-    /// They found no row in an inner join with a table.
+    /// They found no match in an inner join. Joins of two streams count only after [`count_unmatched`].
     pub unmatched: u64,
     /// No branch of a `split` has taken them.
     pub unbranched: u64,
+}
+
+/// Makes inner joins of streams count the records that they leave out, until the driver restarts.
+pub fn count_unmatched(driver: &mut TopologyTestDriver) {
+    driver.core.count_unmatched();
 }
 
 /// Returns the numbers of records that are in no result.

@@ -27,16 +27,29 @@ pub(super) struct ProcessSeed {
     pub(super) globals: Arc<GlobalStores>,
     pub(super) tasks: Vec<TaskId>,
     pub(super) queries: Arc<QueryRegistry>,
-    pub(super) slow_disk: Option<MemoryDisk>,
+    /// [`DriverOptions::partitions`](super::DriverOptions::partitions).
+    pub(super) partitions: std::collections::BTreeMap<String, i32>,
+    pub(super) disk: Disk,
+}
+
+/// Where the tasks keep their state.
+#[derive(Clone)]
+pub(super) enum Disk {
+    /// In memory, so a restart loses it.
+    Lost,
+    /// On a disk whose tasks always read ahead. A restart loses it too.
+    Slow(MemoryDisk),
+    Lasting(MemoryDisk),
 }
 
 impl ProcessSeed {
-    /// Returns the components of a core whose tasks have no local state.
+    /// Returns the components of a new core.
     pub(super) fn parts(&self) -> CoreParts {
-        let slow_disk = self.slow_disk.clone();
-        let opener = move |task: TaskId, specs: Vec<StoreSpec>| match &slow_disk {
-            None => TaskState::in_memory(&task.to_string(), specs),
-            Some(disk) => {
+        let disk = self.disk.clone();
+        let opener = move |task: TaskId, specs: Vec<StoreSpec>| match &disk {
+            Disk::Lost => TaskState::in_memory(&task.to_string(), specs),
+            Disk::Lasting(disk) => TaskState::on_memory_disk(disk, &task.to_string(), specs),
+            Disk::Slow(disk) => {
                 disk.bring(&task.to_string(), None);
                 TaskState::on_memory_disk(disk, &task.to_string(), specs)
             }
@@ -174,8 +187,17 @@ impl TopologyTestDriver {
 pub fn restart_on_slow_disk(driver: &mut TopologyTestDriver) -> ProcessResult<MemoryDisk> {
     let disk = MemoryDisk::default();
     disk.read_ahead_immediately();
-    driver.process.slow_disk = Some(disk.clone());
+    driver.process.disk = Disk::Slow(disk.clone());
     driver.restart().map(|()| disk)
+}
+
+/// Restarts the driver on a disk that keeps its state through later restarts.
+///
+/// # Errors
+/// As [`TopologyTestDriver::restart`].
+pub fn restart_on_lasting_disk(driver: &mut TopologyTestDriver) -> ProcessResult {
+    driver.process.disk = Disk::Lasting(MemoryDisk::default());
+    driver.restart()
 }
 
 /// Compacts each changelog as far as its `cleanup.policy` and `min.compaction.lag.ms` allow a broker to. Returns the

@@ -4,11 +4,14 @@
 //! counts of internal topics, as far as the topology determines them. It omits deployment settings (`application.id`,
 //! replication, `topic.` settings), so one file fits all deployments.
 
+pub(super) mod additions;
 mod compare;
 pub(crate) mod contents;
 mod facts;
 mod families;
 mod file;
+mod moves;
+pub(super) mod owed;
 mod pairs;
 mod report;
 pub(super) mod rolling;

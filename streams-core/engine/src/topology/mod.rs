@@ -30,6 +30,7 @@ mod render;
 pub mod requirements;
 mod resolve;
 pub(crate) mod start_checks;
+mod store_role;
 pub mod timing;
 mod topic_config;
 mod validate;
@@ -51,9 +52,11 @@ pub use collisions::ReservedKey;
 pub use compaction_lag::{locked_versioned_changelogs, raised_compaction_lag, versioned_changelogs};
 pub use growth::{resolve_existing, store_inputs};
 pub use joins::KeyedJoin;
+pub use lock::additions::only_adds_facts;
 pub use lock::contents::{
     fate_word, fates_of_repartitions, fates_of_stores, locked_changelogs, locked_repartitions, outline_of, takes_over,
 };
+pub use lock::owed::{OwedRecord, OwedRecords, OwingStore};
 pub use lock::rolling::rolling_hazards;
 pub use lock::stored::locked_stores;
 pub use lock::{Fate, LockedChangelog, LockedRepartition, LockedStore, LockedTopic};
@@ -77,5 +80,6 @@ pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, Topolo
 pub use render::json_graph;
 pub use resolve::ResolvedTopics;
 pub use start_checks::Refusal;
+pub use store_role::{Emits, Holds, StoreRole, WindowAdvance};
 pub use topic_config::InternalTopicDefaults;
 pub use validate::{check_name, is_generated, is_repartition_name};

@@ -178,6 +178,8 @@ pub struct StoreDefinition {
     pub place_is_open: bool,
     /// Which task a row belongs to.
     pub placement: Placement,
+    /// What its rows mean.
+    pub role: super::StoreRole,
 }
 
 impl StoreDefinition {
@@ -192,6 +194,7 @@ impl StoreDefinition {
             headers_of_deletes: false,
             place_is_open: false,
             placement: Placement::Unknown,
+            role: super::StoreRole::Rows,
         }
     }
 

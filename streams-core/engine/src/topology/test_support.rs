@@ -52,6 +52,7 @@ pub(super) fn store(name: &str) -> StoreDefinition {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     }
 }

@@ -41,6 +41,10 @@ impl<V, S: Serde<V>> Serde<Change<V>> for ChangeSerde<S> {
         format!("change({})", self.0.format())
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         super::format::each_inside("change", &self.0.older_formats())
     }

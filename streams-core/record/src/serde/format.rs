@@ -14,6 +14,8 @@ pub struct Format {
     pub type_name: String,
     /// Earlier formats that can still be read, from [`Serde::older_formats`].
     pub older: Vec<String>,
+    /// The paths of the named fields, from [`Serde::field_names`].
+    pub fields: Vec<String>,
 }
 
 impl Format {
@@ -24,6 +26,7 @@ impl Format {
             format: serde.format(),
             type_name: short_type_name::<T>(),
             older: serde.older_formats(),
+            fields: serde.field_names(),
         }
     }
 }

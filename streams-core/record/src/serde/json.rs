@@ -109,6 +109,10 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Json<T> {
         super::heap_size(value)
     }
 
+    fn field_names(&self) -> Vec<String> {
+        super::field_names::<T>()
+    }
+
     fn format(&self) -> String {
         "json".to_owned()
     }

@@ -85,6 +85,10 @@ impl<T, S: Serde<T>> Serde<Vec<T>> for List<S> {
         format!("list({})", self.0.format())
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         super::format::each_inside("list", &self.0.older_formats())
     }

@@ -2,6 +2,7 @@
 
 mod change;
 pub(crate) mod defaults;
+mod field_names;
 mod format;
 mod heap_size;
 mod json;
@@ -21,6 +22,7 @@ use std::sync::Arc;
 
 pub use change::ChangeSerde;
 pub use defaults::as_json::JsonForm;
+pub use field_names::{field_names, fields_inside};
 pub use format::{Format, short_type_name};
 pub use heap_size::heap_size;
 pub use json::Json;
@@ -135,7 +137,7 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// (`TopologyLock`) compares it between versions of an application.
     ///
     /// The default is the serde's type name. A serde with a schema adds a fingerprint (`avro 7f3a`), so that schema
-    /// changes are detected too. [`Json`] does not, because it cannot see the fields.
+    /// changes are detected too. [`Json`] has [`field_names`](Self::field_names) instead.
     fn format(&self) -> String {
         short_type_name::<Self>()
     }
@@ -143,6 +145,12 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// Returns the names of earlier formats that this serde reads but no longer writes. A lockfile treats a change from
     /// one of them as compatible, and warns when one is removed.
     fn older_formats(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Returns the paths of the fields that are stored by name, such as `lines.amount`. A lockfile uses them to find a renamed
+    /// field, whose stored values would be lost. The default is none.
+    fn field_names(&self) -> Vec<String> {
         Vec::new()
     }
 

@@ -65,6 +65,10 @@ impl<T, S: Serde<T>> Serde<Option<T>> for OptionSerde<S> {
         self.0.format()
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         self.0.older_formats()
     }

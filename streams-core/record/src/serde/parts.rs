@@ -89,6 +89,10 @@ impl<V, S: Serde<V>> Serde<Part<Option<V>>> for PartOfValue<S> {
         format!("part({})", self.0.format())
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         super::format::each_inside("part", &self.0.older_formats())
     }
@@ -144,6 +148,10 @@ impl<V, S: Serde<V>> Serde<Parts<V>> for PartsList<S> {
 
     fn format(&self) -> String {
         format!("parts({})", self.0.format())
+    }
+
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
     }
 
     fn older_formats(&self) -> Vec<String> {

@@ -41,6 +41,10 @@ impl<T: 'static, S: Serde<T> + ?Sized> Serde<T> for Arc<S> {
         (**self).format()
     }
 
+    fn field_names(&self) -> Vec<String> {
+        (**self).field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         (**self).older_formats()
     }

@@ -84,6 +84,10 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for TimeWindowed<S> {
             .map_or(serialized, |(key, _)| self.inner.partition_bytes(key))
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.inner.field_names()
+    }
+
     fn format(&self) -> String {
         format!("time-windowed({})", self.inner.format())
     }
@@ -129,6 +133,10 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for SessionWindowed<S> {
         serialized
             .split_last_chunk::<16>()
             .map_or(serialized, |(key, _)| self.0.partition_bytes(key))
+    }
+
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
     }
 
     fn format(&self) -> String {

@@ -12,7 +12,7 @@ use std::fmt;
 
 use super::Outcome;
 use crate::topology::{
-    Fate, LockFinding, LockVerdict, LockedTopic, TopologyLock, fates_of_repartitions, fates_of_stores,
+    Fate, LockFinding, LockVerdict, LockedTopic, OwingStore, TopologyLock, fates_of_repartitions, fates_of_stores,
     locked_changelogs, locked_repartitions, takes_over,
 };
 
@@ -102,6 +102,8 @@ pub struct Plan {
     pub begun: Vec<NewRepartitionTopic>,
     /// The unprocessed repartition records.
     pub pending: Vec<Pending>,
+    /// The removed stores whose records become dropped records.
+    pub given_up: Vec<OwingStore>,
     /// Other differences between the two lockfiles.
     pub findings: Vec<LockFinding>,
     /// The problems that block the upgrade.
@@ -160,7 +162,7 @@ impl Plan {
             Outcome::SameTopology => !self
                 .obstacles
                 .iter()
-                .any(|obstacle| matches!(obstacle, UpgradeBlocker::Unusable(_))),
+                .any(|obstacle| matches!(obstacle, UpgradeBlocker::Unusable(_) | UpgradeBlocker::Owed(_))),
             _ => {
                 self.obstacles.is_empty() && self.carried.is_empty() && self.begun.is_empty() && self.pending.is_empty()
             }
@@ -412,6 +414,13 @@ impl fmt::Display for Plan {
                 Some(to) => writeln!(f, "forwarded {records} unprocessed records from {topic} to {to}")?,
                 None => writeln!(f, "DISCARDED {records} unprocessed records in {topic}, as requested")?,
             }
+        }
+        for OwingStore { store, records, .. } in &self.given_up {
+            writeln!(
+                f,
+                "MOVED     {} records of {store} to the dropped records, as requested",
+                records.len()
+            )?;
         }
         for finding in &self.findings {
             writeln!(f, "note      {}: {}", finding.what, finding.advice)?;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use streams_core::codec::BufferedValue;
 use streams_core::processor::{NodeBuilder, RowBytes, TaskContext, forward_released, operator};
 use streams_core::stores::KeyValueStore;
-use streams_core::topology::{Placement, StoreDefinition, TopologyError};
+use streams_core::topology::{Holds, Placement, StoreDefinition, StoreRole, TopologyError};
 use streams_core::{BoxError, ProcessResult, Record};
 use streams_state::Direction;
 
@@ -14,7 +14,10 @@ use crate::stores::Stores;
 
 pub(super) fn definition(name: &str, placement: Placement) -> StoreDefinition {
     let store = Stores::key_value::<Vec<u8>, Vec<u8>>(name).without_times();
-    store.placed(placement).definition()
+    store
+        .placed(placement)
+        .in_role(StoreRole::Buffer(Holds::DelayedRecords))
+        .definition()
 }
 
 pub(super) fn record_key(row: &[u8]) -> Option<&[u8]> {

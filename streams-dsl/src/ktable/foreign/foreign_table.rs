@@ -12,6 +12,7 @@ use streams_core::processor::{
     AnyNode, Children, Downstream, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose, operator,
 };
 use streams_core::serde::SharedSerde;
+use streams_core::stores::Rows;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::freshness::Origin;
@@ -36,7 +37,7 @@ pub(super) fn notifier<K: 'static, KO: 'static, VO: Clone + 'static>(
             foreign_key: Arc::clone(&foreign_key),
             topics: Topics::of(builder, &topic),
         };
-        Ok(AnyNode::new::<KO, Change<VO>>(Rc::new(notifier)))
+        Ok(AnyNode::new::<KO, Change<VO>>(Rc::new(Node(Rc::new(notifier)))))
     })
 }
 
@@ -74,42 +75,70 @@ impl<K: 'static, KO: 'static, VO: Clone> Notifier<K, KO, VO> {
         };
         Ok((key, answer))
     }
+
+    /// Sends a row to its subscribers while the output buffer has room. Returns whether more may remain.
+    fn notify(
+        &self,
+        cx: &mut TaskContext,
+        subscribers: &mut Subscribers,
+        row: Record<'_, (), Option<VO>>,
+    ) -> ProcessResult<bool> {
+        while operator::has_output_room(cx) {
+            // Many rows can wait for their turn, so none opens its iterator earlier.
+            let rows = match &mut subscribers.rows {
+                Some(rows) => rows,
+                unopened => unopened.insert(self.store.prefix_scan(cx, &subscribers.prefix)?),
+            };
+            let Some((key, subscription)) = rows.next().transpose()? else {
+                return Ok(false);
+            };
+            let response = || self.response_for(&key, &subscription.value, row.value.as_ref());
+            if let Some((key, answer)) = operator::try_user(cx, &self.name, response)? {
+                self.children.forward(cx, row.with_key(&key).with_value(&answer))?;
+            }
+        }
+        Ok(true)
+    }
 }
 
-impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> for Notifier<K, KO, VO> {
+/// The subscribers of one foreign row that have not been notified yet.
+struct Subscribers {
+    prefix: Vec<u8>,
+    rows: Option<Rows<Vec<u8>, Vec<u8>>>,
+}
+
+struct Node<K, KO, VO>(Rc<Notifier<K, KO, VO>>);
+
+impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> for Node<K, KO, VO> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, KO, Change<VO>>) -> ProcessResult {
-        let change = record.value;
-        if self.foreign_key.is_null(record.key) || !change.is_latest {
-            return lose(
-                cx,
-                Loss::new(&self.name, null_or_outdated(self.foreign_key.is_null(record.key))),
-            );
+        let (Node(notifier), change) = (self, record.value);
+        let is_null_key = notifier.foreign_key.is_null(record.key);
+        if is_null_key || !change.is_latest {
+            return lose(cx, Loss::new(&notifier.name, null_or_outdated(is_null_key)));
         }
         if change.new.is_none() && change.old.is_none() {
             // No subscriber has seen a row, so none needs a tombstone. (Java repeats its tombstones here.)
             return Ok(());
         }
-        let Some((prefix, origin)) = operator::try_user(cx, &self.name, || self.prefix(record.key))? else {
+        let Some((prefix, origin)) = operator::try_user(cx, &notifier.name, || notifier.prefix(record.key))? else {
             return Ok(());
         };
-        let headers = origin.added_to(record.headers);
-        let record = record.with_headers(&headers);
-        let subscribers = self.store.prefix_scan(cx, &prefix)?;
-        for subscriber in subscribers {
-            let (key, row) = subscriber?;
-            let told = operator::try_user(cx, &self.name, || {
-                self.response_for(&key, &row.value, change.new.as_ref())
-            })?;
-            if let Some((key, answer)) = told {
-                self.children.forward(cx, record.with_key(&key).with_value(&answer))?;
-            }
+        let (headers, time_ms) = (origin.added_to(record.headers), record.timestamp_ms);
+        let mut subscribers = Subscribers { prefix, rows: None };
+        let row = Record::new(&(), &change.new, time_ms).with_headers(&headers);
+        if notifier.notify(cx, &mut subscribers, row)? {
+            let (notifier, value) = (Rc::clone(notifier), change.new.clone());
+            operator::forward_later(cx, move |cx| {
+                let row = Record::new(&(), &value, time_ms).with_headers(&headers);
+                notifier.notify(cx, &mut subscribers, row)
+            });
         }
         Ok(())
     }
 
     fn read_ahead(&self, rows: &mut ReadAhead<'_>, record: Upcoming<'_, KO, Change<VO>>) {
-        if let Ok(Ok((prefix, _))) = streams_core::error::catch_user(|| self.prefix(record.key())) {
-            self.store.read_prefix_ahead(rows, &prefix);
+        if let Ok(Ok((prefix, _))) = streams_core::error::catch_user(|| self.0.prefix(record.key())) {
+            self.0.store.read_prefix_ahead(rows, &prefix);
         }
     }
 }

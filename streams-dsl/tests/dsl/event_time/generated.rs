@@ -9,6 +9,7 @@ mod case;
 mod clock;
 mod conservation;
 mod coverage;
+mod edits;
 mod joins;
 mod operator;
 mod plans;

@@ -158,3 +158,22 @@ fn the_records_without_a_result_are_counted_once_even_after_a_crash() {
     };
     assert_eq!(left_out(&driver), expected);
 }
+
+#[test]
+fn an_inner_join_of_streams_counts_the_records_that_never_found_a_match() {
+    let mut driver = start(&defaults(), |b| {
+        let (left, right) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
+        left.join(&right, |_, a, b| a + b, JoinWindows::of(HOUR).grace(HOUR))
+            .to("out");
+    });
+    streams_core::test_driver::count_unmatched(&mut driver);
+    pipe(&mut driver, "in", "acme", 1, time(10, 0));
+    pipe(&mut driver, "in", "acme", 2, time(10, 0));
+    pipe(&mut driver, "in", "zeta", 4, time(10, 5));
+    assert_eq!(left_out(&driver).unmatched, 3);
+    pipe(&mut driver, "other", "acme", 10, time(10, 30));
+    pipe(&mut driver, "other", "acme", 20, time(10, 40));
+    pipe(&mut driver, "other", "zeta", 40, time(20, 0));
+    assert_eq!(results(&driver), [11, 12, 21, 22]);
+    assert_eq!(left_out(&driver).unmatched, 2);
+}

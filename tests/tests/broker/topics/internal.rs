@@ -133,3 +133,26 @@ fn topic_name_collision_blocks_startup_until_it_is_resolved() {
     app.kafka().topics().delete(&other).unwrap();
     stop(&app.start_running());
 }
+
+#[test]
+fn the_brokers_stamp_new_inputs_that_have_a_timestamp_extractor() {
+    use streams_core::kafka::inspect::{Inspector, NewTopics, create_topics};
+    let [id, extracted, plain] = ["app", "extracted", "plain"].map(streams_tests::unique);
+    let builder = streams_dsl::StreamsBuilder::new();
+    let consumed = streams_dsl::Consumed::<String, i64>::default().timestamps_by(|_, time_ms, _| *time_ms);
+    builder
+        .stream_with(&extracted, consumed)
+        .merge(&builder.stream(&plain))
+        .to(&format!("{id}.out"));
+    let config = streams_dsl::StreamsConfig::new(&id, streams_tests::broker().bootstrap());
+    let wanted = NewTopics {
+        partitions: 1,
+        retention_ms: -1,
+        applies: false,
+    };
+    let topics = create_topics(&Inspector::new(&config).unwrap(), &builder.build().unwrap(), &wanted).unwrap();
+    let stamped = topics
+        .iter()
+        .filter(|topic| topic.configs.iter().any(|(_, value)| value == "LogAppendTime"));
+    assert_eq!(Vec::from_iter(stamped.map(|topic| &topic.name)), [&extracted]);
+}

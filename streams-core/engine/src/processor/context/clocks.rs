@@ -258,6 +258,11 @@ pub fn advance_clock(cx: &mut TaskContext, time: OperatorTime, timestamp_ms: i64
     })
 }
 
+/// Removes a clock from the next commit.
+pub fn clear_clock(cx: &mut TaskContext, time: OperatorTime) {
+    cx.set_clock(time, -1);
+}
+
 /// Reads an operator's clock; -1 before its first record.
 #[must_use]
 pub fn observed(cx: &TaskContext, time: OperatorTime) -> i64 {

@@ -21,7 +21,7 @@ impl StreamThreadCore {
             Step::RecreateProducer => Ok(Some(Effect::RecreateProducer)),
             Step::Abort => {
                 // Expired records cause an abort although no call has failed.
-                self.check_transaction_timeout(now_ms);
+                self.check_transaction_timeout(now_ms)?;
                 Ok(self.producer.began_ms().map(|_| Effect::AbortTransaction))
             }
             Step::Unassign => {
@@ -180,7 +180,7 @@ impl StreamThreadCore {
         if !self.is_transactional() {
             return self.plain_step_failed(step, failure, now_ms);
         }
-        self.check_transaction_timeout(now_ms);
+        self.check_transaction_timeout(now_ms)?;
         match failure.class {
             FailureClass::Retriable if self.may_retry(&step, now_ms) => {
                 self.producer.retry();
@@ -238,14 +238,17 @@ impl StreamThreadCore {
 
     /// Checks whether the failed transaction exceeded its timeout. If so, the timeout counts as the cause and the next
     /// transaction gets fewer records.
-    fn check_transaction_timeout(&mut self, now_ms: i64) {
+    fn check_transaction_timeout(&mut self, now_ms: i64) -> ProcessResult {
         let timeout_ms = self.settings.transaction_timeout_ms;
         let Some(open_ms) = self.producer.take_overrun(now_ms, timeout_ms) else {
-            return;
+            return Ok(());
         };
         self.totals.transaction_timeouts += 1;
         let (records, next) = self.commit.epoch_size.timed_out();
         self.commit.pipelining.timed_out();
+        if records == 1 {
+            self.commit.overruns.count(timeout_ms)?;
+        }
         tracing::warn!(
             open_ms,
             timeout_ms,
@@ -254,6 +257,7 @@ impl StreamThreadCore {
             "the transaction was open for longer than transaction.timeout.ms; its records will be reprocessed in \
              smaller transactions. Raise transaction.timeout.ms if records take this long to process"
         );
+        Ok(())
     }
 
     /// Handles the failure of a commit call whose epoch was dropped while it was in flight, because the tasks were lost

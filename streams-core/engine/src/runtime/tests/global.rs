@@ -33,6 +33,7 @@ fn topology() -> Topology {
         global: true,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     };
     Editor::of(&mut topology).add_global_store(store, "prices", ("source", Arc::new(source)), ("put", Arc::new(put)));

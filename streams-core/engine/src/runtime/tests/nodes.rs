@@ -152,6 +152,39 @@ pub(super) fn copy() -> Topology {
     topology
 }
 
+/// The number of copies that [`fanning_out`] writes of the record at time 0.
+pub(super) const COPIES: usize = 3_000;
+
+struct FanOut;
+
+impl Downstream<Bytes, Bytes> for FanOut {
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, Bytes, Bytes>) -> ProcessResult {
+        let (time_ms, key) = (record.timestamp_ms, record.key.clone());
+        let mut numbers = 0..if time_ms == 0 { COPIES } else { 1 };
+        let mut portion = move |cx: &mut TaskContext| {
+            while operator::has_output_room(cx) {
+                let Some(number) = numbers.next() else { return Ok(false) };
+                let (partition, value) = (cx.task().partition, format!("{time_ms:04} {number:0995}"));
+                cx.emit_to("out", partition, time_ms, Some(&key), Some(value.as_bytes()), [])?;
+            }
+            Ok(true)
+        };
+        if portion(cx)? {
+            operator::forward_later(cx, portion);
+        }
+        Ok(())
+    }
+}
+
+/// Writes 1,000 bytes for each record, and [`COPIES`] times as much for one.
+pub(super) fn fanning_out() -> Topology {
+    let mut topology = base();
+    let sink = |_: &mut NodeBuilder<'_>| Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(FanOut)));
+    let topic = SinkTopic::Static(SourceTopic::external("out"));
+    Editor::of(&mut topology).add_sink("sink", &["source"], topic, Arc::new(sink));
+    topology
+}
+
 /// The billing interval, in milliseconds.
 pub(super) const BILL_MS: i64 = 3_600_000;
 
@@ -205,6 +238,7 @@ pub(super) fn ordering() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     });
     Editor::of(&mut topology).connect_store("count", "counts");
@@ -342,6 +376,7 @@ pub(super) fn heedless_counting() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     });
     Editor::of(&mut topology).connect_store("count", "counts");
@@ -370,6 +405,7 @@ fn counting_behind(mut topology: Topology, parent: &str, spec: StoreSpec) -> Top
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     });
     Editor::of(&mut topology).connect_store("count", "counts");

@@ -81,6 +81,7 @@ fn table(timestamps: Timestamps<String, Option<i64>>) -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     });
     Editor::of(&mut topology).connect_store("table", "table");

@@ -1,7 +1,7 @@
 //! Transactions that are open for too long: our own, and another producer's.
 
-use super::nodes::{copy, counting};
-use super::{World, failure};
+use super::nodes::{COPIES, copy, counting, fanning_out};
+use super::{Process, World, failure};
 use crate::config::ProcessingGuarantee;
 use crate::fetch::FetchErrorKind;
 use crate::runtime::{CoreStatus, Effect, FailureClass, Outcome};
@@ -118,6 +118,63 @@ fn rule_1_11_single_slow_record_commits() {
     let sizes = transactions(&mut world);
     assert_eq!(sizes[..4], [1, 2, 4, 8]);
     assert_eq!(world.all("out").len(), RECORDS as usize);
+}
+
+#[test]
+fn a_record_whose_output_always_times_out_stops_the_thread() {
+    let mut world = slow_world(fanning_out());
+    let mut is_large = false;
+    for _ in 0..50 {
+        // Every transaction that has the large record times out.
+        let is_due = world.run(|_, effect| {
+            if let Effect::SendOffsets { offsets, .. } = effect {
+                is_large = offsets.iter().any(|offset| offset.offset > 0);
+            }
+            is_large && matches!(effect, Effect::CommitTransaction { .. })
+        });
+        assert!(is_due.unwrap(), "no commit any more");
+        world.now_ms += 61_000;
+        if let Err(error) = world.respond(failure(FailureClass::Fenced)) {
+            let text = error.to_string();
+            assert!(
+                text.contains("offset 0") && text.contains("transaction.timeout.ms"),
+                "{text}"
+            );
+            return;
+        }
+    }
+    assert_eq!(
+        status(&world).totals.transaction_timeouts,
+        0,
+        "the thread has not stopped"
+    );
+}
+
+#[test]
+fn a_large_output_is_sent_in_portions_and_in_order() {
+    let mut world = World::new(fanning_out(), 1 << 20);
+    world.settings.max_uncommitted_bytes = 1 << 20;
+    world.feed((0..3).map(|at| ("a", at)));
+    world.start();
+    let mut peak_bytes = 0;
+    while world.run(|_, effect| matches!(effect, Effect::Send { .. })).unwrap() {
+        peak_bytes = peak_bytes.max(status(&world).outbox_bytes);
+        let Process { core, shell } = world.process.as_mut().unwrap();
+        let send = Effect::Send {
+            epoch: core.commit.parts().0,
+        };
+        shell.perform(send, core, &mut world.broker, world.now_ms).unwrap();
+    }
+    assert!((1..300_000).contains(&peak_bytes), "{peak_bytes}");
+    let values = Vec::from_iter(
+        world
+            .broker
+            .read_committed("out")
+            .into_iter()
+            .map(|(_, record)| record.value),
+    );
+    assert_eq!(values.len(), COPIES + 2);
+    assert!(values.is_sorted());
 }
 
 #[test]

@@ -64,6 +64,7 @@ fn topology() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     });
     Editor::of(&mut topology).connect_store("before", "counts");

@@ -83,6 +83,7 @@ pub(super) fn by_minute() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        role: Default::default(),
         placement: Default::default(),
     });
     Editor::of(&mut topology).connect_store("count", "counts");

@@ -96,7 +96,7 @@ impl Task {
                 .filter(|next| !order.is_ahead || order.runs_while_paused(next, &self.queues, self.cx.source.time_ms));
             let next = next.filter(|next| !order.holds(next, &self.queues));
             order.is_blocked = next.is_none();
-            match next.filter(|_| done < budget && !is_cut) {
+            match next.filter(|_| done < budget && !is_cut && !self.cx.has_remainder()) {
                 None => break,
                 Some(Next::ReadHead(at)) => {
                     self.place_head(at)?;

@@ -2,7 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::additions::is_added;
 use super::families::generated;
+use super::moves::moved_stores;
+use super::owed::holds_results;
 use super::pairs::{Members, Pairs, pair};
 use super::report::{LockFinding, LockReport};
 use super::rules::{self, Rule};
@@ -18,6 +21,16 @@ pub(super) fn compare(old: &TopologyLock, new: &TopologyLock) -> LockReport {
     found.repartitions(&topics, &old_topics, &new_topics);
     let names = renames(&stores, &topics);
     found.subtopologies(&subtopologies(old, &names), &subtopologies(new, &BTreeMap::new()));
+    for store in moved_stores(new, old) {
+        if store.has_windows && (store.reads_repartition || store.has_offsets) {
+            found.add(
+                LockVerdict::NeedsReset,
+                format!("the store `{}` now reads only other topics than before: {}", store.name, store.reads),
+                "its clock is committed with its former inputs, so closed windows would open again; keep the repartition before \
+                 it as it was, or rename the store",
+            );
+        }
+    }
     let mut findings = found.0;
     if findings.is_empty() && old != new {
         findings.push(LockFinding {
@@ -121,18 +134,40 @@ impl Found {
             let other_log = !renamed && old.get("changelog") != new.get("changelog");
             self.facts(&format!("store `{is}`"), old, new, |fact, values| {
                 let told = (renamed && fact == "changelog") || (other_log && fact.starts_with("changelog."));
+                if fact == "emits" {
+                    return Some(rules::of_emission(old, new));
+                }
                 (!told)
                     .then(|| rules::of_added_history(fact, old, new).unwrap_or_else(|| rules::of_store(fact, values)))
             });
         }
+        for (names, members, verb) in [(&pairs.added, new, "new"), (&pairs.removed, old, "removed")] {
+            for name in names {
+                let owner = members.get(name).and_then(|facts| facts.get("items.of"));
+                if let Some(owner) = owner.filter(|owner| pairs.same.contains(&owner.as_str())) {
+                    self.add(
+                        LockVerdict::NeedsReset,
+                        format!(
+                            "the store `{owner}` belongs to another kind of aggregation, because `{name}` is {verb}"
+                        ),
+                        "its rows would not match their items; give the new aggregation another name",
+                    );
+                }
+            }
+        }
         for name in &pairs.removed {
             let changelog = old.get(name).and_then(|facts| facts.get("changelog"));
             let topic = changelog.map_or("off", String::as_str);
+            let check = if old.get(name).is_some_and(|facts| holds_results(facts)) {
+                "a rolling deploy and `streams upgrade` refuse this while its records owe results. Then "
+            } else {
+                ""
+            };
             self.add(
                 LockVerdict::Compatible,
                 format!("the store `{name}` was removed"),
                 format!(
-                    "its rows are no longer used, but a future store with this name would restore them; delete its \
+                    "{check}its rows are no longer used, but a future store with this name would restore them; delete its \
                      changelog ({topic}) once no older version is running"
                 ),
             );
@@ -228,7 +263,7 @@ impl Found {
         let facts: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         for fact in facts {
             let values = (old.get(fact).map(String::as_str), new.get(fact).map(String::as_str));
-            if values.0 == values.1 {
+            if values.0 == values.1 || (values.0.is_none() && is_added(fact)) {
                 continue;
             }
             let Some((verdict, advice)) = rules::of_versions(fact, old, new).or_else(|| rule(fact, values)) else {

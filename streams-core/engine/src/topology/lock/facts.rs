@@ -11,7 +11,7 @@ use super::super::{
 };
 use super::{Facts, Section, TopologyLock};
 use crate::serde::Format;
-use crate::topology::{find_store, nodes_of, plan_of};
+use crate::topology::{StoreRole, WindowAdvance, find_store, nodes_of, plan_of};
 
 /// A placeholder for the application id, which is not in the file. It is as short as possible, so that it makes no name
 /// too long.
@@ -71,6 +71,13 @@ fn put(facts: &mut Facts, key: &str, value: impl ToString) {
 fn put_format(facts: &mut Facts, what: &str, format: &Format) {
     put(facts, what, &format.format);
     put(facts, &format!("{what}.type"), &format.type_name);
+    if !format.fields.is_empty() {
+        put(
+            facts,
+            &format!("{what}.fields"),
+            joined(format.fields.iter().map(String::as_str)),
+        );
+    }
     if !format.older.is_empty() {
         put(
             facts,
@@ -133,6 +140,7 @@ impl FactCollector<'_> {
         let definition = find_store(self.topology, name)?;
         let mut facts = Facts::new();
         put_layout(&mut facts, &definition.spec);
+        put_role(&mut facts, &definition.role);
         if let Some(formats) = definition.factory.formats() {
             put_format(&mut facts, "key", &formats.key);
             put_format(&mut facts, "value", &formats.value);
@@ -250,6 +258,36 @@ fn writes(node: &NodeDefinition, repartition: &str) -> bool {
         &node.kind,
         NodeKind::Sink { topic: SinkTopic::Static(SourceTopic { name, internal: true }), .. } if &**name == repartition
     )
+}
+
+fn put_role(facts: &mut Facts, role: &StoreRole) {
+    match role {
+        StoreRole::Rows => {}
+        StoreRole::Windows { advance, emits } => {
+            put(facts, "emits", emits.name());
+            match advance {
+                WindowAdvance::Every(advance_ms) => put(facts, "window.advance.ms", advance_ms),
+                WindowAdvance::Sliding => put(facts, "window.advance.ms", "sliding"),
+                WindowAdvance::Calendar(longest_ms) => put(facts, "window.longest.ms", longest_ms),
+                WindowAdvance::Free => {}
+            }
+        }
+        StoreRole::ItemsOf(store) => put(facts, "items.of", store),
+        StoreRole::Buffer(holds) => put(facts, "holds", holds.name()),
+        StoreRole::Suppressed {
+            holds,
+            windows,
+            grouped_by,
+        } => {
+            put(facts, "holds", holds.name());
+            if let Some(store) = windows {
+                put(facts, "holds.for", store);
+            }
+            if let Some(store) = grouped_by {
+                put(facts, "feeds", store);
+            }
+        }
+    }
 }
 
 fn put_layout(facts: &mut Facts, spec: &StoreSpec) {

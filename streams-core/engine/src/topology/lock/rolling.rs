@@ -1,8 +1,9 @@
 //! Changes that keep the stored data usable, but that a rolling deploy cannot apply.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::compare::{stores, subtopologies};
+use super::moves::{list, moved_stores};
 use super::{Facts, TopologyLock};
 
 /// Returns the compatible changes from `old` that are unsafe while tasks move between instances and repartition
@@ -18,6 +19,13 @@ pub fn rolling_hazards(new: &TopologyLock, old: &TopologyLock) -> Vec<String> {
                 "the store `{name}` no longer has a changelog, so it would lose its rows when its tasks move"
             ));
         }
+    }
+    for store in moved_stores(new, old).into_iter().filter(|store| !store.has_offsets) {
+        hazards.push(format!(
+            "the store `{}` now reads only {}, which has no committed offsets, so the start would take its rows for those of a \
+             deleted group",
+            store.name, store.reads
+        ));
     }
     // Records in event-time order identify their writer by its sub-topology's number.
     let (before, after) = (
@@ -37,8 +45,4 @@ pub fn rolling_hazards(new: &TopologyLock, old: &TopologyLock) -> Vec<String> {
         }
     }
     hazards
-}
-
-fn list<'a>(facts: &'a BTreeMap<&str, String>, fact: &str) -> BTreeSet<&'a str> {
-    facts.get(fact).into_iter().flat_map(|list| list.split(", ")).collect()
 }

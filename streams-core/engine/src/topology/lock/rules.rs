@@ -1,7 +1,10 @@
 //! The verdict for each kind of change.
 
+use std::collections::BTreeSet;
+
 use super::Facts;
 use super::LockVerdict::{self, Compatible, NeedsReset};
+use crate::topology::{Emits, Holds};
 
 /// The verdict on a change to one fact, and the remedy.
 pub(super) type Rule = (LockVerdict, &'static str);
@@ -26,6 +29,19 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
             "values in the old format are still read, and are written in the new format when they change; the old \
              version cannot read the new format, so stop all its instances first",
         )),
+        // A new version or format has its own rule.
+        "value.fields" if old.get("value") == new.get("value") && has_renamed_field(old.get(fact)?, new.get(fact)?) => {
+            Some((
+                NeedsReset,
+                "a field was removed and another was added, so stored values could lose it. If it was renamed, add \
+             `#[serde(alias = \"OLD\")]`, or use `Versioned`. If it is not needed, state that with \
+             `#[serde(default, skip_serializing)] OLD: serde::de::IgnoredAny`",
+            ))
+        }
+        "value.fields" => Some((
+            Compatible,
+            "a new field needs a default, or the stored values cannot be read",
+        )),
         "value.older" if older(old).all(is_read) => {
             Some((Compatible, "all previously readable formats are still readable"))
         }
@@ -37,6 +53,42 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
         )),
         _ => None,
     }
+}
+
+/// Returns whether some struct has both lost and gained a field.
+fn has_renamed_field(old: &str, new: &str) -> bool {
+    let [old, new] = [old, new].map(|list| BTreeSet::from_iter(list.split(", ")));
+    let parent = |path: &str| path.rsplit_once('.').map_or("", |(parent, _)| parent).to_owned();
+    let with_removals = BTreeSet::from_iter(old.difference(&new).map(|path| parent(path)));
+    new.difference(&old).any(|path| with_removals.contains(&parent(path)))
+}
+
+/// Returns the rule for a windowed aggregation that emits at other times than before.
+pub(super) fn of_emission(old: &Facts, new: &Facts) -> Rule {
+    let is = |facts: &Facts, emits: Emits| facts.get("emits").is_some_and(|found| found == emits.name());
+    let is_final = |facts| is(facts, Emits::FinalResults) || is(facts, Emits::SuppressedUpdates);
+    let is_change = |from: Emits, to: Emits| is(old, from) && is(new, to);
+    if old.get("kind").is_some_and(|kind| kind == "session") && !is_final(old) && is_final(new) {
+        return (
+            NeedsReset,
+            "readers have the updates of the open sessions, and would not get their deletions when they merge; give the \
+             aggregation another name, and write the final results to another topic",
+        );
+    }
+    if is_change(Emits::GroupedUpdates, Emits::FinalResults) {
+        return (
+            NeedsReset,
+            "the grouped table already has the open windows, and would add their final results too; call `suppress` on the \
+             table instead",
+        );
+    }
+    if is_change(Emits::CogroupUpdates, Emits::FinalResults) || is_change(Emits::FinalResults, Emits::CogroupUpdates) {
+        return (NeedsReset, RESET);
+    }
+    (
+        Compatible,
+        "closed windows are not emitted again, and open ones are emitted in the new way",
+    )
 }
 
 /// Returns the rule for the facts that change when a plain table becomes versioned, if its own changelog has its rows.
@@ -55,6 +107,8 @@ pub(super) fn of_added_history(fact: &str, old: &Facts, new: &Facts) -> Option<R
 pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> Rule {
     match fact {
         "kind" | "key" | "value" | "value.time" | "window.size.ms" | "global" => (NeedsReset, RESET),
+        "key.fields" | "window.advance.ms" => (NeedsReset, RESET),
+        "holds" if new != Some(Holds::Updates.name()) => (NeedsReset, RESET),
         "key.type" | "value.type" => (
             Compatible,
             "only the type name changed, not the format; make sure that the new type can read the existing rows",
@@ -99,7 +153,7 @@ pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> 
 /// Returns the rule for a fact of a repartition topic whose name is unchanged.
 pub(super) fn of_repartition(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> Rule {
     match fact {
-        "key" => (
+        "key" | "key.fields" => (
             NeedsReset,
             "keys in the new format map to different partitions than the existing keys; rename the repartition and \
              let the old version drain the old topic first, or reset the application",

@@ -67,8 +67,8 @@ impl Topology {
                 return Err(TopologyError::Invalid(format!(
                     "processing.order={} cannot order the input of {}: it depends on {cause}, whose records \
                      return to the tasks that caused them. If two branches of one stream are joined or merged, call \
-                     `repartition()` on both. After a foreign-key join, write the result to a topic and read that; or \
-                     use processing.order=arrival",
+                     `repartition()` on both. After a foreign-key join, write the result to a topic and read that in \
+                     another application; or use processing.order=arrival",
                     self.time.order.name(),
                     node.name
                 )));

@@ -50,6 +50,10 @@ macro_rules! collections {
                 format!("{}({})", $format, self.0.format())
             }
 
+            fn field_names(&self) -> Vec<String> {
+                self.0.field_names()
+            }
+
             fn older_formats(&self) -> Vec<String> {
                 each_inside($format, &self.0.older_formats())
             }
@@ -90,6 +94,15 @@ impl<K: Ord, V, SK: Serde<K>, SV: Serde<V>> Serde<BTreeMap<K, V>> for Elements<F
     fn format(&self) -> String {
         let Fields((keys, values)) = &self.0;
         format!("map({}+{})", keys.format(), values.format())
+    }
+
+    fn field_names(&self) -> Vec<String> {
+        let Fields((keys, values)) = &self.0;
+        [
+            crate::serde::fields_inside("key", &keys.field_names()),
+            values.field_names(),
+        ]
+        .concat()
     }
 
     fn older_formats(&self) -> Vec<String> {

@@ -41,6 +41,10 @@ impl<T: Eq + Hash, H: BuildHasher + Default, S: Serde<T>> Serde<HashSet<T, H>> f
         format!("set({})", self.0.format())
     }
 
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
+
     fn older_formats(&self) -> Vec<String> {
         each_inside("set", &self.0.older_formats())
     }
@@ -79,6 +83,15 @@ impl<K: Eq + Hash, V, H: BuildHasher + Default, SK: Serde<K>, SV: Serde<V>> Serd
     fn format(&self) -> String {
         let Fields((keys, values)) = &self.0;
         format!("map({}+{})", keys.format(), values.format())
+    }
+
+    fn field_names(&self) -> Vec<String> {
+        let Fields((keys, values)) = &self.0;
+        [
+            crate::serde::fields_inside("key", &keys.field_names()),
+            values.field_names(),
+        ]
+        .concat()
     }
 
     fn older_formats(&self) -> Vec<String> {

@@ -89,6 +89,10 @@ macro_rules! tuple {
                 format!("tuple({})", [$(self.0.$at.format()),*].join("+"))
             }
 
+            fn field_names(&self) -> Vec<String> {
+                [$(crate::serde::fields_inside(stringify!($at), &self.0.$at.field_names())),*].concat()
+            }
+
             fn older_formats(&self) -> Vec<String> {
                 combinations("tuple", &[$(Format::of(&self.0.$at)),*]).split_off(1)
             }

@@ -87,6 +87,8 @@ impl KafkaStreams {
     ///   new sources after the existing ones.
     /// - Remove a repartition topic: Applied in a rollback, or if the group is empty and the topic is drained;
     ///   otherwise rejected.
+    /// - Remove a buffer, or an aggregation that emits on close: Applied if none of its records owes a result after the
+    ///   deployed version's last commit; otherwise rejected, and that version resumes.
     /// - Remove one store and add another, which may be a rename: Rejected, unless `allow.lost.stores` lists the old
     ///   store.
     /// - Add a store whose changelog has rows from an earlier deploy: Rejected, unless `allow.lost.stores` lists that
@@ -187,6 +189,9 @@ impl Rollout {
         let replaces = match deploy.admission(last_run.as_deref()).map_err(failed)? {
             Admission::Refused(message) => return Err(refused(message)),
             Admission::Replaces(changes) => {
+                if let Some(message) = deploy.refusal_for_buffers().map_err(failed)? {
+                    return Err(refused(message));
+                }
                 check_topics(inner, cluster, topics)?;
                 tracing::info!(changes, "the topology change is compatible");
                 true
@@ -403,7 +408,7 @@ impl HistoryWatch {
                     if !std::mem::replace(&mut is_holding, true) {
                         tracing::info!(
                             ?topics,
-                            "holding back the input to drain the topics that a rollback removes"
+                            "holding back the input, because the next version removes a topic or a buffer"
                         );
                     }
                     if let Err(error) = rollout.hold(&inner, &topics) {

@@ -10,7 +10,7 @@ use crate::kafka::admin::TopicSpec;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::cluster_metadata;
 use crate::kafka::upgrade::Topics as _;
-use crate::topology::{InternalTopicDefaults, Topology, outputs_of, plan_of};
+use crate::topology::{InternalTopicDefaults, NodeKind, Topology, nodes_of, outputs_of, plan_of};
 
 const MIN_IN_SYNC: &str = "min.insync.replicas";
 
@@ -54,6 +54,21 @@ pub fn create_topics(
     for needs in InputNeeds::of(topology, &plan, config.processing_order == ProcessingOrder::LogTime) {
         let settings = needs.settings().map(|(key, value)| (key, value.to_owned()));
         topics.entry(needs.topic.clone()).or_default().extend(settings);
+    }
+
+    // The event time is in the value, so the broker may stamp these. A sender's fast clock then cannot make the others late.
+    for node in nodes_of(topology) {
+        if let NodeKind::Source {
+            topics: read, factory, ..
+        } = &node.kind
+            && factory.extracts_time()
+        {
+            for topic in read {
+                if let Some(configs) = topics.get_mut(&*topic.name) {
+                    configs.insert("message.timestamp.type", "LogAppendTime".to_owned());
+                }
+            }
+        }
     }
 
     let existing = BTreeMap::from_iter(clients.admin.list_topics(clients.timeout_ms)?);

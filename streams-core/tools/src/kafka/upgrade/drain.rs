@@ -3,6 +3,8 @@
 //! The instance that rolls back appends a request to the topology history, and the deployed instances hold back their
 //! input. Once the topics are drained, a second request makes them leave the group. Only then is the result final: if a
 //! record remains, they resume. A request expires, so a rollback that dies stops nothing for long.
+//!
+//! A deploy that removes a buffer stops the instances in the same way, and then checks that the buffer is empty.
 
 use std::time::Duration;
 
@@ -20,7 +22,7 @@ use crate::upgrade::GroupOffset;
 /// How long a rollback waits for the drain, and how long a request lasts, in milliseconds.
 pub(super) const DRAIN_MS: u32 = 60_000;
 /// How long a request must still last when the rollback relies on it, in milliseconds.
-const MARGIN_MS: i64 = 10_000;
+pub(super) const MARGIN_MS: i64 = 10_000;
 /// How long the topics must have been drained before the instances are stopped, in milliseconds. They check the history
 /// once a second.
 const QUIET_MS: u64 = 1_500;

@@ -1,5 +1,6 @@
 //! Changes a group's topology and keeps its offsets, by executing the plan of [`crate::upgrade`].
 
+mod buffers;
 pub(super) mod claims;
 mod copier;
 mod drain;
@@ -179,7 +180,7 @@ impl Upgrade {
 
     /// Abandons the unprocessed records in this repartition topic. Otherwise they block the upgrade unless the new
     /// version takes them over, because no other code can process them. For a changelog, declares that the rows of a
-    /// store that the new version lacks are not needed.
+    /// store that the new version lacks are not needed. Those that still owe a result become dropped records.
     #[must_use]
     pub fn give_up(mut self, topic: impl Into<String>) -> Self {
         self.given_up.insert(topic.into());
@@ -274,6 +275,10 @@ impl Upgrade {
                         let records = clients.copy(&carry.from, &carry.to)?;
                         let carry = carry.clone();
                         tell(&Event::Copied { carry, records });
+                    }
+                    for owing in &plan.given_up {
+                        let (store, records) = (owing.store.clone(), clients.drop_records(owing)?);
+                        tell(&Event::Dropped { store, records });
                     }
                     if let Some(saved) = saved {
                         self.hand_on(
@@ -428,6 +433,17 @@ impl Upgrade {
     fn plan(&self, clients: &Clients, group: &GroupNow, saved: Option<&SavedGroup>) -> Result<Plan, UpgradeError> {
         let mut plan = self.plan_topics(clients, group, saved)?;
         plan.require_drained(&group.offsets, self.is_ordered());
+        if let (Some(new), Some(old)) = (&self.new, &self.old)
+            && let Some(mut removed) = buffers::RemovedBuffers::of(clients, new, old)
+        {
+            for owing in clients.without_dropped(removed.owing(&group.offsets)?)? {
+                if owing.obstacle.is_none() && self.given_up.contains(&owing.changelog) {
+                    plan.given_up.push(owing);
+                } else {
+                    plan.obstacles.push(UpgradeBlocker::Owed(owing.to_string()));
+                }
+            }
+        }
         Ok(plan)
     }
 

@@ -45,6 +45,13 @@ pub enum Event {
         /// The number of records.
         records: u64,
     },
+    /// The records of a removed store that still owed a result were written to the dropped records.
+    Dropped {
+        /// The store.
+        store: String,
+        /// The number of records.
+        records: u64,
+    },
     /// The group was deleted.
     Deleted,
     /// Offsets are committed again.
@@ -75,6 +82,7 @@ impl fmt::Display for Event {
                     carry.from, carry.to
                 )
             }
+            Self::Dropped { store, records } => write!(f, "moved {records} records of {store} to the dropped records"),
             Self::Deleted => f.write_str("deleted the group"),
             Self::Committed { partitions } => write!(f, "restored the committed offsets of {partitions} partitions"),
             Self::Finished { file } => write!(f, "kept the saved offsets as {}", file.display()),

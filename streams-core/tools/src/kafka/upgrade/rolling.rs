@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use super::buffers::RemovedBuffers;
 use super::drain::{self, DRAIN_MS, DrainWatch};
 use super::topology_history::{History, Version};
 use super::{Clients, MAX_STEPS, UpgradeError};
@@ -104,14 +105,9 @@ impl RollingDeploy {
             match self.decide(last_run)? {
                 (Admission::First, history) => self.clients.append_to_history(&history, Some(&self.version))?,
                 (Admission::Replaces(_), history) => {
-                    let removed = self.removed_from(&self.active_lock(&history)?);
-                    let is_rollback = !removed.is_empty() && history.versions.contains(&self.version);
-                    if is_rollback && !self.clients.drain(&history, &removed)? {
-                        return Ok(self.refusal(&[format!(
-                            "the deployed version has not drained {} within {} s; check its log and its lag",
-                            removed.join(", "),
-                            DRAIN_MS / 1_000
-                        )]));
+                    let problems = self.wait_for_last_commit(&history)?;
+                    if !problems.is_empty() {
+                        return Ok(self.refusal(&problems));
                     }
                     self.clients.append_to_history(&history, Some(&self.version))?;
                 }
@@ -119,6 +115,71 @@ impl RollingDeploy {
             }
         }
         Err(self.restless())
+    }
+
+    /// Returns the refusal if this topology removes a store whose records owe results at this moment. It saves a warm-up;
+    /// [`activate`](Self::activate) decides.
+    pub fn refusal_for_buffers(&self) -> Result<Option<String>, UpgradeError> {
+        let old = self.active_lock(&self.clients.history()?)?;
+        let Some(mut removed) = RemovedBuffers::of(&self.clients, &self.lock, &old) else {
+            return Ok(None);
+        };
+        let problems = self.owed_results(&mut removed)?;
+        Ok((!problems.is_empty()).then(|| self.refusal_text(&problems)))
+    }
+
+    fn owed_results(&self, removed: &mut RemovedBuffers<'_>) -> Result<Vec<String>, UpgradeError> {
+        let owing = removed.owing(&offsets_so_far(&self.clients.target)?)?;
+        Ok(owing.iter().map(ToString::to_string).collect())
+    }
+
+    /// Stops the deployed version first if this one removes something that can hold its records. Returns the reasons against
+    /// the switch; the deployed version then resumes.
+    fn wait_for_last_commit(&self, history: &History) -> Result<Vec<String>, UpgradeError> {
+        let old = self.active_lock(history)?;
+        let (topics, mut buffers) = (
+            self.removed_from(&old),
+            RemovedBuffers::of(&self.clients, &self.lock, &old),
+        );
+        if let Some(buffers) = &mut buffers {
+            // Most of a changelog is read here, so that the pause is short.
+            let problems = self.owed_results(buffers)?;
+            if !problems.is_empty() {
+                return Ok(problems);
+            }
+        } else if topics.is_empty() || !history.versions.contains(&self.version) {
+            return Ok(Vec::new());
+        }
+        if !self.clients.drain(history, &topics)? {
+            let work = if topics.is_empty() {
+                "stopped".to_owned()
+            } else {
+                format!("drained {}", topics.join(", "))
+            };
+            let seconds = DRAIN_MS / 1_000;
+            return Ok(vec![format!(
+                "the deployed version has not {work} within {seconds} s; check its log and its lag"
+            )]);
+        }
+        let Some(buffers) = &mut buffers else {
+            return Ok(Vec::new());
+        };
+        let (mut problems, latest) = (self.owed_results(buffers)?, self.clients.history()?);
+        if latest.versions != history.versions {
+            // Another instance has switched, so this one's record will be ignored.
+            return Ok(Vec::new());
+        }
+        if !latest
+            .request
+            .is_some_and(|request| request.stops && drain::lasts(&request, drain::MARGIN_MS / 2))
+        {
+            problems
+                .push("the deployed version resumed before its removed stores were checked; deploy again".to_owned());
+        }
+        if !problems.is_empty() {
+            self.clients.append_request(history, None)?;
+        }
+        Ok(problems)
     }
 
     /// Returns the topics that a rollback has requested this topology to drain.
@@ -175,13 +236,17 @@ impl RollingDeploy {
     }
 
     fn refusal(&self, problems: &[String]) -> Admission {
-        Admission::Refused(format!(
+        Admission::Refused(self.refusal_text(problems))
+    }
+
+    fn refusal_text(&self, problems: &[String]) -> String {
+        format!(
             "a rolling deploy cannot apply this topology to `{id}`, and the deployed version is unaffected:\n- {}\n\
              Revert the change, or stop all instances and run this version's binary with `streams upgrade \
              --application-id {id} --apply`",
             problems.join("\n- "),
             id = self.clients.config.application_id
-        ))
+        )
     }
 
     pub(super) fn restless(&self) -> UpgradeError {

@@ -26,6 +26,8 @@ pub enum UpgradeBlocker {
         /// Whether the new version is known. If not, it may read the topic.
         known: bool,
     },
+    /// A removed store has records that still owe a result. The text names it, and the remedy.
+    Owed(String),
     /// The new changelog of a renamed store already holds records.
     Taken {
         /// The changelog under the old name.
@@ -88,6 +90,7 @@ impl fmt::Display for UpgradeBlocker {
                 }
                 Ok(())
             }
+            Self::Owed(problem) => f.write_str(problem),
             Self::Taken { from, to } => write!(
                 f,
                 "cannot copy {from} to {to}, which holds records of another store or of an earlier version. If this \

@@ -133,6 +133,7 @@ impl Plan {
         offsets != edited
             || (!self.carried.is_empty() && !is_accounted_for)
             || !self.pending.is_empty()
+            || !self.given_up.is_empty()
             || self.begun.iter().any(|begin| begin.instead_of.is_some())
     }
 }

@@ -3,7 +3,7 @@
 //! A unit is a letter, and operators concatenate values. A topology is a tree of *stages*, which copy their output to one
 //! topic. So each stage's input must equal its output plus the records that it dropped.
 
-mod build;
+pub(super) mod build;
 mod case;
 mod coverage;
 mod oracle;

@@ -272,7 +272,7 @@ fn regroup(rows: &Rows, name: &str) {
     totals.to_stream().to("totals");
 }
 
-struct Forward;
+pub(in super::super) struct Forward;
 
 impl FixedKeyProcessor<String, String, String> for Forward {
     fn process(
@@ -285,9 +285,9 @@ impl FixedKeyProcessor<String, String, String> for Forward {
 }
 
 /// Keeps each record in the key of a timer. Equal records get different ids.
-struct Hold {
-    store: String,
-    delay_ms: i64,
+pub(in super::super) struct Hold {
+    pub(in super::super) store: String,
+    pub(in super::super) delay_ms: i64,
 }
 
 type Context<'a> = ProcessorContext<'a, String, String>;

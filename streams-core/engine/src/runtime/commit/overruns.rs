@@ -1,0 +1,69 @@
+//! Finds a record whose own output takes longer than the transaction timeout. No smaller transaction can help then.
+
+use std::collections::BTreeMap;
+
+use crate::TaskId;
+use crate::error::{Error, FailurePlace, ProcessResult};
+
+/// How often a transaction may time out that has only one record, with much output.
+const MAX_OVERRUNS: u32 = 5;
+/// With less output than either of these, only an outage can explain the timeout, and the thread waits for its end.
+const MANY_RECORDS: usize = 100;
+const MANY_BYTES: usize = 4 << 20;
+
+#[derive(Default)]
+pub(in crate::runtime) struct Overruns {
+    /// The record that was processed last, while transactions are limited.
+    last_record: Option<(TaskId, FailurePlace)>,
+    /// The output of the open transaction.
+    records: usize,
+    bytes: usize,
+    /// The number of timeouts by task and record. Other tasks' records can commit in between.
+    counts: BTreeMap<(TaskId, String), u32>,
+}
+
+impl Overruns {
+    pub(in crate::runtime) fn note_record(&mut self, task: TaskId, place: FailurePlace) {
+        self.last_record = Some((task, place));
+    }
+
+    pub(super) fn begin_transaction(&mut self) {
+        (self.records, self.bytes) = (0, 0);
+    }
+
+    pub(in crate::runtime) fn note_output(&mut self, records: usize, bytes: usize) {
+        self.records += records;
+        self.bytes += bytes;
+    }
+
+    /// Forgets the timeouts, because transactions have their usual size again.
+    pub(super) fn clear(&mut self) {
+        self.last_record = None;
+        self.counts.clear();
+    }
+
+    /// Counts the timeout of a transaction with a single record, and fails if that record will never commit.
+    pub(super) fn count(&mut self, timeout_ms: i64) -> ProcessResult {
+        let Some((task, place)) = self.last_record.take() else {
+            return Ok(());
+        };
+        if self.records < MANY_RECORDS && self.bytes < MANY_BYTES {
+            return Ok(());
+        }
+        let count = self.counts.entry((task, place.to_string())).or_default();
+        *count += 1;
+        if *count < MAX_OVERRUNS {
+            return Ok(());
+        }
+        Err(Box::new(Error::Processing {
+            node: "(unknown)".to_owned(),
+            task,
+            place,
+            message: format!(
+                "a transaction with only this record has outlasted transaction.timeout.ms ({timeout_ms}) {count} times. The record \
+                 has at least {} results with {} bytes. Raise transaction.timeout.ms, or check the brokers' quotas",
+                self.records, self.bytes
+            ),
+        }))
+    }
+}
