@@ -350,7 +350,9 @@ impl StreamThreadCore {
             self.settings.transaction_timeout_ms,
         );
         self.commit.epoch_size.committed(took_ms, timeout_ms);
-        if self.commit.epoch_size.limit().is_none() {
+        if self.commit.overruns.keeps_single() {
+            self.commit.epoch_size.limit_to_one();
+        } else if self.commit.epoch_size.limit().is_none() {
             self.commit.overruns.clear();
         }
         self.commit.pipelining.committed(timeout_ms);

@@ -163,7 +163,10 @@ impl StreamThreadCore {
 
     /// Plans what the group or a changed partition count requires. Returns `false` if they require nothing.
     pub(super) fn plan_membership(&mut self, now_ms: i64) -> ProcessResult<bool> {
-        if self.membership.wanted.is_some() {
+        if self.changes_tasks() && self.has_claimed() && self.has_remainder() {
+            // The claimed records must be processed first, and they wait for the rest of an earlier one's output.
+            self.plan_commit(now_ms, self.offsets_due(now_ms))?;
+        } else if self.membership.wanted.is_some() {
             if !self.has_claimed() {
                 self.plan_reassignment(now_ms)?;
             }

@@ -3,6 +3,7 @@
 //! Each attempt follows one path into the type, and fails at the next struct or enum. So it never has to make up a value that
 //! the type might reject.
 
+use std::any::type_name;
 use std::cell::Cell;
 use std::collections::{BTreeSet, VecDeque};
 
@@ -18,11 +19,11 @@ const DEEPEST: usize = 64;
 
 type Names = &'static [&'static str];
 
-/// Returns the paths of the named fields in `T`, such as `lines.amount`, including aliases. A struct that occurs in several places
-/// is listed at the first. Fields behind `flatten`, `tag` or `untagged` are not found.
+/// Returns the paths of the named fields in `T`, such as `lines.amount`, in their order and including aliases. A struct that occurs in
+/// several places is listed at the first. Fields behind `flatten`, `tag`, `untagged` or the first element of a tuple are not found.
 #[must_use]
 pub fn field_names<T: DeserializeOwned>() -> Vec<String> {
-    let (mut paths, mut seen) = (BTreeSet::new(), BTreeSet::new());
+    let (mut paths, mut seen) = (Vec::new(), BTreeSet::new());
     let mut pending = VecDeque::from([Vec::new()]);
     while let Some(path) = pending.pop_front() {
         let found = Cell::new(None);
@@ -40,12 +41,12 @@ pub fn field_names<T: DeserializeOwned>() -> Vec<String> {
             // A renamed variant fails to deserialize, so it loses nothing silently.
             if let Found::Struct(..) = found {
                 let steps = Vec::from_iter(longer.iter().map(|step| step.replace(['.', ','], "_")));
-                paths.insert(steps.join("."));
+                paths.push(steps.join("."));
             }
             pending.push_back(longer);
         }
     }
-    Vec::from_iter(paths)
+    paths
 }
 
 /// Puts the fields of one part of a value below that part's name.
@@ -129,20 +130,20 @@ impl<'de> Deserializer<'de> for Probe<'_> {
 
     fn deserialize_struct<V: Visitor<'de>>(
         self,
-        name: &'static str,
+        _: &'static str,
         fields: Names,
         visitor: V,
     ) -> Result<V::Value, Error> {
-        visitor.visit_map(self.enter(Found::Struct(name, fields))?)
+        visitor.visit_map(self.enter(Found::Struct(type_name::<V::Value>(), fields))?)
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
         self,
-        name: &'static str,
+        _: &'static str,
         variants: Names,
         visitor: V,
     ) -> Result<V::Value, Error> {
-        visitor.visit_enum(self.enter(Found::Enum(name, variants))?)
+        visitor.visit_enum(self.enter(Found::Enum(type_name::<V::Value>(), variants))?)
     }
 
     forward_to_deserialize_any! {
@@ -264,6 +265,8 @@ mod tests {
         payment: Payment,
         replaces: Option<Box<Invoice>>,
         nested: Nested,
+        net: Signed<Net>,
+        gross: Signed<Gross>,
     }
 
     #[derive(Deserialize)]
@@ -284,11 +287,27 @@ mod tests {
     }
 
     #[derive(Deserialize)]
+    struct Signed<T> {
+        of: T,
+    }
+
+    #[derive(Deserialize)]
+    struct Net {
+        cents: i64,
+    }
+
+    #[derive(Deserialize)]
+    struct Gross {
+        euros: i64,
+    }
+
+    #[derive(Deserialize)]
     struct Nested(Vec<Nested>);
 
     #[test]
     fn fields_are_found_in_every_container_and_under_their_stored_names() {
-        let expected = "lines lines.unitPrice nested payment payment.Card.digits replaces sum taxes taxes.rate total";
+        let expected = "sum total lines taxes payment replaces nested net gross lines.unitPrice taxes.rate net.of gross.of \
+                        payment.Card.digits net.of.cents gross.of.euros";
         assert_eq!(field_names::<Invoice>().join(" "), expected);
         assert_eq!(field_names::<serde_json::Value>(), [""; 0]);
     }

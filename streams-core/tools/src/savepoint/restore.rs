@@ -250,6 +250,14 @@ impl<'r> RestorePlan<'r> {
             return Ok(());
         }
         let saved = TopologyLock::parse(&self.index.lock).map_err(|error| SavepointError::damaged(self.name, error))?;
+        for changelog in
+            crate::topology::OwedRecords::of(&self.target.lock, &saved, &self.index.application_id).changelogs()
+        {
+            self.blockers.push(format!(
+                "this version lacks the store of {changelog}, whose records can still owe results. Restore with the version that \
+                 has saved it, and then run `streams upgrade` with this one"
+            ));
+        }
         for finding in self.target.lock.compare(&saved).findings {
             let mut converted = self.index.topics.iter().filter_map(|topic| self.converted_table(topic));
             if converted.any(|store| finding.what.starts_with(&format!("store `{store}`: changelog "))) {

@@ -102,6 +102,29 @@ fn another_advance_or_kind_of_aggregation_is_refused() {
     );
 }
 
+#[test]
+fn a_new_name_is_a_way_out_of_each_refusal() {
+    fn summed(stream: &Stream, advance: Duration, name: &str) {
+        let windows = TimeWindows::of(HOUR).advance_by(advance).grace(Duration::ZERO);
+        drop(final_sums(stream.group_by_key().windowed_by(windows), name));
+    }
+    type Build = fn(&StreamsBuilder, &str);
+    let edits: [Build; 3] = [
+        |b, name| summed(&input(b), 30 * MINUTE, name),
+        |b, name| summed(&input(b).repartition_with(Repartitioned::named("all")), HOUR, name),
+        |b, name| drop(hours(&input(b), 0).collect(|_, values| values.count(), name)),
+    ];
+    for new in edits {
+        let mut driver = start(&defaults(), |b| summed(&input(b), HOUR, "sums"));
+        assert!(
+            edit(&mut driver, |b| new(b, "sums"))
+                .unwrap_err()
+                .contains("needs reset")
+        );
+        edit(&mut driver, |b| new(b, "new-sums")).unwrap();
+    }
+}
+
 fn storing<T: Serialize + DeserializeOwned + Send + Sync + 'static>() -> Topology {
     built(|b| {
         b.add_state_store(Stores::key_value_with::<String, T>(

@@ -114,3 +114,18 @@ fn upgrade_moves_the_records_of_a_removed_buffer_to_the_dropped_records_once() {
     );
     stop(b);
 }
+
+#[test]
+fn without_a_history_upgrade_asks_for_the_old_lockfile() {
+    let service = service_with_pairs();
+    let a = service.start("a", "wp");
+    send_half_of_a_pair(&service);
+    stop(a);
+    let upgrade = Upgrade::new(config(&service.id, service.kafka.bootstrap())).to(lock(&service, "0"));
+    let upgrade = upgrade.saved_in(service.state.path().join("offsets.json"));
+    let refusal = upgrade.apply(|_| {}).unwrap_err().to_string();
+    assert!(
+        refusal.contains("may still owe results") && refusal.contains("--from"),
+        "{refusal}"
+    );
+}

@@ -73,6 +73,10 @@ impl EpochSize {
         }
     }
 
+    pub(in crate::runtime) fn limit_to_one(&mut self) {
+        self.limit = Some(1);
+    }
+
     /// Handles uncommitted work being discarded.
     pub(in crate::runtime) fn dropped(&mut self) {
         let open = std::mem::take(&mut self.records);

@@ -8,8 +8,8 @@ use crate::error::{Error, FailurePlace, ProcessResult};
 /// How often a transaction may time out that has only one record, with much output.
 const MAX_OVERRUNS: u32 = 5;
 /// With less output than either of these, only an outage can explain the timeout, and the thread waits for its end.
-const MANY_RECORDS: usize = 100;
-const MANY_BYTES: usize = 4 << 20;
+const MANY_RECORDS: usize = 10_000;
+const MANY_BYTES: usize = 16 << 20;
 
 #[derive(Default)]
 pub(in crate::runtime) struct Overruns {
@@ -18,6 +18,8 @@ pub(in crate::runtime) struct Overruns {
     /// The output of the open transaction.
     records: usize,
     bytes: usize,
+    /// For this many commits, a transaction has only one record.
+    single_commits: usize,
     /// The number of timeouts by task and record. Other tasks' records can commit in between.
     counts: BTreeMap<(TaskId, String), u32>,
 }
@@ -42,14 +44,23 @@ impl Overruns {
         self.counts.clear();
     }
 
-    /// Counts the timeout of a transaction with a single record, and fails if that record will never commit.
-    pub(super) fn count(&mut self, timeout_ms: i64) -> ProcessResult {
-        let Some((task, place)) = self.last_record.take() else {
-            return Ok(());
-        };
-        if self.records < MANY_RECORDS && self.bytes < MANY_BYTES {
+    /// Counts a commit, and returns whether the next transaction must still have only one record.
+    pub(super) fn keeps_single(&mut self) -> bool {
+        self.single_commits = self.single_commits.saturating_sub(1);
+        self.single_commits > 0
+    }
+
+    /// Counts the timeout of a transaction with this number of input records, and fails if one of them will never commit.
+    pub(super) fn count(&mut self, inputs: usize, tasks: usize, timeout_ms: i64) -> ProcessResult {
+        let last_record = self.last_record.take();
+        if inputs > 3 || (self.records < MANY_RECORDS && self.bytes < MANY_BYTES) {
             return Ok(());
         }
+        // Otherwise another task's commit raises the limit, and the record never has a transaction of its own.
+        self.single_commits = tasks + inputs;
+        let Some((task, place)) = last_record.filter(|_| inputs == 1) else {
+            return Ok(());
+        };
         let count = self.counts.entry((task, place.to_string())).or_default();
         *count += 1;
         if *count < MAX_OVERRUNS {

@@ -246,9 +246,7 @@ impl StreamThreadCore {
         self.totals.transaction_timeouts += 1;
         let (records, next) = self.commit.epoch_size.timed_out();
         self.commit.pipelining.timed_out();
-        if records == 1 {
-            self.commit.overruns.count(timeout_ms)?;
-        }
+        self.commit.overruns.count(records, self.tasks.len(), timeout_ms)?;
         tracing::warn!(
             open_ms,
             timeout_ms,

@@ -153,7 +153,7 @@ pub(super) fn copy() -> Topology {
 }
 
 /// The number of copies that [`fanning_out`] writes of the record at time 0.
-pub(super) const COPIES: usize = 3_000;
+pub(super) const COPIES: usize = 10_000;
 
 struct FanOut;
 
@@ -164,7 +164,7 @@ impl Downstream<Bytes, Bytes> for FanOut {
         let mut portion = move |cx: &mut TaskContext| {
             while operator::has_output_room(cx) {
                 let Some(number) = numbers.next() else { return Ok(false) };
-                let (partition, value) = (cx.task().partition, format!("{time_ms:04} {number:0995}"));
+                let (partition, value) = (cx.task().partition, format!("{time_ms:04} {number:095}"));
                 cx.emit_to("out", partition, time_ms, Some(&key), Some(value.as_bytes()), [])?;
             }
             Ok(true)
@@ -176,7 +176,7 @@ impl Downstream<Bytes, Bytes> for FanOut {
     }
 }
 
-/// Writes 1,000 bytes for each record, and [`COPIES`] times as much for one.
+/// Writes 100 bytes for each record, and [`COPIES`] times as much for one.
 pub(super) fn fanning_out() -> Topology {
     let mut topology = base();
     let sink = |_: &mut NodeBuilder<'_>| Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(FanOut)));

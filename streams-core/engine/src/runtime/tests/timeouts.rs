@@ -123,12 +123,14 @@ fn rule_1_11_single_slow_record_commits() {
 #[test]
 fn a_record_whose_output_always_times_out_stops_the_thread() {
     let mut world = slow_world(fanning_out());
+    // The first record of partition 1 is the large one. The other task has a backlog, and commits in between.
+    let has_large =
+        |offset: &crate::record::CommittedOffset| offset.topic_partition.partition == 1 && offset.offset > 0;
     let mut is_large = false;
-    for _ in 0..50 {
-        // Every transaction that has the large record times out.
+    for _ in 0..25 {
         let is_due = world.run(|_, effect| {
             if let Effect::SendOffsets { offsets, .. } = effect {
-                is_large = offsets.iter().any(|offset| offset.offset > 0);
+                is_large = offsets.iter().any(has_large);
             }
             is_large && matches!(effect, Effect::CommitTransaction { .. })
         });
@@ -140,14 +142,36 @@ fn a_record_whose_output_always_times_out_stops_the_thread() {
                 text.contains("offset 0") && text.contains("transaction.timeout.ms"),
                 "{text}"
             );
+            let committed = world.broker.committed(&TopicPartition::new("in", 0));
+            assert!(
+                committed.is_some_and(|(offset, _)| *offset < RECORDS / 2),
+                "{committed:?}"
+            );
             return;
         }
     }
-    assert_eq!(
-        status(&world).totals.transaction_timeouts,
-        0,
-        "the thread has not stopped"
-    );
+    panic!("the thread has not stopped");
+}
+
+#[test]
+fn a_revoked_task_sends_all_portions_of_its_claimed_records() {
+    let mut world = World::new(fanning_out(), 1 << 20);
+    world.settings.guarantee = ProcessingGuarantee::AtMostOnce;
+    world.settings.max_uncommitted_bytes = 1 << 20;
+    world.feed((0..3).map(|at| ("a", at)));
+    world.start();
+    world.run_to(|effect| matches!(effect, Effect::Send { .. }));
+    let core = world.core();
+    // The output buffers stay as they are, as if the send had not been planned yet.
+    core.in_flight = None;
+    let group = crate::runtime::GroupIdentity {
+        member_id: "m".to_owned(),
+        member_epoch: 2,
+    };
+    core.on_assigned(group, []);
+    assert!(core.has_claimed() && core.has_remainder());
+    world.run_to_end();
+    assert_eq!(world.all("out").len(), COPIES + 2);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::additions::is_added;
 use super::families::generated;
-use super::moves::moved_stores;
+use super::moves::{moved_stores, pair_stores};
 use super::owed::holds_results;
 use super::pairs::{Members, Pairs, pair};
 use super::report::{LockFinding, LockReport};
@@ -14,7 +14,7 @@ use super::{Facts, LockVerdict, Section, TopologyLock};
 pub(super) fn compare(old: &TopologyLock, new: &TopologyLock) -> LockReport {
     let mut found = Found::default();
     let (old_stores, new_stores) = (stores(old), stores(new));
-    let stores = pair(&old_stores, &new_stores);
+    let stores = pair_stores(new, old);
     found.stores(&stores, &old_stores, &new_stores);
     let (old_topics, new_topics) = (repartitions(old), repartitions(new));
     let topics = pair(&old_topics, &new_topics);

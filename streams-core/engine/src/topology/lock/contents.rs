@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::compare::{renames, repartitions, stores, subtopologies};
-use super::pairs::{Members, pair};
+use super::moves::pair_stores;
+use super::pairs::{Pairs, pair};
 use super::{Facts, Section, TopologyLock};
 
 /// The outcome for a store or repartition topic in the next version.
@@ -129,13 +130,13 @@ pub fn locked_repartitions(lock: &TopologyLock) -> Vec<LockedRepartition> {
 /// Returns the outcome for each store of the `old` version, by name.
 #[must_use]
 pub fn fates_of_stores(lock: &TopologyLock, old: &TopologyLock) -> Vec<(String, Fate)> {
-    fates(&stores(old), &stores(lock))
+    fates(&pair_stores(lock, old))
 }
 
 /// Returns the outcome for each repartition topic of the `old` version, by name without the application id.
 #[must_use]
 pub fn fates_of_repartitions(lock: &TopologyLock, old: &TopologyLock) -> Vec<(String, Fate)> {
-    fates(&repartitions(old), &repartitions(lock))
+    fates(&pair(&repartitions(old), &repartitions(lock)))
 }
 
 /// Returns `true` if `lock`'s repartition topic `is` can take over the records in `old`'s topic `was`,
@@ -143,7 +144,7 @@ pub fn fates_of_repartitions(lock: &TopologyLock, old: &TopologyLock) -> Vec<(St
 #[must_use]
 pub fn takes_over(lock: &TopologyLock, is: &str, old: &TopologyLock, was: &str) -> bool {
     let topics = pair(&repartitions(old), &repartitions(lock));
-    let names = renames(&pair(&stores(old), &stores(lock)), &topics);
+    let names = renames(&pair_stores(lock, old), &topics);
     let around = |subtopologies: BTreeMap<u32, BTreeMap<&str, String>>| -> BTreeSet<Vec<(String, String)>> {
         let touches = |facts: &BTreeMap<&str, String>| {
             let lists = ["reads", "repartitions"].map(|list| facts.get(list).map_or("", String::as_str));
@@ -215,8 +216,7 @@ fn configs(facts: &Facts, prefix: &str) -> String {
     configs.map(|(key, value)| format!(" {key}={value}")).collect()
 }
 
-fn fates(old: &Members<'_>, new: &Members<'_>) -> Vec<(String, Fate)> {
-    let pairs = pair(old, new);
+fn fates(pairs: &Pairs<'_>) -> Vec<(String, Fate)> {
     // A new member resembles an old one of its family, so the old one may have moved there.
     let kept = pairs.same.iter().map(|name| {
         let like = pairs.unsure.iter().find(|(_, like)| like == name);

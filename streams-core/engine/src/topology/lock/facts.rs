@@ -72,11 +72,8 @@ fn put_format(facts: &mut Facts, what: &str, format: &Format) {
     put(facts, what, &format.format);
     put(facts, &format!("{what}.type"), &format.type_name);
     if !format.fields.is_empty() {
-        put(
-            facts,
-            &format!("{what}.fields"),
-            joined(format.fields.iter().map(String::as_str)),
-        );
+        // The order of a key's fields decides its bytes.
+        put(facts, &format!("{what}.fields"), format.fields.join(", "));
     }
     if !format.older.is_empty() {
         put(

@@ -3,9 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::TopologyLock;
 use super::compare::{renames, repartitions, stores, subtopologies};
-use super::pairs::pair;
+use super::families::generated;
+use super::pairs::{Members, Pairs, pair};
+use super::rules;
+use super::{Facts, TopologyLock};
 
 /// A logged store whose inputs are all replaced.
 pub(super) struct MovedStore {
@@ -19,9 +21,50 @@ pub(super) struct MovedStore {
     pub(super) reads: String,
 }
 
+/// Pairs the old stores with the new ones. A store that has a new name and could not use the old rows is a new store, because
+/// renaming is the way out of a change that needs a reset.
+pub(super) fn pair_stores<'a>(new: &'a TopologyLock, old: &'a TopologyLock) -> Pairs<'a> {
+    let (old_stores, new_stores) = (stores(old), stores(new));
+    let mut pairs = pair(&old_stores, &new_stores);
+    let topics = renames(&Pairs::default(), &pair(&repartitions(old), &repartitions(new)));
+    let (before, after) = (subtopologies(old, &topics), subtopologies(new, &BTreeMap::new()));
+    let has_items =
+        |all: &Members<'_>, store: &str| all.values().any(|it| it.get("items.of").is_some_and(|of| of == store));
+    for (was, is) in std::mem::take(&mut pairs.renamed) {
+        let Some((old_facts, new_facts)) = old_stores.get(was).zip(new_stores.get(is)) else {
+            continue;
+        };
+        let is_moved = has_windows(new_facts) && reads_of(&before, was).is_disjoint(&reads_of(&after, is));
+        // Only a store that records how it emits comes from a release that also records its items.
+        let is_other_kind = old_facts.contains_key("emits")
+            && generated(was).is_none()
+            && has_items(&old_stores, was) != has_items(&new_stores, is);
+        if generated(is).is_none() && (is_moved || is_other_kind || rules::added_facts_conflict(old_facts, new_facts)) {
+            pairs.removed.push(was);
+            pairs.added.push(is);
+        } else {
+            pairs.renamed.push((was, is));
+        }
+    }
+    pairs
+}
+
+fn has_windows(facts: &Facts) -> bool {
+    facts
+        .get("kind")
+        .is_some_and(|kind| kind.ends_with("window") || kind == "session")
+}
+
+fn reads_of<'a>(subtopologies: &'a BTreeMap<u32, BTreeMap<&str, String>>, store: &str) -> BTreeSet<&'a str> {
+    let own = subtopologies
+        .values()
+        .find(|facts| list(facts, "stores").contains(store));
+    own.map(|facts| list(facts, "reads")).unwrap_or_default()
+}
+
 pub(super) fn moved_stores(new: &TopologyLock, old: &TopologyLock) -> Vec<MovedStore> {
     let (new_stores, new_topics) = (stores(new), repartitions(new));
-    let names = renames(&pair(&stores(old), &new_stores), &pair(&repartitions(old), &new_topics));
+    let names = renames(&pair_stores(new, old), &pair(&repartitions(old), &new_topics));
     let (before, mut moved) = (subtopologies(old, &names), Vec::new());
     for now in subtopologies(new, &BTreeMap::new()).values() {
         let reads = list(now, "reads");
@@ -34,9 +77,7 @@ pub(super) fn moved_stores(new: &TopologyLock, old: &TopologyLock) -> Vec<MovedS
             if is_logged && was.is_some_and(|was| list(was, "reads").is_disjoint(&reads)) {
                 moved.push(MovedStore {
                     name: name.to_owned(),
-                    has_windows: facts
-                        .get("kind")
-                        .is_some_and(|kind| kind.ends_with("window") || kind == "session"),
+                    has_windows: has_windows(facts),
                     reads_repartition: reads.iter().any(|topic| new_topics.contains_key(topic)),
                     has_offsets: before.values().any(|was| !list(was, "reads").is_disjoint(&reads)),
                     reads: Vec::from_iter(reads.iter().copied()).join(", "),

@@ -55,6 +55,23 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
     }
 }
 
+/// Returns whether a store cannot use the rows of one that it otherwise resembles, by the facts that not every lock has.
+pub(super) fn added_facts_conflict(old: &Facts, new: &Facts) -> bool {
+    for (fact, was) in old.iter().filter(|(fact, _)| super::additions::is_added(fact)) {
+        let Some(is) = new.get(fact).filter(|is| *is != was) else {
+            continue;
+        };
+        let (verdict, _) = match fact.as_str() {
+            "emits" => of_emission(old, new),
+            _ => of_versions(fact, old, new).unwrap_or_else(|| of_store(fact, (Some(was), Some(is)))),
+        };
+        if verdict == NeedsReset {
+            return true;
+        }
+    }
+    false
+}
+
 /// Returns whether some struct has both lost and gained a field.
 fn has_renamed_field(old: &str, new: &str) -> bool {
     let [old, new] = [old, new].map(|list| BTreeSet::from_iter(list.split(", ")));

@@ -443,6 +443,21 @@ impl Upgrade {
                     plan.obstacles.push(UpgradeBlocker::Owed(owing.to_string()));
                 }
             }
+        } else if self.old.is_none() && plan.obstacles.is_empty() {
+            // The offsets name the stores that were in use last. Older ones were checked when they were removed.
+            let in_use = marked_changelogs(&self.config.application_id, &group.offsets);
+            let mut removed = Vec::new();
+            for log in plan.changelogs.iter().filter(|log| log.fate == Fate::Dropped) {
+                if in_use.contains(&log.topic) && !self.given_up.contains(&log.topic) {
+                    removed.push(&*log.topic);
+                }
+            }
+            for topic in clients.filled(&removed)? {
+                plan.obstacles.push(UpgradeBlocker::Owed(format!(
+                    "the new version does not use {topic}, whose records may still owe results. Pass the lockfile of the old \
+                     version to check that: `--from topology.lock.before`. To discard its rows unchecked, pass `--give-up {topic}`"
+                )));
+            }
         }
         Ok(plan)
     }
