@@ -25,7 +25,21 @@ fn plans_and_lockfiles_equal_the_released_ones() {
 
 fn describe(seed: u64) -> String {
     let topology = build::topology(&Case::generate(seed)).unwrap();
-    let mut text = TopologyLock::of(&topology).unwrap().to_text();
+    // 0.1.5 did not record these facts.
+    let is_added = |line: &str| {
+        [
+            "emits",
+            "feeds",
+            "holds",
+            "items.of",
+            "window.advance",
+            "window.longest",
+        ]
+        .iter()
+        .any(|fact| line.starts_with(fact))
+    };
+    let lock = TopologyLock::of(&topology).unwrap().to_text();
+    let mut text = String::from_iter(lock.split_inclusive('\n').filter(|line| !is_added(line)));
     for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
         let config = StreamsConfig::new("app", "").processing_order(order);
         let topology = topology.clone().with_time_settings(&config);
