@@ -157,6 +157,8 @@ fn shut_down(streams: &KafkaStreams, companions: Vec<Box<dyn Companion>>, stop: 
     }
     match streams.error() {
         Some(error) if !is_closed => Err(AppError::new(Exit::Interrupted, error)),
+        // A rolling deploy can still be refused after the start, when the old version has stopped.
+        Some(error) if matches!(*error, Error::Config { .. }) => Err(AppError::invalid(error)),
         Some(error) => Err(AppError::failed(error)),
         None if !is_closed => Err(stop.timed_out()),
         None if is_unexpected => result.and(Err(AppError::failed("a companion task stopped unexpectedly"))),

@@ -10,6 +10,7 @@ use crate::serdes::Chosen;
 /// counterpart: `StreamJoined`.
 ///
 /// ```
+/// use std::time::Duration;
 /// use streams_dsl::{JoinWindows, MINUTE, StreamJoined, StreamsBuilder};
 /// let builder = StreamsBuilder::new();
 /// let (orders, payments) = (builder.stream::<String, i64>("orders"), builder.stream::<String, i64>("payments"));

@@ -136,8 +136,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///     out.outer_join(&back, sum, JoinWindows::of(5 * SECOND).grace(Duration::ZERO)).to("trips")
     /// })
     /// .pipe("out", [("n1", 1, at(10_000))])
-    /// .pipe("back", [("n2", 2, at(2_000)), ("n1", 4, at(15_000)), ("n3", 8, at(20_001))])
-    /// .gives("trips", [("n2", 2, at(2_000)), ("n1", 5, at(15_000))]);
+    /// .pipe("back", [("n2", 2, at(9_000)), ("n1", 4, at(15_000)), ("n3", 8, at(20_001))])
+    /// .gives("trips", [("n2", 2, at(9_000)), ("n1", 5, at(15_000))]);
     /// ```
     ///
     /// Java counterpart: `KStream.outerJoin`.

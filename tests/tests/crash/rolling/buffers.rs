@@ -70,7 +70,7 @@ fn a_buffer_that_fills_at_the_last_moment_makes_the_old_version_resume() {
             .unwrap();
         // Stands for a row that the old version commits just before it stops.
         let changelog = format!("{}-pairs-changelog", service.id);
-        let row = NewRecord::new("acme", [&[0; 8][..], &[0, 0, 0, 1, 1, b'7']].concat());
+        let row = NewRecord::new("acme", [0, 0, 0, 1, 1, b'7']);
         service.kafka.produce(&changelog, [row]).unwrap();
         crate::application::assert_exits(&mut b, 2, "still owe a result");
         service.wait_for_output("w", &[&a]);
@@ -119,6 +119,8 @@ fn upgrade_moves_the_records_of_a_removed_buffer_to_the_dropped_records_once() {
 fn without_a_history_upgrade_asks_for_the_old_lockfile() {
     let service = service_with_pairs();
     let a = service.start("a", "wp");
+    service.produce(1, "x");
+    service.assert_exact(&["wp"]);
     send_half_of_a_pair(&service);
     stop(a);
     let upgrade = Upgrade::new(config(&service.id, service.kafka.bootstrap())).to(lock(&service, "0"));

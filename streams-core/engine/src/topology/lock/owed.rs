@@ -8,7 +8,7 @@ use super::contents::{Fate, fates_of_stores, locked_changelogs};
 use super::{Facts, TopologyLock};
 use crate::codec::{
     BufferedValue, CommitMetadata, ListEncoding, MetadataKey, SessionKey, TimestampedSideKey, WindowKey, decode_list,
-    decode_side_value, decode_timestamped,
+    decode_side_value,
 };
 use crate::dead_letters::details::DROPPED_CLASS;
 use crate::dead_letters::{DEAD_LETTER_HEADERS, DeadLetter, DropDetails, DropReason};
@@ -366,9 +366,12 @@ impl OwedRecords {
             }
             Kind::Buffer(Holds::IncompleteWindows) => {
                 // The aggregate follows the number of records and a flag for null.
-                let (timestamp_ms, part) = decode_timestamped(value).ok()?;
-                let ([.., is_present], aggregate) = part.split_first_chunk::<5>()?;
-                records.push(record(timestamp_ms, key, (*is_present == 1).then_some(aggregate)));
+                let ([.., is_present], aggregate) = value.split_first_chunk::<5>()?;
+                records.push(record(
+                    stored.timestamp_ms,
+                    key,
+                    (*is_present == 1).then_some(aggregate),
+                ));
             }
             // Each timer also has a row by key, which starts with 0.
             Kind::Buffer(Holds::Timers) if key.first() == Some(&0) => {}
@@ -389,7 +392,7 @@ impl OwedRecords {
                     .flatten()
                     .any(|window| window.contains(&time_ms))
                 {
-                    records.push(record(time_ms, key, Some(decode_timestamped(value).ok()?.1)));
+                    records.push(record(time_ms, key, Some(value)));
                 }
             }
             _ if self.is_emitted(store, partition, key) => {}
@@ -402,12 +405,12 @@ impl OwedRecords {
             }
             Kind::Windows { .. } | Kind::Calendar { .. } => {
                 // A windowed key has no sequence number.
-                let ((timestamp_ms, value), (_, window)) = (decode_timestamped(value).ok()?, store.kind.window(key)?);
+                let (_, window) = store.kind.window(key)?;
                 let window = matches!(store.kind, Kind::Windows { .. }).then_some(window);
                 let key = key.get(..key.len().checked_sub(4)?)?;
                 records.push(OwedRecord {
                     window,
-                    ..record(timestamp_ms, key, Some(value))
+                    ..record(stored.timestamp_ms, key, Some(value))
                 });
             }
         }

@@ -140,6 +140,9 @@ impl Outcome {
             None if record.place.topic.contains(TOTAL) => String::new(),
             None => text(record.key)?.split(' ').nth(1).unwrap_or_default().to_owned(),
         };
+        if !units.bytes().all(|unit| unit.is_ascii_lowercase()) {
+            return Err(format!("a dropped record holds {units:?}, which was never sent").into());
+        }
         if !units.is_empty() {
             self.dropped.push(Dropped {
                 reason: details.reason.ok_or("a dropped record has an unknown reason")?,
