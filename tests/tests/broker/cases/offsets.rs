@@ -23,15 +23,18 @@ fn case_eos_filter_all_offsets() {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.filter(|_, value| value == "never").to(names.of("out"));
     });
-    app.produce("in", &THREE);
     let streams = app.start_running();
-    app.wait_committed(&streams, "in", 3);
+    wait_until("the commit of the start position", LIMIT, || Ok(commits(&streams) > 0)).unwrap();
+    // One at a time, so that the number of commits is known.
+    for (offset, row) in (1..).zip(THREE) {
+        app.produce("in", &[row]);
+        app.wait_committed(&streams, "in", offset);
+    }
     // A thread publishes its status shortly after its commit.
-    wait_until("the status after the commit", LIMIT, || Ok(commits(&streams) > 0)).unwrap();
-    let before = commits(&streams);
+    wait_until("the status after the commits", LIMIT, || Ok(commits(&streams) >= 4)).unwrap();
     // Other tests' groups also write to the offsets topic, so look for a transaction of this application.
     assert!(
-        !streams.wait_for(IDLE, |_| commits(&streams) > before),
+        !streams.wait_for(IDLE, |_| commits(&streams) > 4),
         "a commit without work"
     );
     assert_eq!(app.kafka().topics().end_offsets(app.name("out")).unwrap()[&0], 0);
