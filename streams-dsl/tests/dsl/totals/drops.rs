@@ -78,6 +78,24 @@ fn a_record_that_is_late_for_many_windows_is_written_once() {
 }
 
 #[test]
+fn a_sliding_window_that_is_missed_in_two_roles_is_named_once() {
+    let mut driver = start(&defaults(), |b| {
+        let windows = streams_dsl::SlidingWindows::of(HOUR).grace(std::time::Duration::ZERO);
+        let grouped = b.stream::<String, i64>("in").group_by_key();
+        drop(grouped.windowed_by(windows).count("counts"));
+    });
+    pipe(&mut driver, "in", "acme", 1, time(9, 55));
+    pipe(&mut driver, "in", "acme", 1, time(10, 0));
+    pipe(&mut driver, "in", "other", 1, time(11, 0) + 2);
+    // The window that ends with this record is also the one that starts after the previous record.
+    pipe(&mut driver, "in", "acme", 100, time(11, 0) + 1);
+    assert_eq!(driver.dropped_records(), 2, "the metric counts as Java does");
+    let details = dropped(&driver)[0].details().unwrap();
+    assert_eq!(details.window, Some(Window::new(time(10, 0) + 1, time(11, 0) + 1)));
+    assert_eq!(details.last_window, None);
+}
+
+#[test]
 fn the_committed_totals_count_what_no_stream_has_handled() {
     let cases: [(Build, bool); 4] = [
         (|_, s| drop(hours(s, 0).count("counts")), true),

@@ -333,7 +333,8 @@ impl TaskContext {
     /// Writes a dead letter with the record's bytes as they were last serialized.
     fn write_loss(&mut self, loss: &Loss<'_>, letter: DeadLetter, target: Target) -> ProcessResult {
         let by_time = |window: &Window| (window.start_ms, window.end_ms);
-        let windows = loss.windows.iter().copied();
+        let window = loss.windows.iter().copied().min_by_key(by_time);
+        let last_window = loss.windows.iter().copied().max_by_key(by_time);
         let mut unwritten = Unwritten {
             letter,
             target,
@@ -341,8 +342,9 @@ impl TaskContext {
             details: DropDetails {
                 operator: loss.node.map(|node| self.drops.rules.known_name(node).to_owned()),
                 reason: Some(loss.reason),
-                window: windows.clone().min_by_key(by_time),
-                last_window: windows.max_by_key(by_time).filter(|_| loss.windows.len() > 1),
+                window,
+                // A sliding window can be missed in two roles, and is still one window.
+                last_window: last_window.filter(|_| last_window != window),
                 released_by: None,
             },
             row: None,
