@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
+pub mod calendar;
 pub mod codec;
 pub mod fetch;
 pub mod headers;

@@ -83,8 +83,7 @@ impl<K> WindowKind<K> {
             advance: match self {
                 WindowKind::Time(windows) => WindowAdvance::Every(windows.advance_ms()),
                 WindowKind::Sliding(_) => WindowAdvance::Sliding,
-                WindowKind::Calendar(_) | WindowKind::Zoned(..) => WindowAdvance::Calendar(ends.longest_ms()),
-                WindowKind::Unlimited(_) => WindowAdvance::Free,
+                WindowKind::Calendar(_) | WindowKind::Zoned(..) | WindowKind::Unlimited(_) => WindowAdvance::Free,
             },
         }
     }

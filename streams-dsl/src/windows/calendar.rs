@@ -3,19 +3,12 @@
 use std::fmt;
 use std::sync::{Mutex, PoisonError};
 
-use jiff::Timestamp;
-use jiff::civil::Date;
-use jiff::tz::TimeZone;
 use streams_core::Window;
+use streams_core::stores::calendar::Unit;
 use streams_core::stores::{WindowEnds, WindowRule};
 
 use super::{UnknownZone, Zone};
 use crate::internal::zone_rules;
-
-const DAY_MS: i64 = 86_400_000;
-
-/// The end of supported dates (1 January 9999, UTC). All later times form one window.
-pub(super) const LAST_MS: i64 = 253_370_764_800_000;
 
 /// Calendar days, weeks, months or years in a time zone.
 ///
@@ -37,15 +30,6 @@ pub(super) const LAST_MS: i64 = 253_370_764_800_000;
 /// Not in Java, whose windows have a fixed size in milliseconds.
 #[derive(Clone, Copy)]
 pub struct Calendar(&'static Rules);
-
-/// The length of a window.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unit {
-    Day,
-    Week,
-    Month,
-    Year,
-}
 
 /// The rules for one zone and unit. They are interned and never freed, so that `Calendar` can be `Copy`.
 struct Rules {
@@ -150,6 +134,7 @@ impl Eq for Calendar {}
 
 impl fmt::Debug for Rules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // Lockfiles hold this text, and `LockedCalendar` reads it.
         write!(f, "{:?}s of {}", self.unit, self.name)
     }
 }
@@ -160,79 +145,6 @@ impl Rules {
             Ok(zone) => self.unit.window_of(zone_rules(zone), timestamp_ms),
             Err(_) => Window::new(timestamp_ms, timestamp_ms),
         }
-    }
-}
-
-impl Unit {
-    pub(super) fn min_step_ms(self) -> i64 {
-        match self {
-            Unit::Day => DAY_MS / 2,
-            Unit::Week => 6 * DAY_MS,
-            Unit::Month => 27 * DAY_MS,
-            Unit::Year => 364 * DAY_MS,
-        }
-    }
-
-    pub(super) fn longest_ms(self) -> i64 {
-        match self {
-            Unit::Day => 2 * DAY_MS,
-            Unit::Week => 8 * DAY_MS,
-            Unit::Month => 32 * DAY_MS,
-            Unit::Year => 367 * DAY_MS,
-        }
-    }
-
-    pub(super) fn window_of(self, zone: &TimeZone, timestamp_ms: i64) -> Window {
-        let dates = self.dates_of(zone, timestamp_ms);
-        let Some((start_ms, end_ms)) = dates.filter(|_| timestamp_ms < LAST_MS) else {
-            return Window::new(LAST_MS, i64::MAX);
-        };
-        Window::new(start_ms.max(0), end_ms.min(LAST_MS))
-    }
-
-    /// Returns the window's start and end. The local date is only a first guess: if clocks changed around midnight, the
-    /// instants decide, so that every time is in exactly one window.
-    fn dates_of(self, zone: &TimeZone, timestamp_ms: i64) -> Option<(i64, i64)> {
-        let begins = |date: Date| -> Option<i64> {
-            let midnight = zone.to_timestamp(date.at(0, 0, 0, 0)).ok()?;
-            Some(midnight.as_millisecond())
-        };
-        let local = zone.to_datetime(Timestamp::from_millisecond(timestamp_ms).ok()?);
-        let mut date = self.first(local.date())?;
-        if timestamp_ms < begins(date)? {
-            date = self.first(date.yesterday().ok()?)?;
-        }
-        let mut next = self.next(date)?;
-        while begins(next)? <= timestamp_ms {
-            date = next;
-            next = self.next(date)?;
-        }
-        Some((begins(date)?, begins(next)?))
-    }
-
-    /// Returns the first date of the window that contains `date`.
-    fn first(self, date: Date) -> Option<Date> {
-        match self {
-            Unit::Day => Some(date),
-            Unit::Week => {
-                let back = i64::from(date.weekday().to_monday_zero_offset());
-                date.checked_sub(jiff::Span::new().try_days(back).ok()?).ok()
-            }
-            Unit::Month => Some(date.first_of_month()),
-            Unit::Year => Some(date.first_of_year()),
-        }
-    }
-
-    /// Returns the first date of the window after the one that starts on `date`.
-    fn next(self, date: Date) -> Option<Date> {
-        let span = jiff::Span::new();
-        let span = match self {
-            Unit::Day => span.try_days(1),
-            Unit::Week => span.try_weeks(1),
-            Unit::Month => span.try_months(1),
-            Unit::Year => span.try_years(1),
-        };
-        date.checked_add(span.ok()?).ok()
     }
 }
 
@@ -249,6 +161,9 @@ impl WindowRule for Rules {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use jiff::Timestamp;
+    use streams_core::stores::calendar::LAST_MS;
+
     use super::*;
 
     const HOUR_MS: i64 = 3_600_000;

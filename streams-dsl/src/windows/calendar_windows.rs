@@ -152,7 +152,7 @@ impl Enumerable for CalendarWindows {
     }
 
     fn latest_ms(&self) -> i64 {
-        super::calendar::LAST_MS - 1
+        streams_core::stores::calendar::LAST_MS - 1
     }
 
     fn advance_ms(&self) -> i64 {

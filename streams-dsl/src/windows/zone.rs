@@ -4,10 +4,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use jiff::Timestamp;
-use jiff::fmt::temporal::DateTimeParser;
-use jiff::tz::{TimeZone, TimeZoneDatabase};
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use streams_core::serde::{DefaultSerde, Json};
+use streams_core::stores::calendar::find_zone;
 
 /// A time zone: an IANA name such as `Europe/Berlin`, or an offset such as `+05:30`. Serde writes it as a string.
 ///
@@ -49,14 +49,7 @@ impl FromStr for Zone {
     type Err = UnknownZone;
 
     fn from_str(name: &str) -> Result<Self, UnknownZone> {
-        let database = TimeZoneDatabase::bundled();
-        // The parser would also accept POSIX rules such as `UTC+3`, which mean the opposite of what they seem to.
-        let rules = match name.starts_with(['+', '-']) {
-            true => DateTimeParser::new().parse_time_zone_with(&database, name),
-            false => database.get(name),
-        };
-        let rules = rules.ok().filter(|rules| !rules.is_unknown());
-        let rules = rules.ok_or_else(|| UnknownZone(name.chars().take(64).collect()))?;
+        let rules = find_zone(name).ok_or_else(|| UnknownZone(name.chars().take(64).collect()))?;
         let offset = || {
             Timestamp::UNIX_EPOCH
                 .to_zoned_datetime(rules.clone())

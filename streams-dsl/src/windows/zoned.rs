@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use streams_core::Window;
 use streams_core::serde::{DefaultSerde, Serde, SerdeError, TimeWindowed, with_window_ends};
+use streams_core::stores::calendar::{LAST_MS, Unit};
 use streams_core::stores::{WindowEnds, WindowRule};
 
-use super::calendar::{LAST_MS, Unit};
 use super::{Closing, Zone, millis};
 use crate::internal::zone_rules;
 
@@ -117,7 +117,7 @@ pub struct ZonedWindows {
     grace_ms: Option<i64>,
 }
 
-/// Derives a window's end from its start and the zone in its key.
+/// Derives a window's end from its start and the zone in its key. Lockfiles hold its `Debug` text.
 #[derive(Debug, PartialEq, Eq)]
 struct ZonePerKey(Unit);
 

@@ -60,7 +60,7 @@ pub use managed::{
 pub use pending::{InWindows, PendingWindows};
 pub use read::{Rows, StoredBytes};
 pub use serdes::StoreSerdes;
-pub use streams_core_record::{WindowEnds, WindowRule};
+pub use streams_core_record::{WindowEnds, WindowRule, calendar};
 pub use suppress::{Released, SuppressBuffer, first_suppressed_key};
 pub use table::TableStore;
 pub use timers::{Timer, TimerStore, new_timer_store, timer_record_key, timers_before, timers_reached_ms};

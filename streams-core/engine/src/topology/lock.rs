@@ -5,6 +5,7 @@
 //! replication, `topic.` settings), so one file fits all deployments.
 
 pub(super) mod additions;
+mod calendar;
 mod compare;
 pub(crate) mod contents;
 mod facts;

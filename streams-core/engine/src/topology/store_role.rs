@@ -37,9 +37,7 @@ pub enum WindowAdvance {
     Every(i64),
     /// At each record.
     Sliding,
-    /// By a calendar. This is the longest window, in milliseconds.
-    Calendar(i64),
-    /// Sessions and unlimited windows, whose rows have their own bounds.
+    /// Sessions, unlimited and calendar windows, whose bounds follow from their keys.
     Free,
 }
 

@@ -83,6 +83,34 @@ fn a_buffer_can_be_removed_only_while_it_owes_nothing() {
 }
 
 #[test]
+fn giving_up_calendar_windows_keeps_only_the_open_ones() {
+    fn local(b: &StreamsBuilder) {
+        let days = CalendarWindows::of(Calendar::days("+05:30")).grace(Duration::ZERO);
+        let days = input(b).group_by_key_with(Grouped::named("days")).windowed_by(days);
+        let sums = days.emit_strategy(EmitStrategy::OnWindowClose);
+        drop(sums.reduce(|_, units, sum| sum + units, "sums"));
+    }
+    fn zoned(b: &StreamsBuilder) {
+        let in_zone = |key: &String, _: &i64| streams_dsl::Zoned::new(key.clone(), "+05:30".parse().unwrap());
+        let days = streams_dsl::ZonedWindows::days().grace(Duration::ZERO);
+        let days = input(b).group_by(in_zone).windowed_by(days);
+        let sums = days.emit_strategy(EmitStrategy::OnWindowClose);
+        drop(sums.reduce(|_, units, sum| sum + units, "sums"));
+    }
+    for old in [local, zoned] {
+        let mut driver = start(&defaults(), old);
+        let first = Calendar::days("+05:30").window_of(time(0, 0));
+        pipe(&mut driver, "in", "acme", 7, first.end_ms - 1);
+        pipe(&mut driver, "in", "acme", 2, first.end_ms);
+        let Deploy::Applied(letters) = deploy(&mut driver, built(copied), OnOwed::GiveUp).unwrap() else {
+            panic!("the edit was refused");
+        };
+        let values = Vec::from_iter(letters.into_iter().map(|letter| letter.value.unwrap()));
+        assert_eq!(values, [2_i64.to_be_bytes()]);
+    }
+}
+
+#[test]
 fn another_advance_or_kind_of_aggregation_is_refused() {
     let mut driver = start(&defaults(), |b| {
         let windows = TimeWindows::of(HOUR).advance_by(30 * MINUTE).grace(Duration::ZERO);

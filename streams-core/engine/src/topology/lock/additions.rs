@@ -2,7 +2,7 @@
 
 use super::TopologyLock;
 
-const ADDED_FACTS: [&str; 9] = [
+const ADDED_FACTS: [&str; 8] = [
     "emits",
     "feeds",
     "holds",
@@ -11,7 +11,6 @@ const ADDED_FACTS: [&str; 9] = [
     "key.fields",
     "value.fields",
     "window.advance.ms",
-    "window.longest.ms",
 ];
 
 pub(super) fn is_added(fact: &str) -> bool {

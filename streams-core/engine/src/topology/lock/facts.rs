@@ -265,7 +265,6 @@ fn put_role(facts: &mut Facts, role: &StoreRole) {
             match advance {
                 WindowAdvance::Every(advance_ms) => put(facts, "window.advance.ms", advance_ms),
                 WindowAdvance::Sliding => put(facts, "window.advance.ms", "sliding"),
-                WindowAdvance::Calendar(longest_ms) => put(facts, "window.longest.ms", longest_ms),
                 WindowAdvance::Free => {}
             }
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::calendar::LockedCalendar;
 use super::compare::stores;
 use super::contents::{Fate, fates_of_stores, locked_changelogs};
 use super::{Facts, TopologyLock};
@@ -39,10 +40,7 @@ enum Kind {
         size_ms: i64,
         slides: bool,
     },
-    /// Calendar windows of up to this length. One that is shorter counts as open a little longer than it is.
-    Calendar {
-        longest_ms: i64,
-    },
+    Calendar(LockedCalendar),
     /// The values of `collect`, which owe results if their window in the store with this name does.
     Values {
         counts: String,
@@ -75,12 +73,13 @@ impl Kind {
         if !emits_on_close(facts) {
             return None;
         }
-        Some(match (number("window.size.ms"), number("window.longest.ms")) {
+        let calendar = facts.get("key").and_then(|format| LockedCalendar::of(format));
+        Some(match (number("window.size.ms"), calendar) {
             (Some(size_ms), _) => Kind::Windows {
                 size_ms,
                 slides: is("window.advance.ms", "sliding"),
             },
-            (None, Some(longest_ms)) => Kind::Calendar { longest_ms },
+            (None, Some(calendar)) => Kind::Calendar(calendar),
             (None, None) => Kind::Sessions,
         })
     }
@@ -92,7 +91,11 @@ impl Kind {
                 let session = SessionKey::from_changelog_key(key)?;
                 Some((session.key, Window::new(session.start_ms, session.end_ms)))
             }
-            Kind::Windows { size_ms, .. } | Kind::Calendar { longest_ms: size_ms } => {
+            Kind::Calendar(ref calendar) => {
+                let row = WindowKey::from_changelog_key(key)?;
+                Some((row.key, calendar.window(row.key, row.start_ms)?))
+            }
+            Kind::Windows { size_ms, .. } => {
                 let row = WindowKey::from_changelog_key(key)?;
                 Some((row.key, Window::new(row.start_ms, row.start_ms.saturating_add(size_ms))))
             }
@@ -256,40 +259,14 @@ impl OwedRecords {
                 owing.push(OwingStore {
                     store: store.name.clone(),
                     changelog: store.changelog.to_string(),
-                    obstacle: self.obstacle(store),
+                    obstacle: store
+                        .feeds_grouped_table
+                        .then_some("a grouped table would later subtract what it has never added"),
                     records,
                 });
             }
         }
         owing
-    }
-
-    /// Returns why giving up a store's records could make a total wrong.
-    fn obstacle(&self, store: &RemovedStore) -> Option<&'static str> {
-        if store.feeds_grouped_table {
-            return Some("a grouped table would later subtract what it has never added");
-        }
-        let windows = match &store.kind {
-            Kind::Values { counts, .. } => self.stores.iter().find(|other| other.name == *counts)?,
-            _ => store,
-        };
-        let Kind::Calendar { longest_ms } = windows.kind else {
-            return None;
-        };
-        for (partition, key) in windows.rows.keys() {
-            let Some((_, window)) = windows.kind.window(key) else {
-                continue;
-            };
-            // No day or month is shorter than the longest by an eighth.
-            let possible_ends = window.end_ms - longest_ms / 8..window.end_ms;
-            if self
-                .entry(*partition, MetadataKey::Emitted, &windows.name)
-                .is_some_and(|ms| possible_ends.contains(&ms))
-            {
-                return Some("it is unknown whether the calendar window that is just closing was emitted");
-            }
-        }
-        None
     }
 
     fn entry(&self, partition: i32, key: MetadataKey, store: &str) -> Option<i64> {
@@ -403,13 +380,12 @@ impl OwedRecords {
                     ..record(window.end_ms, key, Some(value))
                 });
             }
-            Kind::Windows { .. } | Kind::Calendar { .. } => {
+            Kind::Windows { .. } | Kind::Calendar(_) => {
                 // A windowed key has no sequence number.
                 let (_, window) = store.kind.window(key)?;
-                let window = matches!(store.kind, Kind::Windows { .. }).then_some(window);
                 let key = key.get(..key.len().checked_sub(4)?)?;
                 records.push(OwedRecord {
-                    window,
+                    window: Some(window),
                     ..record(stored.timestamp_ms, key, Some(value))
                 });
             }

@@ -27,16 +27,9 @@ fn describe(seed: u64) -> String {
     let topology = build::topology(&Case::generate(seed)).unwrap();
     // 0.1.5 did not record these facts.
     let is_added = |line: &str| {
-        [
-            "emits",
-            "feeds",
-            "holds",
-            "items.of",
-            "window.advance",
-            "window.longest",
-        ]
-        .iter()
-        .any(|fact| line.starts_with(fact))
+        ["emits", "feeds", "holds", "items.of", "window.advance"]
+            .iter()
+            .any(|fact| line.starts_with(fact))
     };
     let lock = TopologyLock::of(&topology).unwrap().to_text();
     let mut text = String::from_iter(lock.split_inclusive('\n').filter(|line| !is_added(line)));

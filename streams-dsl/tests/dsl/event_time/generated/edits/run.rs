@@ -9,8 +9,9 @@ use streams_dsl::prelude::*;
 use super::build::{self, TOTAL, side_topic};
 use super::case::{Action, Case, IDS, KEYS, Operator, START_MS, TICK_MS, Version};
 
-/// The number of times that the end of a case advances time. Each can pass one operator that holds records.
-const CLOSING_ROUNDS: usize = 9;
+/// The number of times that the end of a case advances time. Each can pass one operator that holds records, but behind count
+/// windows only every third does.
+const CLOSING_ROUNDS: usize = 30;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) enum DeployOutcome {
