@@ -69,7 +69,7 @@ const RELEASES: [Release; 6] = [
     },
 ];
 
-/// Gives libc the features that it has in this checkout. With others, RocksDB would be compiled again.
+/// Gives libc the same features in every release. With others, RocksDB would be compiled again.
 const LIBC_FEATURES: &str = "\n[dev-dependencies.libc]\nversion = \"0.2\"\nfeatures = [\"extra_traits\"]\n";
 
 /// Returns the release that the only argument names.
@@ -137,7 +137,7 @@ fn build(release: &Release) -> Result<PathBuf> {
         &manifest,
         with_profiles_of(&ours, &fs::read_to_string(&manifest)?)?.as_bytes(),
     )?;
-    // The packages, features and profiles of the tests, in the same target directory, so that RocksDB is not compiled again.
+    // The same packages, features, profiles and target directory for every release, so that they share one build of RocksDB.
     let mut call = Invocation::new(["build", "--workspace", "--exclude", "xtask", "--all-features"])
         .args(["--manifest-path", &manifest.display().to_string()])
         .args(["--target-dir", &target.display().to_string()])
