@@ -326,6 +326,22 @@ pub(crate) const KNOWN: &[Known] = &[
         },
     },
     Known {
+        id: "empty-foreign-row",
+        reason: "Java's foreign-key join takes a foreign row of zero bytes for a missing one. Here it is joined.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| any_call(case, |call| call.get("fk").is_some()),
+        remove: |case| {
+            let steps = case.get_mut("steps").and_then(Value::as_array_mut);
+            for step in steps.into_iter().flatten() {
+                if text(step, "value") == Some("") {
+                    step["value"] = json!("0");
+                }
+            }
+        },
+    },
+    Known {
         id: "session-of-failed-record",
         reason: "Java deletes the sessions that a record would merge before it calls the aggregator: if that fails and the \
                  handler goes on, they are lost. Here they stay.",
