@@ -4,18 +4,23 @@ mod supervisor;
 
 use std::sync::Arc;
 
+use streams_core::text::Printable;
 use streams_dsl::prelude::*;
 use streams_metering::Statement;
 use streams_outbox::{BlockingDatabase, Database, OffsetSink};
 use tokio_postgres::Transaction;
+use tokio_postgres::error::SqlState;
 
 pub(crate) use self::supervisor::{SUFFIX, Supervisor};
 
 const SINK: &str = "statements";
-/// Instances that start together take turns. PostgreSQL cannot extract any field from JSON that has a NUL character.
+/// Instances that start together take turns. `if not exists` needs CREATE even if the table exists. PostgreSQL cannot extract
+/// any field from JSON that has a NUL character.
 const SCHEMA: &str = r#"select pg_advisory_xact_lock(hashtext('statements schema'));
-    create table if not exists statements (
-        id text primary key, customer text not null, kind text not null, due numeric not null, body json not null);
+    do $$ begin if to_regclass('statements') is null or has_schema_privilege(current_schema(), 'CREATE') then
+        create table if not exists statements (
+            id text primary key, customer text not null, kind text not null, due numeric not null, body json not null);
+    end if; end $$;
     do $$ begin if to_regclass('final_statements') is null then
         create view final_statements as
         select id, customer, kind, fields.subscription, fields.start as period_start, fields.end as period_end,
@@ -34,7 +39,7 @@ const INSERT: &str = "insert into statements (id, customer, kind, due, body)
 /// A statement whose id is in the table with other amounts stops the topology.
 ///
 /// # Errors
-/// Fails if the database cannot be reached.
+/// Fails if the database cannot be reached, or if a table or the view is missing and the user lacks CREATE on the schema.
 pub fn export_statements(url: &str, topic: &str) -> Result<Topology, BoxError> {
     topology(url, topic, 0)
 }
@@ -49,7 +54,9 @@ fn topology(url: &str, topic: &str, generation: i64) -> Result<Topology, BoxErro
     let connection = Arc::new(BlockingDatabase::new(database.clone()));
     connection.run(async |client| {
         database.migrate().await?;
-        Ok::<_, BoxError>(client.batch_execute(SCHEMA).await?)
+        let doing = "create the table `statements` and the view `final_statements`";
+        let created = client.batch_execute(SCHEMA).await;
+        created.map_err(|error| failure(doing, "CREATE on the schema", error))
     })?;
     let builder = StreamsBuilder::new();
     let (statements, topic) = (builder.stream::<String, Statement>(topic), topic.to_owned());
@@ -67,20 +74,39 @@ struct Export {
     sink: OffsetSink,
 }
 
+/// Adds the server's message, which the driver's error does not display. `privilege` is the one that the statement needs.
+fn failure(doing: &str, privilege: &str, error: tokio_postgres::Error) -> BoxError {
+    let Some(rejection) = error.as_db_error() else {
+        return error.into();
+    };
+    let message = format!("failed to {doing}: {}", Printable(rejection.message()));
+    match *rejection.code() == SqlState::INSUFFICIENT_PRIVILEGE {
+        true => format!("{message}; grant {privilege} to this user").into(),
+        false => message.into(),
+    }
+}
+
 async fn insert(transaction: &Transaction<'_>, statement: &Statement) -> Result<(), BoxError> {
     let (body, kind) = (serde_json::to_string(statement)?, serde_json::to_value(statement.kind)?);
     let (id, due) = (&statement.id, statement.due.to_string());
-    if transaction
+    let failed = |error| {
+        failure(
+            "insert a statement",
+            "SELECT and INSERT on the table `statements`",
+            error,
+        )
+    };
+    let inserted = transaction
         .execute(INSERT, &[id, &statement.customer, &kind.as_str(), &due, &body])
-        .await?
-        > 0
-    {
+        .await;
+    if inserted.map_err(failed)? > 0 {
         return Ok(());
     }
     // A replay writes the same statements again, at new offsets.
     let row = transaction
         .query_one("select body::text from statements where id = $1", &[id])
-        .await?;
+        .await
+        .map_err(failed)?;
     let stored: Statement = serde_json::from_str(row.try_get(0)?)?;
     if (&stored.total, &stored.due, &stored.currency) == (&statement.total, &statement.due, &statement.currency) {
         return Ok(());

@@ -1,6 +1,7 @@
 //! PostgreSQL connections and this crate's tables.
 
 mod connection_string;
+mod migrations;
 mod tls;
 
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
@@ -14,28 +15,12 @@ use tokio_postgres::config::{Host, SslMode};
 use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, Config, NoTls};
 
+pub use self::migrations::MIGRATIONS;
 use self::tls::Tls;
-use crate::error::OutboxError;
-use crate::sql;
-
-const CONNECTING: &str = "connecting to PostgreSQL";
+use crate::error::{CONNECTING, OutboxError, VERIFYING_BY_DEFAULT, is_about_tls};
 
 /// The default connection timeout, in seconds.
 const CONNECT_LIMIT_S: u64 = 10;
-
-/// The key of the advisory lock for migrations.
-const MIGRATIONS_LOCK: i64 = 0x0073_7472_6d6f_7574;
-
-/// The migrations, in order. Each is also a file in `migrations/`, for use with other migration tools.
-pub const MIGRATIONS: &[(&str, &str)] = &[
-    ("0001_outbox", include_str!("../migrations/0001_outbox.sql")),
-    ("0002_inbox", include_str!("../migrations/0002_inbox.sql")),
-    ("0003_attempt", include_str!("../migrations/0003_attempt.sql")),
-    (SINK_TOPIC_ID, include_str!("../migrations/0004_sink_topic_id.sql")),
-];
-
-/// The only migration that the crate can work without.
-const SINK_TOPIC_ID: &str = "0004_sink_topic_id";
 
 /// Connection settings for PostgreSQL 12 or later.
 ///
@@ -54,17 +39,24 @@ const SINK_TOPIC_ID: &str = "0004_sink_topic_id";
 ///   `any`.
 /// - `service`, `require_auth`, `gssencmode=require`, `sslcertmode` other than `allow`, `requirepeer` on a Unix socket:
 ///   Rejected, also as a variable. To override the variable, set the parameter to `''`.
+/// - `sslmode`: The default is [`verify-full`](Self#tls) for a host that is not local.
 /// - Password files; `PGCLIENTENCODING`, `PGDATESTYLE`, `PGGEQO`, `PGTZ`: Not read.
 ///
 /// # TLS
 ///
-/// `sslmode` has libpq's meanings. The default, `prefer`, falls back to an unencrypted connection if the server has no
-/// TLS or fails verification. `allow`, `prefer` and `require` verify the certificate authority only if the root
-/// certificate file exists, and otherwise warn once.
+/// Without an `sslmode`, **a host that is not local is verified**, as with `verify-full`. The authority is in
+/// `sslrootcert`, or else in `~/.postgresql/root.crt` if that exists, or else one of the system's. The default is `prefer`
+/// only if every `host` and `hostaddr` is a Unix socket, `localhost` or a loopback address.
 ///
-/// In production, use `sslmode=verify-full` with `sslrootcert=FILE`, or `sslrootcert=system` for a public authority.
-/// The default file is `~/.postgresql/root.crt`. `sslcert`, `sslkey` and `sslpassword` select a client certificate, and
-/// `sslcrl` and `sslcrldir` the revocation lists.
+/// An explicit `sslmode` has libpq's meaning. `prefer` falls back to an unencrypted connection if the server has no TLS or
+/// fails verification. `allow`, `prefer` and `require` verify the certificate authority only if the root certificate file
+/// exists; otherwise `require` warns once. `sslcert`, `sslkey` and `sslpassword` select a client certificate, and `sslcrl`
+/// and `sslcrldir` the revocation lists.
+///
+/// # Durability
+///
+/// A transaction that has a write of the outbox, inbox, sink or provider calls commits with `synchronous_commit=on`, or
+/// `remote_apply` if that is set. Your other transactions keep the server's setting.
 ///
 /// # Connection poolers
 ///
@@ -98,8 +90,8 @@ impl Database {
     /// Parses a libpq connection string: `host=… user=… dbname=…` or `postgresql://…`.
     ///
     /// Tables are found through the search path; use `options='-c search_path=shop'` to select a schema.
-    /// As in libpq, `PG…` environment variables supply defaults, and `sslmode` defaults to `prefer`. To verify the
-    /// server, set `sslmode=verify-full` and `sslrootcert`, which is a file or `system`.
+    /// As in libpq, `PG…` environment variables supply defaults. Without an `sslmode`, a host that is not local is
+    /// [verified](Self#tls).
     ///
     /// # Errors
     /// Fails if the string is invalid.
@@ -112,14 +104,14 @@ impl Database {
     }
 
     /// Creates settings from the driver's configuration. Its `SslMode::Require` verifies the server with the system's
-    /// certificate authorities.
+    /// certificate authorities. So does its default, `SslMode::Prefer`, for a host that is not local.
     #[must_use]
     pub fn of(mut config: Config) -> Self {
         if config.get_connect_timeout().is_none() {
             config.connect_timeout(Duration::from_secs(CONNECT_LIMIT_S));
         }
         Database {
-            tls: Tls::of(config.get_ssl_mode()),
+            tls: Tls::of(&config),
             config,
             custom_tls: None,
             rejects_options: Arc::default(),
@@ -202,7 +194,12 @@ impl Database {
     }
 
     async fn log_in_with(&self, mode: SslMode) -> Result<Client, OutboxError> {
-        let (mut config, failed) = (self.config.clone(), OutboxError::database(CONNECTING));
+        let doing = if self.tls.verifies_by_default() {
+            VERIFYING_BY_DEFAULT
+        } else {
+            CONNECTING
+        };
+        let (mut config, failed) = (self.config.clone(), OutboxError::database(doing));
         config.ssl_mode(mode);
         // The connection ends when its client is dropped. An earlier failure is reported by the client's next call.
         if mode == SslMode::Disable {
@@ -218,25 +215,13 @@ impl Database {
     }
 
     /// Applies the missing [migrations](MIGRATIONS), each in a transaction. Several processes may call this
-    /// concurrently.
+    /// concurrently. It needs no privilege if all are applied, also by another tool.
     ///
     /// # Errors
-    /// Fails if the server rejects a migration. Earlier ones remain applied.
+    /// Fails if the server rejects a migration, as it does unless the user has CREATE on the schema and owns the existing
+    /// tables. Earlier ones remain applied.
     pub async fn migrate(&self) -> Result<(), OutboxError> {
-        let mut client = self.connect().await?;
-        for (name, statements) in MIGRATIONS {
-            match migrate(&mut client, name, statements).await {
-                // Only the owner may alter a table, but any user could call this on a database that had the first three.
-                Err(error) if *name == SINK_TOPIC_ID && error.code() == Some(&SqlState::INSUFFICIENT_PRIVILEGE) => {
-                    tracing::warn!(
-                        migration = name,
-                        "skipped a migration; apply it as the owner of `streams_sink_offset`"
-                    );
-                }
-                applied => applied.map_err(OutboxError::database("applying a migration"))?,
-            }
-        }
-        Ok(())
+        migrations::apply_missing(&mut self.connect().await?).await
     }
 }
 
@@ -245,10 +230,9 @@ fn may_depend_on_tls(error: &OutboxError) -> bool {
     let OutboxError::Database { source, .. } = error else {
         return true;
     };
-    // The driver does not expose the kind of an error.
     source.code() == Some(&SqlState::INVALID_AUTHORIZATION_SPECIFICATION)
         || is_rejected_startup(source)
-        || source.to_string().contains("TLS")
+        || is_about_tls(source)
 }
 
 /// PgBouncer reports each rejection as a protocol violation.
@@ -259,20 +243,6 @@ fn is_rejected_startup(error: &tokio_postgres::Error) -> bool {
         SqlState::INTERNAL_ERROR,
     ];
     error.code().is_some_and(|code| codes.contains(code))
-}
-
-async fn migrate(client: &mut Client, name: &str, statements: &str) -> Result<(), tokio_postgres::Error> {
-    let transaction = client.transaction().await?;
-    let lock = "select pg_advisory_xact_lock($1)";
-    sql::execute(&transaction, lock, &[&MIGRATIONS_LOCK]).await?;
-    let table = "create table if not exists streams_migration (name text primary key, applied_at timestamptz not null default now())";
-    transaction.batch_execute(table).await?;
-    let noted = "insert into streams_migration (name) values ($1) on conflict do nothing";
-    if sql::execute(&transaction, noted, &[&name]).await? == 1 {
-        transaction.batch_execute(statements).await?;
-        tracing::info!(migration = name, "migration applied");
-    }
-    transaction.commit().await
 }
 
 /// Returns the setting that makes the server abort a transaction that is idle for `limit`. Otherwise a frozen or

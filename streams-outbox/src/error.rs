@@ -5,12 +5,15 @@ use std::time::Duration;
 use streams_core::text::Printable;
 use tokio_postgres::error::SqlState;
 
+pub(crate) const CONNECTING: &str = "connecting to PostgreSQL";
+pub(crate) const VERIFYING_BY_DEFAULT: &str = "connecting to a PostgreSQL host that is not local";
+
 /// An error in the outbox, inbox or sink.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum OutboxError {
     /// A PostgreSQL request failed. If it was a commit, the outcome is unknown: retry with the same event id.
-    #[error("{doing}: {}{}", describe(source), advice(source))]
+    #[error("{doing}: {}{}", describe(source), advice(doing, source))]
     Database {
         /// The operation that failed.
         doing: &'static str,
@@ -36,7 +39,7 @@ pub enum OutboxError {
         #[source]
         source: streams_core::BoxError,
     },
-    /// A setting is invalid.
+    /// A setting is invalid, or the database user may not apply a migration.
     #[error("{0}")]
     Config(String),
     /// A Kafka request failed. The rows stay in the outbox, so nothing is lost.
@@ -142,7 +145,7 @@ pub fn needs_a_decision(error: &OutboxError) -> bool {
 }
 
 /// Formats an error with the server's message, which `tokio_postgres::Error` exposes only as its source.
-fn describe(error: &tokio_postgres::Error) -> String {
+pub(crate) fn describe(error: &tokio_postgres::Error) -> String {
     match error.as_db_error() {
         Some(error) => format!("{} ({})", Printable(error.message()), error.code().code()),
         None => {
@@ -152,8 +155,22 @@ fn describe(error: &tokio_postgres::Error) -> String {
     }
 }
 
-fn advice(error: &tokio_postgres::Error) -> &'static str {
+/// Returns whether the server has no TLS, or the handshake failed. The driver does not expose the kind of an error.
+pub(crate) fn is_about_tls(error: &tokio_postgres::Error) -> bool {
+    error.to_string().contains("TLS")
+}
+
+fn advice(doing: &str, error: &tokio_postgres::Error) -> &'static str {
     match error.code() {
+        None if doing == VERIFYING_BY_DEFAULT && is_about_tls(error) => {
+            "; without an `sslmode`, such a host must have a valid certificate for its name. Set `sslrootcert` to the file of \
+             its authority, or `sslmode=disable` if you trust the network"
+        }
+        Some(code)
+            if *code == SqlState::INSUFFICIENT_PRIVILEGE && [CONNECTING, VERIFYING_BY_DEFAULT].contains(&doing) =>
+        {
+            "; grant CONNECT on the database to this user"
+        }
         Some(code) if *code == SqlState::UNDEFINED_TABLE || *code == SqlState::UNDEFINED_COLUMN => {
             "; apply the migrations with `Database::migrate` or from `streams-outbox/migrations`"
         }

@@ -99,7 +99,7 @@ impl OutboxEvent {
     }
 
     /// Writes the event in `transaction`. Returns `false`, without writing, if the outbox already has an event with
-    /// this id.
+    /// this id. The transaction's commit is then [durable](crate::Database#durability).
     ///
     /// # Errors
     /// Fails if PostgreSQL rejects the statement, which makes the transaction unusable.
@@ -113,7 +113,7 @@ impl OutboxEvent {
         let insert = "insert into streams_outbox (event_id, topic, aggregate, partition, record_key, record_value, header_names, \
                    header_values, timestamp_ms) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict (event_id) do nothing";
         let value = self.value.as_deref();
-        let written = sql::execute(
+        let written = sql::execute_durably(
             transaction,
             insert,
             &[

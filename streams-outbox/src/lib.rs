@@ -49,6 +49,7 @@
 //! | before the database's commit | nothing | the record is redelivered and processed |
 //! | the commit gets no response | the work and its id, or neither | the record is redelivered; the id decides |
 //! | after the commit, before Kafka's offset commit | the work and its id | the record is redelivered and skipped |
+//! | PostgreSQL crashes after the commit | the work and its id, even with `synchronous_commit=off` | none is needed |
 //! | redelivery after the id was deleted | the work, twice | none: keep ids for as long as redelivery is possible |
 //! | PostgreSQL is unavailable, in a topology | uncommitted work in Kafka | the stream thread rolls back, waits and redelivers |
 //! | a sink's topic is recreated or its database restored, in a topology | offsets that do not match | the stream thread stops with the remedy |

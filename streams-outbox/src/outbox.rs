@@ -171,7 +171,7 @@ impl Outbox {
     /// Fails if the statement fails.
     pub async fn redrive(&self, event_id: Option<&str>) -> Result<u64, OutboxError> {
         let again = "update streams_outbox set status = 'pending', attempts = 0 where status = 'stuck' and ($1::text is null or event_id = $1)";
-        let again = sql::execute(&self.client, again, &[&event_id]).await;
+        let again = sql::execute_durably(&self.client, again, &[&event_id]).await;
         again.map_err(OutboxError::database("redriving stuck events"))
     }
 
@@ -182,7 +182,7 @@ impl Outbox {
     /// Fails if the statement fails.
     pub async fn discard(&self, event_id: &str) -> Result<bool, OutboxError> {
         let discard = "delete from streams_outbox where status = 'stuck' and event_id = $1";
-        let discarded = sql::execute(&self.client, discard, &[&event_id]).await;
+        let discarded = sql::execute_durably(&self.client, discard, &[&event_id]).await;
         Ok(discarded.map_err(OutboxError::database("discarding a stuck event"))? == 1)
     }
 

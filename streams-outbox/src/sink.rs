@@ -50,6 +50,7 @@ use crate::sql;
 ///   the database has. Stop all instances and set the group's offsets to the database's.
 /// - A cache or an event-time repartition reorders the records. An offset is lower than the previous one. Write the
 ///   records to a topic and read that, or use an inbox.
+/// - Migration 0004 is missing, so the sink could not detect a recreated topic. Apply it.
 ///
 /// A packed repartition topic has offsets that the sink rejects. Write its input to an ordinary topic.
 ///
@@ -58,8 +59,8 @@ use crate::sql;
 ///
 /// The checks have limits:
 ///
-/// - Migration 0004 adds the column for the topic ID, which the next write fills. Until then, a recreated topic that
-///   has grown past every stored offset looks like a replay, which the sink skips with a warning.
+/// - An offset from before migration 0004 has no topic ID until the sink next runs. If the topic was recreated in between
+///   and has grown past every stored offset, it looks like a replay, which the sink skips with a warning.
 /// - Offsets that were set by a tool, restored from their copy or committed by a version before 0.1.2 have no record of
 ///   the sink's writes. If they are ahead of the database, the sink can only warn. After restoring a database, always
 ///   use its offsets.
@@ -127,7 +128,7 @@ impl OffsetSink {
         let new = records.get(old..).unwrap_or_default();
         if !new.is_empty() {
             work(&transaction, new).await.map_err(InboxError::Work)?;
-            let topic_id = input.as_ref().and_then(|input| input.missing_topic_id(&stored));
+            let topic_id = input.as_ref().and_then(|input| input.topic_id.as_deref());
             let moved = self.advance(&transaction, (topic, partition), next, topic_id).await;
             moved.map_err(OutboxError::database("updating a sink's offset"))?;
             let committed = transaction.commit().await;
@@ -173,13 +174,9 @@ impl OffsetSink {
         next: i64,
         topic_id: Option<&str>,
     ) -> Result<u64, tokio_postgres::Error> {
-        let update = format!(
-            "update streams_sink_offset set next_offset = $4, updated_at = now(){} where sink = $1 and topic = $2 and partition = $3",
-            topic_id.map_or("", |_| ", topic_id = $5")
-        );
-        let mut parameters: Vec<&dyn sql::Parameter> = vec![&self.sink, &topic, &partition, &next];
-        parameters.extend(topic_id.as_ref().map(|id| id as &dyn sql::Parameter));
-        sql::execute(transaction, &update, &parameters).await
+        let update = "update streams_sink_offset set next_offset = $4, topic_id = coalesce(topic_id, $5), updated_at = now() \
+                      where sink = $1 and topic = $2 and partition = $3";
+        sql::execute_durably(transaction, update, &[&self.sink, &topic, &partition, &next, &topic_id]).await
     }
 }
 
@@ -188,24 +185,20 @@ struct Stored {
     partition: i32,
     next_offset: i64,
     topic_id: Option<String>,
-    /// Whether the table has the column `topic_id`, which migration 0004 adds.
-    has_id_column: bool,
     /// The time of the last write, in milliseconds since the Unix epoch.
     updated_ms: i64,
 }
 
 impl Stored {
-    const SELECT: &str = "select partition, next_offset, to_jsonb(stored) ->> 'topic_id', to_jsonb(stored) ? 'topic_id', \
-                          (extract(epoch from updated_at) * 1000)::bigint \
-                          from streams_sink_offset stored where sink = $1 and topic = $2";
+    const SELECT: &str = "select partition, next_offset, topic_id, (extract(epoch from updated_at) * 1000)::bigint \
+                          from streams_sink_offset where sink = $1 and topic = $2";
 
     fn of(row: &Row) -> Result<Self, tokio_postgres::Error> {
         Ok(Stored {
             partition: row.try_get(0)?,
             next_offset: row.try_get(1)?,
             topic_id: row.try_get(2)?,
-            has_id_column: row.try_get(3)?,
-            updated_ms: row.try_get(4)?,
+            updated_ms: row.try_get(3)?,
         })
     }
 

@@ -51,6 +51,23 @@ pub(crate) async fn execute(
     client.execute_typed(sql, &typed(parameters)).await
 }
 
+/// An expression that makes the transaction's commit wait until it is durable. Kafka's offsets or a call to a provider
+/// follow that commit, so a server crash must not undo it. `remote_apply` is the only stricter setting than `on`.
+pub(crate) const MAKE_DURABLE: &str = "set_config('synchronous_commit', \
+    case current_setting('synchronous_commit') when 'remote_apply' then 'remote_apply' else 'on' end, true)";
+
+/// Runs an `insert`, `update` or `delete` like [`execute`], and [makes its transaction durable](MAKE_DURABLE) in the same
+/// round trip, even if no row is affected.
+pub(crate) async fn execute_durably(
+    client: &impl GenericClient,
+    sql: &str,
+    parameters: &[&dyn Parameter],
+) -> Result<u64, Error> {
+    let sql = format!("with affected as ({sql} returning 1) select count(*), {MAKE_DURABLE} from affected");
+    let affected: i64 = query_one(client, &sql, parameters).await?.try_get(0)?;
+    Ok(affected.unsigned_abs())
+}
+
 pub(crate) async fn query(
     client: &impl GenericClient,
     sql: &str,

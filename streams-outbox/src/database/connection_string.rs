@@ -70,10 +70,9 @@ pub(super) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Re
     let quoted =
         |(key, value): (&String, &String)| format!("{key}='{}' ", value.replace('\\', r"\\").replace('\'', r"\'"));
     let config = parameters.iter().map(quoted).collect::<String>().parse();
-    Ok((
-        config.map_err(OutboxError::database("parsing the connection string"))?,
-        tls,
-    ))
+    let config = config.map_err(OutboxError::database("parsing the connection string"))?;
+    let tls = tls.for_hosts(&config);
+    Ok((config, tls))
 }
 
 /// Translates the parameters that the driver names differently or does not need.
@@ -267,8 +266,8 @@ mod tests {
     #[test]
     fn requiressl_yields_to_sslmode() {
         let mode = |text, variables: &[_]| parse_with(text, variables).unwrap().1.attempts().0;
-        assert_eq!(mode("host=a", &[("PGREQUIRESSL", "1")]), SslMode::Require);
-        assert_eq!(mode("host=a", &[("PGREQUIRESSL", "0")]), SslMode::Prefer);
+        assert_eq!(mode("host=localhost", &[("PGREQUIRESSL", "1")]), SslMode::Require);
+        assert_eq!(mode("host=localhost", &[("PGREQUIRESSL", "0")]), SslMode::Prefer);
         assert_eq!(
             mode("host=a sslmode=disable", &[("PGREQUIRESSL", "1")]),
             SslMode::Disable
@@ -277,6 +276,33 @@ mod tests {
             mode("host=a requiressl=1", &[("PGSSLMODE", "disable")]),
             SslMode::Require
         );
+    }
+
+    #[test]
+    fn only_hosts_that_are_not_local_are_verified_by_default() {
+        for (text, is_verified) in [
+            ("", false),
+            ("host=/run/db,LOCALHOST,127.0.0.2,::1,::ffff:127.0.0.1", false),
+            ("hostaddr=127.0.0.1", false),
+            ("postgresql://[::1]/shop", false),
+            ("host=db sslmode=prefer", false),
+            ("host=db", true),
+            ("host=db sslmode=''", true),
+            ("host=localhost.example", true),
+            ("host=localhost,db", true),
+            ("host=localhost hostaddr=192.0.2.1", true),
+            ("hostaddr=192.0.2.1", true),
+            ("postgresql://shop@192.0.2.1/shop", true),
+        ] {
+            let (_, tls) = parse_with(text, &[]).unwrap();
+            assert_eq!(tls.verifies_host(), is_verified, "{text}");
+            assert_eq!(tls.attempts() == (SslMode::Require, None), is_verified, "{text}");
+        }
+        let is_verified = |variables: &[_]| parse_with("", variables).unwrap().1.verifies_host();
+        assert!(is_verified(&[("PGHOST", "db")]));
+        assert!(!is_verified(&[("PGHOST", "db"), ("PGSSLMODE", "disable")]));
+        assert!(Tls::of(Config::new().host("db")).verifies_host());
+        assert!(!Tls::of(Config::new().host("localhost")).verifies_host());
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! libpq's TLS parameters.
 
 use std::error::Error;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
@@ -9,15 +10,20 @@ use openssl::ssl::{SslConnector, SslFiletype, SslMethod, SslVerifyMode, SslVersi
 use openssl::x509::store::{X509Lookup, X509StoreBuilder};
 use openssl::x509::verify::X509VerifyFlags;
 use postgres_openssl::MakeTlsConnector;
-use tokio_postgres::config::SslMode;
+use tokio_postgres::Config;
+use tokio_postgres::config::{Host, SslMode};
 
 use super::connection_string::Parameters;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Mode {
+    /// No `sslmode`, and only local hosts. It acts like `Prefer`.
+    #[default]
+    LocalDefault,
+    /// No `sslmode`, and a host that is not local. It acts like `VerifyFull`.
+    RemoteDefault,
     Disable,
     Allow,
-    #[default]
     Prefer,
     Require,
     VerifyCa,
@@ -31,6 +37,7 @@ const SYSTEM: &str = "system";
 pub(super) struct Tls {
     mode: Mode,
     root: PathBuf,
+    has_explicit_root: bool,
     revocations: PathBuf,
     revocation_directory: Option<String>,
     certificate: PathBuf,
@@ -41,11 +48,12 @@ pub(super) struct Tls {
 }
 
 impl Tls {
-    /// Returns the settings for a mode of the driver, whose `Require` verifies with the system's authorities.
-    pub(super) fn of(mode: SslMode) -> Self {
-        let (mode, root) = match mode {
+    /// Returns the settings for a configuration of the driver, whose `Require` verifies with the system's authorities.
+    pub(super) fn of(config: &Config) -> Self {
+        let (mode, root) = match config.get_ssl_mode() {
             SslMode::Disable => (Mode::Disable, ""),
-            SslMode::Prefer => (Mode::Prefer, ""),
+            // This is the driver's default.
+            SslMode::Prefer => (Mode::LocalDefault, ""),
             _ => (Mode::VerifyFull, SYSTEM),
         };
         Tls {
@@ -53,6 +61,19 @@ impl Tls {
             root: root.into(),
             ..Tls::default()
         }
+        .for_hosts(config)
+    }
+
+    /// Chooses the default mode, if no `sslmode` was given.
+    pub(super) fn for_hosts(mut self, config: &Config) -> Self {
+        let are_local = config.get_hosts().iter().all(is_local) && config.get_hostaddrs().iter().all(is_this_host);
+        if self.mode == Mode::LocalDefault && !are_local {
+            self.mode = Mode::RemoteDefault;
+            if !self.has_explicit_root && !self.root.is_file() {
+                self.root = SYSTEM.into();
+            }
+        }
+        self
     }
 
     /// Removes the TLS parameters from `parameters`. The default files are in `home`.
@@ -68,6 +89,7 @@ impl Tls {
         {
             return Err("`sslcrldir` must not contain NUL".to_owned());
         }
+        let has_explicit_root = parameters.contains_key("sslrootcert");
         let mut file = |key, default| {
             let default = || Some(Path::new(home?).join(".postgresql").join(default));
             parameters
@@ -83,7 +105,8 @@ impl Tls {
             (_, true) => return Err("`sslrootcert=system` needs `sslmode=verify-full`".to_owned()),
             (Some("disable"), _) => Mode::Disable,
             (Some("allow"), _) => Mode::Allow,
-            (Some("prefer") | None, _) => Mode::Prefer,
+            (Some("prefer"), _) => Mode::Prefer,
+            (None, _) => Mode::LocalDefault,
             (Some("require"), _) => Mode::Require,
             (Some("verify-ca"), _) => Mode::VerifyCa,
             _ => return Err("`sslmode` must be disable, allow, prefer, require, verify-ca or verify-full".to_owned()),
@@ -105,6 +128,7 @@ impl Tls {
             without_sni: parameters.remove("sslsni").is_some_and(|value| value == "0"),
             mode,
             root,
+            has_explicit_root,
             revocations,
             revocation_directory,
             certificate,
@@ -113,7 +137,11 @@ impl Tls {
     }
 
     pub(super) fn verifies_host(&self) -> bool {
-        self.mode == Mode::VerifyFull
+        matches!(self.mode, Mode::VerifyFull | Mode::RemoteDefault)
+    }
+
+    pub(super) fn verifies_by_default(&self) -> bool {
+        self.mode == Mode::RemoteDefault
     }
 
     /// Returns the driver's mode for the first attempt, and for a second one if the server rejects that.
@@ -121,8 +149,8 @@ impl Tls {
         match self.mode {
             Mode::Disable => (SslMode::Disable, None),
             Mode::Allow => (SslMode::Disable, Some(SslMode::Prefer)),
-            Mode::Prefer => (SslMode::Prefer, Some(SslMode::Disable)),
-            Mode::Require | Mode::VerifyCa | Mode::VerifyFull => (SslMode::Require, None),
+            Mode::Prefer | Mode::LocalDefault => (SslMode::Prefer, Some(SslMode::Disable)),
+            Mode::Require | Mode::VerifyCa | Mode::VerifyFull | Mode::RemoteDefault => (SslMode::Require, None),
         }
     }
 
@@ -140,7 +168,7 @@ impl Tls {
         } else if self.root.is_file() {
             tls.set_cert_store(self.revocation_store().map_err(failed("sslcrl"))?.build());
             tls.set_ca_file(&self.root).map_err(failed("sslrootcert"))?;
-        } else if matches!(self.mode, Mode::VerifyCa | Mode::VerifyFull) {
+        } else if self.mode == Mode::VerifyCa || self.verifies_host() {
             return Err(format!(
                 "the root certificate file `{}` does not exist; set `sslrootcert` to a file or to `system`",
                 self.root.display()
@@ -198,6 +226,16 @@ impl Tls {
         }
         Ok(store)
     }
+}
+
+/// Decides by the text alone, because the result of a name lookup can be forged.
+fn is_local(host: &Host) -> bool {
+    let Host::Tcp(name) = host else { return true };
+    name.eq_ignore_ascii_case("localhost") || name.parse().is_ok_and(|address| is_this_host(&address))
+}
+
+fn is_this_host(address: &IpAddr) -> bool {
+    address.to_canonical().is_loopback() || address.is_unspecified()
 }
 
 fn failed<E: Error>(what: &'static str) -> impl Fn(E) -> String {

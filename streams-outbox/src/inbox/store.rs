@@ -90,7 +90,7 @@ impl InboxStore for Transaction<'_> {
         // success, whereas this statement fails.
         let keep =
             "update streams_inbox set answer = $3 where consumer = $1 and event_id = $2 and $3::bytea is not null";
-        let kept = sql::execute(&*self, keep, &[&consumer, &event_id, &answer]).await;
+        let kept = sql::execute_durably(&*self, keep, &[&consumer, &event_id, &answer]).await;
         kept.map_err(OutboxError::database(COMMITTING))?;
         self.commit().await.map_err(OutboxError::database(COMMITTING))
     }

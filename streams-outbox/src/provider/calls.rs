@@ -309,10 +309,13 @@ impl<P: Provider> Calls<P> {
     /// Records an attempt. Returns whether it is the first with this key.
     async fn note(&self, client: &Client, key: &str, digest: &Fingerprint) -> Result<bool, CallError> {
         const NOTING: &str = "recording an attempt";
-        let note = "insert into streams_attempt (provider, idempotency_key, request_digest) values ($1, $2, sha256($3)) \
-                    on conflict (provider, idempotency_key) do update set attempts = streams_attempt.attempts + 1, updated_at = now() \
-                    where streams_attempt.request_digest in (sha256($3), sha256($4)) returning attempts";
-        let row = sql::query_opt(client, note, &[&self.name, &key, &digest.current, &digest.with_nulls]).await;
+        let note = format!(
+            "insert into streams_attempt (provider, idempotency_key, request_digest) values ($1, $2, sha256($3)) \
+             on conflict (provider, idempotency_key) do update set attempts = streams_attempt.attempts + 1, updated_at = now() \
+             where streams_attempt.request_digest in (sha256($3), sha256($4)) returning attempts, {}",
+            sql::MAKE_DURABLE
+        );
+        let row = sql::query_opt(client, &note, &[&self.name, &key, &digest.current, &digest.with_nulls]).await;
         let row = row.map_err(OutboxError::database(NOTING))?;
         // Another request may have taken the key since it was read.
         let row = row.ok_or_else(|| CallError::KeyReused(key.to_owned()))?;
@@ -330,7 +333,7 @@ impl<P: Provider> Calls<P> {
     ) -> Result<(), OutboxError> {
         let end = "update streams_attempt set status = $3, answer = $4, last_error = $5, updated_at = now() \
                    where provider = $1 and idempotency_key = $2 and status = 'open'";
-        let ended = sql::execute(client, end, &[&self.name, &key, &status, &answer, &error]).await;
+        let ended = sql::execute_durably(client, end, &[&self.name, &key, &status, &answer, &error]).await;
         ended
             .map(|_| ())
             .map_err(OutboxError::database("recording the result of an attempt"))

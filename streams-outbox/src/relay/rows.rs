@@ -260,7 +260,7 @@ async fn begin(client: &mut Client) -> SqlResult<Transaction<'_>> {
     // Claims must be durable: one that a server crash rolled back would be sent twice.
     let idle_limit = idle_limit(Duration::from_millis(STEP_LIMIT_MS));
     transaction
-        .batch_execute(&format!("set local synchronous_commit = on; set local {idle_limit}"))
+        .batch_execute(&format!("select {}; set local {idle_limit}", sql::MAKE_DURABLE))
         .await?;
     Ok(transaction)
 }

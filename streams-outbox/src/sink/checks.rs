@@ -15,6 +15,7 @@ use streams_core::external::{self, SinkCluster, SinkMark};
 use streams_core::record::GroupOffset;
 use tokio::time::Instant;
 use tokio_postgres::Client;
+use tokio_postgres::error::SqlState;
 
 use super::Stored;
 use crate::blocking::TARGET;
@@ -43,7 +44,7 @@ thread_local! {
 /// What a stream thread knows about the partition of a write.
 pub(super) struct Input {
     at: TopicPartition,
-    topic_id: Option<String>,
+    pub(super) topic_id: Option<String>,
     /// The least offset that the database must have.
     expected: i64,
     uses_marks: bool,
@@ -52,13 +53,6 @@ pub(super) struct Input {
 impl Input {
     pub(super) fn contradicts(&self, stored: &Stored) -> bool {
         stored.next_offset < self.expected || stored.is_of_another_topic(self.topic_id.as_deref())
-    }
-
-    /// Returns the topic's id if `stored` can hold it and does not yet.
-    pub(super) fn missing_topic_id(&self, stored: &Stored) -> Option<&str> {
-        self.topic_id
-            .as_deref()
-            .filter(|_| stored.has_id_column && stored.topic_id.is_none())
     }
 
     /// Notes that the database has the records below `next_offset`.
@@ -175,7 +169,16 @@ impl Checks<'_> {
             .collect();
         let rows = sql::query(client, Stored::SELECT, &[&self.sink, &self.topic]).await;
         let stored = rows.and_then(|rows| rows.iter().map(Stored::of).collect::<Result<Vec<_>, _>>());
-        let stored = stored.map_err(OutboxError::database(READING))?;
+        let stored = match stored {
+            Err(error) if error.code() == Some(&SqlState::UNDEFINED_COLUMN) => {
+                return Err(self.mismatch(
+                    "migration 0004_sink_topic_id is missing, so a recreated topic would look like a replay. Apply it as the \
+                     owner of `streams_sink_offset`, with `Database::migrate` or from `streams-outbox/migrations`"
+                        .to_owned(),
+                ));
+            }
+            stored => stored.map_err(OutboxError::database(READING))?,
+        };
         let topic_id = self.check_topic(&stored, writing)?;
         self.check_generations(&stored, &committed)?;
         if self.has_one_database() {
@@ -184,7 +187,7 @@ impl Checks<'_> {
         if is_first {
             self.warn_of_missing_evidence(&stored, &committed);
         }
-        if topic_id.is_some() && stored.iter().any(|row| row.has_id_column && row.topic_id.is_none()) {
+        if topic_id.is_some() && stored.iter().any(|row| row.topic_id.is_none()) {
             let adopt = "update streams_sink_offset set topic_id = $3 where (sink, topic, partition) in ( \
                          select sink, topic, partition from streams_sink_offset \
                          where sink = $1 and topic = $2 and topic_id is null for update skip locked)";
@@ -213,10 +216,9 @@ impl Checks<'_> {
         });
         if let Some(row) = stored.iter().find(|row| row.is_of_another_topic(id.as_deref())) {
             let (old, new) = (row.topic_id.as_deref().unwrap_or_default(), id.unwrap_or_default());
-            return Err(self.recreated(
-                row,
-                &format!("its offsets belong to topic id {old}, but the topic has id {new}"),
-            ));
+            return Err(self.recreated(&format!(
+                "its offsets belong to topic id {old}, but the topic has id {new}"
+            )));
         }
         // Rows with the right id are left out, so that another partition without a leader does not block this one.
         let is_doubtful = |row: &&Stored| id.is_none() || row.topic_id.is_none() || writing == Some(row.partition);
@@ -236,7 +238,7 @@ impl Checks<'_> {
             if row.next_offset > end {
                 let (partition, next) = (row.partition, row.next_offset);
                 let found = format!("it has written partition {partition} up to offset {next}, but that ends at {end}");
-                return Err(self.recreated(row, &found));
+                return Err(self.recreated(&found));
             }
         }
         Ok(id)
@@ -251,13 +253,13 @@ impl Checks<'_> {
             let offset = committed.iter().find(|offset| offset.partition == row.partition);
             let marks = offset.and_then(|offset| RestoreMarks::of(&CommitMetadata::decode(&offset.metadata).ok()?));
             if marks.is_some_and(|marks| row.updated_ms < marks.generation) {
-                return Err(self.recreated(row, "its offsets are from before the restore of a savepoint"));
+                return Err(self.recreated("its offsets are from before the restore of a savepoint"));
             }
         }
         Ok(())
     }
 
-    fn recreated(&self, row: &Stored, found: &str) -> OutboxError {
+    fn recreated(&self, found: &str) -> OutboxError {
         let rows = format!(
             "where sink = '{}' and topic = '{}'",
             self.sink.replace('\'', "''"),
@@ -267,8 +269,7 @@ impl Checks<'_> {
             "{found}. The topic was recreated or truncated, or this is another cluster, so new records would be skipped as \
              already written. If all its records are new, run `delete from streams_sink_offset {rows}` and start again. \
              Otherwise set `next_offset` in those rows to each partition's first unwritten offset, `updated_at` to \
-             `now()`{}",
-            if row.has_id_column { ", and `topic_id` to null" } else { "" }
+             `now()`, and `topic_id` to null"
         ))
     }
 
@@ -307,13 +308,6 @@ impl Checks<'_> {
 
     fn warn_of_missing_evidence(&self, stored: &[Stored], committed: &[GroupOffset]) {
         let (sink, topic) = (self.sink, self.topic);
-        if stored.iter().any(|row| !row.has_id_column) {
-            tracing::warn!(
-                sink,
-                topic,
-                "migration 0004 is missing, so the sink detects a recreated topic only while it is shorter than the old one"
-            );
-        }
         if committed.is_empty() && stored.iter().any(|row| row.topic_id.is_none() && row.next_offset > 0) {
             tracing::warn!(
                 sink,

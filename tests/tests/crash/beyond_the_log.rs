@@ -1,6 +1,10 @@
 //! Effects outside Kafka, on a real PostgreSQL: work that crashes around its commit, a sink that reads everything
 //! twice, and a provider that charges but does not respond.
 
+#[path = "beyond_the_log/durability.rs"]
+mod durability;
+#[path = "beyond_the_log/privileges.rs"]
+mod privileges;
 #[path = "beyond_the_log/sink.rs"]
 mod sink;
 

@@ -137,6 +137,45 @@ fn tls_parameters_behave_as_in_libpq() {
     assert_eq!(select(&uri, "show application_name").unwrap(), "a@b 'c");
 }
 
+/// `hostaddr` leads each name to the loopback address.
+#[test]
+fn a_host_that_is_not_local_is_verified_by_default() {
+    let authority = Authority::new("databases");
+    let identity = authority.issue("server", &["db.invalid"]);
+    let files = [&authority.pem(), &identity.certificate, &identity.key].map(|pem| file(pem));
+    let [root, certificate, key] = files.each_ref().map(path);
+    let start = |ssl: &str| {
+        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let server = Postgres::start_with(&[
+            format!("port={port}"),
+            "listen_addresses=127.0.0.1".to_owned(),
+            format!("ssl={ssl}"),
+            format!("ssl_cert_file={certificate}"),
+            format!("ssl_key_file={key}"),
+        ]);
+        (server, format!("hostaddr=127.0.0.1 port={port} user=postgres"))
+    };
+    let ((_first, tls), (_second, plain)) = (start("on"), start("off"));
+    for (connection, expected) in [
+        (format!("{tls} host=db.invalid sslrootcert={root}"), "true"),
+        (format!("{tls} host=db.invalid"), "certificate verify failed"),
+        (format!("{tls} host=db.invalid"), "Set `sslrootcert`"),
+        (
+            format!("{tls} host=other.invalid sslrootcert={root}"),
+            "hostname mismatch",
+        ),
+        (format!("{tls} host=localhost"), "true"),
+        (format!("{plain} host=db.invalid"), "or `sslmode=disable`"),
+        (format!("{plain} host=db.invalid sslmode=disable"), "false"),
+        (format!("{plain} host=db.invalid sslmode=prefer"), "false"),
+        (format!("{plain} host=localhost"), "false"),
+    ] {
+        let is_encrypted = "select ssl::text from pg_stat_ssl where pid = pg_backend_pid()";
+        let (Ok(result) | Err(result)) = select(&connection, is_encrypted);
+        assert!(result.contains(expected), "{connection}: {result}");
+    }
+}
+
 #[test]
 fn outbox_works_through_a_transaction_pooler_without_session_state() {
     let server = postgres();

@@ -160,6 +160,11 @@ impl Export {
         self.id = unique("export");
     }
 
+    /// Leaves the offsets as migration 0004 does.
+    fn forget_topic_ids(&self) {
+        self.sql("update streams_sink_offset set topic_id = null");
+    }
+
     /// Runs the SQL statement that an error advises.
     fn delete_offsets_as_advised(&self, error: &str) {
         assert!(error.contains("recreated"), "{error}");
@@ -230,9 +235,10 @@ fn a_recreated_topic_stops_the_sink_even_if_it_is_longer() {
 #[test]
 fn renumbered_offsets_stop_a_sink_without_topic_ids() {
     let server = postgres();
-    let mut export = Export::new(&server, 3);
+    let mut export = Export::new(&server, MIGRATIONS.len());
     export.send(0, 0..5);
     export.run().unwrap();
+    export.forget_topic_ids();
     export.move_to_new_cluster();
     export.send(0, 5..25);
     let now_ms = i64::try_from(std::time::UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap();
@@ -257,24 +263,32 @@ fn renumbered_offsets_stop_a_sink_without_topic_ids() {
 }
 
 #[test]
-fn a_database_with_three_migrations_is_checked_and_can_be_upgraded() {
+fn a_missing_migration_stops_the_sink() {
     let server = postgres();
-    let mut export = Export::new(&server, 3);
+    let export = Export::new(&server, 3);
+    export.send(0, 0..10);
+    let error = export.run().unwrap_err();
+    assert!(error.contains("migration 0004"), "{error}");
+    super::now(Database::new(&export.connection).unwrap().migrate()).unwrap();
+    export.run().unwrap();
+    assert_eq!(export.numbers(), Vec::from_iter(0..10));
+}
+
+#[test]
+fn offsets_without_topic_ids_are_checked_and_get_them() {
+    let server = postgres();
+    let mut export = Export::new(&server, MIGRATIONS.len());
     export.send(0, 0..18);
     export.send(1, 18..20);
     export.run().unwrap();
+    export.forget_topic_ids();
     export.move_to_new_cluster();
     // Only partition 0 shows the change, but partition 1 must not skip records either.
     export.send(1, 20..30);
     export.delete_offsets_as_advised(&export.run().unwrap_err());
     export.run().unwrap();
 
-    let role = unique("user").replace('-', "_");
-    export.sql(&format!("create role {role} login; grant all on schema public to {role}; grant all on all tables in schema public to {role}"));
-    for user in [&role, "postgres"] {
-        let database = Database::new(&format!("{} user={user}", export.connection)).unwrap();
-        super::now(database.migrate()).unwrap();
-    }
+    export.forget_topic_ids();
     // A replay is skipped, and stores the topic's id.
     export.id = unique("export");
     export.run().unwrap();
@@ -287,7 +301,7 @@ fn a_database_with_three_migrations_is_checked_and_can_be_upgraded() {
 #[test]
 fn a_restore_of_any_partition_stops_the_sink() {
     let server = postgres();
-    let export = Export::new(&server, 3);
+    let export = Export::new(&server, MIGRATIONS.len());
     export.send(0, 0..10);
     export.send(1, 10..20);
     export.run().unwrap();
