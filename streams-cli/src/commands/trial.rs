@@ -15,7 +15,8 @@ use crate::table::table;
 /// Tries the cluster with a small temporary application, and reports what works
 ///
 /// It uses the application's settings, but its own id, topics, transactions, state and savepoints. It takes up to a minute,
-/// and then removes what it has created. Exits with 1 if a step fails or something is left.
+/// and then removes what it has created. Exits with 1 if a step fails, an essential step is denied or
+/// something is left.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   billing streams trial --bootstrap kafka:9092")]
@@ -75,14 +76,14 @@ pub(crate) fn run(
     let prefix = args.prefix.as_deref().unwrap_or(&config.application_id);
     let temporary = Temporary::new(prefix, &config, topology).map_err(Failure::of)?;
     console.err(format!("Running {}.", temporary.config.application_id));
-    let mut outcomes = run_steps(&temporary);
+    let (mut outcomes, obstacle) = run_steps(&temporary);
     let left = temporary.remove_all().err().map(|error| error.to_string());
-    let is_fine = left.is_none() && !temporary.is_interrupted();
+    let is_fine = left.is_none() && obstacle.is_none() && !temporary.is_interrupted();
     let is_fine = is_fine && outcomes.iter().all(|outcome| outcome.result != Verdict::Fails);
     outcomes.push(Outcome {
         step: "clean-up",
         result: if left.is_some() { Verdict::Fails } else { Verdict::Works },
-        details: Vec::from_iter(left),
+        details: left.map(|error| with_grants(error, &temporary)).unwrap_or_default(),
     });
     let mut rows = Vec::new();
     for outcome in &outcomes {
@@ -94,7 +95,8 @@ pub(crate) fn run(
     Report::of(&outcomes, table(["STEP", "RESULT", "DETAILS"], &rows), is_fine)
 }
 
-fn run_steps(temporary: &Temporary) -> Vec<Outcome> {
+/// Also returns the essential step that did not work, if any.
+fn run_steps(temporary: &Temporary) -> (Vec<Outcome>, Option<&'static str>) {
     let (mut steps, mut outcomes, mut obstacle) = (Steps::new(temporary), Vec::new(), None::<&str>);
     for step in &STEPS {
         let untested = |reason: String| (Verdict::Untested, vec![reason]);
@@ -112,7 +114,9 @@ fn run_steps(temporary: &Temporary) -> Vec<Outcome> {
             match result.map_err(|error| error.to_string()) {
                 Ok(limits) if limits.is_empty() => (Verdict::Works, limits),
                 Ok(limits) => (Verdict::Degrades, limits),
-                Err(error) if is_denial(&error) || temporary.is_interrupted() => untested(error),
+                Err(error) if is_denial(&error) || temporary.is_interrupted() => {
+                    (Verdict::Untested, with_grants(error, temporary))
+                }
                 Err(error) => (Verdict::Fails, vec![error]),
             }
         };
@@ -122,7 +126,20 @@ fn run_steps(temporary: &Temporary) -> Vec<Outcome> {
             details,
         });
     }
-    outcomes
+    (outcomes, obstacle)
+}
+
+/// Replaces the remedy of a denial. It names a resource of this trial, which the next one does not use.
+fn with_grants(error: String, temporary: &Temporary) -> Vec<String> {
+    if !is_denial(&error) {
+        return vec![error];
+    }
+    let cause = error.split_once("; grant ").map_or(&*error, |(cause, _)| cause);
+    let mut details = vec![format!("{cause}; grant these permissions, which cover every trial:")];
+    for permission in temporary.permissions() {
+        details.push(permission.command(&temporary.config.bootstrap_servers, "User:NAME"));
+    }
+    details
 }
 
 /// The errors come from several clients, which share only the brokers' wording.

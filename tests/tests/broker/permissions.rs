@@ -187,23 +187,3 @@ fn denied_internal_topic_creation_stops_with_a_clear_error() {
     let error = wait_error(&app.start());
     assert_names(&error, &[&app.changelog("c"), "Create"]);
 }
-
-#[test]
-fn a_trial_reports_a_denied_step_as_untested() {
-    let (kafka, id) = (strict_broker(), unique("tried"));
-    deny(kafka.bootstrap(), Resource::Topic, &id, Operation::Create);
-    settle(kafka);
-    let builder = streams_dsl::StreamsBuilder::new();
-    builder.stream::<String, String>("in").to("out");
-    let config = streams_dsl::StreamsConfig::new(&id, kafka.bootstrap());
-    let printed = streams_cli::ask(
-        ["trial", "--output", "json"],
-        Some((&config, &builder.build().unwrap())),
-    );
-    let steps: serde_json::Value = serde_json::from_str(&printed.out).unwrap();
-    assert_eq!(
-        (printed.exit_code, &steps[1]["step"], &steps[1]["result"]),
-        (0, &"topics".into(), &"untested".into()),
-        "{printed:?}"
-    );
-}

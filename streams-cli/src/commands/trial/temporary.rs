@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use streams_core::config::ClientIds;
+use streams_core::inspect::{Permission, Resource};
 use streams_core::kafka::StopSignals;
 use streams_core::kafka::admin::AdminClient;
 use streams_core::kafka::group::{EmptyGroupOutcome, delete_group};
@@ -112,6 +113,24 @@ impl Temporary {
 
     pub(super) fn client(&self, properties: Vec<(String, String)>) -> ClientProperties {
         ClientProperties::new(properties, self.config.oauthbearer_token_callback())
+    }
+
+    /// Returns the permissions that all trials with this prefix need.
+    pub(super) fn permissions(&self) -> [Permission; 3] {
+        let on = |resource, operations: &[&'static str]| Permission {
+            resource,
+            name: self.stem.clone(),
+            is_prefix: true,
+            operations: operations.iter().copied().collect(),
+        };
+        [
+            on(
+                Resource::Topic,
+                &["Create", "Delete", "DescribeConfigs", "Read", "Write"],
+            ),
+            on(Resource::Group, &["Delete", "Read"]),
+            on(Resource::TransactionalId, &["Write"]),
+        ]
     }
 
     /// Removes this trial, and those that were killed before they could do so.

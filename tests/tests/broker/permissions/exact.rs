@@ -236,3 +236,32 @@ fn refused_purge(app: &Local) -> String {
         .unwrap_err()
         .to_string()
 }
+
+#[test]
+fn a_denied_trial_fails_and_prints_the_permissions_for_the_next() {
+    let (id, address) = (unique("tried"), address());
+    let named = [("application.id", id.as_str()), ("bootstrap.servers", &address)];
+    let config = StreamsConfig::from_properties(named.into_iter().chain(LOGIN)).unwrap();
+    let builder = StreamsBuilder::new();
+    topology(&builder, "in", "out");
+    let topology = builder.build().unwrap();
+    let trial = || streams_cli::ask(["trial"], Some((&config, &topology)));
+
+    let denied = trial();
+    assert!(denied.exit_code == 1 && denied.out.contains("untested"), "{denied:?}");
+    let commands = denied.out.replace("User:NAME", "User:app");
+    let commands = commands.lines().filter(|line| line.contains("kafka-acls.sh"));
+    let rules: Vec<Rule> = commands.flat_map(Rule::of_command).collect();
+    assert!(
+        rules.iter().all(|rule| rule.name == format!("{id}-trial-")),
+        "{denied:?}"
+    );
+    create(strict_broker().bootstrap(), &rules);
+    settle(strict_broker());
+    let granted = trial();
+    assert_eq!(
+        (granted.exit_code, granted.out.matches(" works").count()),
+        (0, 9),
+        "{granted:?}"
+    );
+}
