@@ -158,6 +158,34 @@ fn streams_new_fills_in_every_template_and_rejects_bad_input() {
     assert_eq!(fs::read_to_string(project.join("README.md")).unwrap(), "mine");
 }
 
+/// Builds an overflowing total with `--release`, in a project that has the profiles of `manifest` and no dependencies.
+pub(crate) fn assert_release_checks_overflow(manifest: &Path) {
+    let (manifest, project) = (fs::read_to_string(manifest).unwrap(), TempDir::new().unwrap());
+    let profiles = manifest.find("\n[profile.").map_or("", |start| &manifest[start..]);
+    let package = format!("[package]\nname = \"total\"\nedition = \"2024\"\n{profiles}");
+    fs::write(project.path().join("Cargo.toml"), package).unwrap();
+    fs::create_dir(project.path().join("src")).unwrap();
+    let main = r#"fn main() { println!("{}", std::hint::black_box(u64::MAX) + 1) }"#;
+    fs::write(project.path().join("src/main.rs"), main).unwrap();
+    let mut cargo = Command::new("cargo");
+    cargo.args(["run", "--release", "--target-dir", "target"]);
+    // Link-time optimization would take most of the time.
+    cargo.env("CARGO_PROFILE_RELEASE_LTO", "false");
+    let output = cargo.current_dir(&project).output().unwrap();
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(error.contains("attempt to add with overflow"), "{output:?}");
+}
+
+#[test]
+fn a_generated_service_checks_overflow_in_release_builds() {
+    let parent = TempDir::new().unwrap();
+    for (name, flags) in [("totals", &[][..]), ("billing", &["--metering"])] {
+        let project = parent.path().join(name);
+        assert_eq!(new(name, &project, flags).exit_code, 0);
+        assert_release_checks_overflow(&project.join("Cargo.toml"));
+    }
+}
+
 #[test]
 fn a_generated_service_is_compact_and_switches_at_half() {
     let parent = TempDir::new().unwrap();

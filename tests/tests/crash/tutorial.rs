@@ -156,6 +156,17 @@ fn slow_the_project_builds_from_an_empty_directory_without_cpp() {
     bill_the_files(&project, shell_without_cpp);
 }
 
+#[test]
+fn both_tutorials_check_overflow_in_release_builds() {
+    for (tutorial, project) in [("tutorial", "billing"), ("dsl-tutorial", "invoices")] {
+        let [create] = blocks_of(&format!("docs/guide/src/{tutorial}.md"), 1);
+        let parent = tempfile::tempdir().unwrap();
+        // This comments out the dependencies.
+        create_project(parent.path(), &create.replace("cargo add", "#"));
+        shipping::assert_release_checks_overflow(&parent.path().join(project).join("Cargo.toml"));
+    }
+}
+
 fn shell_without_cpp(script: &str) -> Command {
     let mut shell = shipping::command("sh");
     shell.args(["-ec", script]).envs([("CC", "false"), ("CXX", "false")]);
