@@ -276,3 +276,24 @@ fn any_number_of_bad_records_for_dynamic_topics_is_dropped() {
     stop(&streams);
     assert_eq!((app.records("out").len(), app.records("dead").len()), (MANY, MANY));
 }
+
+/// A topic that accepts no age at all stands in for a wrong clock.
+#[test]
+fn a_first_start_whose_time_is_rejected_names_the_clock() {
+    let app = with_topics(Local::without_topics("wrong-clock", copy), &[]);
+    let history = format!("{}-topology-history", app.id);
+    let configs = [("retention.ms", "-1"), (BEFORE_MAX, "0")];
+    app.kafka().create_topic(&history, 1, &configs).unwrap();
+    let app = app.with_protocol("classic");
+    let streams = app.instance_at(app.state.path());
+    streams.enable_rolling_deploys().unwrap();
+    let error = match streams.start() {
+        Ok(()) => wait_error(&streams),
+        Err(error) => error.to_string(),
+    };
+    assert!(
+        error.contains(&history) && error.contains("This host's clock reads 20"),
+        "{error}"
+    );
+    assert!(!error.contains("again"), "{error}");
+}

@@ -1,8 +1,10 @@
 //! Copies records to a topic and confirms their delivery.
 
 use super::{Clients, UpgradeError, WRITE_LIMIT_MS};
+use crate::kafka::clock::Clock;
 use crate::kafka::producer::TransactionalProducer;
 use crate::output::OutputBuffer;
+use crate::topics::limits::INVALID_TIMESTAMP;
 
 /// The number of bytes that are sent together.
 const COPY_BYTES: usize = 8 << 20;
@@ -70,6 +72,12 @@ impl<'a> Copier<'a> {
             .flush(WRITE_LIMIT_MS)
             .map_err(|error| self.failed(error))?;
         let reports = self.producer.reports(self.epoch);
+        if let Some(failure) = reports.failed.iter().find(|failure| failure.name == INVALID_TIMESTAMP) {
+            return Err(UpgradeError::Timestamp {
+                topic: failure.topic.clone(),
+                now: jiff::Timestamp::from_millisecond(Clock::new().now_ms()).unwrap_or_default(),
+            });
+        }
         if reports.acked != self.records {
             let first = reports.cause().map(ToString::to_string).unwrap_or_default();
             return Err(self.failed(format!(

@@ -126,6 +126,18 @@ pub enum UpgradeError {
         /// The cause.
         reason: String,
     },
+    /// A topic does not accept a record's timestamp.
+    #[error(
+        "topic {topic} rejected a record because its timestamp is too far from the broker's clock (INVALID_TIMESTAMP). This \
+         host's clock reads {now:.0}; correct it or the broker's if one is wrong. Otherwise raise the topic's \
+         message.timestamp.after.max.ms or message.timestamp.before.max.ms"
+    )]
+    Timestamp {
+        /// The topic that is written.
+        topic: String,
+        /// The time on this host.
+        now: jiff::Timestamp,
+    },
     /// The brokers do not reflect a topic's creation or deletion.
     #[error(
         "topic {topic}: {reason}. Make sure that no client uses it and that all brokers are in sync with the \
