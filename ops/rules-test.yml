@@ -16,7 +16,9 @@ tests:
         eval_time: 2m
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 5m
-        exp_samples: [{ labels: '{alertname="KafkaStreamsFailed", job="ill"}', value: 1 }]
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsFailed", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsNotRunning", job="ill"}', value: 1 }
     alert_rule_test:
       - alertname: KafkaStreamsFailed
         eval_time: 5m
@@ -26,6 +28,113 @@ tests:
               summary: ill on a has stopped with an error
               description: The state is 6 (5 pending error, 6 error). The last ERROR line of its log gives the cause and the remedy. No committed work is lost.
               runbook_url: docs/guide/src/runbooks.md#the-application-stopped
+
+  - name: an instance that exits while another runs
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2 2 stale' }
+      - { series: 'up{job="ill", instance="a"}', values: '1 1 0x20' }
+      - { series: 'kafka_streams_client_state{job="ill", instance="b"}', values: '2x22' }
+      - { series: 'up{job="ill", instance="b"}', values: '1x22' }
+      # A restart takes two minutes.
+      - { series: 'kafka_streams_client_state{job="well", instance="c"}', values: '2 2 stale _ 1 2x17' }
+      - { series: 'up{job="well", instance="c"}', values: '1 1 0 0 1x18' }
+      - { series: 'kafka_streams_thread_poll_total{job="well", instance="c", thread_id="c-1"}', values: '900 1500 stale _ 10+600x18' }
+      # This job is not a streams application.
+      - { series: 'up{job="other", instance="d"}', values: '0x22' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsInstanceDown", job="ill"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsInstanceDown", job="ill"}', value: 1 }]
+
+  - name: a replacement that exits before its first scrape
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2 2 stale' }
+      - { series: 'up{job="ill", instance="a"}', values: '1 1 stale' }
+      - { series: 'up{job="ill", instance="b"}', values: '_ _ 0x1500' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsInstanceDown", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsNotRunning", job="ill"}', value: 1 }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples: [{ labels: '{alertname="KafkaStreamsInstanceDown", job="ill"}', value: 1 }]
+
+  - name: targets that service discovery removes
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2 2 stale' }
+      - { series: 'up{job="ill", instance="a"}', values: '1 1 stale' }
+      # A scale-in, whose target is removed after two minutes.
+      - { series: 'kafka_streams_client_state{job="well", instance="b"}', values: '2 2 stale' }
+      - { series: 'up{job="well", instance="b"}', values: '1 1 0 0 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="c"}', values: '2x60' }
+      - { series: 'up{job="well", instance="c"}', values: '1x60' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsNotRunning", job="ill"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{ labels: '{alertname="KafkaStreamsNotRunning", job="ill"}', value: 1 }]
+
+  - name: a crash loop whose instance responds to every scrape
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2 1 2 1 2 1 2 2x20' }
+      - { series: 'up{job="ill", instance="a"}', values: '1x27' }
+      - { series: 'kafka_streams_thread_poll_total{job="ill", instance="a", thread_id="a-1"}', values: '900 10 600 20 500 30+600x22' }
+      # A deploy and its rollback.
+      - { series: 'kafka_streams_client_state{job="well", instance="b"}', values: '2 1 2 1 2x23' }
+      - { series: 'kafka_streams_thread_poll_total{job="well", instance="b", thread_id="b-1"}', values: '900 10 600 20+600x24' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsCrashLoop", job="ill"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+
+  - name: a crash loop with a new address at each start
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2x19 stale' }
+      - { series: 'kafka_streams_client_state{job="ill", instance="b"}', values: '_x20 1 stale' }
+      - { series: 'kafka_streams_client_state{job="ill", instance="c"}', values: '_x21 2 stale' }
+      - { series: 'kafka_streams_client_state{job="ill", instance="d"}', values: '_x22 1 stale' }
+      - { series: 'kafka_streams_client_state{job="ill", instance="e"}', values: '_x23 2x20' }
+      # A deploy and its rollback replace three instances twice.
+      - { series: 'kafka_streams_client_state{job="well", instance="old-1"}', values: '2x18 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="old-2"}', values: '2x19 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="old-3"}', values: '2x20 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="new-1"}', values: '_x19 2x2 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="new-2"}', values: '_x20 2x2 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="new-3"}', values: '_x21 2x2 stale' }
+      - { series: 'kafka_streams_client_state{job="well", instance="back-1"}', values: '_x22 2x20' }
+      - { series: 'kafka_streams_client_state{job="well", instance="back-2"}', values: '_x23 2x20' }
+      - { series: 'kafka_streams_client_state{job="well", instance="back-3"}', values: '_x24 2x20' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 23m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsCrashLoop", job="ill"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 26m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsCrashLoop", job="ill"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
 
   - name: an instance that has exited after a torn commit
     interval: 1m
@@ -299,6 +408,19 @@ tests:
           - { labels: '{alertname="KafkaStreamsInputSkipped", job="ill"}', value: 1 }
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 35m
+
+  - name: an input with required history gets a finite retention
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_inputs_at_risk{job="ill", instance="a"}', values: '0x5 1x5' }
+      - { series: 'kafka_streams_inputs_at_risk{job="well", instance="b"}', values: '0x11' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsHistoryAtRisk", job="ill"}', value: 1 }
 
   - name: drops of a task that is scraped once and then moves away
     interval: 1m

@@ -15,6 +15,46 @@ groups:
           description: "The state is {{ $value }} (5 pending error, 6 error). The last ERROR line of its log gives the cause and the remedy. No committed work is lost."
           runbook_url: docs/guide/src/runbooks.md#the-application-stopped
 
+      # `App` exits after an error, usually before the next scrape. The next three rules detect that without its state.
+      - alert: KafkaStreamsInstanceDown
+        # It matches by job, because a new instance may exit before its first scrape. The alert keeps itself active after that day.
+        expr: |
+          up == 0
+          and on (job) (last_over_time(kafka_streams_client_state[1d]) or ALERTS{alertname="KafkaStreamsInstanceDown"})
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} on {{ $labels.instance }} is down"
+          description: "It has not responded to scrapes for three minutes. If it has exited, the last line of its log gives the cause and the remedy."
+          runbook_url: docs/guide/src/runbooks.md#the-application-stopped
+
+      - alert: KafkaStreamsNotRunning
+        # Service discovery may have removed the targets, which leaves no `up`. So this ends after a day, as for a deleted application.
+        expr: |
+          group by (job) (last_over_time(kafka_streams_client_state[1d]))
+          unless on (job) (kafka_streams_client_state == 1 or kafka_streams_client_state == 2)
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} has no running instance"
+          description: "Nothing is processed, and its other alerts cannot fire. If you have stopped it on purpose, silence this alert for a day."
+          runbook_url: docs/guide/src/runbooks.md#the-application-stopped
+
+      - alert: KafkaStreamsCrashLoop
+        # An instance has restarted three times. Or, where each start has a new address, more instances have come and gone than a
+        # deploy and its rollback explain.
+        expr: |
+          max by (job) (resets(kafka_streams_thread_poll_total[15m])) >= 3
+          or count by (job) (
+            last_over_time(kafka_streams_client_state[15m]) unless kafka_streams_client_state unless kafka_streams_client_state offset 15m
+          ) > 1 + max_over_time(count by (job) (kafka_streams_client_state)[15m:15s])
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} keeps restarting"
+          description: "It has restarted at least {{ $value }} times in 15 minutes. The last line of the previous process's log gives the cause and the remedy."
+          runbook_url: docs/guide/src/runbooks.md#the-application-stopped
+
       - alert: KafkaStreamsTornCommit
         # The instance exits, so its last sample must count for a while.
         expr: max by (job, transaction) (max_over_time(kafka_streams_torn_commit[10m])) > 0
@@ -296,8 +336,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} skipped input that was no longer in its topic"
-          description: "{{ $value | humanize }} offsets were deleted before they were read, and auto.offset.reset moved past them. The log gives the partition and the offsets."
+          description: "{{ $value | humanize }} offsets were deleted before they were read, and the application moved past them. The log gives the partition and the offsets."
           runbook_url: docs/guide/src/runbooks.md#skipped-input
+
+      - alert: KafkaStreamsHistoryAtRisk
+        expr: max by (job) (kafka_streams_inputs_at_risk) > 0
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} can lose input that it must keep"
+          description: "Retention or compaction can remove records of {{ $value }} input(s) whose whole history a replay needs. `doctor` prints the command that prevents it."
+          runbook_url: docs/guide/src/runbooks.md#history-at-risk
 
       # State
       - alert: KafkaStreamsRestoreSlow

@@ -9,11 +9,13 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 use std::time::Duration;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use streams_testkit::{ChildApp, RunningApp};
 
 const START_LIMIT: Duration = Duration::from_secs(60);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
+/// The file from which Prometheus discovers further targets.
+const DISCOVERED: &str = "targets.json";
 
 /// Runs `promtool` in the `ops` directory.
 ///
@@ -31,7 +33,7 @@ pub fn promtool(args: &[&str]) -> Output {
 pub struct Prometheus {
     address: String,
     _process: RunningApp,
-    _folder: tempfile::TempDir,
+    folder: tempfile::TempDir,
 }
 
 impl Prometheus {
@@ -42,7 +44,7 @@ impl Prometheus {
     pub fn start(targets: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap_or_else(|error| panic!("{error}"));
         let config = format!(
-            "global: {{ scrape_interval: 1s, evaluation_interval: 1s }}\nrule_files: ['{}']\nscrape_configs:\n  - job_name: billing\n    static_configs: [{{ targets: {targets:?} }}]\n",
+            "global: {{ scrape_interval: 1s, evaluation_interval: 1s }}\nrule_files: ['{}']\nscrape_configs:\n  - job_name: billing\n    static_configs: [{{ targets: {targets:?} }}]\n    file_sd_configs: [{{ files: [{DISCOVERED}] }}]\n",
             crate::project_file("ops/rules.yml").display()
         );
         let file = folder.path().join("prometheus.yml");
@@ -63,8 +65,19 @@ impl Prometheus {
         Prometheus {
             address,
             _process: process,
-            _folder: folder,
+            folder,
         }
+    }
+
+    /// Replaces the targets of service discovery, each given as its job and its `host:port`.
+    ///
+    /// # Panics
+    /// If their file cannot be written.
+    pub fn discover(&self, targets: &[(&str, String)]) {
+        let group = |(job, address): &(&str, String)| json!({"targets": [address], "labels": {"job": job}});
+        let groups = Value::from_iter(targets.iter().map(group));
+        std::fs::write(self.folder.path().join(DISCOVERED), groups.to_string())
+            .unwrap_or_else(|error| panic!("{error}"));
     }
 
     /// Returns every alert from `/api/v1/rules`.

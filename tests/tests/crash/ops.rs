@@ -1,5 +1,8 @@
 //! A real Prometheus scrapes a billing process and evaluates every panel and alert in `ops/`.
 
+#[path = "ops/exits.rs"]
+mod exits;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
