@@ -1,6 +1,10 @@
 //! A process's memory limit and its division into parts.
 
+mod cgroup;
+
 use std::path::Path;
+
+use cgroup::group_limit;
 
 /// The source of the memory limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -210,38 +214,6 @@ fn machine_memory(root: &Path) -> Option<u64> {
     kibibytes(&std::fs::read_to_string(root.join("proc/meminfo")).ok()?, "MemTotal:")
 }
 
-/// Returns the smallest limit on the path from this process's cgroup to the root, for cgroup v2 or v1.
-fn group_limit(root: &Path) -> Option<u64> {
-    let groups = std::fs::read_to_string(root.join("proc/self/cgroup")).unwrap_or_default();
-    let of_kind = |wanted: fn(&str) -> bool| {
-        groups.lines().find_map(move |line| {
-            let mut parts = line.splitn(3, ':');
-            let (_, controllers, path) = (parts.next()?, parts.next()?, parts.next()?);
-            wanted(controllers).then_some(path)
-        })
-    };
-    let version_2 = of_kind(str::is_empty).unwrap_or("/");
-    let version_1 = of_kind(|controllers| controllers.split(',').any(|name| name == "memory")).unwrap_or("/");
-    let base = root.join("sys/fs/cgroup");
-    let unified = limit_along(&base, version_2, "memory.max");
-    let legacy = limit_along(&base.join("memory"), version_1, "memory.limit_in_bytes");
-    unified.into_iter().chain(legacy).min()
-}
-
-fn limit_along(base: &Path, group: &str, file: &str) -> Option<u64> {
-    let group = Path::new(group.trim_start_matches('/'));
-    group
-        .ancestors()
-        .filter_map(|ancestor| {
-            std::fs::read_to_string(base.join(ancestor).join(file))
-                .ok()?
-                .trim()
-                .parse()
-                .ok()
-        })
-        .min()
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, missing_docs)]
@@ -282,6 +254,44 @@ mod tests {
             ("sys/fs/cgroup/memory/memory.limit_in_bytes", "2000000000\n"),
         ]);
         assert_eq!(MemoryBudget::detect_in(root.path()).total(), 1_200_000_000);
+    }
+
+    #[test]
+    fn a_version_1_limit_of_a_hidden_parent_counts() {
+        let root = root(&[
+            MEMINFO,
+            ("proc/self/cgroup", "5:memory:/ecs/task/container\n"),
+            ("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n"),
+            (
+                "sys/fs/cgroup/memory/memory.stat",
+                "cache 4096\nhierarchical_memsw_limit 7\nhierarchical_memory_limit 1000000000\n",
+            ),
+        ]);
+        assert_eq!(MemoryBudget::detect_in(root.path()).total(), 600_000_000);
+    }
+
+    #[test]
+    fn a_group_is_found_below_the_root_of_its_mount() {
+        let mounts = [
+            ("0::/pod/app\n", "cgroup2 cgroup2 rw", "app/memory.max"),
+            (
+                "4:cpu,memory:/pod/app\n",
+                "cgroup cgroup rw,cpu,memory",
+                "app/memory.limit_in_bytes",
+            ),
+        ];
+        for (groups, kind, file) in mounts {
+            let root = root(&[
+                MEMINFO,
+                ("proc/self/cgroup", groups),
+                (
+                    "proc/self/mountinfo",
+                    &format!("20 1 8:1 / / rw - ext4 /dev/sda rw\n30 20 0:26 /pod /cgroup/all rw shared:9 - {kind}\n"),
+                ),
+                (&format!("cgroup/all/{file}"), "1000000000\n"),
+            ]);
+            assert_eq!(MemoryBudget::detect_in(root.path()).total(), 600_000_000, "{kind}");
+        }
     }
 
     #[test]
