@@ -39,6 +39,7 @@ mod directory;
 mod durable;
 mod error;
 mod expiring;
+mod failures;
 mod family;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
@@ -75,6 +76,7 @@ pub use directory::{
 pub use error::{BoxError, StateError};
 pub use expiring::pack_time_ms;
 pub use expiring::{DeadKeys, Expiring, ExpiringRows, NEVER_MS};
+pub use failures::{note_failure, watch_failures};
 pub use held::HeldSnapshot;
 pub use memory::MemoryStore;
 pub use memory_disk::{MemoryDisk, PendingRead};

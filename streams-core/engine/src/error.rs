@@ -5,7 +5,7 @@ mod topology;
 
 use crate::membership::grant_text;
 use crate::text::Printable;
-use streams_state::StateError;
+use streams_state::{StateError, note_failure};
 
 use crate::serde::SerdeError;
 use crate::{TaskId, TopicPartition};
@@ -324,12 +324,22 @@ impl Error {
         boxed.or_else(|| error.downcast_ref())
     }
 
-    /// Wraps a store's failure with its task.
+    /// Wraps and [notes](Self::noted) a store's failure.
     pub(crate) fn state(task: TaskId, source: StateError) -> Box<Error> {
-        Box::new(Error::State {
-            task: format!("task {task}"),
-            source,
-        })
+        let task = format!("task {task}");
+        Error::State { task, source }.noted()
+    }
+
+    /// Notes a store's failure, so that the thread stops whatever user code does with the error.
+    #[cold]
+    pub(crate) fn noted(self) -> Box<Error> {
+        match &self {
+            Error::SerdeUnavailable { message, .. } => note_failure(SerdeError::Unavailable {
+                message: message.clone(),
+            }),
+            other => note_failure(other.to_string()),
+        }
+        Box::new(self)
     }
 }
 

@@ -21,7 +21,6 @@ use crate::graph::{Lookups, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::ForwardChanges;
 use crate::stores::{KeyValueShape, StateStore};
-use streams_core::error::catch_user;
 
 /// A transformer of table values. Each task has its own instance, which is recreated after an aborted transaction.
 ///
@@ -236,8 +235,9 @@ impl<T: 'static> Transformer<T> {
         cx: &mut TaskContext,
         call: impl FnOnce(&mut T, &mut ValueTransformerContext<'_>) -> Result<R, BoxError>,
     ) -> ProcessResult<Option<R>> {
-        let called = catch_user(|| call(&mut self.code.borrow_mut(), &mut self.context(cx)));
-        operator::try_user(cx, &self.name, || called?)
+        operator::try_user_with_stores(cx, &self.name, |cx| {
+            call(&mut self.code.borrow_mut(), &mut self.context(cx))
+        })
     }
 
     fn context<'a>(&'a self, cx: &'a mut TaskContext) -> ValueTransformerContext<'a> {

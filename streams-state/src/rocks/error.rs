@@ -17,8 +17,14 @@ pub(super) struct Scope {
 pub(super) const CORRUPT: &str = "found-corrupt";
 
 impl Scope {
-    /// Classifies a read or write error of an open database.
+    /// Classifies and [notes](crate::note_failure) a read or write error of an open database.
     pub(super) fn error(&self, action: &'static str, error: Error) -> StateError {
+        let error = self.classify(action, error);
+        crate::note_failure(error.to_string());
+        error
+    }
+
+    fn classify(&self, action: &'static str, error: Error) -> StateError {
         let path = self.path.clone();
         let text = error.as_ref();
         if is_full(text) {

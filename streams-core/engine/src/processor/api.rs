@@ -10,10 +10,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_state::watch_failures;
+
 use super::dropped::loss::Loss;
 use super::dropped::parts::RecordParts;
 use super::dropped::released::{Origin, RowBytes};
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
+use super::user::store_failed;
 use super::{PunctuationType, PunctuatorId, ReadAhead, TaskContext, Upcoming, is_timer, operator, upcoming_key};
 use crate::dead_letters::DropReason;
 use crate::error::{BoxError, Error, ProcessResult, TopologyError, catch_user};
@@ -440,16 +443,18 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         code: impl FnOnce(&mut P, &mut ProcessorContext<'_, KOut, VOut>) -> Result<(), BoxError>,
     ) -> ProcessResult {
         let mut failure = None;
-        let caught = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-            code(&mut self.processor.borrow_mut(), &mut self.context(cx, &mut failure))
-        }));
+        let (called, store_failure) = watch_failures(|| {
+            catch_user(|| code(&mut self.processor.borrow_mut(), &mut self.context(cx, &mut failure)))
+        });
         if let Some(failure) = failure {
             return Err(failure);
         }
-        match caught {
+        if let Some(failure) = store_failure {
+            return Err(store_failed(cx, &self.parts.name, &failure));
+        }
+        match called {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(error)) => operator::user_code_failed(cx, &self.parts.name, error),
-            Err(panic) => operator::user_code_failed(cx, &self.parts.name, crate::error::panic_message(&*panic).into()),
+            Ok(Err(error)) | Err(error) => operator::user_code_failed(cx, &self.parts.name, error),
         }
     }
 }

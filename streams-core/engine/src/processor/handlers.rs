@@ -250,8 +250,8 @@ impl ProductionHandler for LogAndContinue {
 ///
 /// # Errors that no handler can skip
 ///
-/// - A store error that a processor propagates with `?` ends the thread without calling a handler, because the next
-///   record would hit the same disk or row. Unwrapped or converted to a string, it counts as a processing error.
+/// - A failure of a store's disk or serde ends the thread without calling a handler, because the next record would hit
+///   the same disk or row. It does so even if the processor wraps or ignores the error, or panics.
 /// - An unavailable PostgreSQL pauses the sub-topology, and a sink that would lose records ends the thread. Neither
 ///   calls a handler.
 /// - A full `suppress` buffer that is configured to shut down ends the thread. So does a missing Write permission on a

@@ -12,4 +12,6 @@ pub use super::context::source_time::limit_stream_time;
 pub use super::context::{at_place, counts_unmatched, exchange_record_context, for_released, handlers, topics};
 pub use super::dropped::deduplication::{add_deduplication, bypasses_deduplication, forward_deduplicated};
 pub use super::dropped::history_start::is_before_history;
-pub use super::user::{call_user, count_retried, failed_for_good, init_user, try_user, user_code_failed};
+pub use super::user::{
+    call_user, count_retried, failed_for_good, init_user, try_user, try_user_with_stores, user_code_failed,
+};

@@ -2,6 +2,8 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use streams_state::watch_failures;
+
 use super::dropped::loss::Failure;
 use super::{Decision, DropReason, ErrorStage, TaskContext, operator};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult, catch_user, panic_message};
@@ -35,6 +37,29 @@ pub fn try_user<R>(
         Ok(Err(error)) => user_code_failed(cx, node, error).map(|()| None),
         Err(panic) => user_code_failed(cx, node, panic_message(&*panic).into()).map(|()| None),
     }
+}
+
+/// Like [`try_user`], for user code that can use stores.
+///
+/// # Errors
+/// Also fails if a store failed during the call, whatever the code did with that error.
+#[inline]
+pub fn try_user_with_stores<R>(
+    cx: &mut TaskContext,
+    node: &str,
+    code: impl FnOnce(&mut TaskContext) -> Result<R, BoxError>,
+) -> ProcessResult<Option<R>> {
+    match watch_failures(|| catch_user(|| code(cx))) {
+        (_, Some(failure)) => Err(store_failed(cx, node, &failure)),
+        (Ok(Ok(result)), None) => Ok(Some(result)),
+        (Ok(Err(error)) | Err(error), None) => user_code_failed(cx, node, error).map(|()| None),
+    }
+}
+
+/// Returns the error for a store that failed while user code was using it. No handler is called.
+#[cold]
+pub(super) fn store_failed(cx: &mut TaskContext, node: &str, failure: &BoxError) -> Box<Error> {
+    Error::if_unavailable(cx.task(), cx.place(), &**failure).unwrap_or_else(|| failed_for_good(cx, node, failure))
 }
 
 /// Counts a failure of the current record that will be retried later. The handler is not called yet.
@@ -112,13 +137,14 @@ pub fn failed_for_good(cx: &mut TaskContext, node: &str, error: &dyn std::fmt::D
 /// ```
 ///
 /// # Errors
-/// Fails if `init` fails or panics.
+/// Fails if `init` fails or panics, or if a store failed during the call.
 pub fn init_user(
     cx: &mut TaskContext,
     node: &str,
     init: impl FnOnce(&mut TaskContext) -> Result<(), BoxError>,
 ) -> ProcessResult {
-    catch_user(|| init(cx)).and_then(|result| result).map_err(|error| {
+    let (called, failure) = watch_failures(|| catch_user(|| init(cx)));
+    called.flatten().and(failure.map_or(Ok(()), Err)).map_err(|error| {
         Box::new(Error::Processing {
             node: node.to_owned(),
             task: cx.task(),

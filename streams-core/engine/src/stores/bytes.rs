@@ -51,11 +51,8 @@ impl ByteRows {
 
     /// Returns the error for bytes that match no layout of this store.
     pub(super) fn corrupted(&self, cx: &TaskContext, reason: impl std::fmt::Display) -> Box<Error> {
-        Box::new(Error::TaskCorrupted {
-            task: cx.task(),
-            store: self.base.name.to_string(),
-            reason: reason.to_string(),
-        })
+        let (task, store, reason) = (cx.task(), self.base.name.to_string(), reason.to_string());
+        Error::TaskCorrupted { task, store, reason }.noted()
     }
 
     /// Maps an error of the task's byte store.

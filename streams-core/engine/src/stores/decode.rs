@@ -55,15 +55,12 @@ pub fn read_stored_value<V: 'static>(
 /// Creates the error for a stored row that cannot be deserialized.
 pub(super) fn unreadable(task: TaskId, store: &str, source: &SerdeError) -> Box<Error> {
     if let Some(stop) = Error::if_unavailable(task, format_args!("store {store}"), source) {
-        return stop;
+        return stop.noted();
     }
     let reason = format!(
         "cannot deserialize a stored row ({source}): either the serde or the type changed after the row was written, \
          or the serde wrote a value that it cannot read; use a type and serde that can read the stored bytes"
     );
-    Box::new(Error::TaskCorrupted {
-        task,
-        store: store.to_owned(),
-        reason,
-    })
+    let store = store.to_owned();
+    Error::TaskCorrupted { task, store, reason }.noted()
 }

@@ -187,7 +187,7 @@ impl StoreBuilder {
                 // A one-way serde, such as one that hashes the key.
                 break;
             };
-            return Err(Box::new(Error::Serialize {
+            let error = Error::Serialize {
                 what: "key",
                 node: self.name.to_string(),
                 task: cx.task(),
@@ -197,7 +197,8 @@ impl StoreBuilder {
                     type_name: type_name::<K>(),
                     message: message.to_owned(),
                 },
-            }));
+            };
+            return Err(error.noted());
         }
         Ok(())
     }

@@ -179,16 +179,17 @@ impl StoreBuilder {
 
     pub(super) fn unwritable(&self, cx: &TaskContext, what: &'static str, source: SerdeError) -> Box<Error> {
         if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &source) {
-            return stop;
+            return stop.noted();
         }
-        Box::new(Error::Serialize {
+        Error::Serialize {
             what,
             node: self.name.to_string(),
             task: cx.task(),
             topic: self.topic.to_string(),
             place: Some(cx.place()),
             source,
-        })
+        }
+        .noted()
     }
 }
 
