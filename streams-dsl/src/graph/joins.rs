@@ -68,6 +68,7 @@ impl Graph {
                     operands.iter().map(topics).collect(),
                 ),
                 Inputs::Merged(store, sources) => {
+                    Editor::of(topology).group_by_key(join.clone(), topics(sources));
                     let each = topics(sources).into_iter().map(|topic| vec![topic]);
                     (format!("aggregation {store}"), each.collect())
                 }

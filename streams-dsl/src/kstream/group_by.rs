@@ -12,7 +12,8 @@ use crate::names::NameKind;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Groups the records by key for counting, reducing or aggregating. If keys may have changed, the aggregation
-    /// repartitions the stream first.
+    /// repartitions the stream first. Otherwise each key must be in one partition of the input, and the application stops
+    /// once it has proof that keys are split.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

@@ -10,11 +10,11 @@ use std::hash::Hasher;
 use crate::murmur2::partition_for_key;
 
 /// Keys that are remembered for each topic. Later ones are still compared with them.
-const MAX_KEYS: usize = 4_096;
+pub(super) const MAX_KEYS: usize = 4_096;
 /// How many misplaced keys of a stream may be heartbeats: one for each partition, up to this number.
 const HEARTBEAT_KEYS: usize = 16;
 /// A fit counts as real if its probability under a custom partitioner is at most 2^-20, about one in a million.
-const CERTAIN_BITS: f64 = 20.0;
+pub(super) const CERTAIN_BITS: f64 = 20.0;
 
 /// The default partitioners of Kafka's clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +27,15 @@ pub(super) enum Partitioner {
 impl Partitioner {
     pub(super) const ALL: [Partitioner; 3] = [Partitioner::Murmur2, Partitioner::Crc32, Partitioner::Fnv1a];
 
+    /// Returns its name, and the clients that use it.
+    pub(super) fn label(self) -> &'static str {
+        match self {
+            Partitioner::Murmur2 => "murmur2 (the default of Java and of this library)",
+            Partitioner::Crc32 => "CRC32 (the default of librdkafka and the clients built on it)",
+            Partitioner::Fnv1a => "FNV-1a (the default of Sarama)",
+        }
+    }
+
     /// Source: `rd_kafka_msg_partitioner_consistent` and `rd_fnv1a` in librdkafka; the latter follows Sarama.
     pub(super) fn partition(self, key: &[u8], count: i32) -> i32 {
         let hash = match self {
@@ -36,6 +45,16 @@ impl Partitioner {
         };
         (hash % count.max(1).unsigned_abs()).cast_signed()
     }
+}
+
+/// Returns how many keys of a stream with `count` partitions may be heartbeats.
+pub(super) fn heartbeat_keys(count: i32) -> usize {
+    usize::try_from(count).unwrap_or(0).min(HEARTBEAT_KEYS)
+}
+
+/// Returns how unlikely it is that `keys` fit a partitioner by chance, as a power of two. Each misfit cancels four of them.
+pub(super) fn fit_bits(keys: usize, misfits: usize, count: i32) -> f64 {
+    keys.saturating_sub(4 * misfits) as f64 * f64::from(count).log2()
 }
 
 fn fnv1a_32(bytes: &[u8]) -> u32 {
@@ -101,13 +120,11 @@ impl Evidence {
 
     /// Returns the partitioners that may have written the topic, each with how unlikely its fit is by chance, as a power of two.
     fn candidates(&self) -> impl Iterator<Item = (Partitioner, f64)> {
-        let heartbeats = usize::try_from(self.count).unwrap_or(0).min(HEARTBEAT_KEYS);
-        let tolerated = if self.is_table { 0 } else { heartbeats };
+        let tolerated = if self.is_table { 0 } else { heartbeat_keys(self.count) };
         (Partitioner::ALL.into_iter().zip(&self.misfits)).filter_map(move |(known, misfits)| match self.is_murmur2 {
             true => (known == Partitioner::Murmur2).then_some((known, f64::INFINITY)),
             false => {
-                let fitting = self.keys.len().saturating_sub(4 * misfits.len());
-                (misfits.len() <= tolerated).then(|| (known, fitting as f64 * f64::from(self.count).log2()))
+                (misfits.len() <= tolerated).then(|| (known, fit_bits(self.keys.len(), misfits.len(), self.count)))
             }
         })
     }
@@ -118,20 +135,20 @@ impl Evidence {
     }
 
     /// Completes "the keys of the topic …". A partitioner that only a few keys fit is not named.
-    pub(super) fn description(&self) -> &'static str {
+    pub(super) fn description(&self) -> String {
         match self.candidates().find(|(_, bits)| *bits >= CERTAIN_BITS / 2.0) {
-            _ if self.murmur2_misfits() == 0 => "fit murmur2 (the default of Java and of this library)",
-            Some((Partitioner::Crc32, _)) => "fit CRC32 (the default of librdkafka and the clients built on it)",
-            Some((Partitioner::Fnv1a, _)) => "fit FNV-1a (the default of Sarama)",
+            _ if self.murmur2_misfits() == 0 => format!("fit {}", Partitioner::Murmur2.label()),
+            Some((known @ (Partitioner::Crc32 | Partitioner::Fnv1a), _)) => format!("fit {}", known.label()),
             Some((Partitioner::Murmur2, _)) | None => {
                 "do not fit murmur2 (its writer uses another partitioner, such as librdkafka's default CRC32, or another key \
                  format, or partitions were added)"
+                    .to_owned()
             }
         }
     }
 }
 
-fn hash_of(key: &[u8]) -> u64 {
+pub(super) fn hash_of(key: &[u8]) -> u64 {
     let mut hasher = std::hash::DefaultHasher::new();
     hasher.write(key);
     hasher.finish()

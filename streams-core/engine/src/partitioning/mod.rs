@@ -1,25 +1,29 @@
 //! Checks that the inputs of a join agree on the partition of each key. If they do not, records miss their match in silence.
+//! Also checks that the input of an aggregation has each key in one partition, because each partition has its own result.
 //!
 //! The tasks of an instance pool the keys they read. Tables are also sampled at start-up, because a restored table is not
 //! read again. `streams doctor` applies the same check to a sample of every joined topic.
 
 mod evidence;
+mod grouping;
+mod sampler;
 mod side;
+mod split;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use evidence::{Evidence, Partitioner};
+use evidence::Evidence;
+use grouping::GroupingCheck;
+use sampler::Sampler;
 use side::Side;
 
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionBatch;
+use crate::processor::{RawRecord, TaskContext};
 use crate::topics::Topics;
 use crate::topology::{KeyedJoin, Topology, TopologyPlan};
-
-/// The first records of a partition that are checked in full. After them only a key that breaks the pattern is.
-const FULL_CHECKS: usize = 256;
 
 /// A record's key and where it was found.
 pub struct Placed<'a> {
@@ -31,7 +35,7 @@ pub struct Placed<'a> {
     pub partition: i32,
 }
 
-/// Two joined topics that are partitioned differently.
+/// Two joined topics that are partitioned differently, or an aggregated one whose keys are split.
 #[derive(Clone, Debug)]
 pub struct Conflict {
     /// The topic to repartition.
@@ -42,16 +46,16 @@ pub struct Conflict {
     pub remedy: String,
 }
 
-/// The checks of all joins of a topology, shared by the threads of an instance.
+/// The checks of all joins and aggregations of a topology, shared by the threads of an instance.
 pub struct JoinChecks {
     joins: Vec<JoinCheck>,
+    groupings: Vec<GroupingCheck>,
     conflict: OnceLock<Conflict>,
 }
 
 struct JoinCheck {
     name: Arc<str>,
     join: KeyedJoin,
-    /// The topic name that the join's store passes to its serde, so that no new subject appears in a schema registry.
     serde_topic: Arc<str>,
     sides: Vec<Side>,
     /// The partition count and the evidence of each side; a side whose rows are in every partition has none.
@@ -61,19 +65,16 @@ struct JoinCheck {
 impl JoinChecks {
     /// Creates the checks of a topology's joins.
     pub fn new(topology: &Topology, plan: &TopologyPlan) -> Self {
-        let joins = topology.joins.keyed.iter().map(|(name, join, operands)| {
-            let mut changelogs = plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
-            let changelog = changelogs.find(|changelog| changelog.store == join.store);
-            JoinCheck {
-                name: Arc::clone(name),
-                join: join.clone(),
-                serde_topic: Arc::clone(changelog.map_or(&join.store, |changelog| &changelog.topic.name)),
-                sides: Side::all(topology, plan, join, operands),
-                evidence: Mutex::default(),
-            }
+        let joins = topology.joins.keyed.iter().map(|(name, join, operands)| JoinCheck {
+            name: Arc::clone(name),
+            join: join.clone(),
+            serde_topic: serde_topic(plan, join),
+            sides: Side::all(topology, plan, join, operands),
+            evidence: Mutex::default(),
         });
         JoinChecks {
             joins: joins.collect(),
+            groupings: GroupingCheck::all(topology, plan),
             conflict: OnceLock::new(),
         }
     }
@@ -129,15 +130,26 @@ impl JoinChecks {
     /// Returns the check for the records of one partition, if they need one.
     pub(crate) fn of_partition(self: &Arc<Self>, at: &TopicPartition, topics: &Topics) -> Option<PartitionCheck> {
         let count = topics.partitions(&at.topic).filter(|count| *count > 1)?;
-        self.observed()
-            .any(|side| side.topic == at.topic)
-            .then(|| PartitionCheck {
-                checks: Arc::clone(self),
-                count,
-                full_checks: FULL_CHECKS,
-                fitting: [0; 3],
-            })
+        let is_joined = self.observed().any(|side| side.topic == at.topic);
+        let is_grouped = self.groupings_of(&at.topic).next().is_some();
+        (is_joined || is_grouped).then(|| PartitionCheck {
+            checks: Arc::clone(self),
+            count,
+            joined: is_joined.then(|| Sampler::new(count)),
+            grouped: is_grouped.then(|| Sampler::new(count)),
+        })
     }
+
+    fn groupings_of(&self, topic: &str) -> impl Iterator<Item = &GroupingCheck> {
+        self.groupings.iter().filter(move |grouping| grouping.reads(topic))
+    }
+}
+
+/// Returns the topic name that the store passes to its serde, so that no new subject appears in a schema registry.
+fn serde_topic(plan: &TopologyPlan, join: &KeyedJoin) -> Arc<str> {
+    let mut changelogs = plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
+    let changelog = changelogs.find(|changelog| changelog.store == join.store);
+    Arc::clone(changelog.map_or(&join.store, |changelog| &changelog.topic.name))
 }
 
 impl JoinCheck {
@@ -196,42 +208,53 @@ impl JoinCheck {
     }
 }
 
-/// Checks the records of one partition as they are fetched.
+/// Checks the records of one partition.
 pub(crate) struct PartitionCheck {
     checks: Arc<JoinChecks>,
     count: i32,
-    /// How many more records are checked in full.
-    full_checks: usize,
-    /// How many of those records fit each of [`Partitioner::ALL`], by the raw bytes of their keys.
-    fitting: [usize; 3],
+    /// Present if the topic is joined.
+    joined: Option<Sampler>,
+    /// Present if the topic is grouped by its key.
+    grouped: Option<Sampler>,
 }
 
 impl PartitionCheck {
+    /// Checks the fetched records of a joined topic.
     pub(crate) fn check(&mut self, at: &TopicPartition, batch: &PartitionBatch) -> ProcessResult {
-        for record in batch.iter() {
-            // librdkafka spreads empty keys at random, like null keys.
-            let Some(key) = record.key.filter(|key| !key.is_empty()) else {
-                continue;
-            };
-            if self.needs_full_check(key, at.partition) {
-                let (value, partition) = (record.value, at.partition);
-                self.checks
-                    .observe(&at.topic, self.count, &Placed { key, value, partition });
+        if let Some(sampler) = &mut self.joined {
+            for record in batch.iter() {
+                if let Some(placed) = sampler.select(&record, at.partition) {
+                    self.checks.observe(&at.topic, self.count, &placed);
+                }
             }
         }
         self.checks.verify()
     }
 
-    fn needs_full_check(&mut self, key: &[u8], partition: i32) -> bool {
-        let count = self.count;
-        let fits = |known: Partitioner| known.partition(key, count) == partition;
-        let mut known = Partitioner::ALL.into_iter().zip(&mut self.fitting);
-        if self.full_checks == 0 {
-            let usual = known.find(|(_, fitting)| **fitting > FULL_CHECKS * 3 / 4);
-            return usual.is_some_and(|(usual, _)| !fits(usual));
+    /// Processes a record, and checks it if it reaches an aggregation by its key. A record that a filter removes may be in
+    /// any partition.
+    #[inline]
+    pub(crate) fn process(
+        &mut self,
+        cx: &mut TaskContext,
+        raw: RawRecord<'_>,
+        process: impl FnOnce(&mut TaskContext) -> ProcessResult,
+    ) -> ProcessResult {
+        let at = raw.topic_partition;
+        let sampler = self.grouped.as_mut();
+        let Some(placed) = sampler.and_then(|sampler| sampler.select(raw.record, at.partition)) else {
+            return process(cx);
+        };
+        let groupings = self.checks.groupings_of(&at.topic);
+        let before = Vec::from_iter(groupings.map(|grouping| (grouping, grouping.records(cx))));
+        process(cx)?;
+        for (grouping, records) in before {
+            if grouping.records(cx) != records
+                && let Some(conflict) = grouping.add(&placed, self.count)
+            {
+                self.checks.conflict.get_or_init(|| conflict);
+            }
         }
-        self.full_checks -= 1;
-        known.for_each(|(known, fitting)| *fitting += usize::from(fits(known)));
-        true
+        self.checks.verify()
     }
 }

@@ -92,6 +92,11 @@ impl Side {
         catch_user(convert).ok()?
     }
 
+    /// Returns whether only a part of this key chooses its partition, as with a windowed key.
+    pub(super) fn is_placed_by_part(&self, key: &[u8]) -> bool {
+        self.source.partition_bytes(key).len() != key.len()
+    }
+
     pub(super) fn remedy(&self) -> String {
         let topic = &self.topic;
         match (&self.sink, self.is_table) {

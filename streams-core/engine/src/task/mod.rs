@@ -55,8 +55,8 @@ pub(crate) struct TaskLimits {
     pub(crate) buffered_per_partition: usize,
     /// [`RuntimeSettings::order_seed`](crate::runtime::RuntimeSettings::order_seed).
     pub(crate) order_seed: u64,
-    /// Set for a bounded run, which commits every position, even one that only markers have advanced.
-    pub(crate) ends: bool,
+    /// Whether an input without records gets a committed offset too.
+    pub(crate) names_every_input: bool,
 }
 
 /// A running task with its nodes, stores and queues. It never leaves the thread that created it.
@@ -292,9 +292,13 @@ impl Task {
             record: &record,
             topic_partition: &queue.topic_partition,
         };
-        let processed = match is_traced {
+        let process = |cx: &mut TaskContext| match is_traced {
             true => cx.process_traced(|cx| source.process(cx, raw)),
             false => source.process(cx, raw),
+        };
+        let processed = match &mut queue.partition_check {
+            Some(check) => check.process(cx, raw, process),
+            None => process(cx),
         };
         cx.source.future_row = None;
         let processed = processed.and_then(|()| cx.forward_bad_records());
@@ -384,8 +388,8 @@ impl Task {
 
     /// Returns whether the task has passed transaction markers or advanced its watermark since the last commit.
     pub(crate) fn has_passed_markers(&self) -> bool {
-        let ends = self.limits.ends;
-        self.queues.iter().any(|queue| queue.has_passed_markers(ends)) || self.has_new_progress()
+        let names_all = self.limits.names_every_input;
+        self.queues.iter().any(|queue| queue.has_passed_markers(names_all)) || self.has_new_progress()
     }
 
     /// Returns whether a node requested a commit.

@@ -53,14 +53,17 @@ impl KeyedJoin {
 pub(crate) struct Joins {
     /// Each join with its name and the topics of each of its operands.
     pub(crate) keyed: Vec<(Arc<str>, KeyedJoin, Vec<Vec<SourceTopic>>)>,
+    /// Each aggregation by the key of its sources, with their topics.
+    pub(crate) grouped: Vec<(KeyedJoin, Vec<SourceTopic>)>,
     pub(crate) unchecked: Vec<Arc<str>>,
     /// Repartition topics, without the application id.
     pub(crate) loaded_first: Vec<Arc<str>>,
 }
 
 impl Topology {
-    /// Turns off the check that `topic` is partitioned like the topics it is joined with. Records whose match is in another
-    /// partition then miss it. Name a repartition topic without the application id.
+    /// Turns off the checks of how `topic` is partitioned. In a join, records whose match is in another partition then miss
+    /// it. In an aggregation, a key has one result for each partition that it is in. Name a repartition topic without the
+    /// application id.
     ///
     /// A table that has the same rows in every partition needs this only if it is empty at start-up.
     pub fn assume_copartitioned(&mut self, topic: &str) -> &mut Self {
@@ -106,6 +109,13 @@ impl Editor<'_> {
     /// different partitions. The DSL declares its own joins.
     pub fn join_by_key(&mut self, name: &str, join: KeyedJoin, operands: Vec<Vec<SourceTopic>>) -> &mut Self {
         self.0.joins.keyed.push((name.into(), join, operands));
+        self
+    }
+
+    /// Declares that the store of `aggregation` has one row for each key of `topics`. The application stops when it finds
+    /// that an input has the same keys in several partitions. The DSL declares its own aggregations.
+    pub fn group_by_key(&mut self, aggregation: KeyedJoin, topics: Vec<SourceTopic>) -> &mut Self {
+        self.0.joins.grouped.push((aggregation, topics));
         self
     }
 
