@@ -8,6 +8,10 @@
 //! | `i` topic `\0` partition 4 | next offset 8 |
 //! | `o` operator | time 8 |
 //! | `t` | wall-clock time of the task's last apply 8 |
+//! | `tm` | the MANIFEST's number 4 and length 4, after the last open or ingestion |
+//! | `tw` number of the last write 8 | 8 zeros |
+//!
+//! Releases up to 0.1.5 take the last two for an unknown time of the last apply, so an application can go back to them.
 
 #![cfg_attr(not(feature = "rocksdb"), allow(dead_code))]
 
@@ -27,6 +31,8 @@ pub(crate) enum MetadataRow<'a> {
     Input(&'a str, i32, i64),
     OperatorTime(&'a str, i64),
     AppliedAt(i64),
+    ManifestExtent(u64),
+    Write(u64),
 }
 
 /// The layout that a store on disk was created with.
@@ -94,6 +100,8 @@ impl MetadataRow<'_> {
             }
             Self::OperatorTime(operator, _) => named(b'o', operator),
             Self::AppliedAt(_) => vec![b't'],
+            Self::ManifestExtent(_) => b"tm".to_vec(),
+            Self::Write(number) => [&b"tw"[..], &number.to_be_bytes()].concat(),
         }
     }
 
@@ -116,6 +124,8 @@ impl MetadataRow<'_> {
             Self::Input(_, _, number) | Self::OperatorTime(_, number) | Self::AppliedAt(number) => {
                 number.to_be_bytes().to_vec()
             }
+            Self::ManifestExtent(extent) => extent.to_be_bytes().to_vec(),
+            Self::Write(_) => vec![0; 8],
         }
     }
 }
@@ -137,7 +147,12 @@ impl<'a> MetadataRow<'a> {
                 Some(Self::Input(std::str::from_utf8(topic).ok()?, partition, number()?))
             }
             b'o' => Some(Self::OperatorTime(name()?, number()?)),
-            b't' => Some(Self::AppliedAt(number()?)),
+            b't' => match rest {
+                [] => Some(Self::AppliedAt(number()?)),
+                [b'm'] => Some(Self::ManifestExtent(number()?.cast_unsigned())),
+                [b'w', write @ ..] => Some(Self::Write(u64::from_be_bytes(write.try_into().ok()?))),
+                _ => None,
+            },
             _ => None,
         }
     }
@@ -226,6 +241,8 @@ mod tests {
             MetadataRow::Input("topic", 0x0100_00ff, 5),
             MetadataRow::OperatorTime("agg", -1),
             MetadataRow::AppliedAt(8),
+            MetadataRow::ManifestExtent(9),
+            MetadataRow::Write(10),
         ];
         for row in rows {
             let (key, value) = (row.key(), row.value());
@@ -240,6 +257,16 @@ mod tests {
         let mut expected = vec![1, 3, 0, 0, 0, 0, 0, 0, 1, 2, 0, 0, 0, 0, 0, 0, 0, 7];
         expected.extend([9; 16]);
         assert_eq!(row.value(), expected);
+    }
+
+    #[test]
+    fn the_bytes_of_the_integrity_rows_are_fixed() {
+        let extent = MetadataRow::ManifestExtent((5 << 32) | 0x02a5);
+        assert_eq!(extent.key(), b"tm");
+        assert_eq!(extent.value(), [0, 0, 0, 5, 0, 0, 2, 0xa5]);
+        let write = MetadataRow::Write(0x0102);
+        assert_eq!(write.key(), b"tw\0\0\0\0\0\0\x01\x02");
+        assert_eq!(write.value(), [0; 8]);
     }
 
     #[test]

@@ -53,10 +53,11 @@ pub(super) fn check_application_id(id: &str) -> Result<(), StateError> {
     Ok(())
 }
 
-/// Returns `true` if the format marker exists, and `false` if the directory is missing, new or partly deleted.
+/// Returns `true` if the format marker is complete, and `false` if the directory is missing, new or partly deleted.
 pub(super) fn check_format_file(folder: &Path) -> Result<bool, StateError> {
     let marker = folder.join(FORMAT_FILE);
     let text = match std::fs::read_to_string(&marker) {
+        Ok(text) if FORMAT_TEXT.starts_with(&text) => return check_unmarked(folder),
         Ok(text) => text,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return check_unmarked(folder),
         Err(error) if error.kind() == std::io::ErrorKind::InvalidData => String::new(),

@@ -37,13 +37,14 @@ impl Database {
     /// earlier writes are durable, so the mark that a restore has started always reaches the disk before the restored
     /// rows.
     pub(crate) fn ingest(&self, family: usize, file: &Path) -> Result<(), StateError> {
-        self.sync()?;
+        self.seal_log()?;
         let mut how = IngestExternalFileOptions::default();
         how.set_move_files(true);
         let ingested = self
             .db()
             .ingest_external_file_cf_opts(self.family(family)?, &how, vec![file]);
-        ingested.map_err(|error| self.scope.error("ingest an SST file", error))
+        ingested.map_err(|error| self.scope.error("ingest an SST file", error))?;
+        self.record_manifest()
     }
 }
 

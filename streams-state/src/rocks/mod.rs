@@ -13,6 +13,9 @@ mod error;
 mod expiry;
 #[cfg(test)]
 mod filter_tests;
+mod integrity;
+#[cfg(test)]
+mod integrity_tests;
 mod iter;
 mod offline;
 mod open;
@@ -28,8 +31,8 @@ mod timed_tests;
 
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 
 use rocksdb::{ColumnFamily, DB, ReadOptions, Snapshot, WriteBatch};
 use self_cell::self_cell;
@@ -84,6 +87,7 @@ pub(crate) struct Database {
     statistics: Option<rocksdb::Options>,
     /// The number of live snapshots.
     snapshots: AtomicUsize,
+    chain: Mutex<integrity::WriteChain>,
     /// Released after the database: fields are dropped in this order.
     lease: Arc<TaskLease>,
 }
@@ -173,14 +177,6 @@ impl Database {
         Ok(iterator.key().map(<[u8]>::to_vec))
     }
 
-    /// Writes a batch atomically. The write-ahead log is passed to the OS but not fsynced.
-    pub(crate) fn write(&self, batch: Batch) -> Result<(), StateError> {
-        let options = options::write_options();
-        self.db()
-            .write_opt(batch.0, &options)
-            .map_err(|error| self.scope.error("write", error))
-    }
-
     /// Frees a cleared store's disk space immediately, if it has no readers. Best effort.
     ///
     /// Covers only keys up to `last`, the last key that was cleared. Beyond it, one file may hold the tombstone of a
@@ -190,16 +186,11 @@ impl Database {
             return;
         }
         // Dropping files is durable immediately, so the batch that cleared the store must be made durable first.
-        let reclaimed = self
-            .db()
-            .flush_wal(true)
-            .map_err(|error| self.scope.error("sync", error))
-            .and_then(|()| {
-                let family = self.family(family)?;
-                self.db()
-                    .delete_file_in_range_cf(family, &[][..], last)
-                    .map_err(|error| self.scope.error("reclaim", error))
-            });
+        let reclaimed = self.seal_log().and_then(|()| {
+            self.db()
+                .delete_file_in_range_cf(self.family(family)?, &[][..], last)
+                .map_err(|error| self.scope.error("reclaim", error))
+        });
         if let Err(error) = reclaimed {
             tracing::debug!(task = %self.scope.task, %error, "cannot free the space of a cleared store now; compaction will");
         }

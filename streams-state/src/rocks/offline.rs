@@ -156,7 +156,7 @@ impl StoredTask {
                 Some(MetadataRow::Input(topic, partition, offset)) => {
                     self.input_offsets.insert((topic.to_owned(), partition), offset);
                 }
-                Some(MetadataRow::OperatorTime(..) | MetadataRow::AppliedAt(_)) | None => {}
+                _ => {}
             }
             rows.next();
         }

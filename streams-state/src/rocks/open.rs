@@ -3,8 +3,8 @@
 mod version;
 
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
+use std::sync::{Arc, Mutex};
 
 use rocksdb::{ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, ReadOptions};
 
@@ -12,6 +12,7 @@ use super::bulk::remove_left_over;
 use super::conversion::Conversion;
 use super::error::{CORRUPT, OpenError, Scope};
 use super::expiry::Expiry;
+use super::integrity::manifest_extent;
 use super::options::TableLayout;
 use super::reads::ReadCounters;
 use super::{Database, Families, OpenDb, Opened};
@@ -91,6 +92,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         }
         ColumnFamilyDescriptor::new(name, options)
     });
+    let found_extent = manifest_extent(&scope.path).map_err(OpenError::Refused)?;
     let db = DB::open_cf_descriptors(&options, &scope.path, descriptors).map_err(|error| scope.open_error(error))?;
     let db = OpenDb::try_new(db, |db| {
         let handle = |name: &str| {
@@ -117,8 +119,13 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         statistics: shared.statistics.then_some(options),
         file_read_ns: std::sync::atomic::AtomicU64::new(0),
         snapshots: AtomicUsize::new(0),
+        chain: Mutex::default(),
         lease: Arc::clone(lease),
     };
+    if let Some(missing) = database.find_missing_part(found_extent).map_err(OpenError::Refused)? {
+        return Err(OpenError::Broken(missing.to_owned()));
+    }
+    database.record_manifest().map_err(OpenError::Refused)?;
     database.tolerate_restored_files();
     Ok(Arc::new(database))
 }

@@ -134,6 +134,7 @@ impl Known {
                     known.operator_times.insert(operator.to_owned(), time_ms);
                 }
                 Some(MetadataRow::AppliedAt(time_ms)) => known.applied_at_ms = time_ms,
+                Some(MetadataRow::ManifestExtent(_) | MetadataRow::Write(_)) => {}
                 None => {
                     let what = format!("metadata row {:?}", String::from_utf8_lossy(key));
                     return Err(StateError::Unreadable {
