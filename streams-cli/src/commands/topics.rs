@@ -36,8 +36,16 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let topics = create_topics(&target.inspector(application)?, topology, &wanted).map_err(Failure::of)?;
     let rows = Vec::from_iter(topics.iter().map(|topic| {
         let settings = Vec::from_iter(topic.configs.iter().map(|(key, value)| format!("{key}={value}")));
-        let (partitions, replicas) = (topic.partitions.to_string(), topic.replication_factor.to_string());
-        [topic.name.clone(), partitions, replicas, settings.join(" ")]
+        let replicas = match topic.replication_factor {
+            -1 => "default".to_owned(),
+            replicas => replicas.to_string(),
+        };
+        [
+            topic.name.clone(),
+            topic.partitions.to_string(),
+            replicas,
+            settings.join(" "),
+        ]
     }));
     let shown = table(["TOPIC", "PARTITIONS", "REPLICAS", "SETTINGS"], &rows);
     let text = match (rows.len(), args.apply) {

@@ -2,6 +2,7 @@
 //!
 //! Every call has a timeout. A missing response is an error, never an empty result.
 
+mod replicas;
 #[cfg(test)]
 mod tests;
 
@@ -10,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::client_set::SharedClient;
-use super::deadline::native_ms;
+use super::deadline::{Deadline, native_ms};
 use super::errors::{CREATE_TOPICS, ClientError, ClientErrorKind, DELETE_RECORDS, DELETE_TOPICS, DESCRIBE_CONFIGS};
 use super::ffi::admin as native;
 use super::ffi::client::{Client, Kind};
@@ -27,7 +28,7 @@ pub struct TopicSpec {
     pub name: String,
     /// The partition count; -1 uses the broker's default.
     pub partitions: i32,
-    /// The replication factor; -1 uses the broker's default.
+    /// The replication factor; -1 leaves it to [`AdminClient::choose_replicas`].
     pub replication_factor: i32,
     /// Settings such as `cleanup.policy`.
     pub configs: Vec<(String, String)>,
@@ -159,7 +160,7 @@ impl AdminClient {
         specs: &[TopicSpec],
         timeout_ms: u64,
     ) -> Result<Vec<(String, Result<(), ClientError>)>, ClientError> {
-        self.request_topics(specs, false, timeout_ms)
+        self.request_replicated(specs, false, timeout_ms)
     }
 
     /// Returns the results that [`create_topics`](Self::create_topics) would have, without creating a topic.
@@ -168,7 +169,21 @@ impl AdminClient {
         specs: &[TopicSpec],
         timeout_ms: u64,
     ) -> Result<Vec<(String, Result<(), ClientError>)>, ClientError> {
-        self.request_topics(specs, true, timeout_ms)
+        self.request_replicated(specs, true, timeout_ms)
+    }
+
+    fn request_replicated(
+        &self,
+        specs: &[TopicSpec],
+        validate_only: bool,
+        timeout_ms: u64,
+    ) -> Result<Vec<(String, Result<(), ClientError>)>, ClientError> {
+        if specs.iter().all(|spec| spec.replication_factor != -1) {
+            return self.request_topics(specs, validate_only, timeout_ms);
+        }
+        let deadline = Deadline::after_ms(timeout_ms);
+        let specs = self.choose_replicas(specs, timeout_ms)?;
+        self.request_topics(&specs, validate_only, deadline.remaining_ms().max(1))
     }
 
     fn request_topics(

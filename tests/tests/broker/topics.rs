@@ -2,6 +2,8 @@
 
 #[path = "topics/internal.rs"]
 mod internal;
+#[path = "topics/replicas.rs"]
+mod replicas;
 
 pub(crate) use internal::follow_remedies;
 use rdkafka::admin::{AdminOptions, NewPartitions};

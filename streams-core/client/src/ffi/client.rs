@@ -79,6 +79,14 @@ unsafe impl Send for Client {}
 // SAFETY: see above.
 unsafe impl Sync for Client {}
 
+/// The brokers and topics of a cluster.
+pub(crate) struct Metadata {
+    /// The ids of the brokers that are up.
+    pub(crate) brokers: Vec<i32>,
+    /// The name and partition count of each topic.
+    pub(crate) topics: Vec<(String, i32)>,
+}
+
 impl Client {
     /// Creates a client. A later value of a property overrides an earlier one.
     pub(crate) fn new(kind: Kind, config: &ClientProperties) -> Result<Self, NativeError> {
@@ -262,11 +270,16 @@ impl Client {
 
     /// Returns the names and partition counts of all topics visible to this client.
     pub(crate) fn list_topics(&self, timeout_ms: i32) -> Result<Vec<(String, i32)>, NativeError> {
+        Ok(self.metadata(timeout_ms)?.topics)
+    }
+
+    /// Requests the metadata of the entire cluster.
+    pub(crate) fn metadata(&self, timeout_ms: i32) -> Result<Metadata, NativeError> {
         self.check_open()?;
         self.keep_a_broker();
         let mut metadata = ptr::null();
-        // SAFETY: the handle is alive. On success `metadata` is our own copy, which holds the topics and their names
-        // until it is freed below.
+        // SAFETY: the handle is alive. On success `metadata` is our own copy, which holds the brokers, the topics
+        // and their names until it is freed below.
         unsafe {
             check(sys::rd_kafka_metadata(
                 self.as_ptr(),
@@ -282,8 +295,10 @@ impl Client {
                 .filter(|topic| topic.err == code::NO_ERROR)
                 .map(|topic| (text(topic.topic), topic.partition_cnt))
                 .collect();
+            let count = usize::try_from((*metadata).broker_cnt).unwrap_or(0);
+            let brokers = (0..count).map(|index| (*(*metadata).brokers.add(index)).id).collect();
             b::rd_kafka_metadata_destroy(metadata);
-            Ok(names)
+            Ok(Metadata { brokers, topics: names })
         }
     }
 

@@ -30,6 +30,12 @@ pub trait InternalTopicManager: fmt::Debug + Send + Sync {
     /// `None` if the brokers do not report it within `timeout_ms`.
     fn group_standbys(&self, timeout_ms: u64) -> Option<u32>;
 
+    /// Creates the missing internal topics if the coordinator of a streams group would give them too few replicas. Returns
+    /// `false` if the call must be repeated.
+    fn create_before_coordinator(&self, _timeout_ms: u64) -> bool {
+        true
+    }
+
     /// Returns a session timeout that is shorter than the configured one, to be used if the brokers allow it.
     fn short_session_ms(&self) -> Option<i32> {
         None

@@ -271,6 +271,7 @@ impl MembershipConfig {
             let streams = streams.in_consumer_group(group, Arc::clone(topics));
             return Ok(Beginning::Streams(Box::new(streams)));
         }
+        let streams = streams.creating_topics(self.classic.as_ref().map(|classic| Arc::clone(&classic.topics)));
         Ok(match classic {
             Some(classic) => Beginning::Auto(Box::new(streams), Box::new(classic)),
             None => Beginning::Streams(Box::new(streams)),

@@ -34,6 +34,8 @@ pub(super) struct Streams {
     /// Reads the group's broker-side config. Present if `num.standby.replicas` is set, which the broker decides under
     /// this protocol.
     wants_standbys: Option<Arc<dyn InternalTopicManager>>,
+    /// Present until the internal topics exist or can be left to the coordinator.
+    creates_topics: Option<Arc<dyn InternalTopicManager>>,
     /// Present if the group is a consumer group.
     consumer: Option<(ConsumerGroup, Arc<dyn InternalTopicManager>)>,
 }
@@ -56,8 +58,15 @@ impl Streams {
             is_logged: !yields,
             is_member: false,
             wants_standbys,
+            creates_topics: None,
             consumer: None,
         }
+    }
+
+    /// Lets `topics` create the internal topics before a heartbeat makes the coordinator create them.
+    pub(super) fn creating_topics(mut self, topics: Option<Arc<dyn InternalTopicManager>>) -> Self {
+        self.creates_topics = topics;
+        self
     }
 
     /// Makes the member join a consumer group instead.
@@ -141,7 +150,10 @@ impl Protocol for Streams {
         match step {
             Step::Heartbeat(request) => {
                 let response = match &mut self.consumer {
-                    None => session.heartbeat(&request)?,
+                    None => {
+                        (self.creates_topics).take_if(|topics| topics.create_before_coordinator(CHECK_TIMEOUT_MS));
+                        session.heartbeat(&request)?
+                    }
                     Some((group, topics)) => {
                         if group.wants_topics(clock.now_ms()) {
                             group.on_topics(topics.look(CHECK_TIMEOUT_MS), clock.now_ms());

@@ -106,6 +106,21 @@ impl InternalTopicManager for InternalTopics {
         configs.get(GROUP_STANDBYS)?.value.as_ref()?.parse().ok()
     }
 
+    // The member cannot state the replicas in its topology, because a group rejects a topology that differs from its own.
+    fn create_before_coordinator(&self, timeout_ms: u64) -> bool {
+        if self.config.replication_factor != -1 {
+            return true;
+        }
+        let outcome = self.prepare_if_under_replicated(Deadline::after_ms(timeout_ms));
+        // A member of a streams group has no further use for this client.
+        lock(&self.admin).take();
+        // The coordinator reports every other obstacle.
+        !matches!(
+            outcome,
+            Err(Obstacle::Silence(_) | Obstacle::Status(StatusCode::MissingSourceTopics, _))
+        )
+    }
+
     fn short_session_ms(&self) -> Option<i32> {
         self.short_session_ms
     }
@@ -143,6 +158,17 @@ impl InternalTopics {
         }
         let properties = with_tokens(&self.config, self.config.admin_properties(&self.ids));
         Ok(admin.insert(AdminClient::new(properties)?).clone())
+    }
+
+    fn prepare_if_under_replicated(&self, deadline: Deadline) -> Result<(), Obstacle> {
+        let (admin, inputs) = (self.admin()?, self.inputs.current());
+        let internal = inputs.plan.internal_topics();
+        let names = Vec::from_iter(internal.iter().map(|topic| &*topic.name));
+        let known = describe(&admin, &names, deadline)?;
+        if names.iter().all(|name| known.contains_key(*name)) || admin.has_safe_defaults(deadline.remaining_ms())? {
+            return Ok(());
+        }
+        self.prepare(deadline).map(drop)
     }
 
     fn prepare(&self, deadline: Deadline) -> Result<TaskLayout, Obstacle> {
@@ -277,12 +303,13 @@ pub(crate) fn missing_topics(
     Some(specs)
 }
 
-/// Checks and returns the settings of all internal topics. The outer error lists the unsafe ones; the inner one is a request to
-/// repeat.
+/// Checks and returns the settings of all internal topics. An unsafe one that a topic only inherits is corrected. The outer error
+/// lists the others; the inner one is a request to repeat.
 ///
 /// A topic whose settings may not be read passes with a warning, because an application without changelogs runs without
 /// DescribeConfigs. Delivery reports still reveal whether such a topic replaces timestamps.
 pub(super) fn check_settings(
+    admin: &AdminClient,
     limits: &LimitCache,
     plan: &TopologyPlan,
 ) -> ProcessResult<Result<Described, ClientError>> {
@@ -311,12 +338,25 @@ pub(super) fn check_settings(
         let found = requirements::unsafe_settings(topic, plan.reads_repartition(name), |setting| {
             actual_setting(configs, setting)
         });
-        if found.iter().any(|setting| setting.stops) {
-            problems.push(requirements::describe(name, &found));
-        } else if !found.is_empty() {
-            let problem = requirements::describe(name, &found);
-            tracing::warn!(problem, "an internal topic inherits an unsafe default from the brokers");
+        if found.is_empty() {
+            continue;
         }
+        if found.iter().all(|setting| setting.is_inherited) {
+            let corrections = Vec::from_iter(found.iter().map(requirements::UnsafeSetting::correction));
+            match admin.set_configs(name, &corrections, REQUEST_TIMEOUT_MS) {
+                Ok(()) => {
+                    tracing::info!(topic = name, ?corrections, "overrode an unsafe default of the brokers");
+                    continue;
+                }
+                Err(error) if error.kind.is_transient() || error.kind == ClientErrorKind::UnknownTopic => {
+                    return Ok(Err(error));
+                }
+                Err(error) => {
+                    tracing::warn!(topic = name, %error, "failed to override an unsafe default of the brokers")
+                }
+            }
+        }
+        problems.push(requirements::describe(name, &found));
     }
     if problems.is_empty() {
         return Ok(Ok(described));

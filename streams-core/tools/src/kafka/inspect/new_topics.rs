@@ -8,11 +8,8 @@ use crate::config::ProcessingOrder;
 use crate::inspect::doctor::InputNeeds;
 use crate::kafka::admin::TopicSpec;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
-use crate::kafka::group::cluster_metadata;
 use crate::kafka::upgrade::Topics as _;
 use crate::topology::{InternalTopicDefaults, NodeKind, Topology, nodes_of, outputs_of, plan_of};
-
-const MIN_IN_SYNC: &str = "min.insync.replicas";
 
 /// The choices for topics that are missing.
 pub struct NewTopics {
@@ -72,22 +69,17 @@ pub fn create_topics(
     }
 
     let existing = BTreeMap::from_iter(clients.admin.list_topics(clients.timeout_ms)?);
-    let replicas = match config.replication_factor {
-        ..=0 => i32::try_from(cluster_metadata(&clients.target, &[], false)?.brokers.len().min(3))?,
-        stated => stated,
-    };
     topics.retain(|name, _| !existing.contains_key(name));
-    let mut specs = Vec::from_iter(topics.into_iter().map(|(name, mut configs)| {
+    let specs = Vec::from_iter(topics.into_iter().map(|(name, configs)| {
         let groups = plan.copartition_groups.iter();
         let mut joined = groups
             .filter(|group| group.iter().any(|topic| **topic == name))
             .flatten();
-        configs.extend((replicas >= 3).then(|| (MIN_IN_SYNC, "2".to_owned())));
         TopicSpec {
             partitions: joined
                 .find_map(|topic| existing.get(&**topic).copied())
                 .unwrap_or(wanted.partitions),
-            replication_factor: replicas,
+            replication_factor: config.replication_factor,
             configs: configs
                 .into_iter()
                 .map(|(key, value)| (key.to_owned(), value))
@@ -95,13 +87,7 @@ pub fn create_topics(
             name,
         }
     }));
-    // A hosted service may not allow this config.
-    let is_rejected = |error: &ClientError| matches!(&*error.name, "POLICY_VIOLATION" | "INVALID_CONFIG");
-    if replicas >= 3 && validate(inspector, &specs)?.as_ref().is_some_and(is_rejected) {
-        for spec in &mut specs {
-            spec.configs.retain(|(name, _)| name != MIN_IN_SYNC);
-        }
-    }
+    let specs = clients.admin.choose_replicas(&specs, clients.timeout_ms)?;
     if wanted.applies {
         for spec in &specs {
             clients.create_everywhere(spec)?;
