@@ -10,11 +10,17 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 const PLACEHOLDER: &str = "__debezium_unavailable_value";
 /// The placeholder in a binary column of a JSON event.
 const AS_BASE64: &str = "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==";
+/// The placeholder in a binary column with `binary.handling.mode=hex`.
+const AS_HEX: &str = "5f5f646562657a69756d5f756e617661696c61626c655f76616c7565";
+/// The placeholder in an `hstore` column with `hstore.handling.mode=json`.
+const AS_HSTORE: &str = r#"{"__debezium_unavailable_value":"__debezium_unavailable_value"}"#;
 /// The placeholder in an array of UUIDs: Java's `UUID.nameUUIDFromBytes`.
 const AS_UUID: (&str, u128) = (
     "b68a35a7-17ad-35b3-af2a-ae46edb4545a",
     0xb68a35a7_17ad_35b3_af2a_ae46edb4545a,
 );
+/// The forms in which a string has the placeholder.
+const AS_TEXT: [&str; 5] = [PLACEHOLDER, AS_BASE64, AS_HEX, AS_HSTORE, AS_UUID.0];
 /// The newtype name by which a [`Column`] takes over the detection.
 const COLUMN: &str = "$streams_serdes::debezium::Column";
 
@@ -149,11 +155,11 @@ impl Search {
         if self.depth.get() == 0 && !self.found.get() {
             text.clone_into(&mut self.column.borrow_mut());
         }
-        self.note([PLACEHOLDER, AS_BASE64, AS_UUID.0].contains(&text));
+        self.note(AS_TEXT.contains(&text));
     }
 
     fn bytes(&self, bytes: &[u8]) {
-        self.note(bytes == PLACEHOLDER.as_bytes() || bytes == AS_UUID.1.to_be_bytes());
+        self.note(AS_TEXT.iter().any(|text| text.as_bytes() == bytes) || bytes == AS_UUID.1.to_be_bytes());
     }
 
     fn integer(&self, value: impl TryInto<u8>) {

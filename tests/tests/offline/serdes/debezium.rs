@@ -206,6 +206,8 @@ fn the_placeholder_for_an_unchanged_column_is_never_data() {
         json!(text.as_bytes()),
         json!(binary),
         json!([uuid]),
+        json!(json!({ text: text }).to_string()),
+        json!(String::from_iter(text.bytes().map(|byte| format!("{byte:02x}")))),
     ] {
         let event = change("u", Value::Null, json!({ "big": big })).to_string();
         assert!(bad(read::<Envelope<Value>>(&ConnectJson, event.as_bytes())).contains("`big`"));
