@@ -1,5 +1,6 @@
 //! The sink node: serializes keys and values, and chooses the topic and partition.
 
+mod schema_headers;
 mod writer;
 
 use std::rc::Rc;
@@ -14,6 +15,7 @@ use crate::error::{ProcessResult, TopologyError};
 use crate::serde::{Format, SerdeError, SharedSerde};
 use crate::stores::key_check::{KeyCheck, rewrite_with};
 use crate::topics::SourceTopic;
+use schema_headers::SchemaHeaders;
 use writer::{Destination, Outgoing, Writer};
 
 /// Which partitions a record goes to. Java: the `Optional<Set<Integer>>` of `StreamPartitioner.partitions`.
@@ -93,7 +95,8 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
         builder.context().add_serde(&self.key);
         builder.context().add_serde(&self.value);
-        let writer = Writer::new(builder, self.partitioner.is_some());
+        let schema_headers = SchemaHeaders::new(&self.key.format(), &self.value.format());
+        let writer = Writer::new(builder, self.partitioner.is_some(), schema_headers);
         let target = match &self.target {
             SinkTarget::Fixed(topic) => {
                 Target::Fixed(writer.destination(builder.context(), topic, KeyCheck::of::<K>()))

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::Partitions;
+use super::{Partitions, SchemaHeaders};
 use crate::Record;
 use crate::codec::SOURCE_TIME_HEADER;
 use crate::error::{Error, ProcessResult};
@@ -65,17 +65,19 @@ pub(super) struct Writer {
     name: Arc<str>,
     timeline: crate::order::Timeline,
     has_partitioner: bool,
+    schema_headers: SchemaHeaders,
     buffers: RefCell<Buffers>,
     meter: Rc<NodeMeter>,
 }
 
 impl Writer {
-    pub(super) fn new(builder: &mut NodeBuilder<'_>, has_partitioner: bool) -> Self {
+    pub(super) fn new(builder: &mut NodeBuilder<'_>, has_partitioner: bool, schema_headers: SchemaHeaders) -> Self {
         let name = builder.name();
         let cx = builder.context();
         Writer {
             timeline: cx.source.timeline_of(&name),
             has_partitioner,
+            schema_headers,
             buffers: RefCell::default(),
             meter: cx.meters.node(&name),
             name,
@@ -189,18 +191,23 @@ impl Writer {
             _ => Partitions::Default,
         };
         let source_time = to.is_ordered.then(|| cx.source_time_header(self.timeline));
+        let fresh;
+        let mut own_headers = record.headers;
+        if !own_headers.is_empty() {
+            fresh = self
+                .schema_headers
+                .without_stale(own_headers, cx.record_context(), key, value);
+            own_headers = fresh.as_ref().unwrap_or(own_headers);
+        }
         let headers = || {
-            let own = record
-                .headers
-                .iter()
-                .map(|header| (&*header.key, header.value.as_deref()));
+            let own = own_headers.iter().map(|header| (&*header.key, header.value.as_deref()));
             own.chain(
                 source_time
                     .as_ref()
                     .map(|value| (SOURCE_TIME_HEADER, Some(value.as_slice()))),
             )
         };
-        let payload = key.map_or(0, <[u8]>::len) + value.map_or(0, <[u8]>::len) + header_bytes(record.headers);
+        let payload = key.map_or(0, <[u8]>::len) + value.map_or(0, <[u8]>::len) + header_bytes(own_headers);
         let copies = match &chosen {
             Partitions::Default | Partitions::One(_) => 1,
             Partitions::Each(partitions) => partitions.len() as u64,
