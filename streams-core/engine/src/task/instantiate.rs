@@ -1,5 +1,7 @@
 //! Builds a task: first the stores, then the nodes in reverse order, so that each node's children already exist.
 
+mod layouts;
+
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -142,6 +144,10 @@ impl Task {
             if let Some((committed, _)) = input.committed.as_ref().filter(|(at, _)| *at < input.start_offset) {
                 cx.count_skipped_input(input.start_offset - committed);
             }
+        }
+        // A global store has the bytes of its topic.
+        if id != GLOBAL_TASK {
+            layouts::check_and_mark(topology, plan, &inputs, &mut cx)?;
         }
         let (stores, changelogs, source_changelogs) = make_stores(topology, plan, &mut cx, first_slot, &budget)?;
         let mut graph = BuiltGraph::default();

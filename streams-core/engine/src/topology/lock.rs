@@ -5,12 +5,12 @@
 //! replication, `topic.` settings), so one file fits all deployments.
 
 pub(super) mod additions;
-mod calendar;
 mod compare;
 pub(crate) mod contents;
 mod facts;
 mod families;
 mod file;
+mod layouts;
 mod moves;
 pub(super) mod owed;
 mod pairs;

@@ -23,6 +23,7 @@ pub struct Refusal {
 impl Topology {
     /// Returns every reason why the topology must not start in its order of processing.
     pub(super) fn start_problems(&self, plan: &TopologyPlan) -> Vec<TopologyError> {
+        self.request_store_formats();
         let mut messages = key_collisions(self, plan);
         for refusal in attachments::<Refusal>(self) {
             if refusal.only_in.is_none_or(|order| order == self.time.order) {
@@ -38,6 +39,14 @@ impl Topology {
         }
         messages.extend(self.overtaken_processors().into_values());
         messages.into_iter().map(TopologyError::Invalid).collect()
+    }
+
+    /// An Avro serde does not guess a layout unless the engine has requested its format, and so checks it. An instance also
+    /// reads the stores of tasks that it never creates, as a standby.
+    fn request_store_formats(&self) {
+        for store in self.stores.values() {
+            store.factory.formats();
+        }
     }
 
     /// Returns each processor without a declared delay that a node would have to wait for, with the first such node.

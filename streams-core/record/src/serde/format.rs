@@ -14,11 +14,25 @@ pub struct Format {
     pub type_name: String,
     /// Earlier formats that can still be read, from [`Serde::older_formats`].
     pub older: Vec<String>,
-    /// The paths of the named fields, from [`Serde::field_names`].
+    /// The entries of [`Serde::field_names`]. Each is a [field](Self::named_fields), a [layout](Self::layouts) or a
+    /// [variant](Self::variants). They share one list, so that a serde which wraps another passes all of them on.
     pub fields: Vec<String>,
 }
 
 impl Format {
+    /// The entry for Avro data in the standard layout.
+    pub const AVRO_STANDARD: &str = "avro:standard";
+    /// The same, if that is only the default, and releases before 0.2.0 stored the same type differently by default.
+    pub const AVRO_NEWLY_STANDARD: &str = "avro:newly-standard";
+    /// The entry for Avro data in the legacy layout, if that differs from the standard one.
+    pub const AVRO_LEGACY: &str = "avro:legacy";
+    /// The cause and the remedy, if data of an unknown layout meets [`AVRO_NEWLY_STANDARD`](Self::AVRO_NEWLY_STANDARD).
+    pub const AVRO_LAYOUT_REMEDY: &str = "its Avro data may be in the legacy layout, the default before 0.2.0, which differs \
+        from the standard one for this type. Call `Avro::legacy_internal_layout()` to keep that layout, or \
+        `Avro::legacy_layout(false)` if the data was written in the standard one";
+    /// Separates the path of an enum variant from the union branch that it is stored as.
+    pub const STORED_AS: &str = " => ";
+
     /// Returns the format in which `serde` writes `T`.
     #[must_use]
     pub fn of<T>(serde: &(impl Serde<T> + ?Sized)) -> Self {
@@ -29,6 +43,28 @@ impl Format {
             fields: serde.field_names(),
         }
     }
+
+    /// Returns the paths of the fields that are stored by name.
+    pub fn named_fields(&self) -> impl Iterator<Item = &str> {
+        let entries = self.fields.iter().map(String::as_str);
+        entries.filter(|entry| !is_layout(entry) && !entry.contains(Self::STORED_AS))
+    }
+
+    /// Returns the layout of each part that is stored as Avro, after the path of that part.
+    pub fn layouts(&self) -> impl Iterator<Item = &str> {
+        self.fields.iter().map(String::as_str).filter(|entry| is_layout(entry))
+    }
+
+    /// Returns the variants that are stored as union branches, such as `event.Refund => shop.Refund`.
+    pub fn variants(&self) -> impl Iterator<Item = &str> {
+        let entries = self.fields.iter().map(String::as_str);
+        entries.filter(|entry| entry.contains(Self::STORED_AS))
+    }
+}
+
+fn is_layout(entry: &str) -> bool {
+    let layouts = [Format::AVRO_STANDARD, Format::AVRO_NEWLY_STANDARD, Format::AVRO_LEGACY];
+    layouts.iter().any(|layout| entry.ends_with(layout))
 }
 
 /// Wraps each format name in an outer one, such as `list(json)`.

@@ -94,6 +94,10 @@ impl<V: 'static> Serde<Answer<V>> for AnswerSerde<V> {
             primary_partition: None,
         })
     }
+
+    fn field_names(&self) -> Vec<String> {
+        self.0.field_names()
+    }
 }
 
 fn null<T>() -> SerdeError {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::additions::is_added;
+use super::additions::is_unknown;
 use super::families::generated;
 use super::moves::{moved_stores, pair_stores};
 use super::owed::holds_results;
@@ -263,7 +263,7 @@ impl Found {
         let facts: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         for fact in facts {
             let values = (old.get(fact).map(String::as_str), new.get(fact).map(String::as_str));
-            if values.0 == values.1 || (values.0.is_none() && is_added(fact)) {
+            if values.0 == values.1 || is_unknown(fact, old, new) {
                 continue;
             }
             let Some((verdict, advice)) = rules::of_versions(fact, old, new).or_else(|| rule(fact, values)) else {

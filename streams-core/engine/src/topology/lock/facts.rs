@@ -71,9 +71,16 @@ fn put(facts: &mut Facts, key: &str, value: impl ToString) {
 fn put_format(facts: &mut Facts, what: &str, format: &Format) {
     put(facts, what, &format.format);
     put(facts, &format!("{what}.type"), &format.type_name);
-    if !format.fields.is_empty() {
+    let lists = [
         // The order of a key's fields decides its bytes.
-        put(facts, &format!("{what}.fields"), format.fields.join(", "));
+        ("fields", Vec::from_iter(format.named_fields())),
+        ("layout", Vec::from_iter(format.layouts())),
+        ("variants", Vec::from_iter(format.variants())),
+    ];
+    for (fact, entries) in lists {
+        if !entries.is_empty() {
+            put(facts, &format!("{what}.{fact}"), entries.join(", "));
+        }
     }
     if !format.older.is_empty() {
         put(

@@ -14,8 +14,8 @@ const RESET: &str = "revert the change, rename the store (it then starts empty),
 /// Separates the names in `value.older`.
 pub(super) const BETWEEN_FORMATS: &str = " | ";
 
-/// Returns the rule for a fact about the value versions of a store or repartition topic, or `None` if the default rule
-/// applies. Keys have no such rule, because rows are looked up by their bytes.
+/// Returns the rule for a fact about the value versions or the Avro layout of a store or repartition topic, or `None` if the
+/// default rule applies. Keys have no versions, because rows are looked up by their bytes.
 pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
     fn older(facts: &Facts) -> impl Iterator<Item = &str> {
         let list = facts.get("value.older").into_iter();
@@ -51,7 +51,7 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
              `streams migrate`, run with the version that has the upcaster, finds no such values in any deployment. \
              This change is then safe",
         )),
-        _ => None,
+        _ => super::layouts::rule(fact, old, new),
     }
 }
 

@@ -45,6 +45,8 @@ keys! {
     Standing = "standing",
     /// Under at-most-once, the number of the claim that committed the offset.
     Claim = "claim",
+    /// The task's Avro data is all in the standard layout (1), or partly in the legacy one (2).
+    AvroLayout = "avro:",
 
     // Event-time and log-time order.
     /// The source time of the last record or timer.
@@ -157,6 +159,12 @@ keys! {
     MeteringGraceSet = "~set-grace",
     /// When the rule for changes was corrected, and its digest.
     MeteringRuleSet = "~set-rule",
+
+    // Overrides of the start-up guards.
+    /// The number of the last replay of this input that `allow.input.replay` has named.
+    AcceptedReplay = "replayed:",
+    /// `<store>`: the number of its last loss that `allow.lost.stores` has named.
+    AcceptedLoss = "lost:",
 }
 
 impl MetadataKey {
@@ -197,11 +205,11 @@ mod tests {
 
     #[test]
     fn released_keys_keep_their_text() {
-        let released = " ~ held deleted~ closed~ hold~ extra~ delay~ standing claim @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
+        let released = " ~ held deleted~ closed~ hold~ extra~ delay~ standing claim avro: @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: unreconciled: rows: input: ~usage ~compared ~horizon ~shorter ~grown \
-            ~set-horizon ~set-grace ~set-rule";
+            ~set-horizon ~set-grace ~set-rule replayed: lost:";
         let texts = Vec::from_iter(MetadataKey::ALL.iter().map(|key| key.text()));
         assert_eq!(texts.join(" "), released);
     }
