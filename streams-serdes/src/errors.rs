@@ -39,6 +39,9 @@ pub(crate) fn without_data(message: &str) -> String {
         .any(|start| message.starts_with(start));
     match message.rsplit_once(", expected ") {
         Some((_, expected)) if compares => format!("expected {expected}"),
+        Some((_, expected)) if message.starts_with("unknown variant ") && !message.ends_with("no variants") => {
+            format!("the enum has no variant of that name; expected {expected}")
+        }
         _ if message.starts_with("missing field `") => message.to_owned(),
         _ => "the value does not match the type".to_owned(),
     }

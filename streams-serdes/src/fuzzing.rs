@@ -60,25 +60,27 @@ pub const TARGETS: &[Target] = &[
     serde_target!(
         "registry_avro",
         Order,
-        registry::fixed()?.avro(Avro::<Order>::schema(ORDER)?),
+        registry::fixed(SchemaType::Avro)?.avro(Avro::<Order>::schema(ORDER)?),
         order(),
         registry::OLD_RECORD
     ),
     serde_target!(
         "registry_protobuf",
         String,
-        registry::fixed()?.protobuf::<String>(Schema::new(SchemaType::Protobuf, ""), &[1, 2]),
+        registry::fixed(SchemaType::Protobuf)?
+            .protobuf::<String>(Schema::new(SchemaType::Protobuf, registry::NAMES), &[1, 2]),
         "ann".to_owned(),
-        b"\0\0\0\0\x01\0\x0a\x01a"
+        b"\0\0\0\0\x02\x04\0\0\x0a\x01a"
     ),
     serde_target!(
         "registry_json",
         Vec<i64>,
-        registry::fixed()?.json::<Vec<i64>>(Schema::new(SchemaType::Json, "{}")),
+        registry::fixed(SchemaType::Json)?.json::<Vec<i64>>(Schema::new(SchemaType::Json, "{}")),
         vec![1, -300]
     ),
     registry::RESPONSE,
     registry::AVRO_SCHEMA,
+    registry::PROTOBUF_SCHEMA,
 ];
 
 /// A string, and one field of each other Protobuf wire type: varint, 8 bytes, bytes, group and 4 bytes.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::serde::{SharedSerde, short_type_name};
+use streams_core::serde::{Format, SharedSerde, fields_inside, short_type_name};
 use streams_core::{BoxError, Serde, SerdeError};
 
 use crate::errors::{append, convert};
@@ -41,10 +41,14 @@ pub struct Versioned<T> {
     serde: SharedSerde<T>,
     older: Option<Arc<ReadOlder<T>>>,
     older_formats: Vec<String>,
+    /// Returns the entries of `field_names` that describe the Avro layouts of all versions.
+    layouts: Arc<Layouts>,
 }
 
 /// Decodes an older version from the version number, the topic and the bytes after the marker.
 type ReadOlder<T> = dyn Fn(u32, &str, &[u8]) -> Result<T, SerdeError> + Send + Sync;
+
+type Layouts = dyn Fn() -> Vec<String> + Send + Sync;
 
 /// A type that declares its versions, so that it can use `impl DefaultSerde for … { type Serde = Versioned<Self>; }`.
 /// The guide has an example.
@@ -57,10 +61,13 @@ impl<T: 'static> Versioned<T> {
     /// Starts a chain whose oldest version is `version`. To retire that version, start the chain at the next number.
     #[must_use]
     pub fn since(version: u8, serde: impl Serde<T>) -> Self {
+        let serde: SharedSerde<T> = Arc::new(serde);
+        let first = Arc::clone(&serde);
         Versioned {
             oldest: version.into(),
             newest: version.into(),
-            serde: Arc::new(serde),
+            serde,
+            layouts: Arc::new(move || layouts_of(version.into(), &first)),
             older: None,
             older_formats: Vec::new(),
         }
@@ -95,10 +102,13 @@ impl<T: 'static> Versioned<T> {
     ) -> Versioned<N> {
         let newest = self.newest.saturating_add(1);
         let failed = move |error| convert::<N>(format!("the upcaster to version {newest} failed: {error}"));
+        let serde: SharedSerde<N> = Arc::new(serde);
+        let (older_layouts, added) = (Arc::clone(&self.layouts), Arc::clone(&serde));
         Versioned {
             oldest: self.oldest,
             newest,
-            serde: Arc::new(serde),
+            serde,
+            layouts: Arc::new(move || [older_layouts(), layouts_of(newest, &added)].concat()),
             older_formats: self.older_formats.iter().cloned().chain([self.format()]).collect(),
             older: Some(Arc::new(move |version, topic, bytes| {
                 upcast(self.read(version, topic, bytes)?).map_err(failed)
@@ -128,6 +138,16 @@ impl<T: 'static> Versioned<T> {
             "cannot read version {version} of `{name}`: this application supports {oldest} to {newest}; {advice}"
         );
         SerdeError::Unavailable { message }
+    }
+}
+
+/// Returns a version's layouts and stored variants, under paths that stay the same when versions are added.
+fn layouts_of<T: 'static>(version: u32, serde: &SharedSerde<T>) -> Vec<String> {
+    let format = Format::of(serde);
+    let entries = Vec::from_iter(format.layouts().chain(format.variants()).map(str::to_owned));
+    match version {
+        UNMARKED => entries,
+        _ => fields_inside(&format!("v{version}"), &entries),
     }
 }
 
@@ -181,7 +201,9 @@ impl<T: 'static> Serde<T> for Versioned<T> {
     }
 
     fn field_names(&self) -> Vec<String> {
-        self.serde.field_names()
+        let mut entries = Vec::from_iter(Format::of(&self.serde).named_fields().map(str::to_owned));
+        entries.extend((self.layouts)());
+        entries
     }
 
     fn older_formats(&self) -> Vec<String> {
@@ -205,6 +227,7 @@ impl<T> Clone for Versioned<T> {
             serde: Arc::clone(&self.serde),
             older: self.older.clone(),
             older_formats: self.older_formats.clone(),
+            layouts: Arc::clone(&self.layouts),
             ..*self
         }
     }

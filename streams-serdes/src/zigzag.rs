@@ -2,12 +2,19 @@
 
 /// Consumes one varint. Returns `None` if it is truncated or longer than ten bytes.
 pub(crate) fn read(rest: &mut &[u8]) -> Option<i64> {
+    let bits = read_unsigned(rest)?;
+    Some((bits >> 1).cast_signed() ^ -(bits & 1).cast_signed())
+}
+
+/// Consumes one varint that is not in zigzag form.
+#[inline]
+pub(crate) fn read_unsigned(rest: &mut &[u8]) -> Option<u64> {
     let mut bits = 0_u64;
     for shift in (0..64).step_by(7) {
         let byte = *rest.split_off_first()?;
         bits |= u64::from(byte & 0x7f) << shift;
         if byte < 0x80 {
-            return Some((bits >> 1).cast_signed() ^ -(bits & 1).cast_signed());
+            return Some(bits);
         }
     }
     None

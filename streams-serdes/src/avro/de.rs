@@ -62,9 +62,11 @@ impl<'r, 'a> Reader<'r, 'a> {
             (Kind::Record(fields), Value::Record(values)) => (&fields[..], &values[..]),
             _ => (&[][..], &[][..]),
         };
+        let mut first_fields = self.mapping.first_fields.iter();
+        let start = first_fields.find_map(|first| fields.iter().position(|field| std::ptr::eq(field, *first)));
         Fields {
-            fields,
-            values,
+            fields: fields.get(start.unwrap_or(0)..).unwrap_or_default(),
+            values: values.get(start.unwrap_or(0)..).unwrap_or_default(),
             mapping: self.mapping,
         }
     }

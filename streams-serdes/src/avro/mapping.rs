@@ -6,7 +6,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use super::Name;
 use super::datum::Result;
 use super::probe::{Content, Probe};
-use super::schema::{Schema, Type};
+use super::schema::{Field, Schema, Type, is_spelled_like};
 use super::variants::{Pairing, Rules};
 
 /// How the bytes of one conversion are laid out.
@@ -21,8 +21,6 @@ pub(super) enum Layout {
 #[derive(Default)]
 pub(super) struct Matches {
     all: RwLock<Vec<Arc<Match>>>,
-    /// Whether the application has chosen a layout, and needs no warning about the default.
-    is_chosen: bool,
 }
 
 struct Match {
@@ -36,13 +34,6 @@ struct Match {
 }
 
 impl Matches {
-    pub(super) fn for_chosen_layout() -> Self {
-        Matches {
-            all: RwLock::default(),
-            is_chosen: true,
-        }
-    }
-
     pub(super) fn len(&self) -> usize {
         self.all.read().unwrap_or_else(PoisonError::into_inner).len()
     }
@@ -94,6 +85,8 @@ pub(super) struct Mapping<'a> {
     pub(super) replay: &'a dyn Fn(&Mapping<'_>),
     /// The probe that takes the place of a union during a replay.
     pub(super) probe: Option<(Union<'a>, Probe<'a>)>,
+    /// The fields at which their records start, so that a survey needs no values for the earlier ones.
+    pub(super) first_fields: &'a [&'a Field],
 }
 
 impl<'a> Mapping<'a> {
@@ -105,6 +98,7 @@ impl<'a> Mapping<'a> {
             written: None,
             replay: &|_| {},
             probe: None,
+            first_fields: &[],
         }
     }
 
@@ -135,8 +129,9 @@ impl<'a> Mapping<'a> {
         let variant = at(self.assigned(&known));
         if self.layout == Layout::Unknown && at(&known.legacy).is_some_and(|legacy| variant != Some(legacy)) {
             return Err(format!(
-                "the stored union branch `{}` is ambiguous, because the variants of `{name}` are in another order than \
-                 the branches; call `Avro::legacy_layout` to choose between positions and names",
+                "the union branch `{}` is ambiguous, because the variants of `{name}` are in another order than the \
+                 branches. Call `Avro::legacy_layout(false)` for new data, `Avro::legacy_internal_layout()` for the data of \
+                 versions 0.1.1 to 0.1.5, or `Avro::legacy_layout(true)` for that of 0.1.0",
                 of.label().escape_debug()
             )
             .into());
@@ -168,6 +163,48 @@ impl<'a> Mapping<'a> {
             let mut branches = union.positions(self.schema).zip(self.assigned(&known));
             branches.any(|((_, branch), assigned)| std::ptr::eq(branch, of) && assigned.is_some())
         })
+    }
+
+    /// Returns each branch of `of` with its variant, by the enum that was last matched with that union.
+    pub(super) fn matched_variants(&self, of: &'a Type) -> Vec<(&'a Type, Name)> {
+        let all = self.matches.all.read().unwrap_or_else(PoisonError::into_inner);
+        let Some(known) = all.iter().rfind(|known| known.union.0 == std::ptr::from_ref(of).addr()) else {
+            return Vec::new();
+        };
+        let in_option = known.union.1;
+        let branches = Union { of, in_option }.positions(self.schema).zip(self.assigned(known));
+        branches
+            .filter_map(|((_, branch), variant)| Some((branch, (*variant)?)))
+            .collect()
+    }
+
+    /// Returns the variant to read for a symbol of the Avro enum `of`: the one of that name, or the only one that is
+    /// spelled like it. If there is none, the symbol is left to serde, which may have a variant for all others.
+    pub(super) fn variant_of_symbol<'s>(
+        &self,
+        of: &Type,
+        symbol: &'s str,
+        name: Name,
+        variants: &[Name],
+    ) -> Result<&'s str> {
+        let mut variant = symbol;
+        if !variants.contains(&symbol) {
+            let is_free = |variant: &str| !of.symbols().iter().any(|other| other == variant);
+            let mut alike = variants
+                .iter()
+                .filter(|variant| is_spelled_like(variant, symbol) && is_free(variant));
+            if let (Some(only), None) = (alike.next(), alike.next()) {
+                variant = only;
+            }
+        }
+        let place = (std::ptr::from_ref(of), std::ptr::from_ref(of), name);
+        let written = self.written.map(RefCell::borrow);
+        for (at, other) in written.iter().flat_map(|written| written.iter()) {
+            if *at == place && *other != variant && is_spelled_like(other, symbol) {
+                return Err(no_symbol(of, other).into());
+            }
+        }
+        Ok(variant)
     }
 
     fn assigned<'m>(&self, known: &'m Match) -> &'m [Option<Name>] {
@@ -202,13 +239,6 @@ impl<'a> Mapping<'a> {
             true => pairing.assign(Rules::Legacy),
             false => by_name.clone(),
         };
-        if legacy != by_name && !self.matches.is_chosen {
-            tracing::warn!(
-                name,
-                "the enum's variants are in another order than the branches of its Avro union; by default, stores match \
-                 them by position, so reordering them swaps stored values; see `Avro::legacy_layout`"
-            );
-        }
         let known = Arc::new(Match {
             union: union.key(),
             name,
@@ -238,5 +268,12 @@ pub(super) fn no_branch(variant: &str) -> String {
     format!(
         "the union has no branch for the variant `{variant}`; name each variant after its branch, and list them in the \
          same order"
+    )
+}
+
+pub(super) fn no_symbol(of: &Type, variant: &str) -> String {
+    format!(
+        "the Avro enum `{}` has no symbol of its own for the variant `{variant}`; add one, or use `#[serde(rename)]`",
+        of.label().escape_debug()
     )
 }

@@ -8,6 +8,7 @@ mod datum;
 mod de;
 #[cfg(feature = "registry")]
 mod evolution;
+mod layout;
 mod logical;
 mod mapping;
 mod probe;
@@ -15,6 +16,9 @@ mod probe;
 mod resolve;
 pub(crate) mod schema;
 mod ser;
+#[cfg(feature = "registry")]
+mod siblings;
+mod survey;
 mod variants;
 mod wire;
 
@@ -26,12 +30,11 @@ use apache_avro::rabin::Rabin;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use streams_core::serde::round_trip::{Encoding, with_frame_hint, write_checked};
-use streams_core::serde::store_read;
 use streams_core::{BoxError, Serde, SerdeError};
 
+use self::layout::{Choice, Described, Framing};
 use self::mapping::{Layout, Mapping, Matches};
 use self::schema::Schema;
-use self::variants::Rules;
 use crate::errors::{convert, not_null};
 
 /// The name of a Rust type, variant or field.
@@ -64,7 +67,7 @@ pub struct AvroSchemaError(String);
 /// # The Rust type for each Avro type
 ///
 /// - `record`: A struct. Fields match by name; missing ones are written with their defaults.
-/// - `enum`: An enum with unit variants, or `String`.
+/// - `enum`: An enum with unit variants, or `String`. The variant `InUse` matches the symbol `IN_USE`.
 /// - A union with `null`: `Option<T>`, which also reads a type that is not a union.
 /// - Any other union: An enum with one variant per branch; `Option<Enum>` if a branch is `null`.
 /// - `bytes`, `fixed`: `Vec<u8>`, or a type that serializes as bytes.
@@ -73,17 +76,22 @@ pub struct AvroSchemaError(String);
 /// - `uuid`: `Uuid` or `String`.
 /// - Dates, times, timestamps: `i32` or `i64`, in the schema's unit.
 ///
-/// A decimal that exceeds its schema's precision or scale is rejected, never rounded.
+/// A number that its Avro type cannot hold exactly is rejected, never rounded. That includes a decimal that exceeds its
+/// schema's precision or scale.
 ///
 /// **Name each variant after its branch**: `Refund` for the record `shop.Refund`, `Long` for `long`. Case and
 /// underscores are ignored, and `#[serde(rename)]` applies. A branch that no variant is named after takes the variant
 /// whose struct is named after it, or else the variant at its position. `avro_as_written` fails instead of choosing
 /// between similar records by position. Do not use `#[serde(untagged)]` for records with the same fields: `serde` takes
 /// the first variant that fits.
+///
+/// The lockfile records the branch of each stored variant, and rejects an edit that changes it. A serde of your own that wraps
+/// this one must pass on [`Serde::field_names`] for that.
 pub struct Avro<T> {
     definition: Arc<Definition>,
     matches: Arc<Matches>,
-    legacy_layout: Option<bool>,
+    choice: Choice,
+    described: Arc<Described>,
     of: PhantomData<fn() -> T>,
 }
 
@@ -111,54 +119,41 @@ impl<T> Avro<T> {
         Ok(Avro {
             definition: Arc::new(definition),
             matches: Arc::default(),
-            legacy_layout: None,
+            choice: Choice::None,
+            described: Arc::default(),
             of: PhantomData,
         })
     }
 
-    /// Chooses one layout for all topics and stores. By default, changelogs and repartition topics have the legacy layout,
-    /// and all other topics have the standard one.
+    /// States the layout of all topics and stores. A new application has the standard one, and need not call this.
     ///
     /// | | standard (`false`) | legacy (`true`) |
     /// |---|---|---|
     /// | An enum variant that is named after one union branch, but fits the branch at its position | by name | by position |
     /// | The schema `"bytes"` after a schema id | no length | a length |
     ///
-    /// The layouts are otherwise equal. Pass `false` in a new application, and `true` for data that the first release of
-    /// this library wrote. Changing the layout changes the meaning of existing data.
+    /// The layouts are otherwise equal. If they differ for `T` and existing data may have the legacy one, the application
+    /// does not start until you call this or [`legacy_internal_layout`](Self::legacy_internal_layout). Pass `true` for
+    /// topics that version 0.1.0 wrote. Changing the layout changes the meaning of existing data.
     #[must_use]
     pub fn legacy_layout(self, is_legacy: bool) -> Self {
+        let choice = if is_legacy { Choice::Legacy } else { Choice::Standard };
+        Avro { choice, ..self }
+    }
+
+    /// Keeps the [legacy layout](Self::legacy_layout) in changelogs, their stores and repartition topics, and uses the
+    /// standard one elsewhere. That was the default from version 0.1.1 to 0.1.5.
+    #[must_use]
+    pub fn legacy_internal_layout(self) -> Self {
         Avro {
-            matches: Arc::new(Matches::for_chosen_layout()),
-            legacy_layout: Some(is_legacy),
+            choice: Choice::LegacyInInternalTopics,
             ..self
-        }
-    }
-
-    fn rules(&self, topic: &str) -> Rules {
-        match self.legacy_layout.unwrap_or_else(|| is_internal(topic)) {
-            true => Rules::Legacy,
-            false => Rules::Own,
-        }
-    }
-
-    /// Returns the layout for reading. A store without a changelog topic of its own may have rows in either layout.
-    fn layout(&self, topic: &str) -> Layout {
-        match (self.rules(topic), self.legacy_layout) {
-            (Rules::Own, None) if store_read::is_active() => Layout::Unknown,
-            (rules, _) => Layout::Known(rules),
         }
     }
 
     fn mapping(&self, layout: Layout) -> Mapping<'_> {
         Mapping::new(&self.definition.schema, &self.matches, layout)
     }
-}
-
-/// Returns whether a topic is a changelog, a repartition topic or the response topic of a foreign-key join.
-fn is_internal(topic: &str) -> bool {
-    let is_response = || topic.ends_with("-subscription-response-topic") || topic.contains("-SUBSCRIPTION-RESPONSE-");
-    topic.ends_with("-changelog") || topic.ends_with("-repartition") || is_response()
 }
 
 impl Definition {
@@ -196,7 +191,7 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
             let (known_unions, written) = (self.matches.len(), RefCell::default());
             let mapping = Mapping {
                 written: Some(&written),
-                ..self.mapping(Layout::Known(self.rules(topic)))
+                ..self.mapping(self.layout(topic))
             };
             let result = write_checked(
                 value,
@@ -223,6 +218,10 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
     fn format(&self) -> String {
         format!("avro {}", self.definition.fingerprint)
     }
+
+    fn field_names(&self) -> Vec<String> {
+        self.describe_layout(Framing::Bare)
+    }
 }
 
 fn read<T: DeserializeOwned>(bytes: &[u8], mapping: Mapping<'_>) -> Result<T, SerdeError> {
@@ -242,7 +241,8 @@ impl<T> Clone for Avro<T> {
         Avro {
             definition: Arc::clone(&self.definition),
             matches: Arc::clone(&self.matches),
-            legacy_layout: self.legacy_layout,
+            choice: self.choice,
+            described: Arc::clone(&self.described),
             of: PhantomData,
         }
     }

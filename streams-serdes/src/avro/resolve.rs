@@ -5,11 +5,18 @@ use std::mem::discriminant;
 
 use super::datum::{Datum, Error, Result, Value};
 use super::schema::{Field, Kind, Logical, Schema, Type, unqualified};
+use crate::registry::Likeness;
 
 /// Converts `datum` to the type `wanted` of the `reader` schema.
 pub(super) fn resolve<'a>(datum: Datum<'a>, wanted: &'a Type, reader: &'a Schema) -> Result<Datum<'a>> {
     let written = datum.of;
     let value = match (datum.value, &written.kind, &wanted.kind) {
+        (Value::Union(_, branch), ..) if likeness(branch.of, wanted) == Likeness::Other => {
+            let (written, wanted) = (branch.of.label().escape_debug(), wanted.label());
+            return Err(
+                format!("the writer's branch `{written}` is another record than the reader's `{wanted}`").into(),
+            );
+        }
         (Value::Union(_, branch), ..) => return resolve(*branch, wanted, reader),
         (value, _, Kind::Union(_)) => {
             let branches = reader.branches(wanted).enumerate();
@@ -118,6 +125,21 @@ fn distance(written: &Type, wanted: &Type) -> Option<u8> {
     if written.name == wanted.name {
         return Some(u8::from(written.logical != wanted.logical));
     }
+    has_name_of(wanted, written).then_some(1)
+}
+
+/// Compares the names of two records.
+pub(super) fn likeness(written: &Type, wanted: &Type) -> Likeness {
+    match (&written.kind, &wanted.kind) {
+        (Kind::Record(_), Kind::Record(_)) if written.name == wanted.name => Likeness::Same,
+        (Kind::Record(_), Kind::Record(_)) if has_name_of(wanted, written) => Likeness::Similar,
+        (Kind::Record(_), Kind::Record(_)) => Likeness::Other,
+        _ => Likeness::Unknown,
+    }
+}
+
+/// Returns whether the name or an alias of `wanted` matches. The specification ignores namespaces here.
+fn has_name_of(wanted: &Type, written: &Type) -> bool {
     let mut names = std::iter::once(&wanted.name).chain(&wanted.aliases);
-    names.any(|name| unqualified(name) == written.label()).then_some(1)
+    names.any(|name| unqualified(name) == written.label())
 }

@@ -151,6 +151,14 @@ impl Type {
         matches!(self.kind, Kind::Null)
     }
 
+    /// Returns the symbols of an enum, or nothing for another type.
+    pub(super) fn symbols(&self) -> &[String] {
+        match &self.kind {
+            Kind::Enum { symbols, .. } => symbols,
+            _ => &[],
+        }
+    }
+
     /// Returns the type of the only field, if this record just wraps the content of `variant`.
     pub(super) fn wrapped(&self, variant: &str) -> Option<TypeId> {
         match (&self.kind, self.logical) {
@@ -181,19 +189,24 @@ impl Type {
 
     /// Returns how closely the name of a Rust type or variant matches this type's (lower is better), if at all.
     pub(super) fn name_distance(&self, name: &str) -> Option<u8> {
-        fn letters(name: &str) -> impl Iterator<Item = char> {
-            name.chars().filter(|c| *c != '_').map(|c| c.to_ascii_lowercase())
-        }
         if name == self.name {
             Some(0)
         } else if name == self.label() {
             Some(1)
-        } else if letters(name).eq(letters(self.label())) || self.is_null() && name == "None" {
+        } else if is_spelled_like(name, self.label()) || self.is_null() && name == "None" {
             Some(2)
         } else {
             self.aliases.iter().any(|alias| unqualified(alias) == name).then_some(3)
         }
     }
+}
+
+/// Returns whether two names differ at most in case and underscores.
+pub(super) fn is_spelled_like(one: &str, other: &str) -> bool {
+    fn letters(name: &str) -> impl Iterator<Item = char> {
+        name.chars().filter(|c| *c != '_').map(|c| c.to_ascii_lowercase())
+    }
+    letters(one).eq(letters(other))
 }
 
 pub(super) fn unqualified(name: &str) -> &str {

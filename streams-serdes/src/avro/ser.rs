@@ -2,6 +2,7 @@
 
 mod compound;
 mod enums;
+mod numbers;
 
 use serde::{Serialize, Serializer};
 use uuid::Uuid;
@@ -23,6 +24,8 @@ struct Writer<'w, 'a> {
     mapping: &'w Mapping<'a>,
     /// Whether an `Option` stands for the null branch.
     in_option: bool,
+    /// Whether a number may be written as another type than its own.
+    converts_numbers: bool,
 }
 
 /// The type that a value is written as: the expected type itself, or one of its branches.
@@ -54,6 +57,7 @@ impl<'w, 'a> Writer<'w, 'a> {
             of,
             mapping,
             in_option: false,
+            converts_numbers: true,
         }
     }
 
@@ -160,22 +164,15 @@ impl<'w, 'a> Serializer for Writer<'w, 'a> {
     }
 
     fn serialize_i64(self, value: i64) -> Result<Datum<'a>> {
-        match self.targets().find(|target| matches!(target.of.kind, Kind::Long)) {
-            Some(target) => Ok(target.datum(Value::Integer(value))),
-            None => self.decimal("the integer", &value.to_string()),
-        }
+        self.long(value)
     }
 
     fn serialize_f32(self, value: f32) -> Result<Datum<'a>> {
-        Ok(self
-            .find("an `f32`", |of| matches!(of.kind, Kind::Float))?
-            .datum(Value::Float(value)))
+        self.float(value)
     }
 
     fn serialize_f64(self, value: f64) -> Result<Datum<'a>> {
-        Ok(self
-            .find("an `f64`", |of| matches!(of.kind, Kind::Double))?
-            .datum(Value::Double(value)))
+        self.double(value)
     }
 
     fn serialize_char(self, value: char) -> Result<Datum<'a>> {
@@ -183,15 +180,16 @@ impl<'w, 'a> Serializer for Writer<'w, 'a> {
     }
 
     fn serialize_str(self, text: &str) -> Result<Datum<'a>> {
-        let has_symbol =
-            |of: &Type| matches!(&of.kind, Kind::Enum { symbols, .. } if symbols.iter().any(|s| s == text));
+        let has_symbol = |of: &Type| of.symbols().iter().any(|symbol| symbol == text);
         let first = |fits: &dyn Fn(&Type) -> bool| self.targets().find(|target| fits(target.of));
         if let Some(target) = first(&|of| matches!(of.kind, Kind::String)).or_else(|| first(&has_symbol)) {
             return Ok(target.datum(Value::Text(text.to_owned().into())));
         }
         match first(&|of| of.logical == Logical::Uuid).zip(Uuid::try_parse(text).ok()) {
             Some((target, uuid)) => Ok(target.datum(Value::Bytes(Vec::from(uuid).into()))),
-            None => self.decimal("the string", text),
+            None => self
+                .non_finite(text)
+                .unwrap_or_else(|| self.decimal("the string", text)),
         }
     }
 

@@ -6,6 +6,7 @@ use streams_core::fuzzing::{Target, read_back, valid};
 use super::ORDER;
 use crate::avro::schema::Schema as AvroSchema;
 use crate::registry::http::{Config, Id, parse_response};
+use crate::registry::proto_file::ProtoFile;
 use crate::registry::{RegistryClient, RegistryError, Schema, SchemaRegistry, SchemaType};
 
 pub(super) const RESPONSE: Target = Target {
@@ -25,6 +26,23 @@ pub(super) const AVRO_SCHEMA: Target = Target {
     },
     seeds: || valid(&[ORDER, OLD_ORDER, WITH_REFERENCE], is_avro),
 };
+
+pub(super) const PROTOBUF_SCHEMA: Target = Target {
+    name: "registry_protobuf_schema",
+    check: |bytes| {
+        let _ = is_protobuf(bytes);
+        Ok(())
+    },
+    seeds: || valid(&[NAMES, OLD_NAMES, NAMES_DESCRIPTOR], is_protobuf),
+};
+
+/// Schema 1 in Protobuf.
+pub(super) const NAMES: &str = r#"package shop.v1; option go_package = "a{\""; // {
+message Id {} /* } */ message Person { message A {} enum E { X = 0; } message B {} message Name { string text = 1; } }"#;
+/// Schema 2, which has the same message at other indexes.
+const OLD_NAMES: &str = "message Person { message Name { string text = 1; } }";
+/// The descriptor of a file with the message `a.B.C`.
+const NAMES_DESCRIPTOR: &str = "EgFhIggKAUIaAwoBQw==";
 
 const RESPONSES: [&str; 5] = [
     r#"{"schemaType":"AVRO","schema":"[\"null\",\"Id\"]","references":[{"name":"Id","subject":"ids","version":1}]}"#,
@@ -66,19 +84,25 @@ fn is_avro(bytes: &[u8]) -> bool {
     texts.next().is_some_and(|text| AvroSchema::parse(text, texts).is_ok())
 }
 
-/// Returns a registry with schemas 1 and 2, which assigns id 1 to every written schema.
-pub(super) fn fixed() -> Result<SchemaRegistry, RegistryError> {
-    SchemaRegistry::new(Fixed)
+fn is_protobuf(bytes: &[u8]) -> bool {
+    ProtoFile::parse(&String::from_utf8_lossy(bytes)).has_messages()
 }
 
-struct Fixed;
+/// Returns a registry with schemas 1 and 2 of this type, which assigns id 1 to every written schema.
+pub(super) fn fixed(schema_type: SchemaType) -> Result<SchemaRegistry, RegistryError> {
+    SchemaRegistry::new(Fixed(schema_type))
+}
+
+struct Fixed(SchemaType);
 
 #[async_trait]
 impl RegistryClient for Fixed {
     async fn schema_by_id(&self, id: u32) -> Result<Option<Schema>, RegistryError> {
-        Ok(Some(match id {
-            1 => Schema::new(SchemaType::Avro, ORDER),
-            2 => Schema::new(SchemaType::Avro, OLD_ORDER),
+        Ok(Some(match (self.0, id) {
+            (SchemaType::Avro, 1) => Schema::new(self.0, ORDER),
+            (SchemaType::Avro, 2) => Schema::new(self.0, OLD_ORDER),
+            (SchemaType::Protobuf, 1) => Schema::new(self.0, NAMES),
+            (SchemaType::Protobuf, 2) => Schema::new(self.0, OLD_NAMES),
             // `None` would make the serde wait and retry.
             _ => Schema::new(SchemaType::Json, "{}"),
         }))

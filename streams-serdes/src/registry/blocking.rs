@@ -32,9 +32,11 @@ const MAX_REFERENCES: usize = 1_000;
 /// - **Writing** looks up the schema under the subject `TOPIC-value`, once per topic, and registers it unless you set
 ///   `auto_register_schemas(false)`. This includes changelogs and repartition topics, and some joins use a store or
 ///   operator name as the topic. To detect an incompatible schema at start-up, call the serde's `id_for(topic)`.
-/// - **Reading** Avro fetches the writer's schema once per topic and resolves each record against yours. As in
-///   Confluent's clients, the names and defaults of that schema are not validated. Protobuf and JSON are read without
-///   contacting the registry.
+/// - **Reading** fetches the writer's schema once per topic and id. Avro resolves each record against yours. As in
+///   Confluent's clients, the names and defaults of that schema are not validated.
+/// - **Other types.** A record is a deserialization error if its Avro record, Protobuf message or JSON Schema `title` has
+///   another name than yours. [`OneOf`](super::OneOf) reads several types. The rows of a store with its own changelog
+///   are exempt, so renaming your type keeps them readable.
 /// - **Logical types** that only one schema has are ignored. Times and timestamps are converted to your unit if that is
 ///   exact. Decimals must have the same scale.
 /// - **References.** Create the serde with `Avro::schema_with` and `registry.avro_with_references`.
@@ -187,6 +189,17 @@ impl SchemaRegistry {
             self.unknown.insert(id, ());
         }
         Ok(schema)
+    }
+
+    /// Returns a version of a subject, or `None` if it does not exist or may not be read.
+    #[cfg(feature = "avro")]
+    pub(crate) fn readable_version(&self, subject: &str, version: i32) -> Result<Option<Schema>, RegistryError> {
+        self.request(self.qualified(subject), move |client, subject| async move {
+            match client.schema_by_version(&subject, version).await {
+                Err(RegistryError::Refused(_)) => Ok(None),
+                response => response,
+            }
+        })
     }
 
     /// Returns the direct and indirect references of a schema, once per name.

@@ -3,12 +3,10 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use streams_core::serde::{Json, SharedSerde};
+use streams_core::serde::SharedSerde;
 use streams_core::{Serde, SerdeError};
 
-use super::{Cache, Schema, SchemaRegistry};
+use super::{Cache, Decoded, Frame, Likeness, Schema, SchemaRegistry};
 use crate::errors::{append, convert, not_null};
 
 const MAGIC: u8 = 0;
@@ -41,7 +39,7 @@ impl SubjectNameStrategy {
 
 /// A serde that prefixes each value with its schema id. Created by a [`SchemaRegistry`].
 ///
-/// A serde and its clones query the registry once per topic written and, for Avro, once per topic and schema read. Null is
+/// A serde and its clones query the registry once per topic written and once per topic and schema read. Null is
 /// rejected; wrap the serde in `OptionSerde` to allow nulls, which have no prefix.
 ///
 /// Every registry failure is a [`SerdeError::Unavailable`], which no handler can skip. The [module](super) has an
@@ -56,54 +54,13 @@ pub struct Registered<T> {
     writing: Option<Arc<Writing<T>>>,
 }
 
-/// Decodes a value from the topic, the subject strategy, the schema id and the bytes after the id.
-type Read<T> = dyn Fn(&str, &SubjectNameStrategy, u32, &[u8]) -> Result<T, SerdeError> + Send + Sync;
+type Read<T> = dyn Fn(&Frame<'_>) -> Result<Decoded<T>, SerdeError> + Send + Sync;
 
 struct Writing<T> {
     schema: Schema,
     /// The Protobuf message indexes, written between the id and the value.
     indexes: Vec<u8>,
     serde: SharedSerde<T>,
-}
-
-impl SchemaRegistry {
-    /// Returns a JSON serde in the registry's wire format. Values are not validated against the schema, and reading
-    /// needs no registry.
-    ///
-    /// Java counterpart: `KafkaJsonSchemaSerde`.
-    #[must_use]
-    pub fn json<T: Serialize + DeserializeOwned + 'static>(&self, schema: Schema) -> Registered<T> {
-        let reading = Registered::reading(self, "json", |topic, _, _, bytes| {
-            Json::new().deserialize(topic, Some(bytes))
-        });
-        reading.writing(schema, Vec::new(), Json::new())
-    }
-
-    /// Returns a Protobuf serde in the registry's wire format.
-    ///
-    /// `indexes` locates `T` in the file: `[0]` is the first message, `[1, 0]` the first one nested in the second.
-    /// Reading needs no registry and decodes every record as `T`.
-    ///
-    /// Java counterpart: `KafkaProtobufSerde` with `specific.protobuf.value.type`.
-    #[cfg(feature = "protobuf")]
-    #[must_use]
-    pub fn protobuf<T: prost::Message + Default + 'static>(&self, schema: Schema, indexes: &[u16]) -> Registered<T> {
-        let reading = Registered::reading(self, "protobuf", |topic, _, _, mut bytes| {
-            let mut next = || crate::zigzag::read(&mut bytes).filter(|number| *number >= 0);
-            let skipped = next().and_then(|count| (0..count).try_for_each(|_| next().map(drop)));
-            skipped.ok_or_else(|| {
-                convert::<T>("the Protobuf message indexes after the schema id are missing or invalid")
-            })?;
-            crate::Protobuf::new().deserialize(topic, Some(bytes))
-        });
-        // The common case, the first message, is encoded as an empty list.
-        let indexes = if indexes == [0] { &[] } else { indexes };
-        let mut written = Vec::new();
-        for number in std::iter::once(indexes.len()).chain(indexes.iter().map(|index| usize::from(*index))) {
-            crate::zigzag::write(number as i64, &mut written);
-        }
-        reading.writing(schema, written, crate::Protobuf::new())
-    }
 }
 
 impl<T: 'static> Registered<T> {
@@ -132,7 +89,7 @@ impl<T: 'static> Registered<T> {
     pub(crate) fn reading(
         registry: &SchemaRegistry,
         format: &'static str,
-        read: impl Fn(&str, &SubjectNameStrategy, u32, &[u8]) -> Result<T, SerdeError> + Send + Sync + 'static,
+        read: impl Fn(&Frame<'_>) -> Result<Decoded<T>, SerdeError> + Send + Sync + 'static,
     ) -> Self {
         Registered {
             registry: registry.clone(),
@@ -148,6 +105,32 @@ impl<T: 'static> Registered<T> {
         let serde = Arc::new(serde);
         self.writing = Some(Arc::new(Writing { schema, indexes, serde }));
         self
+    }
+
+    /// Reads a record whose type matches at least as well as `tolerance`.
+    pub(super) fn decode(
+        &self,
+        topic: &str,
+        bytes: Option<&[u8]>,
+        tolerance: Likeness,
+    ) -> Result<Decoded<T>, SerdeError> {
+        match not_null::<T>(bytes)?.split_first_chunk() {
+            // Ids are positive Java ints. A registry rejects requests for larger ones, so garbage would stop the
+            // thread.
+            Some((&[MAGIC, a @ 0..0x80, b, c, d], bytes)) => (self.read)(&Frame {
+                topic,
+                subject: &self.subject,
+                id: u32::from_be_bytes([a, b, c, d]),
+                bytes,
+                tolerance,
+            }),
+            Some((&[1, ..], rest)) if rest.len() >= 12 => Err(convert::<T>(
+                "the bytes may begin with a schema GUID, which is not supported; configure the producer to write schema ids",
+            )),
+            _ => Err(convert::<T>(
+                "the bytes do not start with a zero byte and a schema id; check that the producer uses the Schema Registry",
+            )),
+        }
     }
 
     fn writer(&self, topic: &str) -> Result<&Writing<T>, SerdeError> {
@@ -169,23 +152,23 @@ impl<T: 'static> Serde<T> for Registered<T> {
     }
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-        match not_null::<T>(bytes)?.split_first_chunk() {
-            // Ids are positive Java ints. A registry rejects requests for larger ones, so garbage would stop the
-            // thread.
-            Some((&[MAGIC, a @ 0..0x80, b, c, d], value)) => {
-                (self.read)(topic, &self.subject, u32::from_be_bytes([a, b, c, d]), value)
-            }
-            Some((&[1, ..], rest)) if rest.len() >= 12 => Err(convert::<T>(
-                "the bytes may begin with a schema GUID, which is not supported; configure the producer to write schema ids",
-            )),
-            _ => Err(convert::<T>(
-                "the bytes do not start with a zero byte and a schema id; check that the producer uses the Schema Registry",
-            )),
+        match self.decode(topic, bytes, Likeness::Unknown)? {
+            Decoded::Value(value) => Ok(value),
+            Decoded::Other(name) => Err(convert::<T>(format!(
+                "the record has another type, `{}`; read a topic of several types with `OneOf`, or use the writer's name \
+                 if the type is the same",
+                name.escape_debug()
+            ))),
         }
     }
 
     fn format(&self) -> String {
         format!("registry({})", self.format)
+    }
+
+    fn field_names(&self) -> Vec<String> {
+        let writing = self.writing.as_ref();
+        writing.map_or_else(Vec::new, |writing| writing.serde.field_names())
     }
 }
 

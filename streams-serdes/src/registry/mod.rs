@@ -19,9 +19,18 @@ mod cache;
 mod client;
 mod framed;
 pub(crate) mod http;
+mod json;
+mod one_of;
+#[cfg(feature = "protobuf")]
+pub(crate) mod proto_file;
+#[cfg(feature = "protobuf")]
+mod protobuf;
+mod writers;
 
 pub use blocking::SchemaRegistry;
-pub(crate) use cache::Cache;
+use cache::Cache;
 pub use client::{Reference, RegistryClient, RegistryError, Schema, SchemaType};
 pub use framed::{Registered, SubjectNameStrategy};
 pub use http::HttpRegistry;
+pub use one_of::OneOf;
+pub(crate) use writers::{Decoded, Frame, Likeness, Writers};

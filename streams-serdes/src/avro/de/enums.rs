@@ -22,14 +22,20 @@ impl<'r, 'a> Reader<'r, 'a> {
         let (of, value) = (self.datum.of, &self.datum.value);
         let label = of.label().escape_debug();
         let content = Reader { union: None, ..self }.unwrapped()?;
-        let symbol = |name| Variant(name, Reader::new(&NOTHING, self.mapping));
+        let symbol = |text: &'r str| {
+            let variant = match of.kind {
+                Kind::Enum { .. } => self.mapping.variant_of_symbol(of, text, name, variants)?,
+                _ => text,
+            };
+            Ok(Variant(variant, Reader::new(&NOTHING, self.mapping)))
+        };
         if let Some(union) = self.union.filter(|union| union.is_choice(self.mapping.schema)) {
             return match (self.mapping.variant(union, of, name, variants)?, value) {
                 (Some(variant), _) => Ok(Variant(variant, content)),
                 (None, Value::Text(text))
                     if matches!(of.kind, Kind::Enum { .. }) && of.name_distance(name).is_some() =>
                 {
-                    Ok(symbol(text))
+                    symbol(text)
                 }
                 _ => Err(format!(
                     "the enum has no variant for the union branch `{label}`; add one, or use `#[serde(rename)]`"
@@ -38,7 +44,7 @@ impl<'r, 'a> Reader<'r, 'a> {
             };
         }
         match (value, named_variant(of, variants).filter(|_| of.is_named())) {
-            (Value::Text(text), named) if named.is_none() || variants.contains(&&**text) => Ok(symbol(text)),
+            (Value::Text(text), named) if named.is_none() || variants.contains(&&**text) => symbol(text),
             (_, Some(named)) => Ok(Variant(named, content)),
             (Value::Record(values), None) => match (self.fields().fields, values.first().map(|first| &first.value)) {
                 // The layout of `apache_avro::to_value`: the variant's name, then its content.

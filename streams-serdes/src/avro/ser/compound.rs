@@ -134,7 +134,12 @@ impl<'a> SerializeTuple for Tuple<'_, 'a> {
         match self {
             Tuple::Items(items) => items.push(value),
             Tuple::Single(writer) => {
-                let datum = value.serialize(*writer).or_else(|error| {
+                // Stored bytes have the item in an array or a record if that fits better than a converted number.
+                let unconverted = Writer {
+                    converts_numbers: false,
+                    ..*writer
+                };
+                let datum = value.serialize(unconverted).or_else(|error| {
                     let mut items = writer.serialize_tuple_struct("", 1).map_err(|_| error)?;
                     items.push(value)?;
                     items.finish()

@@ -273,6 +273,56 @@ fn decimals_keep_their_scale_and_are_never_rounded() {
 }
 
 #[test]
+fn a_number_is_written_as_any_type_that_holds_it_exactly() {
+    use serde_json::json;
+    assert_bytes(r#""int""#, json!(22), &[44]);
+    assert_bytes(r#"["null","int"]"#, json!(-1), &[2, 1]);
+    assert_bytes(r#""int""#, 22_i64, &[44]);
+    assert_bytes(r#""bytes""#, json!([7]), &[2, 7]);
+    assert_bytes(r#""float""#, json!(0.5), &0.5_f32.to_le_bytes());
+    assert_bytes(r#""double""#, 0.5_f32, &0.5_f64.to_le_bytes());
+    assert_bytes(r#""double""#, json!("-Infinity"), &f64::NEG_INFINITY.to_le_bytes());
+    assert_eq!(
+        written(&Avro::schema(r#""double""#).unwrap(), &json!(22)),
+        22_f64.to_le_bytes()
+    );
+    assert!(write_error(r#""int""#, json!(1_i64 << 31)).contains("out of the range of the Avro type `int`"));
+    assert!(write_error(r#""float""#, json!(0.1)).contains("would round"));
+    assert!(write_error(r#""double""#, json!(i64::MAX)).contains("does not fit"));
+    // A key of this type keeps its bytes.
+    assert_bytes(r#"["int",{"type":"array","items":"long"}]"#, [5_i64], &[2, 2, 10, 0]);
+}
+
+#[test]
+fn symbols_match_variants_in_any_case() {
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    enum State {
+        Start,
+        InUse,
+        Gone,
+    }
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    enum Twice {
+        Start,
+        #[serde(rename = "START")]
+        Loud,
+    }
+    let schema = r#"{"type":"enum","name":"State","symbols":["IN_USE","START","STOP"]}"#;
+    assert_bytes(schema, State::Start, &[2]);
+    assert_bytes(&format!(r#"["null",{schema}]"#), Some(State::InUse), &[2, 0]);
+    assert_eq!(as_written::<State>(schema, &[0]).unwrap(), State::InUse);
+    assert_bytes(schema, Twice::Loud, &[2]);
+    assert!(write_error(schema, Twice::Start).contains("no symbol of its own for the variant `Start`"));
+    assert!(write_error(schema, State::Gone).contains("the Avro enum `State` has no symbol"));
+    assert!(write_error(r#""long""#, State::Gone).contains("does not fit the Avro type `long`"));
+    let error = bad(as_written::<State>(schema, &[4]));
+    assert!(
+        error.contains("no variant of that name; expected one of `Start`, `InUse`, `Gone`"),
+        "{error}"
+    );
+}
+
+#[test]
 fn annotations_and_defaults_follow_the_specification() {
     #[derive(Debug, Serialize, Deserialize)]
     struct Nothing {}
@@ -312,9 +362,9 @@ fn recursion_is_limited_by_the_levels_of_the_value() {
 }
 
 #[test]
-fn the_schema_bytes_has_a_length_only_in_internal_topics() {
+fn the_schema_bytes_has_a_length_only_in_legacy_topics() {
     let registry = without_retries(&TestRegistry::start(None).url);
-    let serde = registry.avro(Avro::<Vec<u8>>::schema(r#""bytes""#).unwrap());
+    let serde = registry.avro(Avro::<Vec<u8>>::schema(r#""bytes""#).unwrap().legacy_internal_layout());
     for (topic, datum) in [("raw", &b"ab"[..]), ("app-raw-changelog", b"\x04ab")] {
         let mut bytes = Vec::new();
         serde.serialize(topic, &b"ab".to_vec(), &mut bytes).unwrap();

@@ -44,12 +44,22 @@ fn compare(seeds: std::ops::Range<u64>) -> [usize; 3] {
         SHAPE.set(shape);
         let parsed = apache_avro::Schema::parse(schema.clone()).unwrap();
         // Writing and reading each start without knowing the enums.
-        let [writer, reader] = [(); 2].map(|()| Avro::<Dynamic>::schema(&schema.to_string()).unwrap());
+        let [writer, reader] = [(); 2].map(|()| {
+            Avro::<Dynamic>::schema(&schema.to_string())
+                .unwrap()
+                .legacy_internal_layout()
+        });
+        let new = Avro::<Dynamic>::schema(&schema.to_string()).unwrap();
+        let is_guarded = new.field_names()[0] == "avro:newly-standard";
         for _ in 0..4 {
             let value = Dynamic(generator.value(shape));
             let (bytes, was_read) = release(&parsed, &value);
             counts[if was_read { 0 } else { 2 }] += 1;
             counts[1] += usize::from(was_read && generator.is_crossed);
+            // The default layout is the standard one, and differs from the earlier default only where the start checks it.
+            let like = if is_guarded { "events" } else { CHANGELOG };
+            let (new_bytes, expected) = (write(&new, CHANGELOG, &value).ok(), write(&writer, like, &value).ok());
+            assert_eq!(new_bytes, expected, "seed {seed}: {shape:?}\n{schema}\n{value:?}");
             for topic in [CHANGELOG, "events"] {
                 let context = || format!("seed {seed} in {topic}: {shape:?}\n{schema}\n{value:?}");
                 let written = write(&writer, topic, &value).map_err(|error| error.to_string());
@@ -171,6 +181,7 @@ fn derived_types_keep_the_bytes_and_values_of_the_release() {
 #[test]
 fn crossed_variants_keep_their_positions_only_in_stored_data() {
     let avro = Avro::<Event>::schema(&union(["Refund", "Charge"])).unwrap();
+    let avro = avro.legacy_internal_layout();
     let first = |avro: &Avro<Event>, topic| avro.deserialize(topic, Some(&[0, 10])).unwrap();
     assert_eq!(first(&avro, CHANGELOG), Event::Charge(ORDER));
     assert_eq!(first(&avro, "events"), Event::Refund(ORDER));
@@ -211,8 +222,10 @@ fn row_of_source_table(avro: Avro<Vec<u8>>, datum: &[u8]) -> Result<Vec<u8>, Str
 #[test]
 fn a_stored_row_that_may_have_a_length_is_never_guessed() {
     let bytes = || Avro::<Vec<u8>>::schema(r#""bytes""#).unwrap();
-    assert_eq!(row_of_source_table(bytes(), b"hello").unwrap(), b"hello");
-    let error = row_of_source_table(bytes(), b"\x04ab").unwrap_err();
+    assert_eq!(row_of_source_table(bytes(), b"\x04ab").unwrap(), b"\x04ab");
+    let as_released = || bytes().legacy_internal_layout();
+    assert_eq!(row_of_source_table(as_released(), b"hello").unwrap(), b"hello");
+    let error = row_of_source_table(as_released(), b"\x04ab").unwrap_err();
     assert!(error.contains("legacy_layout"), "{error}");
     assert_eq!(
         row_of_source_table(bytes().legacy_layout(true), b"\x04ab").unwrap(),
