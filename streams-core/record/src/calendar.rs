@@ -24,6 +24,66 @@ pub fn find_zone(name: &str) -> Option<TimeZone> {
     rules.ok().filter(|rules| !rules.is_unknown())
 }
 
+/// Splits a key of windows with a zone per key into the zone's name and the rest, at the first zero byte.
+#[must_use]
+pub fn split_zone(key: &[u8]) -> Option<(&str, &[u8])> {
+    let mut parts = key.splitn(2, |byte| *byte == 0);
+    Some((str::from_utf8(parts.next()?).ok()?, parts.next()?))
+}
+
+/// The calendar of a window store, as a lockfile names it.
+#[derive(Clone, Debug)]
+pub struct LockedCalendar {
+    unit: Unit,
+    zone: LockedZone,
+}
+
+#[derive(Clone, Debug)]
+enum LockedZone {
+    PerKey,
+    Fixed(TimeZone),
+    /// This release's database lacks the zone.
+    Unknown,
+}
+
+impl LockedCalendar {
+    /// Returns the name of a calendar in one zone, such as `Days of Europe/Berlin`, or with a zone per key.
+    #[must_use]
+    pub fn name(unit: Unit, zone: Option<&str>) -> String {
+        match zone {
+            Some(zone) => format!("{unit:?}s of {zone}"),
+            None => format!("ZonePerKey({unit:?})"),
+        }
+    }
+
+    /// Parses a [name](Self::name). Returns `None` for other text.
+    #[must_use]
+    pub fn parse(name: &str) -> Option<Self> {
+        for unit in [Unit::Day, Unit::Week, Unit::Month, Unit::Year] {
+            if name == Self::name(unit, None) {
+                let zone = LockedZone::PerKey;
+                return Some(LockedCalendar { unit, zone });
+            }
+            if let Some(zone) = name.strip_prefix(&Self::name(unit, Some(""))) {
+                let zone = find_zone(zone).map_or(LockedZone::Unknown, LockedZone::Fixed);
+                return Some(LockedCalendar { unit, zone });
+            }
+        }
+        None
+    }
+
+    /// Returns the window of a serialized key, unless its zone is unknown.
+    #[must_use]
+    pub fn window(&self, key: &[u8], start_ms: i64) -> Option<Window> {
+        let start_ms = start_ms.max(0);
+        match &self.zone {
+            LockedZone::Fixed(zone) => Some(self.unit.window_of(zone, start_ms)),
+            LockedZone::PerKey => Some(self.unit.window_of(&find_zone(split_zone(key)?.0)?, start_ms)),
+            LockedZone::Unknown => None,
+        }
+    }
+}
+
 /// The length of a window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unit {

@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::{Mutex, PoisonError};
 
 use streams_core::Window;
-use streams_core::stores::calendar::Unit;
+use streams_core::stores::calendar::{LockedCalendar, Unit};
 use streams_core::stores::{WindowEnds, WindowRule};
 
 use super::{UnknownZone, Zone};
@@ -134,8 +134,8 @@ impl Eq for Calendar {}
 
 impl fmt::Debug for Rules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Lockfiles hold this text, and `LockedCalendar` reads it.
-        write!(f, "{:?}s of {}", self.unit, self.name)
+        // Lockfiles hold this text.
+        f.write_str(&LockedCalendar::name(self.unit, Some(&self.name)))
     }
 }
 

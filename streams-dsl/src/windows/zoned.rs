@@ -1,10 +1,11 @@
 //! Calendar windows with a time zone per key.
 
+use std::fmt;
 use std::time::Duration;
 
 use streams_core::Window;
 use streams_core::serde::{DefaultSerde, Serde, SerdeError, TimeWindowed, with_window_ends};
-use streams_core::stores::calendar::{LAST_MS, Unit};
+use streams_core::stores::calendar::{LAST_MS, LockedCalendar, Unit, split_zone};
 use streams_core::stores::{WindowEnds, WindowRule};
 
 use super::{Closing, Zone, millis};
@@ -40,8 +41,8 @@ impl<K: DefaultSerde> DefaultSerde for Zoned<K> {
 
 /// Splits a serialized [`Zoned`] into its zone and the key's bytes.
 fn split(bytes: &[u8]) -> Option<(Zone, &[u8])> {
-    let mut parts = bytes.splitn(2, |byte| *byte == 0);
-    Some((str::from_utf8(parts.next()?).ok()?.parse().ok()?, parts.next()?))
+    let (zone, key) = split_zone(bytes)?;
+    Some((zone.parse().ok()?, key))
 }
 
 impl<K, S: Serde<K>> Serde<Zoned<K>> for ZonedSerde<S> {
@@ -117,9 +118,16 @@ pub struct ZonedWindows {
     grace_ms: Option<i64>,
 }
 
-/// Derives a window's end from its start and the zone in its key. Lockfiles hold its `Debug` text.
-#[derive(Debug, PartialEq, Eq)]
+/// Derives a window's end from its start and the zone in its key.
+#[derive(PartialEq, Eq)]
 struct ZonePerKey(Unit);
+
+impl fmt::Debug for ZonePerKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // Lockfiles hold this text.
+        f.write_str(&LockedCalendar::name(self.0, None))
+    }
+}
 
 impl ZonedWindows {
     /// Creates daily windows with no grace period.

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::calendar::LockedCalendar;
 use super::compare::stores;
 use super::contents::{Fate, fates_of_stores, locked_changelogs};
 use super::{Facts, TopologyLock};
@@ -13,6 +12,7 @@ use crate::codec::{
 };
 use crate::dead_letters::details::DROPPED_CLASS;
 use crate::dead_letters::{DEAD_LETTER_HEADERS, DeadLetter, DropDetails, DropReason};
+use crate::stores::calendar::LockedCalendar;
 use crate::stores::timer_record_key;
 use crate::topology::{Emits, Holds};
 use crate::{Headers, TopicPartition, Window};
@@ -73,7 +73,9 @@ impl Kind {
         if !emits_on_close(facts) {
             return None;
         }
-        let calendar = facts.get("key").and_then(|format| LockedCalendar::of(format));
+        // The format of such a key ends with its calendar: `string by Days of Europe/Berlin`.
+        let rule = facts.get("key").and_then(|format| format.rsplit_once("by "));
+        let calendar = rule.and_then(|(_, name)| LockedCalendar::parse(name));
         Some(match (number("window.size.ms"), calendar) {
             (Some(size_ms), _) => Kind::Windows {
                 size_ms,
