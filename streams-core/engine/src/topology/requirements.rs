@@ -40,8 +40,8 @@ pub struct UnsafeSetting {
     pub(crate) consequence: &'static str,
     /// A remedy that leaves the topic unchanged.
     pub(crate) alternative: Option<&'static str>,
-    /// False for a setting that is only logged, because the library itself creates topics that have it.
-    pub stops: bool,
+    /// Whether the topic only inherits it from the brokers, so that the application may correct it itself.
+    pub is_inherited: bool,
 }
 
 impl UnsafeSetting {
@@ -53,8 +53,13 @@ impl UnsafeSetting {
             required: "CreateTime".to_owned(),
             consequence: "the broker replaces each record's event time",
             alternative: None,
-            stops: true,
+            is_inherited: false,
         }
+    }
+
+    /// Returns the name and the value that correct the setting.
+    pub fn correction(&self) -> (String, String) {
+        (self.setting.to_owned(), self.required.clone())
     }
 }
 
@@ -80,7 +85,7 @@ pub fn unsafe_settings<'c>(
         required: required.to_owned(),
         consequence,
         alternative: None,
-        stops: true,
+        is_inherited: false,
     };
     let mut found = Vec::new();
     if needs_create_time(topic) && value(TIMESTAMP_TYPE) == Some("LogAppendTime") {
@@ -113,7 +118,8 @@ pub fn unsafe_settings<'c>(
         }
         if kept_bytes < limit(declared(RETENTION_BYTES)) {
             found.push(UnsafeSetting {
-                stops: declared(RETENTION_BYTES).is_some() || actual(RETENTION_BYTES).is_some_and(|set| !set.inherited),
+                is_inherited: declared(RETENTION_BYTES).is_none()
+                    && actual(RETENTION_BYTES).is_some_and(|set| set.inherited),
                 ..finding(RETENTION_BYTES, declared(RETENTION_BYTES).unwrap_or("-1"), consequence)
             });
         }
@@ -235,12 +241,12 @@ mod tests {
         for declared in library.into_iter().chain(own.iter().map(String::as_str)) {
             assert_eq!(check(declared, declared, DEFAULTS), []);
             let tight = check(declared, declared, "retention.ms=1 retention.bytes=1");
-            assert!(tight.iter().all(|found| !found.stops), "{declared}: {tight:?}");
+            assert!(tight.iter().all(|found| found.is_inherited), "{declared}: {tight:?}");
         }
         assert_eq!(
             check(REPARTITION, REPARTITION, "retention.bytes=1").len(),
             1,
-            "it is logged"
+            "it is corrected"
         );
     }
 
@@ -294,8 +300,8 @@ mod tests {
         ] {
             let found = check(declared, set, DEFAULTS);
             assert_eq!(
-                found.first().map(|found| (found.setting, found.stops)),
-                Some((setting, true))
+                found.first().map(|found| (found.setting, found.is_inherited)),
+                Some((setting, false))
             );
             let remedy = found
                 .iter()

@@ -168,7 +168,7 @@ impl Cluster {
         if let Err(error) = self.prepare_dropped_records(REQUEST_TIMEOUT_MS)? {
             return Ok(Err(error));
         }
-        Ok(check_settings(&self.limits, plan)?.and_then(|described| {
+        Ok(check_settings(&self.admin, &self.limits, plan)?.and_then(|described| {
             self.raise_compaction_lags(&described, &versioned_changelogs(topology, plan))?;
             self.lift_time_limits(described, topology.time.max_time_ahead_ms)?;
             Ok(topics)
