@@ -23,6 +23,9 @@ pub(super) const NAME: &str = "inputs.json";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InputHistory {
     topics: BTreeMap<String, TopicHistory>,
+    /// The number of each topic's last replay that this instance has been started to accept.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    replays: BTreeMap<String, i64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +66,25 @@ impl InputHistory {
     pub fn knows_another(&self, topic: &str, topic_id: [u8; 16]) -> bool {
         let known = self.topics.get(topic);
         known.is_some_and(|known| known.id != hex(topic_id) && !known.offsets.is_empty())
+    }
+
+    /// Returns the number of the last accepted replay of a topic, or 0.
+    #[must_use]
+    pub fn accepted_replay(&self, topic: &str) -> i64 {
+        self.replays.get(topic).copied().unwrap_or(0)
+    }
+
+    /// Records an accepted replay, and returns whether it is new. A new one removes all offsets, so that the offsets recorded
+    /// afterwards are evidence of a later loss.
+    pub fn accept_replay(&mut self, topic: &str, number: i64) -> bool {
+        if number <= self.accepted_replay(topic) {
+            return false;
+        }
+        self.replays.insert(topic.to_owned(), number);
+        for known in self.topics.values_mut() {
+            known.offsets.clear();
+        }
+        true
     }
 
     /// Returns the names of the recorded topics.

@@ -105,7 +105,7 @@ fn crc32_table_stops_the_join_and_the_remedy_loses_nothing() {
     rewound.iter_mut().for_each(|offset| offset.offset = 0);
     set_by_hand(&app, &rewound);
     is_repartitioned.store(true, Ordering::Relaxed);
-    let streams = app.start_running_with("allow.input.replay", "true");
+    let streams = app.start_running_with("allow.input.replay", app.name("prices"));
     app.wait_lag_0(&streams, "events");
     stop(&streams);
     assert_eq!(app.records("out").len(), KEYS);

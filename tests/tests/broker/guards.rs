@@ -10,8 +10,12 @@ mod compaction;
 mod copy;
 #[path = "guards/dropped.rs"]
 mod dropped;
+#[path = "guards/gaps.rs"]
+mod gaps;
 #[path = "guards/history.rs"]
 mod history;
+#[path = "guards/inherited.rs"]
+mod inherited;
 #[path = "guards/inputs.rs"]
 mod inputs;
 #[path = "guards/mirrors.rs"]
@@ -31,6 +35,8 @@ mod versions;
 
 use std::collections::BTreeMap;
 
+use streams_core::TopicPartition;
+use streams_core::kafka::admin::AdminClient;
 use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, committed_offsets, delete_group, set_offsets};
 use streams_core::upgrade::GroupOffset;
 use streams_dsl::KafkaStreams;
@@ -66,6 +72,16 @@ fn lose_offsets(app: &Local) -> Vec<GroupOffset> {
 fn lose_copy(app: &Local) {
     let topic = streams_core::codec::offset_copy::topic_name(&app.id);
     app.kafka().topics().delete(&topic).unwrap();
+}
+
+/// Deletes the records below `offset` from a partition of `in`, as retention does.
+fn cut_partition(app: &Local, partition: i32, offset: i64) {
+    let servers = ("bootstrap.servers".to_owned(), app.kafka().bootstrap().to_owned());
+    let before = [(TopicPartition::new(app.name("in"), partition), offset)];
+    let admin = AdminClient::new(vec![servers]).unwrap();
+    for (_, deleted) in admin.delete_records(&before, 60_000).unwrap() {
+        deleted.unwrap();
+    }
 }
 
 /// Sets offsets as Kafka's tools do: without metadata.

@@ -14,7 +14,8 @@ use streams_http::{PrometheusRecorder, StateServer};
 use streams_tests::project_file;
 
 /// The settings that the changelog says to delete, and those whose new default it explains.
-const CHANGED_SETTINGS: [&str; 7] = [
+const CHANGED_SETTINGS: [&str; 8] = [
+    "allow.input.replay",
     "edition",
     "state.compact.rows",
     "windows.follow.own.inputs",

@@ -5,6 +5,7 @@ mod clients;
 mod docs;
 mod ids;
 mod librdkafka;
+mod losses;
 mod nearest;
 mod oauthbearer;
 mod oidc;
@@ -32,6 +33,7 @@ pub use clients::{
 };
 pub use docs::render_documentation;
 pub use ids::ClientIds;
+pub use losses::{AcceptedLosses, NumberedLosses};
 pub use oauthbearer::{OAuthBearerToken, OAuthBearerTokenCallback};
 pub use properties::{Properties, env_properties};
 pub use settings::{GroupProtocol, OffsetReset, OnError, ProcessingGuarantee, ProcessingOrder, is_ordered};
@@ -162,10 +164,14 @@ settings! {
     "commit.adaptive" commit_adaptive: bool = true, (value: bool) => value;
     /// Whether processing continues while a commit is in flight. Default true. Not in Java.
     "commit.pipelined" commit_pipelined: bool = true, (value: bool) => value;
-    /// Whether an application without stores may start by `auto.offset.reset` after its offsets were lost, and one with stores
-    /// from offsets that were moved back. Default false. Not in Java, which always does.
-    "allow.input.replay" allow_input_replay: bool = false, (value: bool) => value;
-    /// The stores that may start without their rows, separated by commas. Default: none. Not in Java, where all may.
+    /// The topics whose records may be processed again, as the error of a start-up guard prints them. Each entry works once.
+    /// Default: none. Not in Java, where all may.
+    "allow.input.replay" allow_input_replay: Option<String> = None, (value: impl Into<String>) => Some(value.into());
+    /// The partitions that may continue at the start of their log although unread records were deleted, as
+    /// `TOPIC:PARTITION:OFFSET`, separated by commas. Default: none. Not in Java, where `auto.offset.reset` decides.
+    "allow.lost.input" allow_lost_input: Option<String> = None, (value: impl Into<String>) => Some(value.into());
+    /// The stores that may start without their rows, as the error of a start-up guard prints them. Each entry works once.
+    /// Default: none. Not in Java, where all may.
     "allow.lost.stores" allow_lost_stores: Option<String> = None, (value: impl Into<String>) => Some(value.into());
     /// The directory for local state. Default `/tmp/kafka-streams`, which causes a warning.
     "state.dir" state_dir: PathBuf = PathBuf::from("/tmp/kafka-streams"), (value: impl Into<PathBuf>) => value.into();
@@ -183,7 +189,8 @@ settings! {
     "task.timeout.ms" task_timeout_ms: i64 = 300_000, (value: i64) => value;
     /// The longest wait for records when idle, in ms. Default 100.
     "poll.ms" poll_ms: i64 = 100, (value: i64) => value;
-    /// The replication factor of internal topics; −1 (default) uses the broker's default.
+    /// The replication factor of internal topics; −1 (default) gives one replica per broker, up to 3, and no fewer
+    /// than the brokers' default.
     "replication.factor" replication_factor: i32 = -1, (value: i32) => value;
     /// How often processed records are purged from repartition topics, in ms. Default 30,000.
     "repartition.purge.interval.ms" repartition_purge_interval_ms: i64 = 30_000, (value: i64) => value;

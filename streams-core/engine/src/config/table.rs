@@ -121,7 +121,8 @@ pub static TABLE: &[Key] = &[
     key("buffered.records.per.partition", Int, "1000", Honoured),
     key("task.timeout.ms", Long, "300000", Honoured),
     key("poll.ms", Long, "100", Honoured).note("The maximum time to wait for records when the thread is idle."),
-    key("replication.factor", Int, "-1", Honoured).note("−1 uses the broker's default."),
+    key("replication.factor", Int, "-1", Honoured)
+        .note("−1 gives one replica per broker, up to 3, and no fewer than the brokers' default."),
     key("repartition.purge.interval.ms", Long, "30000", Honoured),
     key("state.cleanup.delay.ms", Long, "600000", Honoured),
     key("windowstore.changelog.additional.retention.ms", Long, "86400000", Honoured),
@@ -147,8 +148,9 @@ pub static TABLE: &[Key] = &[
     ours("max.time.ahead.ms", Long, "300000; unlimited under arrival", "How far an input record's event time may be ahead of its Kafka timestamp or, except under `log_time`, of the wall clock. A record beyond this limit counts as dropped and goes to the bad-record stream, or else to the topic of dropped records."),
     ours("repartition.packing", Boolean, "true", "Under `event_time` and `log_time`, sends many records of a repartition topic in one Kafka record, which saves CPU time. See [Packing](guide/src/event-time.md#packing)."),
     ours("commit.adaptive", Boolean, "true", "Commits as soon as all received records are processed, without waiting for the commit interval, at most 100 times per second. Between commits, the thread waits until the transaction coordinator reports that the previous commit's markers are written. Without `commit.pipelined`, it waits four times the duration of a commit instead."),
-    ours("allow.input.replay", Boolean, "false", "Allows an application without stores to start from `auto.offset.reset` even though it has run before and has lost its offsets or a repartition topic. Also accepts offsets that were rewound upstream of a store. Set it for one start only."),
-    ours("allow.lost.stores", List, "null", "The stores that may start without their data after their changelog was deleted or truncated, or the store was renamed. Set it for one start only."),
+    ours("allow.input.replay", List, "null", "Accepts one replay of each of these topics: after its offsets were rewound upstream of a store, or after an application without stores has lost its offsets or a repartition topic. The error prints the value. See [Accepting a loss](guide/src/changes.md#accepting-a-loss)."),
+    ours("allow.lost.input", List, "null", "Accepts that unread records were deleted. Each entry is `TOPIC:PARTITION:OFFSET`, with the offset at which the log now starts. The error prints the value."),
+    ours("allow.lost.stores", List, "null", "Accepts one loss of each of these stores' rows, after its changelog was deleted or truncated, or the store was renamed. The error prints the value."),
     ours("commit.pipelined", Boolean, "true", "Continues processing while the previous commit is in flight."),
     ours(
         "memory.max.bytes",

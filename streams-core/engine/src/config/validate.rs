@@ -92,6 +92,7 @@ impl StreamsConfig {
         self.check_clients(&mut findings);
         self.check_relations(&mut findings);
         self.check_order(&mut findings);
+        findings.problems.extend(config::AcceptedLosses::of(self).err());
         if findings.problems.is_empty() {
             Ok(findings.warnings)
         } else {
@@ -359,7 +360,7 @@ impl StreamsConfig {
 }
 
 /// Returns whether a string is valid as all or part of a topic name.
-fn is_topic_name(text: &str) -> bool {
+pub(super) fn is_topic_name(text: &str) -> bool {
     !text.is_empty()
         && text
             .bytes()

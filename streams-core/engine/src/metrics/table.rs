@@ -42,6 +42,8 @@ metrics! {
         => "Partitions of one of the application's topics that have out-of-sync replicas, checked once a minute (brokers report only the sum over all topics).";
     UNDER_MIN_ISR_PARTITIONS: Client "under-min-isr-partitions" Gauge Count Ours "topic"
         => "Partitions with fewer in-sync replicas than `min.insync.replicas`, checked once a minute. Writes to them cannot be committed. Absent if the application may not read the topic's configs.";
+    INPUTS_AT_RISK: Client "inputs-at-risk" Gauge Count Ours
+        => "Inputs that are declared with `require_history`, but whose retention or compaction can remove records. Checked once a minute.";
 
     SAVEPOINT_AGE_SECONDS: Client "savepoint-age-seconds" Gauge Seconds Ours
         => "Age of the application's newest savepoint, checked once a minute. Absent before the first savepoint, and without Read on `<application.id>-savepoints`.";

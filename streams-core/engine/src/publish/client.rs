@@ -32,6 +32,11 @@ impl ReplicaMetrics {
             labels.gauge(&table::UNDER_MIN_ISR_PARTITIONS).set(float_of(partitions));
         }
     }
+
+    /// Publishes the number of inputs whose history is required, but from which the brokers can remove records.
+    pub fn inputs_at_risk(&self, count: usize) {
+        self.0.gauge(&table::INPUTS_AT_RISK).set(float_of(count));
+    }
 }
 
 pub(super) fn labels(level: RecordingLevel, client_id: &str, application_id: &str) -> Labels {

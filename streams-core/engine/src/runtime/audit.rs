@@ -7,6 +7,7 @@
 mod copy;
 mod cutover;
 mod offsets;
+mod replay;
 mod stores;
 #[cfg(test)]
 mod tests;
@@ -20,7 +21,7 @@ use super::effect::CallFailure;
 use super::guards::{GuardSettings, retired_reason};
 use crate::GroupOffset;
 use crate::codec::offset_copy::SavedOffsets;
-use crate::codec::{CommitMetadata, MetadataKind};
+use crate::codec::{AcceptedMarks, CommitMetadata, MetadataKind};
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, INPUTS};
 use crate::topology::{SubtopologyPlan, TopologyPlan};
@@ -74,13 +75,33 @@ pub struct Finding {
     pub evidence: Evidence,
     /// The error that stops the start.
     pub error: Box<Error>,
+    /// When `allow.input.replay` is a remedy, as the start of a sentence.
+    replay_if: Option<&'static str>,
 }
 
 impl Finding {
+    /// Creates a finding that is the same on every instance, and that no replay resolves.
+    #[must_use]
+    pub fn of_group(error: Box<Error>) -> Self {
+        Finding {
+            evidence: Evidence::Group,
+            error,
+            replay_if: None,
+        }
+    }
+
     fn new(evidence: Evidence, task: TaskId, reason: String) -> Self {
         let store = INPUTS.to_owned();
         let error = Box::new(Error::TaskCorrupted { task, store, reason });
-        Finding { evidence, error }
+        Finding {
+            evidence,
+            ..Finding::of_group(error)
+        }
+    }
+
+    fn or_replay(mut self, condition: &'static str) -> Self {
+        self.replay_if = Some(condition);
+        self
     }
 }
 
@@ -135,6 +156,17 @@ impl GroupOffsets {
         self.0.values().filter_map(|committed| committed.metadata.as_ref())
     }
 
+    /// Returns the number of the last accepted loss of `store`, according to the tasks that had it at their last commit.
+    fn accepted_loss_of(&self, store: &str) -> i64 {
+        let mut used = 0;
+        for metadata in self.metadata() {
+            if metadata.changelog_marks().any(|mark| mark.store == store) {
+                used = used.max(AcceptedMarks::of(metadata).of_store(store));
+            }
+        }
+        used
+    }
+
     fn has(&self, at: &TopicPartition) -> bool {
         self.0.contains_key(at)
     }
@@ -157,8 +189,6 @@ pub struct Audit<'a> {
     pub plan: &'a TopologyPlan,
     /// The settings of the checks.
     pub settings: &'a GuardSettings,
-    /// `allow.input.replay`.
-    pub allows_replay: bool,
     /// `processing.guarantee`.
     pub guarantee: ProcessingGuarantee,
     /// The existing topics of the plan and of [`GroupOffsets::topics`].
@@ -181,6 +211,20 @@ impl Audit<'_> {
                 return Ok(Some(Finding::new(Evidence::Group, self.task_of(at), reason)));
             }
         }
+        // The setting counts only if it names the replay that is found without it.
+        let mut settings = self.settings.clone();
+        settings.accepted.replays.0.clear();
+        let strict = Audit {
+            settings: &settings,
+            ..*self
+        };
+        match strict.examine(task, logs)? {
+            Some(finding) if finding.replay_if.is_some() => self.accept_or_offer_replay(finding, task, logs),
+            verdict => Ok(verdict),
+        }
+    }
+
+    fn examine(&self, task: TaskId, logs: &mut dyn Logs) -> Verdict {
         match self.completed_by_copy(logs)? {
             Some(offsets) => Audit {
                 offsets: &offsets,

@@ -141,7 +141,7 @@ impl GlobalCore {
             max_idle_ms: -1,
             buffered_per_partition: usize::MAX,
             order_seed: 0,
-            ends: false,
+            names_every_input: false,
         };
         let task = Task::new(TaskSeed {
             stateful_topics: Vec::new(),

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::codec::{MOVED, UNFINISHED_RESTORE};
+use crate::config::{AcceptedLosses, NumberedLosses};
 use crate::error::{Error, INPUTS};
 use crate::topology::TopologyPlan;
 use crate::{TaskId, TopicPartition};
@@ -14,15 +15,11 @@ pub struct GuardSettings {
     pub bootstrap: String,
     /// `state.dir`; empty without one.
     pub state_dir: String,
-    /// `allow.lost.stores`.
-    pub lost_stores: Vec<String>,
+    /// The losses that do not stop the application.
+    pub accepted: AcceptedLosses,
 }
 
 impl GuardSettings {
-    pub(crate) fn allows_loss_of(&self, store: &str) -> bool {
-        self.lost_stores.iter().any(|lost| lost == store)
-    }
-
     /// Returns a `streams` command with the options that select this application.
     pub(crate) fn command(&self, name: &str, plan: &TopologyPlan) -> String {
         let bootstrap = option("--bootstrap", &self.bootstrap);
@@ -58,13 +55,15 @@ impl GuardSettings {
         )
     }
 
-    /// Returns the reason for a stop when the changelog of `store` has lost records. `how` describes the loss.
-    pub(crate) fn changelog_lost(&self, plan: &TopologyPlan, store: &str, how: &str) -> String {
+    /// Returns the reason for a stop when the changelog of `store` has lost records. `how` describes the loss, and `used` is
+    /// the number of the last accepted one.
+    pub(crate) fn changelog_lost(&self, plan: &TopologyPlan, store: &str, used: i64, how: &str) -> String {
         format!(
             "{how}, so the store has lost committed rows. {}. To continue without \
-             those rows, stop all instances, delete the local state on every host and start once with \
-             `allow.lost.stores={store}`",
-            self.start_over(plan)
+             those rows, stop all instances, delete the local state on every host and start with \
+             `allow.lost.stores={}`",
+            self.start_over(plan),
+            NumberedLosses::entry(store, used)
         )
     }
 }

@@ -57,6 +57,7 @@ pub use recreated::{blame_recreated_input, restart_for_recreated_input};
 pub use settings::{CoreParts, RuntimeSettings, StateOpener};
 pub(crate) use standby::copy_tracker;
 pub use standby::retained_stores::RetainedStores;
+pub use startup::gaps::{InputGap, gaps_reason};
 pub(crate) use startup::recreated;
 pub use startup::set_known_restores;
 pub use status::hanging::HangingTransaction;

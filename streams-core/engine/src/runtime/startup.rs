@@ -4,6 +4,7 @@
 
 mod activate;
 mod changelogs;
+pub(crate) mod gaps;
 mod inputs;
 mod marks;
 mod orphaned_rows;
@@ -37,8 +38,8 @@ const WARN_MS: i64 = 10_000;
 /// How often to check whether state being fetched from elsewhere has arrived, in milliseconds.
 pub(super) const BRING_MS: i64 = 500;
 
-/// The start offset that `auto.offset.reset` chose for an input, for policies where another lookup would return a later
-/// one: `latest` and `by_duration`.
+/// The start offset of an input that must be committed, because another lookup could return a later one: after an accepted gap,
+/// and with `auto.offset.reset=latest` or `by_duration`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LatestStart {
     task: crate::TaskId,
@@ -72,6 +73,10 @@ pub(super) struct StartUps {
     failing_since_ms: BTreeMap<Failing, i64>,
     /// Inputs whose position was out of range, with that position.
     reset_next: BTreeMap<TopicPartition, i64>,
+    /// Of those, the ones whose log start must be compared with their committed offset before their reset policy applies.
+    may_have_gaps: BTreeSet<TopicPartition>,
+    /// The deleted records that have stopped the thread.
+    refused_gap: Option<gaps::InputGap>,
     /// Kept across aborts and lost memberships until they are committed, because the end of the log moves on.
     latest_starts: BTreeMap<TopicPartition, LatestStart>,
     /// Tasks that have rows but no committed offsets. The offsets are fetched once more before that is an error.
@@ -95,6 +100,8 @@ impl StartUps {
             warned_ms: i64::MIN,
             failing_since_ms: BTreeMap::new(),
             reset_next: BTreeMap::new(),
+            may_have_gaps: BTreeSet::new(),
+            refused_gap: None,
             latest_starts: BTreeMap::new(),
             without_offsets: BTreeSet::new(),
             first_slots: BTreeMap::new(),
@@ -116,7 +123,7 @@ impl StartUps {
         self.failing_since_ms.remove(&what);
     }
 
-    /// Makes the next start-up apply `auto.offset.reset` to an input whose position is out of range.
+    /// Makes the next start-up look for a new start of an input whose position is out of range.
     pub(super) fn reset(&mut self, input: TopicPartition, position: i64) {
         self.reset_next.insert(input, position);
     }
@@ -141,8 +148,12 @@ impl StartUps {
     }
 
     #[cfg(test)]
-    pub(super) fn allow_loss_of(&mut self, stores: &[&str]) {
-        self.guards.lost_stores = stores.iter().map(|store| (*store).to_owned()).collect();
+    pub(super) fn accept(&mut self, key: &str, value: &str) {
+        let config = crate::config::StreamsConfig::new("app", "host:1").property(key, value);
+        let accepted = config
+            .ok()
+            .and_then(|config| crate::config::AcceptedLosses::of(&config).ok());
+        self.guards.accepted = accepted.unwrap_or_default();
     }
 
     pub(super) fn forget_all(&mut self) {
@@ -180,6 +191,11 @@ impl StreamThreadCore {
 
     pub(super) fn guards(&self) -> &GuardSettings {
         &self.start_ups.guards
+    }
+
+    /// Returns whether the thread stops at given end offsets.
+    pub fn is_bounded(&self) -> bool {
+        self.settings.ends.is_some()
     }
 
     /// Returns the latest known topics.

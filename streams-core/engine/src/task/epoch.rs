@@ -140,6 +140,7 @@ impl Task {
                 metadata.set_processed(reorder.cursor(), offset);
                 metadata.set_buffered_bytes(reorder.bytes());
             }
+            queue.lineage.accepted.add_to(metadata);
             self.mark_changelogs(metadata, &|_| None);
             if let Some(order) = self.order.as_ref().filter(|_| claim.is_none()) {
                 order.describe_input(&self.queues, queue, metadata);

@@ -68,7 +68,9 @@ pub use model::{
     AutoOffsetReset, ChangelogDefinition, ChangelogKind, GlobalStoreDefinition, NodeDefinition, NodeKind, SinkTopic,
     StoreDefinition, Topology,
 };
-pub use old_records::{cumulative_input, cumulative_inputs, inputs_of_state, load_history_first, required_history};
+pub use old_records::{
+    cumulative_input, cumulative_inputs, inputs_feeding_stores, inputs_of_state, load_history_first, required_history,
+};
 pub use options::check_config;
 pub use order::outputs::{declare_key_change, unordered_output_warning};
 pub use order::stores::declare_partial_results;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{Attachment, Topology};
+use super::{Attachment, Topology, TopologyPlan};
 use crate::topology::attachments;
 
 #[derive(Clone, Debug, Default)]
@@ -35,10 +35,23 @@ pub fn inputs_of_state(topology: &Topology) -> BTreeSet<&str> {
     cumulative_inputs(topology).chain(required_history(topology)).collect()
 }
 
+/// Returns the input topics whose records reach a store.
+#[must_use]
+pub fn inputs_feeding_stores(plan: &TopologyPlan) -> BTreeSet<&str> {
+    let feeding = plan.feeding(|sub| !sub.stores.is_empty());
+    let mut inputs = BTreeSet::new();
+    for sub in &plan.subtopologies {
+        if !sub.stores.is_empty() || feeding.contains(&sub.id) {
+            inputs.extend(sub.external_sources().map(|topic| &**topic));
+        }
+    }
+    inputs
+}
+
 impl Topology {
-    /// Declares that a replay needs every record that was ever written to an input topic. Start-up and `streams doctor` then
-    /// report finite retention and compaction, and `streams reprocess` does not skip the topic's beginning. `streams reset`
-    /// keeps the state if the topic has lost records.
+    /// Declares that a replay needs every record that was ever written to an input topic. Finite retention or
+    /// compaction then refuses a first start, and raises an alert in an application that has run. `streams reprocess` does not
+    /// skip the topic's beginning.
     pub fn require_history(&mut self, topic: &str) -> &mut Self {
         self.history.required.insert(topic.into());
         self

@@ -1,6 +1,7 @@
 //! The metadata of a committed offset (`TopicPartitionMetadata`, `ProcessorMetadata`): the partition's stream time and
 //! named operator times, in base64.
 
+pub(crate) mod accepted;
 pub(crate) mod history_mark;
 pub(crate) mod keys;
 pub(crate) mod kind;

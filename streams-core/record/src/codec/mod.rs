@@ -31,6 +31,7 @@ mod value;
 pub use buffer::{BufferedValue, RecordContext, SUPPRESS_VERSION_HEADER, SUPPRESS_VERSION_VALUE};
 pub use change::{ChangeBytes, decode_change, encode_change};
 pub use commit_metadata::CommitMetadata;
+pub use commit_metadata::accepted::AcceptedMarks;
 pub use commit_metadata::history_mark::HistoryMark;
 pub use commit_metadata::keys::MetadataKey;
 pub use commit_metadata::kind::MetadataKind;

@@ -44,6 +44,7 @@ use super::thread::joined_tables::JoinedTables;
 use crate::config;
 use crate::config::{ClientIds, OffsetReset, tracing_of};
 use crate::error::{Error, ProcessResult, bug, catch_user};
+use crate::inspect::doctor::InputNeeds;
 use crate::metrics::describe;
 use crate::metrics::meters::Recording;
 use crate::runtime::{CoreParts, GlobalState, ResetTo, RuntimeSettings};
@@ -225,6 +226,7 @@ impl Inner {
             format!("{}-replicas", ids.client_id()),
             cluster.admin().clone(),
             topics.collect(),
+            InputNeeds::of(&inputs.topology, &inputs.plan, false),
             metrics,
             SavepointAge::new(config, ids),
         )

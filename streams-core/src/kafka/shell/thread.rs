@@ -145,7 +145,8 @@ impl StreamThread {
         while continues {
             let effects_ns = thread_loop.is_at_effects().then(Clock::now_ns);
             let stepped = thread_loop.step(self);
-            let stepped = stepped.map_err(|error| self.clients.auditor.explain(error, &self.core));
+            let stepped =
+                stepped.map_err(|error| self.clients.auditor.explain(error, &self.clients.cluster, &self.core));
             continues = outages.after_step(stepped, &mut self.core, self.clock)?;
             if let Some(started_ns) = effects_ns {
                 self.metrics.effects(Clock::now_ns() - started_ns);

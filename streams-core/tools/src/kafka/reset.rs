@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use streams_state::{InputHistory, StateDirectory, StateDirectoryConfig};
 
-use self::retained_input::Past;
+use self::retained_input::{NeededInputs, Past};
 use super::admin::OffsetSpec;
 use super::at_time::offsets_at;
 use super::group::{BOUNDED_RUN_SUFFIX, EmptyGroupOutcome, delete_group, set_offsets};
@@ -15,7 +15,7 @@ use super::redrive::replay::redriven_after_reset;
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
-use crate::topology::{Topology, TopologyLock, inputs_of_state, outline_of};
+use crate::topology::{Topology, TopologyLock, outline_of};
 use crate::upgrade::{GroupOffset, GroupType};
 
 pub use crate::inspect::{MovedOffset, OwnTopics, ResetPlan};
@@ -54,7 +54,7 @@ pub struct Reset {
     lock: Option<TopologyLock>,
     own: BTreeSet<String>,
     /// The inputs that the state depends on, if the topology is known.
-    needed_inputs: Option<BTreeSet<String>>,
+    needed_inputs: Option<NeededInputs>,
     accepts_missing_history: bool,
 }
 
@@ -70,7 +70,7 @@ pub enum ResetError {
     State(#[from] streams_state::StateError),
     /// The state depends on input records that may no longer exist.
     #[error(
-        "the state depends on all records of its inputs, but {0}. A reset could delete the only correct state, so nothing was \
+        "the state was computed from the records of its inputs, but {0}. A reset could delete the only correct state, so nothing was \
          changed. To go back to a savepoint, run `streams savepoint restore --replace --apply` with the application's binary. To \
          compute the state from the remaining records only, add `--accept-missing-history`"
     )]
@@ -109,11 +109,11 @@ impl Reset {
         self
     }
 
-    /// Sets the topology that declares which inputs must be [complete](Topology::require_history). Without it, they are
-    /// known from the application's last commits.
+    /// Sets the topology, which shows the inputs that the state depends on. Without it, all inputs of an application with a
+    /// changelog count.
     #[must_use]
     pub fn topology(mut self, topology: &Topology) -> Self {
-        self.needed_inputs = Some(inputs_of_state(topology).into_iter().map(str::to_owned).collect());
+        self.needed_inputs = Some(NeededInputs::of(topology, &self.config.application_id));
         self
     }
 
@@ -144,8 +144,16 @@ impl Reset {
         let (plan, offsets) = self.plan_with(clients)?;
         clients.refuse_moved(&offsets)?;
         let past = Past::read(clients, offsets)?;
-        if !self.accepts_missing_history
-            && let Some(cause) = past.missing_history(clients, &plan, self.needed_inputs.as_ref())?
+        if self.accepts_missing_history {
+            return Ok((plan, past));
+        }
+        let needed = self.needed_inputs.as_ref();
+        if let Some(cause) = past.missing_history(clients, &plan, needed.map(|needed| &needed.declared))? {
+            return Err(ResetError::MissingHistory(cause));
+        }
+        // A reset to the end asks for none of the old records.
+        if self.to != ResetTo::Latest
+            && let Some(cause) = past.cut_input(clients, &plan, needed.and_then(|needed| needed.feeding.as_ref()))?
         {
             return Err(ResetError::MissingHistory(cause));
         }

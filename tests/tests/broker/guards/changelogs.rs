@@ -88,6 +88,12 @@ fn rule_2_4c_store_loss_needs_accepting_only_once() {
     send(&app, 0, &["a"]);
     finish(&app, &app.start(), 3);
     assert_eq!(totals(&app), "a=1");
+
+    app.kafka().topics().delete(&app.changelog("c")).unwrap();
+    app.wipe();
+    let app = app.with("allow.lost.stores", "c");
+    let error = wait_error(&app.start());
+    assert!(error.contains("`allow.lost.stores=c:2`"), "{error}");
 }
 
 /// The offsets have no topic id, like those of the first release. Only the local state shows the loss.

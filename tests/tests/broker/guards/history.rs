@@ -1,8 +1,6 @@
 //! Retention has cut an input from which the state was computed.
 
-use streams_core::TopicPartition;
 use streams_core::codec::CommitMetadata;
-use streams_core::kafka::admin::AdminClient;
 use streams_core::topology::{cumulative_input, is_reserved, savepoints_topic};
 use streams_dsl::StreamsBuilder;
 use streams_dsl::internal::attach;
@@ -10,7 +8,7 @@ use streams_testkit::NewRecord;
 use streams_tests::local::wait_error;
 
 use super::service::{Build, Service, assert_fails, assert_succeeds, count};
-use super::{finish, lose_offsets, offsets_of, printed, run, send, totals};
+use super::{cut_partition, finish, lose_offsets, offsets_of, printed, run, send, totals};
 
 const CUT: &str = "below offset 1 were deleted";
 
@@ -28,14 +26,7 @@ fn counted(build: Build) -> Service {
 }
 
 pub(super) fn cut(app: &Service, offset: i64) {
-    let admin = AdminClient::new(vec![(
-        "bootstrap.servers".to_owned(),
-        app.kafka().bootstrap().to_owned(),
-    )]);
-    admin
-        .unwrap()
-        .delete_records(&[(TopicPartition::new(app.name("in"), 0), offset)], 60_000)
-        .unwrap();
+    cut_partition(app, 0, offset);
 }
 
 #[test]
@@ -86,15 +77,53 @@ fn a_stateless_replay_reports_missing_history() {
 }
 
 #[test]
-fn only_metering_is_kept_without_a_declaration() {
+fn a_reset_keeps_any_store_whose_input_is_cut() {
     let app = counted(count);
     cut(&app, 1);
-    assert_succeeds(app.plain("reset"));
-    assert_succeeds(app.own("reset"));
+    let offsets = offsets_of(&app);
+    assert_fails(app.plain("reset --apply"), CUT);
+    assert_fails(app.own("reset --apply"), CUT);
+    assert_fails(app.own("reset --to-time 0 --apply"), CUT);
+    assert_eq!(offsets_of(&app), offsets);
+    assert_succeeds(app.own("reset --to-latest"));
+    assert_succeeds(app.own("reset --accept-missing-history"));
+    // Metering needs all its input, even in releases that did not record that.
     app.kafka()
         .create_topic(&app.changelog("metering-ledger"), 1, &[])
         .unwrap();
-    assert_fails(app.plain("reset --apply"), CUT);
+    assert_fails(app.plain("reset --to-latest --apply"), CUT);
+}
+
+#[test]
+fn a_reset_needs_no_input_that_reaches_no_store() {
+    let app = counted(|builder, id| {
+        builder
+            .stream::<String, String>(&format!("{id}.in"))
+            .to(&format!("{id}.out"));
+    });
+    cut(&app, 1);
+    assert_succeeds(app.plain("reset"));
+    assert_succeeds(app.own("reset"));
+}
+
+#[test]
+fn finite_retention_of_required_history_refuses_only_a_first_start() {
+    let app = Service::new(|builder, id| count(builder.require_history(&format!("{id}.in")), id));
+    let keep = |ms| {
+        let topics = app.kafka().topics();
+        topics.replace_configs(app.name("in"), &[("retention.ms", ms)]).unwrap();
+    };
+    keep("4000000000000");
+    send(&app, 0, &["a"]);
+    for _ in 0..2 {
+        let error = wait_error(&app.start());
+        assert!(error.contains("'retention.ms=-1'"), "{error}");
+    }
+    keep("-1");
+    finish(&app, &app.start(), 1);
+    keep("4000000000000");
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 2);
 }
 
 #[test]

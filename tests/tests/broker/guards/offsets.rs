@@ -2,8 +2,6 @@
 
 use std::process::Command;
 
-use streams_core::TopicPartition;
-use streams_core::kafka::admin::AdminClient;
 use streams_dsl::{KafkaStreams, Repartitioned, StreamsBuilder, StreamsConfig};
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
@@ -11,8 +9,8 @@ use streams_tests::peers;
 use tempfile::TempDir;
 
 use super::{
-    finish, lose_copy, lose_offsets, offsets_of, printed, reset_as_printed, send, set_by_hand, start_with_printed,
-    totals,
+    cut_partition, finish, lose_copy, lose_offsets, offsets_of, printed, reset_as_printed, send, set_by_hand,
+    start_with_printed, totals,
 };
 
 fn rekeyed_count(case: &str, partitions: i32) -> Local {
@@ -112,6 +110,18 @@ fn rule_2_5_stateless_application_replays_input_only_on_request() {
 
         lose_offsets(&app);
         finish(&app, &start_with_printed(&app, &error, "allow.input.replay"), 30);
+
+        // The setting is left in place, and does not accept the next loss. Only exactly-once has a copy of the offsets.
+        let input = app.name("in").to_owned();
+        let app = app.with("allow.input.replay", &input);
+        stop(&app.start_running());
+        lose_offsets(&app);
+        if guarantee == "exactly_once_v2" {
+            app.wipe();
+        }
+        let error = wait_error(&app.start());
+        assert!(error.contains(&format!("`allow.input.replay={input}:2`")), "{error}");
+        finish(&app, &start_with_printed(&app, &error, "allow.input.replay"), 40);
     }
 }
 
@@ -296,12 +306,7 @@ fn input_that_was_deleted_unread_is_skipped_only_with_a_reset_policy() {
     send(&app, 0, &["a"]);
     finish(&app, &app.start(), 1);
     send(&app, 0, &["b", "c"]);
-    let servers = ("bootstrap.servers".to_owned(), app.kafka().bootstrap().to_owned());
-    let before = [(TopicPartition::new(app.name("in"), 0), 2)];
-    AdminClient::new(vec![servers])
-        .unwrap()
-        .delete_records(&before, 60_000)
-        .unwrap();
+    cut_partition(&app, 0, 2);
     let app = app.with("auto.offset.reset", "none");
     let error = wait_error(&app.start());
     assert!(error.contains("set auto.offset.reset"), "{error}");

@@ -113,7 +113,7 @@ fn deleted_unread_input_appears_on_the_page_and_in_doctor() {
     for (_, deleted) in admin.delete_records(&before, 30_000).unwrap() {
         deleted.unwrap();
     }
-    let streams = app.start_running();
+    let streams = app.start_running_with("allow.lost.input", &format!("{}:0:5", app.name("in")));
     let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
     app.wait_committed_of(&streams, "in", 0, 6);
     let expected = json!([["skipped-input", 4]]);

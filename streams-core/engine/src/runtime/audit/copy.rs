@@ -102,7 +102,7 @@ impl Audit<'_> {
                     return Ok(Some(self.lost(Evidence::Records, self.task_of(&at), &evidence)));
                 }
                 (None, _) => {}
-                (Some(_), _) if self.allows_replay => {}
+                (Some(_), _) if self.allows_replay() => {}
                 (Some(offset), Some(saved)) if offset == saved.offset => {}
                 (Some(offset), Some(saved)) if offset < saved.processed_to() => {
                     let repeated = Ranges::from([(at.clone(), offset.max(range.start)..saved.processed_to())]);
@@ -131,11 +131,10 @@ impl Audit<'_> {
     fn unknown_cursor(&self, at: &TopicPartition) -> Finding {
         let reason = format!(
             "the offset of {at} was set manually, without the metadata that identifies the processed records above it, so \
-             they could be counted twice. To continue, {}. That needs a copy of the offsets. {}. If none of those records \
-             was processed, start once with `allow.input.replay=true`",
+             they could be counted twice. To continue, {}. That needs a copy of the offsets. {}",
             self.restore_offsets(),
             self.settings.start_over(self.plan)
         );
-        Finding::new(Evidence::Records, self.task_of(at), reason)
+        Finding::new(Evidence::Records, self.task_of(at), reason).or_replay("If none of those records was processed")
     }
 }

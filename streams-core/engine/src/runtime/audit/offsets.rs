@@ -18,7 +18,7 @@ impl Audit<'_> {
 
     /// With stores the setting is not enough: the stateless tasks would replay into state that has the input already.
     pub(super) fn may_replay(&self) -> bool {
-        self.allows_replay && !self.has_stores()
+        self.allows_replay() && !self.has_stores()
     }
 
     fn feeds_stores(&self, sub: &SubtopologyPlan) -> bool {
@@ -69,7 +69,7 @@ impl Audit<'_> {
             let Some(committed) = self.offsets.0.get(&at) else {
                 return Ok(Some(self.lost(Evidence::Local, task, &evidence)));
             };
-            let is_moved_back = committed.offset < seen && committed.metadata.is_none() && !self.allows_replay;
+            let is_moved_back = committed.offset < seen && committed.metadata.is_none() && !self.allows_replay();
             if is_moved_back
                 && self.reader_of(&at.topic).is_some_and(|sub| self.feeds_stores(sub))
                 && self.has_rows(logs)?
@@ -136,7 +136,7 @@ impl Audit<'_> {
                     .iter()
                     .filter_map(|at| self.offsets.0.get(at))
                     .all(|found| found.offset == 0);
-                let is_rewound = is_at_zero && !self.allows_replay && had_records(logs, &set)?;
+                let is_rewound = is_at_zero && !self.allows_replay() && had_records(logs, &set)?;
                 let is_partial = !missing.is_empty() && had_records(logs, &missing)?;
                 if !is_rewound && !is_partial {
                     continue;
@@ -206,7 +206,7 @@ impl Audit<'_> {
             return Ok(Some(self.lost(Evidence::Records, self.task_of(at), &history(&written))));
         }
         let is_at_zero = upstream().all(|(_, committed)| committed.offset == 0);
-        let counts_twice = is_at_zero && !self.allows_replay && writers.iter().any(|sub| self.feeds_stores(sub));
+        let counts_twice = is_at_zero && !self.allows_replay() && writers.iter().any(|sub| self.feeds_stores(sub));
         let moved = upstream().next().filter(|_| counts_twice);
         Ok(moved.map(|(at, _)| self.moved_back(Evidence::Records, at, &history(&written))))
     }
@@ -269,16 +269,16 @@ impl Audit<'_> {
             ),
             _ => format!(
                 "{found}. The group was deleted or its offsets expired, so input would be skipped or counted twice. To \
-                 continue, {}. {}{}",
+                 continue, {}. {}",
                 self.set_offsets(),
                 self.settings.start_over(self.plan),
-                match self.has_stores() {
-                    true => "",
-                    false => ". To start where auto.offset.reset specifies, start once with `allow.input.replay=true`",
-                }
             ),
         };
-        Finding::new(kind, task, reason)
+        let finding = Finding::new(kind, task, reason);
+        if self.has_stores() {
+            return finding;
+        }
+        finding.or_replay("To continue where auto.offset.reset specifies")
     }
 
     /// Returns whether the sub-topology of `task` has never committed while others have, as after a change of its input topic.
@@ -290,13 +290,12 @@ impl Audit<'_> {
     pub(super) fn moved_back(&self, kind: Evidence, at: &TopicPartition, evidence: &str) -> Finding {
         let reason = format!(
             "the offset of {at} was set to {}, but {evidence}, so downstream stores would count input twice. To \
-             continue, {}. {}. If the input from that offset on is new to the stores, start once with \
-             `allow.input.replay=true`",
+             continue, {}. {}",
             self.offsets.0.get(at).map_or(0, |committed| committed.offset),
             self.set_offsets(),
             self.settings.start_over(self.plan)
         );
-        Finding::new(kind, self.task_of(at), reason)
+        Finding::new(kind, self.task_of(at), reason).or_replay("If the input from that offset on is new to the stores")
     }
 }
 

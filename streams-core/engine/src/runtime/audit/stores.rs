@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::{Audit, CallFailure, Evidence, Finding, Logs, Verdict, changelog_of};
-use crate::codec::CommitMetadata;
+use crate::codec::{AcceptedMarks, CommitMetadata};
+use crate::config::NumberedLosses;
 use crate::error::Error;
 use crate::runtime::guards::recreated;
 use crate::topology::ChangelogPlan;
@@ -23,20 +24,26 @@ impl Audit<'_> {
             let Some(reader) = self.reader_of(&at.topic) else {
                 continue;
             };
-            for mark in committed.metadata.iter().flat_map(CommitMetadata::changelog_marks) {
+            let Some(metadata) = &committed.metadata else {
+                continue;
+            };
+            let accepted = AcceptedMarks::of(metadata);
+            for mark in metadata.changelog_marks() {
                 let mut own = reader.changelogs.iter().filter(|log| !log.source_topic);
                 let Some(topic) = own.find(|log| *log.store == *mark.store).map(|log| &*log.topic.name) else {
                     continue;
                 };
                 let topic_id = self.topics.get(topic).map(|topic| topic.id);
-                if mark.is_of_another_topic(topic_id) && !self.settings.allows_loss_of(mark.store) {
+                let used = accepted.of_store(mark.store);
+                if mark.is_of_another_topic(topic_id) && !self.settings.accepted.stores.accepts(mark.store, used) {
                     let error = Box::new(Error::TaskCorrupted {
                         task: TaskId::new(reader.id, at.partition),
                         store: mark.store.to_owned(),
-                        reason: self.settings.changelog_lost(self.plan, mark.store, &recreated(topic)),
+                        reason: self
+                            .settings
+                            .changelog_lost(self.plan, mark.store, used, &recreated(topic)),
                     });
-                    let evidence = Evidence::Group;
-                    return Some(Finding { evidence, error });
+                    return Some(Finding::of_group(error));
                 }
             }
         }
@@ -61,11 +68,13 @@ impl Audit<'_> {
         if gone.is_empty() || new.is_empty() {
             return Ok(None);
         }
+        let entry = |store: &String| NumberedLosses::entry(store, self.offsets.accepted_loss_of(store));
+        let setting = Vec::from_iter(gone.iter().map(entry)).join(",");
         let (gone, new) = (gone.join(","), new.join(","));
         let reason = format!(
             "the previous version had the store {gone} and this one has the store {new} instead, which would start without \
              the rows. An operator inserted above an unnamed store changes its name. To keep the rows, {}. To continue \
-             without them, start with `allow.lost.stores={gone}`",
+             without them, start with `allow.lost.stores={setting}`",
             self.upgrade()
         );
         Ok(Some(Finding::new(Evidence::Group, task, reason)))
@@ -73,7 +82,8 @@ impl Audit<'_> {
 
     fn is_gone(&self, store: &str) -> bool {
         let mut stores = self.plan.subtopologies.iter().flat_map(|sub| &sub.stores);
-        !stores.any(|known| **known == *store) && !self.settings.allows_loss_of(store)
+        let used = self.offsets.accepted_loss_of(store);
+        !stores.any(|known| **known == *store) && !self.settings.accepted.stores.accepts(store, used)
     }
 
     /// Returns the removed stores and the new ones. Deleting a store's changelog marks the store as abandoned.
@@ -179,14 +189,14 @@ impl Audit<'_> {
             .map(|topic| &*topic.name);
         Ok(topics.find(is_deleted).map(|topic| {
             let reason = format!(
-                "the repartition topic {topic} was deleted, together with any records that were not processed yet. {}{}",
+                "the repartition topic {topic} was deleted, together with any records that were not processed yet. {}",
                 self.settings.start_over(self.plan),
-                match self.has_stores() {
-                    true => "",
-                    false => ". To continue without those records, start once with `allow.input.replay=true`",
-                }
             );
-            Finding::new(Evidence::Local, task, reason)
+            let finding = Finding::new(Evidence::Local, task, reason);
+            if self.has_stores() {
+                return finding;
+            }
+            finding.or_replay("To continue without those records")
         }))
     }
 }

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::codec::offset_copy::SavedOffset;
+use crate::config::{AcceptedLosses, StreamsConfig};
 use crate::topology::test_support::{TopologyText, topology};
 use crate::topology::{InternalTopicDefaults, plan_of};
 
@@ -32,7 +33,6 @@ struct Cluster {
     offsets: Vec<GroupOffset>,
     history: InputHistory,
     settings: GuardSettings,
-    allows_replay: bool,
     guarantee: Option<ProcessingGuarantee>,
     saved: SavedOffsets,
 }
@@ -125,7 +125,6 @@ impl Cluster {
         let audit = Audit {
             plan: &plan,
             settings: &self.settings.clone(),
-            allows_replay: self.allows_replay,
             guarantee: self.guarantee.unwrap_or(ProcessingGuarantee::ExactlyOnceV2),
             topics: &self.topics.clone(),
             offsets: &GroupOffsets::new(&self.offsets),
@@ -133,6 +132,16 @@ impl Cluster {
         };
         let finding = audit.run(TaskId::new(0, 0), self).unwrap();
         finding.map(|finding| finding.error.to_string())
+    }
+
+    /// Applies the override that the error prints, which must be `expected`.
+    #[track_caller]
+    fn accept(&mut self, lines: TopologyText<'_>, expected: &str) {
+        self.stops(lines, &format!("`{expected}`"));
+        let (key, value) = expected.split_once('=').unwrap();
+        let config = StreamsConfig::new("app", "host:1").property(key, value).unwrap();
+        self.settings.accepted = AcceptedLosses::of(&config).unwrap();
+        self.starts(lines);
     }
 
     #[track_caller]
@@ -235,9 +244,7 @@ fn rule_2_5_rewound_upstream_offsets_stop_unless_replay_is_allowed() {
     remembered.history.record("in", ID, 0, 3);
     for mut cluster in [at(0), remembered] {
         cluster.starts(REKEYED_STATELESS);
-        cluster.stops(REKEYED, "`allow.input.replay=true`");
-        cluster.allows_replay = true;
-        cluster.starts(REKEYED);
+        cluster.accept(REKEYED, "allow.input.replay=in");
     }
 }
 
@@ -251,8 +258,7 @@ fn rewound_offsets_pass_if_internal_topics_were_deleted() {
 #[test]
 fn rule_2_5_replay_setting_excludes_lost_offsets_of_stateful_applications() {
     let mut cluster = Cluster::new().processed();
-    cluster.allows_replay = true;
-    cluster.starts(REKEYED_STATELESS);
+    cluster.accept(REKEYED_STATELESS, "allow.input.replay=in");
     cluster.stops(REKEYED, "no committed offset");
 }
 
@@ -276,7 +282,7 @@ fn a_store_may_be_added_or_dropped_but_not_replaced() {
             [None, None, None]
         );
         assert!(verdict(&mut cluster, "d").unwrap().contains("`allow.lost.stores=c`"));
-        cluster.settings.lost_stores.push("c".to_owned());
+        cluster.settings.accepted.stores.0.insert("c".to_owned(), 1);
         assert_eq!(verdict(&mut cluster, "d"), None);
     }
     let mut beside_another_application = Cluster::new()
@@ -309,10 +315,7 @@ fn zeroed_or_partial_offsets_stop_startup_without_local_state() {
     cluster().by_hand("in", 0, 3).by_hand("other", 0, 2).starts(two);
     cluster().live("in", 0, 3, &["c"]).starts(two);
     cluster().by_hand("in", 0, 3).stops(two, "other-0");
-    let mut rewound = cluster().by_hand("in", 0, 0);
-    rewound.stops(one, "`allow.input.replay=true`");
-    rewound.allows_replay = true;
-    rewound.starts(one);
+    cluster().by_hand("in", 0, 0).accept(one, "allow.input.replay=in");
 }
 
 #[test]
@@ -321,8 +324,7 @@ fn a_deleted_repartition_topic_stops_the_instance_that_has_read_it() {
     cluster.starts(REKEYED_STATELESS);
     cluster.history.record(R, [9; 16], 0, 1);
     cluster.stops(REKEYED_STATELESS, "app-r-repartition was deleted");
-    cluster.allows_replay = true;
-    cluster.starts(REKEYED_STATELESS);
+    cluster.accept(REKEYED_STATELESS, "allow.input.replay=app-r-repartition");
 }
 
 #[test]
@@ -368,4 +370,34 @@ fn a_copy_from_before_a_reset_is_ignored() {
     };
     reset(ID).stops(REKEYED, "the copy of the offsets shows");
     reset(2_u128.to_be_bytes()).starts(REKEYED);
+}
+
+#[test]
+fn an_override_accepts_no_later_replay() {
+    let rewound = || Cluster::new().processed().by_hand("in", 0, 0).live(R, 0, 4, &["c"]);
+    let (mut by_copy, mut by_history) = (rewound(), rewound());
+    by_copy.accept(REKEYED, "allow.input.replay=in");
+    by_history.accept(REKEYED, "allow.input.replay=in");
+
+    // The application has committed with the setting, and is rewound again.
+    let (mut marks, mut metadata) = (AcceptedMarks::default(), CommitMetadata::default());
+    marks.replay = 1;
+    marks.add_to(&mut metadata);
+    let copy = SavedOffset::new(3, metadata, []);
+    by_copy.saved.insert(TopicPartition::new("in", 0), copy);
+    by_copy.accept(REKEYED, "allow.input.replay=in:2");
+
+    by_history.history.accept_replay("in", 1);
+    by_history.starts(REKEYED);
+    by_history.history.record("in", ID, 0, 3);
+    by_history.accept(REKEYED, "allow.input.replay=in:2");
+}
+
+#[test]
+fn an_override_accepts_no_replay_of_another_topic() {
+    let two = &["source s: in other", "proc p < s [c]"];
+    let mut cluster = Cluster::new().processed().records("other", 0, 0..2);
+    cluster = cluster.by_hand("in", 0, 0).by_hand("other", 0, 0);
+    cluster.settings.accepted.replays.0.insert("in".to_owned(), 1);
+    cluster.accept(two, "allow.input.replay=in,other");
 }

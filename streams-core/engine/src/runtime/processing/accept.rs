@@ -117,8 +117,10 @@ impl StreamThreadCore {
         };
         let topic_partition = owned.topic_partition.clone();
         match error.kind {
-            FetchErrorKind::OutOfRange { offset } if self.reset_to(&topic_partition.topic).is_some() => {
-                tracing::warn!(%topic_partition, offset, "offset out of range; resetting it according to auto.offset.reset");
+            FetchErrorKind::OutOfRange { offset }
+                if self.stops_at_gaps() || self.reset_to(&topic_partition.topic).is_some() =>
+            {
+                tracing::warn!(%topic_partition, offset, "offset out of range; looking up where the input can continue");
                 self.abort_and_rebuild(AbortReason::OutOfRange);
                 self.start_ups.reset(topic_partition, offset);
                 Ok(())

@@ -184,7 +184,8 @@ impl StreamThreadCore {
             max_idle_ms: self.settings.max_task_idle_ms,
             buffered_per_partition: self.settings.buffered_records_per_partition,
             order_seed: self.settings.order_seed,
-            ends: self.settings.ends.is_some(),
+            // A bounded run ends by its committed offsets, and only a committed offset shows that input was deleted unread.
+            names_every_input: self.is_bounded() || self.stops_at_gaps(),
         };
         let copy = self.start_ups.copy_topic.clone().map(|topic| (topic, inputs.clone()));
         let is_stored =
@@ -237,7 +238,9 @@ impl StreamThreadCore {
             task.commit_start_of(input);
             self.commit.request();
         }
-        if (commits_at_once || self.renews_marks(id)) && !self.claims() {
+        // The commit uses an override up, and replaces the marks of lost changelogs, even if no record arrives.
+        let has_new_override = task.note_accepted(&self.start_ups.guards.accepted);
+        if (commits_at_once || has_new_override) && !self.claims() {
             for input in &partitions {
                 task.commit_start_of(&input.topic_partition);
             }

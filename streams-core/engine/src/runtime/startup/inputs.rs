@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::gaps::InputGap;
 use super::{LatestStart, UNRESOLVED};
 use crate::codec::MetadataKind;
 use crate::error::{Error, INPUTS, ProcessResult, bug};
@@ -61,6 +62,11 @@ impl StreamThreadCore {
                     !committed.as_ref().is_some_and(beyond)
                 });
                 let offset = committed.as_ref().map(|(offset, _)| *offset);
+                if reset && offset.is_some() && self.stops_at_gaps() {
+                    self.start_ups.may_have_gaps.insert(topic_partition.clone());
+                } else {
+                    self.start_ups.may_have_gaps.remove(&topic_partition);
+                }
                 let start_offset = self.start_of(&topic_partition, offset, reset);
                 inputs.push(TaskInput {
                     topic_partition,
@@ -125,11 +131,13 @@ impl StreamThreadCore {
         for slot in self.tasks.values() {
             let Slot::Starting { inputs, .. } = slot else { continue };
             for input in inputs.iter().filter(|input| input.start_offset == UNRESOLVED) {
-                let reset = self.reset_to(&input.topic_partition.topic);
-                let reset = reset.ok_or_else(|| Box::new(Error::Topics {
-                    message: format!("{} has no committed offset and auto.offset.reset is none: set it to earliest, latest or by_duration, or set the group's offset", input.topic_partition),
-                }))?;
-                partitions.push((input.topic_partition.clone(), reset.start_at(now_ms)));
+                let at = &input.topic_partition;
+                let reset = if self.start_ups.may_have_gaps.contains(at) {
+                    ResetTo::Earliest
+                } else {
+                    self.reset_to(&at.topic).ok_or_else(|| without_policy(input))?
+                };
+                partitions.push((at.clone(), reset.start_at(now_ms)));
             }
         }
         Ok(Effect::ResolveReset { partitions })
@@ -168,9 +176,9 @@ impl StreamThreadCore {
     /// Handles the offsets that resets resolved to.
     ///
     /// # Errors
-    /// Handles the resolved start offsets. Detects an input of a stateful task, or of a task upstream of state, that
-    /// would be read again although the state already contains it: its log ends below the committed offset, so it was
-    /// truncated or recreated.
+    /// Fails if an input of an application with state has lost unread records. Also fails if an input of a stateful task, or of a
+    /// task upstream of state, would be read again although the state already contains it: its log ends below the committed
+    /// offset, so it was truncated or recreated.
     pub(super) fn starts_known(&mut self, offsets: &[(TopicPartition, i64)]) -> ProcessResult {
         // At-most-once processes nothing before it is committed.
         let remembers = !self.claims();
@@ -186,10 +194,24 @@ impl StreamThreadCore {
                 let Some(((at, offset), policy)) = known.find(|((tp, _), _)| *tp == input.topic_partition) else {
                     continue;
                 };
-                input.start_offset = *offset;
-                tracing::info!(task_id = %id, topic_partition = %at, offset, "starting the input at the offset chosen by its reset policy");
                 let committed = input.committed.as_ref().map(|(offset, _)| *offset);
-                if remembers && *policy != Some(ResetTo::Earliest) && committed != Some(*offset) {
+                let first_skipped = committed.filter(|committed| committed < offset);
+                let is_log_start = self.start_ups.may_have_gaps.remove(at);
+                if is_log_start && let Some(committed) = first_skipped {
+                    let gap = InputGap {
+                        at: at.clone(),
+                        committed,
+                        log_start: *offset,
+                    };
+                    self.start_ups.check_gap(*id, gap)?;
+                } else if is_log_start && *policy != Some(ResetTo::Earliest) {
+                    // No unread record was deleted, so the next request applies the policy.
+                    continue;
+                }
+                input.start_offset = *offset;
+                tracing::info!(task_id = %id, topic_partition = %at, offset, "starting the input at the offset that was looked up");
+                let can_move = *policy != Some(ResetTo::Earliest) || (is_log_start && first_skipped.is_some());
+                if remembers && can_move && committed != Some(*offset) {
                     let (task, offset) = (*id, *offset);
                     self.start_ups.latest_starts.insert(
                         at.clone(),
@@ -200,9 +222,9 @@ impl StreamThreadCore {
                         },
                     );
                 }
-                if let Some(first) = committed.filter(|committed| committed < offset) {
+                if let Some(first) = first_skipped {
                     let last = offset - 1;
-                    tracing::warn!(task_id = %id, topic_partition = %at, first, last, "input is skipped: offsets {first} to {last} were not processed, and auto.offset.reset continues at offset {offset}");
+                    tracing::warn!(task_id = %id, topic_partition = %at, first, last, "input is skipped: offsets {first} to {last} were not processed, and the task continues at offset {offset}");
                 }
                 let Some((committed, _)) = input.committed.as_ref().filter(|(committed, _)| offset < committed) else {
                     continue;
@@ -220,6 +242,19 @@ impl StreamThreadCore {
         }
         Ok(())
     }
+}
+
+fn without_policy(input: &TaskInput) -> Box<Error> {
+    let at = &input.topic_partition;
+    let found = match &input.committed {
+        Some((offset, _)) => format!("{at} no longer has the committed offset {offset}"),
+        None => format!("{at} has no committed offset"),
+    };
+    Box::new(Error::Topics {
+        message: format!(
+            "{found} and auto.offset.reset is none: set it to earliest, latest or by_duration, or set the group's offset"
+        ),
+    })
 }
 
 fn read_again(task: TaskId, at: &TopicPartition, committed: i64, reset: &str) -> Box<Error> {

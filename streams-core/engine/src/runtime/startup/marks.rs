@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use streams_state::{ChangelogFacts, TaskState};
 
-use crate::codec::CommitMetadata;
+use crate::codec::{AcceptedMarks, CommitMetadata};
 use crate::error::{Error, ProcessResult};
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::guards::recreated;
@@ -31,9 +31,11 @@ impl StreamThreadCore {
         facts: &BTreeMap<TopicPartition, ChangelogFacts>,
     ) -> ProcessResult {
         for metadata in committed_metadata(inputs) {
+            let (guards, accepted) = (&self.start_ups.guards, AcceptedMarks::of(&metadata));
             for mark in metadata.changelog_marks() {
+                let used = accepted.of_store(mark.store);
                 let changelog = self.own_changelogs(id).find(|log| *log.store == *mark.store);
-                let Some(changelog) = changelog.filter(|_| !self.start_ups.guards.allows_loss_of(mark.store)) else {
+                let Some(changelog) = changelog.filter(|_| !guards.accepted.stores.accepts(mark.store, used)) else {
                     continue;
                 };
                 let topic = &changelog.topic.name;
@@ -48,16 +50,11 @@ impl StreamThreadCore {
                 return Err(Box::new(Error::TaskCorrupted {
                     task: id,
                     store: mark.store.to_owned(),
-                    reason: self.start_ups.guards.changelog_lost(&self.plan, mark.store, &how),
+                    reason: guards.changelog_lost(&self.plan, mark.store, used, &how),
                 }));
             }
         }
         Ok(())
-    }
-
-    /// Returns whether the task must commit without waiting for input, to replace marks whose loss `allow.lost.stores` accepts.
-    pub(super) fn renews_marks(&self, id: TaskId) -> bool {
-        !self.start_ups.guards.lost_stores.is_empty() && self.own_changelogs(id).next().is_some()
     }
 
     /// Returns whether the local state belongs to changelogs that the group has deliberately abandoned, as after a

@@ -31,7 +31,7 @@ pub fn blame_recreated_input(core: &StreamThreadCore, error: &mut Error, topic: 
             "the input {topic} was deleted and created again, and the state has records of the deleted topic. If the new \
              topic repeats them, {}. If all its records are new, stop all instances, delete the state directory on every \
              host, run `kafka-consumer-groups.sh --bootstrap-server {} --group {} --topic {topic} --reset-offsets \
-             --to-earliest --execute`, and start once with `allow.input.replay=true`",
+             --to-earliest --execute`, and start with `allow.input.replay={topic}`",
             guards.reset(&core.plan),
             guards.bootstrap,
             core.plan.application_id,

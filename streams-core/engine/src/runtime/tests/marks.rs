@@ -16,7 +16,10 @@ const CHANGELOG: &str = "app-counts-changelog";
 fn run(world: &mut World, id: u128, lost_stores: &[&str]) -> ProcessResult {
     world.kill();
     world.start();
-    world.core().start_ups.allow_loss_of(lost_stores);
+    world
+        .core()
+        .start_ups
+        .accept("allow.lost.stores", &lost_stores.join(","));
     while world.run(|_, effect| matches!(effect, Effect::ListChangelogs { .. }))? {
         let log = |partition| {
             let at = TopicPartition::new(CHANGELOG, partition);
@@ -59,6 +62,20 @@ fn rule_2_4d_truncated_changelog_stops_task_unless_loss_is_allowed() {
     assert!(error.contains("`allow.lost.stores=counts`"), "{error}");
     run(&mut world, 1, &["counts"]).unwrap();
     run(&mut world, 1, &[]).unwrap();
+}
+
+#[test]
+fn an_override_accepts_no_later_loss_of_the_store() {
+    let mut world = counted(ProcessingGuarantee::ExactlyOnceV2);
+    run(&mut world, 2, &["counts"]).unwrap();
+    run(&mut world, 2, &["counts"]).unwrap();
+    // Another instance commits without the setting.
+    world.feed([("a", 2)]);
+    run(&mut world, 2, &[]).unwrap();
+    let error = run(&mut world, 3, &["counts"]).unwrap_err().to_string();
+    assert!(error.contains("`allow.lost.stores=counts:2`"), "{error}");
+    run(&mut world, 3, &["counts:2"]).unwrap();
+    run(&mut world, 4, &["counts:2"]).unwrap_err();
 }
 
 #[test]

@@ -12,6 +12,7 @@ mod crash;
 mod ends;
 mod faults;
 mod fencing;
+mod gaps;
 mod global;
 mod growing;
 mod in_time_order;

@@ -223,6 +223,7 @@ fn the_warning_about_skipped_input_names_the_offsets() {
         world.feed([("a", 3); 6]);
         let input = world.broker.log_mut(&crate::TopicPartition::new("in", 1));
         input.unwrap().delete_before(7);
+        world.core().start_ups.accept("allow.lost.input", "in:1:7");
         let kind = crate::fetch::FetchErrorKind::OutOfRange { offset: 2 };
         world.fetch_fails(1, kind).unwrap();
         world.run_to_end();

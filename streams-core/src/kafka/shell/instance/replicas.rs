@@ -2,12 +2,13 @@
 //! first symptom is aborted transactions.
 //!
 //! In between, it sends a request whenever the brokers have been quiet, so that an idle instance can detect an outage.
-//! The same thread publishes the age of the newest savepoint.
+//! The same thread publishes the age of the newest savepoint, and whether an input can lose history that the topology requires.
 
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
 use crate::config::{ClientIds, StreamsConfig};
+use crate::inspect::doctor::InputNeeds;
 use crate::kafka::admin::{AdminClient, PartitionReplicas};
 use crate::kafka::errors::ClientError;
 use crate::kafka::newest_savepoint::NewestSavepoint;
@@ -38,6 +39,7 @@ impl ReplicaWatch {
         name: String,
         admin: AdminClient,
         topics: Vec<String>,
+        histories: Vec<InputNeeds>,
         metrics: ReplicaMetrics,
         mut savepoint: SavepointAge,
     ) -> Self {
@@ -57,7 +59,7 @@ impl ReplicaWatch {
                     continue;
                 }
                 next_check = Deadline::after_ms(CHECK_INTERVAL_MS);
-                if let Err(error) = look(&admin, &topics, &metrics) {
+                if let Err(error) = look(&admin, &topics, &histories, &metrics) {
                     tracing::debug!(%error, "failed to check for under-replicated topics; retrying in one minute");
                 }
                 savepoint.publish(&admin);
@@ -107,19 +109,26 @@ impl SavepointAge {
     }
 }
 
-fn look(admin: &AdminClient, topics: &[String], metrics: &ReplicaMetrics) -> Result<(), ClientError> {
+fn look(
+    admin: &AdminClient,
+    topics: &[String],
+    histories: &[InputNeeds],
+    metrics: &ReplicaMetrics,
+) -> Result<(), ClientError> {
     let names: Vec<&str> = topics.iter().map(String::as_str).collect();
     let described = admin.describe_topics(&names, REQUEST_TIMEOUT_MS)?;
     let configs = admin.describe_configs_of(&names, REQUEST_TIMEOUT_MS)?;
-    let least = |topic: &str| {
+    let config = |topic: &str, key: &str| {
         let (_, configs) = configs.iter().find(|(name, _)| name == topic)?;
-        let least = configs.as_ref().ok()?.get("min.insync.replicas")?;
-        least.value.as_ref()?.parse::<usize>().ok()
+        configs.as_ref().ok()?.get(key)?.value.as_deref()
     };
+    let is_at_risk = |input: &&InputNeeds| input.history_at_risk(|key| config(&input.topic, key)).is_some();
+    metrics.inputs_at_risk(histories.iter().filter(is_at_risk).count());
     for (topic, description) in described {
         // The topic may not exist yet, or this client may not describe it.
         let Ok(description) = description else { continue };
-        metrics.publish(&topic, assess(&description.replicas, least(&topic)));
+        let least = config(&topic, "min.insync.replicas").and_then(|least| least.parse().ok());
+        metrics.publish(&topic, assess(&description.replicas, least));
     }
     Ok(())
 }

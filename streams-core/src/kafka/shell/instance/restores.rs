@@ -56,7 +56,7 @@ impl Restores {
             found => found.unwrap_or_default(),
         };
         let is_manual = |offset: &GroupOffset| MetadataKind::of(&offset.metadata) == MetadataKind::Absent;
-        if offsets.iter().any(is_manual) || self.config.allow_input_replay {
+        if offsets.iter().any(is_manual) || self.config.allow_input_replay.is_some() {
             match copied_offsets(&self.config) {
                 Ok(copies) => offsets.extend(copies),
                 Err(error) => tracing::debug!(%error, "failed to read the restore marks in the copy of the offsets"),

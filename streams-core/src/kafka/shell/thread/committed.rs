@@ -9,7 +9,7 @@ mod topic_ids;
 
 pub(crate) use audit_state::SharedHistory;
 pub(crate) use auditor::Auditor;
-pub(crate) use inputs::InputCheck;
+pub(crate) use inputs::{InputCheck, Start};
 
 use crate::TopicPartition;
 use crate::kafka::consumer::BatchConsumer;

@@ -66,22 +66,28 @@ impl InputNeeds {
             let link = "event-time.md#log-time-order";
             found.push(finding("create-time", Severity::Warning, topic, reason, remedy, link));
         }
+        found.extend(self.history_at_risk(config));
+        found
+    }
+
+    /// Returns the finding for a topic whose history is required, if this configuration lets the brokers remove records.
+    pub fn history_at_risk<'c>(&self, config: impl Fn(&str) -> Option<&'c str>) -> Option<Finding> {
         // An empty policy neither deletes nor compacts.
         let loses = |(key, keeps): &(&str, &str)| config(key).is_some_and(|value| value != *keeps && !value.is_empty());
         let changes = Vec::from_iter(KEEPING.into_iter().filter(loses));
-        if self.history && !changes.is_empty() && config("cleanup.policy") != Some("") {
-            let actual = changes
-                .iter()
-                .map(|(key, _)| format!("{key}={}", config(key).unwrap_or_default()));
-            let reason = format!(
-                "a replay needs the whole history of this input, but the brokers remove records because of {}",
-                Vec::from_iter(actual).join(" and ")
-            );
-            let remedy = format!("run {}", alter_command(topic, &changes));
-            let link = "event-time.md#inputs-that-must-be-kept";
-            found.push(finding("history", Severity::Error, topic, reason, remedy, link));
+        if !self.history || changes.is_empty() || config("cleanup.policy") == Some("") {
+            return None;
         }
-        found
+        let actual = changes
+            .iter()
+            .map(|(key, _)| format!("{key}={}", config(key).unwrap_or_default()));
+        let reason = format!(
+            "a replay needs the whole history of this input, but the brokers remove records because of {}",
+            Vec::from_iter(actual).join(" and ")
+        );
+        let remedy = format!("run {}", alter_command(&self.topic, &changes));
+        let link = "event-time.md#inputs-that-must-be-kept";
+        Some(finding("history", Severity::Error, &self.topic, reason, remedy, link))
     }
 }
 

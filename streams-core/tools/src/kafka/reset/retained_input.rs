@@ -9,10 +9,34 @@ use crate::kafka::admin::OffsetSpec;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::mirrored::{Mirrored, metadata_of};
 use crate::kafka::upgrade::{Clients, UpgradeError};
+use crate::topology::{
+    InternalTopicDefaults, Topology, inputs_feeding_stores, inputs_of_state, plan_of, unmatched_patterns,
+};
 use crate::upgrade::GroupOffset;
 
 /// Metering of 0.1.3 and earlier commits no [`HistoryMark`]. It is recognized by these internal topics.
 const METERING_TOPICS: [&str; 2] = ["metering-ledger-changelog", "metering-by-customer-repartition"];
+
+/// The inputs that a topology's state depends on.
+#[derive(Clone, Debug)]
+pub(super) struct NeededInputs {
+    /// Those of which it needs every record, so that they may be neither compacted nor copied.
+    pub(super) declared: BTreeSet<String>,
+    /// Those whose records reach a store. `None` if patterns select them.
+    pub(super) feeding: Option<BTreeSet<String>>,
+}
+
+impl NeededInputs {
+    pub(super) fn of(topology: &Topology, application_id: &str) -> Self {
+        let owned = |topics: BTreeSet<&str>| topics.into_iter().map(str::to_owned).collect();
+        let plan = plan_of(topology, application_id, &InternalTopicDefaults::default()).ok();
+        let plan = plan.filter(|_| unmatched_patterns(topology).is_empty());
+        NeededInputs {
+            declared: owned(inputs_of_state(topology)),
+            feeding: plan.map(|plan| owned(inputs_feeding_stores(&plan))),
+        }
+    }
+}
 
 /// What an application has committed before a reset.
 pub(super) struct Past {
@@ -70,8 +94,40 @@ impl Past {
         metadata
     }
 
-    /// Describes why the state cannot be computed again, if it cannot. `declared` has the inputs that the state depends on,
-    /// if the topology is known.
+    /// Describes an input of a store whose replay would start at a log start above 0. `feeding` has the inputs of stores, if they
+    /// are known.
+    pub(super) fn cut_input(
+        &self,
+        clients: &Clients,
+        plan: &ResetPlan,
+        feeding: Option<&BTreeSet<String>>,
+    ) -> Result<Option<String>, UpgradeError> {
+        let is_marked = |metadata: &CommitMetadata| metadata.changelog_marks().next().is_some();
+        let is_changelog = |topic: &String| topic.ends_with("-changelog");
+        if !self.metadata.values().any(is_marked) && !plan.deleted_topics.iter().any(is_changelog) {
+            return Ok(None);
+        }
+        let mut replayed = BTreeMap::new();
+        for moved in &plan.offsets {
+            if moved.to > 0 && feeding.is_none_or(|feeding| feeding.contains(&moved.topic)) {
+                replayed.insert(TopicPartition::new(&*moved.topic, moved.partition), moved.to);
+            }
+        }
+        if replayed.is_empty() {
+            return Ok(None);
+        }
+        let partitions = Vec::from_iter(replayed.keys().cloned());
+        for (at, start) in clients.offsets(&partitions, OffsetSpec::Earliest)? {
+            // A reset to a time finds a later offset if the log still reaches back before that time.
+            if replayed.get(&at).is_some_and(|offset| *offset <= start) {
+                return Ok(Some(deleted_below(&at, start)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Describes why the state cannot be computed again, if an input of which it needs every record may be incomplete. `declared`
+    /// has those inputs, if the topology is known.
     pub(super) fn missing_history(
         &self,
         clients: &Clients,
@@ -101,7 +157,7 @@ impl Past {
         for (at, start) in clients.offsets(&partitions, OffsetSpec::Earliest)? {
             let metadata = self.metadata.get(&at);
             if start > 0 {
-                return Ok(Some(format!("the records of {at} below offset {start} were deleted")));
+                return Ok(Some(deleted_below(&at, start)));
             }
             if metadata.and_then(HistoryMark::of) == Some(HistoryMark::EarlierTopic) {
                 return Ok(Some(format!(
@@ -133,6 +189,10 @@ impl Past {
         }
         Ok(None)
     }
+}
+
+fn deleted_below(at: &TopicPartition, start: i64) -> String {
+    format!("the records of {at} below offset {start} were deleted")
 }
 
 fn is_metering(plan: &ResetPlan) -> bool {

@@ -8,10 +8,12 @@ use super::buffers::RemovedBuffers;
 use super::drain::{self, DRAIN_MS, DrainWatch};
 use super::topology_history::{History, Version};
 use super::{Clients, MAX_STEPS, UpgradeError};
+use crate::codec::AcceptedMarks;
 use crate::codec::drain_request::Request;
-use crate::config::StreamsConfig;
+use crate::config::{AcceptedLosses, NumberedLosses, StreamsConfig};
 use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
+use crate::kafka::mirrored::metadata_of;
 use crate::runtime::GroupOffsets;
 use crate::topology::{LockVerdict, TopologyLock, locked_changelogs, locked_repartitions, rolling_hazards};
 use crate::upgrade::{GroupOffset, marked_changelogs};
@@ -350,8 +352,11 @@ impl RollingDeploy {
             let name = topic.strip_prefix(&prefix).unwrap_or(topic);
             name.strip_suffix("-changelog").unwrap_or(name).to_owned()
         };
-        let lost = || config.allow_lost_stores.iter().flat_map(|list| list.split(','));
-        let is_needed = |store: &String| !lost().any(|lost| lost.trim() == store);
+        let accepted = AcceptedLosses::of(config).unwrap_or_default().stores;
+        let marks = Vec::from_iter(offsets.iter().map(|offset| AcceptedMarks::of(&metadata_of(offset))));
+        let used = |store: &str| marks.iter().map(|marks| marks.of_store(store)).max().unwrap_or(0);
+        let is_needed = |store: &String| !accepted.accepts(store, used(store));
+        let entry = |store: &String| NumberedLosses::entry(store, used(store));
         let (mut before, after) = (changelogs(old), changelogs(&self.lock));
         let added: Vec<&str> = after
             .iter()
@@ -366,7 +371,8 @@ impl RollingDeploy {
             .map(|store| {
                 format!(
                     "the store `{store}` has rows from an earlier deploy and lacks the records processed since; give \
-                     it a new name, or accept the gap with `allow.lost.stores={store}`"
+                     it a new name, or accept the gap with `allow.lost.stores={}`",
+                    entry(&store)
                 )
             })
             .collect();
@@ -376,10 +382,11 @@ impl RollingDeploy {
             .partitions_of(before.difference(&after).map(|log| &**log))?;
         let gone: BTreeSet<String> = gone.iter().map(|at| store(&at.topic)).filter(is_needed).collect();
         if !gone.is_empty() {
+            let setting = Vec::from_iter(gone.iter().map(entry)).join(",");
             let gone = Vec::from_iter(gone).join(",");
             problems.push(format!(
                 "the store `{gone}` was removed and `{}` was added, which may be a rename; if the old rows are not \
-                 needed, deploy with `allow.lost.stores={gone}`",
+                 needed, deploy with `allow.lost.stores={setting}`",
                 Vec::from_iter(added.iter().map(|topic| store(topic))).join(",")
             ));
         }

@@ -8,6 +8,7 @@ use streams_state::{InputHistory, StateDirectory};
 
 use super::InputCheck;
 use crate::TopicPartition;
+use crate::config::NumberedLosses;
 use crate::kafka::shell::instance::restores::Restores;
 use crate::kafka::shell::sync::lock;
 use crate::runtime::TopicFacts;
@@ -53,6 +54,17 @@ impl SharedHistory {
         }
         if is_new {
             self.store(history);
+        }
+    }
+
+    /// Records the replays that the instance was started with. Their evidence must not stop the next start.
+    pub(super) fn accept(&self, replays: &NumberedLosses) {
+        let mut history = self.history();
+        for (topic, number) in &replays.0 {
+            let history = history.get_or_insert_default();
+            if history.accept_replay(topic, *number) {
+                self.store(history);
+            }
         }
     }
 

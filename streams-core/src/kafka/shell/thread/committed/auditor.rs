@@ -1,5 +1,6 @@
 //! Runs the [audit](crate::runtime::Audit) of the application before a stream thread starts tasks.
 
+mod gaps;
 mod moved;
 mod recreated;
 mod starts;
@@ -15,7 +16,7 @@ use crate::TaskId;
 use crate::TopicPartition;
 use crate::codec::offset_copy::SavedOffsets;
 use crate::codec::{CommitMetadata, MetadataKind};
-use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
+use crate::config::{AcceptedLosses, ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{GroupTarget, committed_offsets, offsets_so_far};
@@ -45,6 +46,8 @@ pub(crate) struct Auditor {
     pub(crate) history: Arc<SharedHistory>,
     /// Whether an audit has passed since this thread became a member.
     has_passed: bool,
+    /// Whether the group had no offsets at the last audit.
+    pub(crate) is_first_start: bool,
     topics: BTreeMap<String, TopicFacts>,
     ids: TopicIds,
     /// The inputs whose offsets belonged to a deleted topic of the same name, as of the last audit.
@@ -75,12 +78,12 @@ impl Auditor {
         history: Arc<SharedHistory>,
     ) -> Self {
         target.request_timeout_ms = OWN_MS;
-        let stores = config.allow_lost_stores.iter().flat_map(|list| list.split(','));
         Auditor {
             settings: GuardSettings {
                 bootstrap: config.bootstrap_servers.clone(),
                 state_dir: config.state_dir.display().to_string(),
-                lost_stores: stores.map(|store| store.trim().to_owned()).collect(),
+                // The start has validated the settings.
+                accepted: AcceptedLosses::of(config).unwrap_or_default(),
             },
             config: config.clone(),
             plan,
@@ -88,6 +91,7 @@ impl Auditor {
             target,
             history,
             has_passed: false,
+            is_first_start: false,
             topics: BTreeMap::new(),
             ids: TopicIds::new(),
             recreated: BTreeSet::new(),
@@ -256,10 +260,10 @@ impl Auditor {
                 return Ok(None);
             }
         };
+        self.is_first_start = found.is_empty();
         let offsets = GroupOffsets::new(&found);
         if let Err(message) = offsets.check_cutover(&self.config) {
-            let (evidence, error) = (Evidence::Group, Box::new(Error::Config { message }));
-            return Ok(Some(Finding { evidence, error }));
+            return Ok(Some(Finding::of_group(Box::new(Error::Config { message }))));
         }
         self.cutover_ms = offsets.cutover_ms();
         if self.cutover_ms.is_some() && self.config.processing_order != ProcessingOrder::LogTime {
@@ -272,8 +276,7 @@ impl Auditor {
         self.topics = self.describe(cluster, &offsets)?;
         self.ids.find_cluster(&self.target)?;
         if let Err(error) = self.check_origin(task, &found) {
-            let evidence = Evidence::Group;
-            return Ok(Some(Finding { evidence, error }));
+            return Ok(Some(Finding::of_group(error)));
         }
         self.recreated = self.remove_stale(&mut found);
         let replaced = self.replaced_inputs(&found, history.as_ref(), &SavedOffsets::new());
@@ -282,7 +285,6 @@ impl Auditor {
         let audit = Audit {
             plan: &self.plan,
             settings: &self.settings,
-            allows_replay: self.config.allow_input_replay,
             guarantee: self.config.processing_guarantee,
             topics: &self.topics,
             offsets: &offsets,
@@ -298,10 +300,8 @@ impl Auditor {
             self.recovered = audit.recovered_offsets(&mut logs)?;
             let found = found.iter();
             let found = found.map(|at| (TopicPartition::new(&*at.topic, at.partition), at.offset));
-            // A replay that was allowed once must not be reported at the next start.
-            let replayed = audit.inputs().into_iter().filter(|_| audit.allows_replay);
-            let known: Vec<_> = replayed.map(|at| (at, 0)).chain(found).collect();
-            self.history.record(&self.topics, &known);
+            self.history.accept(&self.settings.accepted.replays);
+            self.history.record(&self.topics, &Vec::from_iter(found));
             return Ok(None);
         };
         let has_offset = |at: &TopicPartition| found.iter().any(|found| found.topic == *at.topic);

@@ -1,12 +1,20 @@
-//! Warns of input topics whose settings keep a replay from reproducing the live run.
+//! Checks for input topics whose settings keep a replay from reproducing the live run.
 
 use std::sync::Mutex;
 
 use crate::config::ProcessingOrder;
+use crate::error::{Error, ProcessResult};
 use crate::inspect::doctor::InputNeeds;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::shell::sync::lock;
 use crate::topology::{Topology, TopologyPlan};
+
+/// Whether an application has run before.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Start {
+    First,
+    Later,
+}
 
 /// The inputs of an instance that have not been checked yet.
 pub(crate) struct InputCheck(Mutex<Vec<InputNeeds>>);
@@ -17,20 +25,32 @@ impl InputCheck {
         InputCheck(Mutex::new(InputNeeds::of(topology, plan, is_log_time)))
     }
 
-    pub(crate) fn warn_once(&self, cluster: &Cluster) {
-        let inputs = std::mem::take(&mut *lock(&self.0));
-        for input in inputs {
+    /// Refuses a first start if an input can lose history that the topology requires. Stopping a service that already runs would save
+    /// no record, so that only logs a warning, and the gauge `inputs-at-risk` raises an alert.
+    pub(crate) fn check_once(&self, cluster: &Cluster, start: Start) -> ProcessResult {
+        // The other threads wait for the verdict, because a commit of theirs would make this a later start.
+        let mut inputs = lock(&self.0);
+        for input in inputs.iter() {
             let topic = &input.topic;
-            match cluster.admin().describe_configs(topic, REQUEST_TIMEOUT_MS) {
-                Ok(configs) => {
-                    for finding in input.findings(|key| configs.get(key)?.value.as_deref()) {
-                        tracing::warn!(topic, "{}; {}", finding.reason, finding.remedy);
-                    }
-                }
+            let configs = match cluster.admin().describe_configs(topic, REQUEST_TIMEOUT_MS) {
+                Ok(configs) => configs,
                 Err(error) => {
                     tracing::warn!(topic, %error, "failed to read an input's settings; its timestamps and retention are not checked");
+                    continue;
                 }
+            };
+            let config = |key: &str| configs.get(key)?.value.as_deref();
+            if start == Start::First
+                && let Some(finding) = input.history_at_risk(config)
+            {
+                let message = format!("cannot start to read {topic}: {}; {}", finding.reason, finding.remedy);
+                return Err(Box::new(Error::Topics { message }));
+            }
+            for finding in input.findings(config) {
+                tracing::warn!(topic, "{}; {}", finding.reason, finding.remedy);
             }
         }
+        inputs.clear();
+        Ok(())
     }
 }

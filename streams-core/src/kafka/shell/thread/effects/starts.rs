@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{Auditor, Clients, SLICE_MS, failed, offsets};
 use crate::TopicPartition;
 use crate::error::ProcessResult;
+use crate::kafka::shell::thread::committed::Start;
 use crate::runtime::commit_check::{CommitChecks, LogCopy};
 use crate::runtime::{FailureClass, Outcome, StartAt, StreamThreadCore, set_known_restores};
 
@@ -47,7 +48,13 @@ impl Clients {
             set_known_restores(core, self.auditor.history.restores.marks());
             self.auditor.recover_metadata(&mut offsets);
             core.set_stored_cutover(self.auditor.stored_cutover_ms(&offsets));
-            self.auditor.history.inputs.warn_once(&self.cluster);
+            // A bounded run recomputes what another application has run, and reports lost history itself.
+            let start = if self.auditor.is_first_start && !core.is_bounded() {
+                Start::First
+            } else {
+                Start::Later
+            };
+            self.auditor.history.inputs.check_once(&self.cluster, start)?;
         }
         Auditor::unmark_topics(&mut offsets);
         CommitChecks::remove_marks(&mut offsets);

@@ -19,7 +19,8 @@ impl Auditor {
     pub(super) fn check_origin(&self, task: TaskId, offsets: &[GroupOffset]) -> ProcessResult {
         self.history.restores.check_again(offsets)?;
         let mut changelogs = self.plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
-        if changelogs.all(|log| log.source_topic || self.settings.lost_stores.contains(&log.store.to_string())) {
+        // The check of the changelogs' ids decides whether those overrides are used up.
+        if changelogs.all(|log| log.source_topic || self.settings.accepted.stores.number_of(&log.store) > 0) {
             return Ok(());
         }
         let cluster_id = self.ids.cluster_id.as_deref().unwrap_or_default();

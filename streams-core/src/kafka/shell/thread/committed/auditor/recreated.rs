@@ -8,6 +8,7 @@ use super::Auditor;
 use crate::codec::offset_copy::SavedOffsets;
 use crate::error::Error;
 use crate::kafka::admin::AdminClient;
+use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::thread::committed::Committed;
 use crate::kafka::shell::thread::committed::topic_ids::remove_marks;
 use crate::record::GroupOffset;
@@ -87,9 +88,11 @@ impl Auditor {
         topics.map(|(topic, _)| topic.clone()).collect()
     }
 
-    /// Names a recreated input in an error about missing offsets.
-    pub(crate) fn explain(&self, mut error: Box<Error>, core: &StreamThreadCore) -> Box<Error> {
-        if let Some(topic) = self.recreated.first() {
+    /// Completes an error about missing input or offsets with what one task cannot know.
+    pub(crate) fn explain(&self, mut error: Box<Error>, cluster: &Cluster, core: &StreamThreadCore) -> Box<Error> {
+        if let Some(gap) = core.refused_gap() {
+            self.name_all_gaps(&mut error, cluster, gap);
+        } else if let Some(topic) = self.recreated.first() {
             blame_recreated_input(core, &mut error, topic);
         }
         error
