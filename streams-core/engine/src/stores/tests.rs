@@ -354,7 +354,7 @@ fn rule_3_2_keys_are_compared_as_bytes() {
         for (key, value) in [(0.0, 1), (-0.0, 2), (f64::NAN, 3), (f64::NAN, 4)] {
             rows.put(&mut cx, &key, Some(value), record()).unwrap();
         }
-        let found = rows.range(&mut cx, None, None, Direction::Forward).unwrap();
+        let found = rows.all(&mut cx).unwrap();
         let values: Vec<_> = found.map(|row| row.unwrap().1.value).collect();
         assert_eq!(values, [1, 4, 2], "cache {cache_bytes}");
     }
