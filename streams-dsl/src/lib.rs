@@ -148,8 +148,8 @@ pub use streams_core::processor::{
 };
 pub use streams_core::serde::{DefaultSerde, Json, Serde, SerdeError, SharedSerde};
 pub use streams_core::stores::{
-    Direction, KeyValueStore, LruStore, ManagedStore, SessionStore, StoreBuilder, Timer, TimerStore, TtlStore,
-    ValueAndTimestamp, VersionPut, VersionedStore, VersionedValue, WindowStore,
+    Direction, KeyValueStore, LruStore, ManagedStore, QueryRangeByFormat, RangeByFormat, SessionStore, StoreBuilder,
+    Timer, TimerStore, TtlStore, ValueAndTimestamp, VersionPut, VersionedStore, VersionedValue, WindowStore,
 };
 /// Tests a topology without a broker, as a test of an application does:
 ///

@@ -33,6 +33,7 @@ pub use crate::{
     SECOND, SessionWindows, SlidingWindows, StateStore, StreamJoined, StreamsBuilder, StreamsConfig, Suppressed,
     TimeWindowedKStream, TimeWindows, Topology, TopologyError, UnlimitedWindows, Window, Windowed,
 };
+pub use crate::{QueryRangeByFormat as _, RangeByFormat as _};
 // Beyond Java.
 pub use crate::queries::{
     QueryDecision, QueryError, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore,

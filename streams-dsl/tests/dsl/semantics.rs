@@ -8,6 +8,7 @@ mod default_serdes;
 mod fallible;
 mod global_serdes;
 mod queries;
+mod ranges;
 mod store_methods;
 mod streams;
 mod tables;

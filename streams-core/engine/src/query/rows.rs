@@ -7,6 +7,7 @@ use streams_state::{Direction, PageOf, StoreQuery};
 
 use super::local::HeldPartition;
 use super::{AnswerSource, Freshness, LocalStores, QueryError, QueryRow, StoreAnswer, StoreRequest};
+use crate::stores::key_range::{RangePlan, Scan, Sieve};
 
 pub(super) type Decode<T> = Box<dyn Fn(&QueryRow) -> Result<T, QueryError> + Send + Sync>;
 
@@ -21,8 +22,10 @@ pub(super) enum Part {
 /// The read position in one partition.
 struct Cursor {
     part: Part,
-    /// The next page to fetch; `None` after the last one.
-    page: Option<PageOf>,
+    /// The index of the query to continue.
+    query: usize,
+    /// Its next page.
+    page: PageOf,
     buffered: VecDeque<QueryRow>,
 }
 
@@ -34,7 +37,10 @@ struct Cursor {
 pub struct QueryRows<T> {
     stores: Arc<LocalStores>,
     store: Arc<str>,
-    query: StoreQuery,
+    /// The queries that each partition answers, one after the other.
+    queries: Vec<StoreQuery>,
+    /// Selects and sorts the rows of a partition.
+    sieve: Option<Sieve>,
     cursors: VecDeque<Cursor>,
     decode: Decode<T>,
     sources: Vec<AnswerSource>,
@@ -55,7 +61,8 @@ impl<T> QueryRows<T> {
         });
         let cursor = |part| Cursor {
             part,
-            page: Some(PageOf::default()),
+            query: 0,
+            page: PageOf::default(),
             buffered: VecDeque::new(),
         };
         QueryRows {
@@ -63,10 +70,23 @@ impl<T> QueryRows<T> {
             whole,
             stores,
             store: store.into(),
-            query,
+            queries: vec![query],
+            sieve: None,
             cursors: parts.into_iter().map(cursor).collect(),
             decode,
         }
+    }
+
+    /// Restricts a listing of all rows, before the first is read, to a range of keys.
+    pub(super) fn narrowed(self, plan: RangePlan) -> Self {
+        let (scans, sieve) = match plan {
+            RangePlan::One(scan) => (vec![scan], None),
+            RangePlan::Several(scans) => (scans, None),
+            RangePlan::Sifted(scans, sieve) => (scans, Some(sieve)),
+        };
+        let query = |Scan { from, to, direction }| StoreQuery::Range { from, to, direction };
+        let queries = scans.into_iter().map(query).collect();
+        QueryRows { queries, sieve, ..self }
     }
 
     /// Returns the source of each partition's rows. Empty for uncommitted state.
@@ -81,34 +101,46 @@ impl<T> QueryRows<T> {
         self.whole
     }
 
-    /// Fetches pages until the cursor at this index has a row or is exhausted.
+    /// Fetches pages until the cursor at this index has a row or is exhausted. Rows that need sorting are all fetched at once.
     fn fill(&mut self, at: usize) -> Result<(), QueryError> {
-        while let Some(cursor) = self.cursors.get_mut(at).filter(|cursor| cursor.buffered.is_empty()) {
-            let Some(page) = cursor.page.take() else { break };
+        let Some(cursor) = self.cursors.get_mut(at).filter(|cursor| cursor.buffered.is_empty()) else {
+            return Ok(());
+        };
+        let sift = |rows: Vec<QueryRow>| {
+            let Some(sieve) = &self.sieve else { return Ok(rows) };
+            let unreadable = |source| QueryError::Unconvertible {
+                store: self.store.to_string(),
+                source,
+            };
+            sieve.sift(rows, |row| &row.key).map_err(unreadable)
+        };
+        let mut found = Vec::new();
+        while let Some(query) = self.queries.get(cursor.query)
+            && (found.is_empty() || self.sieve.is_some())
+        {
             let StoreAnswer { rows, next, .. } = match &cursor.part {
-                Part::Held(held) => self.stores.query_snapshot(held, &self.store, &self.query, &page)?,
+                Part::Held(held) => self.stores.query_snapshot(held, &self.store, query, &cursor.page)?,
                 Part::Live(partition, freshness) => self.stores.ask(&StoreRequest {
                     store: self.store.to_string(),
                     partition: Some(*partition),
-                    query: self.query.clone(),
-                    page: page.clone(),
+                    query: query.clone(),
+                    page: cursor.page.clone(),
                     freshness: freshness.clone(),
                 })?,
             };
-            cursor.buffered.extend(rows);
-            cursor.page = next.map(|next| PageOf {
-                after: Some(next),
-                ..page
-            });
+            found.extend(sift(rows)?);
+            cursor.query += usize::from(next.is_none());
+            cursor.page.after = next;
         }
+        cursor.buffered = sift(found)?.into();
         Ok(())
     }
 
     fn next_row(&mut self) -> Result<Option<QueryRow>, QueryError> {
-        if self.query.key().is_some() {
+        if self.queries.iter().any(|query| query.key().is_some()) {
             (0..self.cursors.len()).try_for_each(|at| self.fill(at))?;
-            let heads = self.cursors.iter_mut();
-            let heads = heads.filter_map(|cursor| Some((cursor.buffered.front()?.rank(&self.query), cursor)));
+            let (query, heads) = (self.queries.first(), self.cursors.iter_mut());
+            let heads = heads.filter_map(|cursor| Some((cursor.buffered.front()?.rank(query?), cursor)));
             let first = heads.min_by_key(|(rank, _)| *rank);
             return Ok(first.and_then(|(_, cursor)| cursor.buffered.pop_front()));
         }

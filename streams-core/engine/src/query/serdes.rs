@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::{QueryError, QueryRow};
 use crate::serde::{DefaultSerde, SerdeError, SharedSerde};
+use crate::stores::key_range::{KeyBounds, RangePlan, check_prefix};
 use crate::stores::{ValueAndTimestamp, VersionedValue};
 use crate::{Window, Windowed};
 
@@ -80,6 +81,16 @@ impl<K: 'static, V: 'static> RowSerdes<K, V> {
         }
         let type_name = std::any::type_name::<K>();
         Err(self.unusable(SerdeError::Null { what: "key", type_name }))
+    }
+
+    pub(super) fn plan(&self, bounds: &KeyBounds<'_, K>) -> Result<RangePlan, QueryError> {
+        bounds
+            .plan(&self.key, &self.topic)
+            .map_err(|source| self.unusable(source))
+    }
+
+    pub(super) fn check_prefix(&self, prefix: &[u8]) -> Result<(), QueryError> {
+        check_prefix(&self.key, prefix).map_err(|source| self.unusable(source))
     }
 
     fn key(&self, row: &QueryRow) -> Result<K, QueryError> {

@@ -14,6 +14,7 @@ use super::{
     StoreAnswer, StoreRequest,
 };
 use crate::stores::ValueAndTimestamp;
+use crate::stores::key_range::KeyBounds;
 
 /// A kind of queryable store. Java: `QueryableStoreType`.
 pub trait StoreView: 'static {
@@ -254,30 +255,19 @@ impl<K: 'static, V: 'static> ReadOnlyKeyValueStore<K, V> {
         self.many(query, Box::new(move |row| serdes.key_value(row)))
     }
 
-    /// Returns the rows from `from` to `to` (inclusive; `None` is unbounded), ordered by partition, then key bytes.
-    /// Java: `range`, `reverseRange`, `RangeQuery`.
-    ///
-    /// # Errors
-    /// As [`get`](Self::get).
-    pub fn range(
-        &self,
-        from: Option<&K>,
-        to: Option<&K>,
-        direction: Direction,
-    ) -> Result<QueryRows<(K, ValueAndTimestamp<V>)>, QueryError> {
-        let bytes = |key: Option<&K>| key.map(|key| self.serdes.key_bytes(key)).transpose();
-        self.list(StoreQuery::Range {
-            from: bytes(from)?,
-            to: bytes(to)?,
-            direction,
-        })
+    /// Returns the rows in a range of keys.
+    pub(crate) fn select(&self, bounds: &KeyBounds<'_, K>) -> Result<QueryRows<(K, ValueAndTimestamp<V>)>, QueryError> {
+        let plan = self.serdes.plan(bounds)?;
+        Ok(self.all()?.narrowed(plan))
     }
 
     /// Returns the rows whose serialized key starts with `prefix`. Java: `prefixScan`.
     ///
     /// # Errors
-    /// As [`get`](Self::get).
+    /// As [`get`](Self::get). Also fails if no key of the format can have the prefix: a tuple does not start with the text of
+    /// its first field.
     pub fn prefix_scan(&self, prefix: &[u8]) -> Result<QueryRows<(K, ValueAndTimestamp<V>)>, QueryError> {
+        self.serdes.check_prefix(prefix)?;
         let prefix = prefix.to_vec();
         self.list(StoreQuery::Prefix { prefix })
     }
@@ -287,6 +277,10 @@ impl<K: 'static, V: 'static> ReadOnlyKeyValueStore<K, V> {
     /// # Errors
     /// As [`get`](Self::get).
     pub fn all(&self) -> Result<QueryRows<(K, ValueAndTimestamp<V>)>, QueryError> {
-        self.range(None, None, Direction::Forward)
+        self.list(StoreQuery::Range {
+            from: None,
+            to: None,
+            direction: Direction::Forward,
+        })
     }
 }

@@ -2,12 +2,13 @@
 
 use crate::processor::GuardedSerde;
 use std::collections::BTreeMap;
-use std::ops::Bound;
 use std::sync::Arc;
 
-use streams_state::{Direction, RangeIter, StateError, StateReader, StateSnapshot, StoreId};
+use streams_state::{Direction, RangeIter, StateReader, StateSnapshot, StoreId};
 
 use super::decode::Decoder;
+use super::key_range::{KeyBounds, RangePlan, Scan, Selected, check_prefix};
+use super::read::key_of;
 use super::{Rows, StoreSerdes, ValueAndTimestamp};
 use crate::error::{Error, ProcessResult, bug};
 use crate::processor::TaskContext;
@@ -97,40 +98,43 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
     /// # Errors
     /// Fails if rows cannot be read.
     pub fn all(&self, cx: &TaskContext) -> ProcessResult<Rows<K, V>> {
-        self.range(cx, None, None, Direction::Forward)
+        self.run(cx, RangePlan::ALL)
     }
 
-    /// Returns a snapshot of the rows from `from` to `to` (inclusive; `None` is unbounded), ordered by key bytes. Java:
-    /// `range` and `reverseRange`.
-    ///
-    /// # Errors
-    /// Fails if rows cannot be read.
-    pub fn range(
-        &self,
-        cx: &TaskContext,
-        from: Option<&K>,
-        to: Option<&K>,
-        direction: Direction,
-    ) -> ProcessResult<Rows<K, V>> {
-        let from = from.map_or(Ok(None), |key| self.encode(cx, key))?;
-        let to = to.map_or(Ok(None), |key| self.encode(cx, key))?;
-        let lower = from.as_deref().map_or(Bound::Unbounded, Bound::Included);
-        let upper = to.as_deref().map_or(Bound::Unbounded, Bound::Included);
-        self.scan(cx, |snapshot, id| snapshot.range(id, lower, upper, direction))
+    /// Returns a snapshot of the rows in a range of keys.
+    pub(super) fn select(&self, cx: &TaskContext, bounds: &KeyBounds<'_, K>) -> ProcessResult<Rows<K, V>> {
+        let plan = bounds.plan(&self.key, &self.name);
+        self.run(cx, plan.map_err(|error| self.corrupted(cx, &error))?)
+    }
+
+    fn run(&self, cx: &TaskContext, plan: RangePlan) -> ProcessResult<Rows<K, V>> {
+        self.scan(cx, |snapshot, id| {
+            let open = |scan: &Scan| {
+                let [lower, upper] = scan.bounds();
+                let rows = snapshot.range(id, lower, upper, scan.direction);
+                rows.map_err(|source| Error::state(cx.task(), source))
+            };
+            plan.rows(open, key_of, |error| self.corrupted(cx, &error))
+        })
     }
 
     /// Returns a snapshot of the rows whose serialized key starts with `prefix`, ordered by key bytes. Java: `prefixScan`.
     ///
     /// # Errors
-    /// Fails if rows cannot be read.
+    /// As [`KeyValueStore::prefix_scan`](super::KeyValueStore::prefix_scan).
     pub fn prefix_scan(&self, cx: &TaskContext, prefix: &[u8]) -> ProcessResult<Rows<K, V>> {
-        self.scan(cx, |snapshot, id| snapshot.prefix(id, prefix, Direction::Forward))
+        check_prefix(&self.key, prefix).map_err(|error| self.corrupted(cx, &error))?;
+        self.scan(cx, |snapshot, id| {
+            let rows = snapshot.prefix(id, prefix, Direction::Forward);
+            rows.map(Selected::One)
+                .map_err(|source| Error::state(cx.task(), source))
+        })
     }
 
     fn scan(
         &self,
         cx: &TaskContext,
-        open: impl FnOnce(&StateSnapshot, StoreId) -> Result<RangeIter, StateError>,
+        open: impl FnOnce(&StateSnapshot, StoreId) -> ProcessResult<Selected<RangeIter>>,
     ) -> ProcessResult<Rows<K, V>> {
         let task = cx.task();
         let snapshot = self.reader.snapshot().map_err(|source| Error::state(task, source))?;
@@ -138,7 +142,7 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
             return Err(bug(format!("the global state has no store {}", self.name)));
         };
         Ok(Rows {
-            rows: open(&snapshot, id).map_err(|source| Error::state(task, source))?,
+            rows: open(&snapshot, id)?,
             _open: None,
             key: Arc::clone(&self.key),
             decoder: Decoder {
@@ -163,12 +167,13 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
 
     fn corrupted(&self, cx: &TaskContext, error: &SerdeError) -> Box<Error> {
         if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), error) {
-            return stop;
+            return stop.noted();
         }
-        Box::new(Error::TaskCorrupted {
+        let corrupted = Error::TaskCorrupted {
             task: cx.task(),
             store: self.name.to_string(),
             reason: error.to_string(),
-        })
+        };
+        corrupted.noted()
     }
 }

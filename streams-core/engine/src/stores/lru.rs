@@ -5,8 +5,6 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 use std::rc::Rc;
 
-use streams_state::Direction;
-
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::read::Rows;
@@ -129,7 +127,7 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
     /// # Errors
     /// Fails if rows cannot be read.
     pub fn all(&self, cx: &mut TaskContext) -> ProcessResult<Rows<K, V>> {
-        self.rows.range(cx, None, None, Direction::Forward)
+        self.rows.all(cx)
     }
 
     /// Records the order of the rows in the task's state, before the first use.
@@ -138,7 +136,7 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
             return Ok(());
         }
         let mut stored = Vec::new();
-        for row in self.rows.range(cx, None, None, Direction::Forward)? {
+        for row in self.rows.all(cx)? {
             let (key, value) = row?;
             stored.push((value.timestamp_ms, self.identity(cx, &key)?.unwrap_or_default()));
         }

@@ -15,12 +15,14 @@ mod immediate;
 pub(crate) mod join_unmatched;
 mod join_window;
 pub(crate) mod key_check;
+pub(crate) mod key_range;
 mod layout;
 mod lru;
 mod managed;
 mod own_writes;
 mod pending;
 pub(crate) mod postponed;
+mod ranges;
 #[cfg(test)]
 mod raw_write_tests;
 mod read;
@@ -52,13 +54,15 @@ pub use decode::read_stored_value;
 pub use global::{GlobalStore, GlobalStores};
 pub use join_unmatched::{CloseTimes, Unmatched, UnmatchedStore, first_unmatched_ms};
 pub use join_window::{JoinRows, JoinWindowOptions, JoinWindowStore};
+pub use key_range::Sieve;
 pub use layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 pub use lru::{LruStore, new_lru_store};
 pub use managed::{
     FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores, ValueAndTimestamp,
 };
 pub use pending::{InWindows, PendingWindows};
-pub use read::{Rows, StoredBytes};
+pub use ranges::{QueryRangeByFormat, RangeByFormat};
+pub use read::{Rows, StoredBytes, prefix_scan_from, range_by_bytes};
 pub use serdes::StoreSerdes;
 pub use streams_core_record::{WindowEnds, WindowRule, calendar};
 pub use suppress::{Released, SuppressBuffer, first_suppressed_key};

@@ -2,10 +2,12 @@
 
 use std::ops::Bound;
 
-use streams_state::{Direction, RangeIter};
+use streams_state::{Direction, KeyRange, RangeIter};
 
+use super::KeyValueStore;
 use super::cache::Held;
-use super::decode::Decoder;
+use super::decode::{Decoder, unreadable};
+use super::key_range::{KeyBounds, RangePlan, Scan, Selected, check_prefix};
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::ValueAndTimestamp;
 use super::typed::TypedStore;
@@ -199,79 +201,103 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 }
 
 impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
-    /// Returns a snapshot of the rows from `from` to `to` (inclusive; `None` is unbounded), ordered by key bytes. Later
-    /// writes do not affect it. Java: `range` and `reverseRange`.
-    ///
-    /// # Errors
-    /// Fails if rows cannot be read.
-    pub fn range(
-        &self,
-        cx: &mut TaskContext,
-        from: Option<&K>,
-        to: Option<&K>,
-        direction: Direction,
-    ) -> ProcessResult<Rows<K, V>> {
-        let meter = &self.base.meter;
-        let op = match (from, to) {
-            (None, None) => StoreOp::All,
-            _ => StoreOp::Range,
-        };
-        let started = meter.start();
+    /// Returns a snapshot of the rows in a range of keys.
+    pub(super) fn select(&self, cx: &mut TaskContext, bounds: &KeyBounds<'_, K>) -> ProcessResult<Rows<K, V>> {
+        let plan = bounds.plan(self.layout.key_serde(), &self.base.topic);
+        let plan = plan.map_err(|source| self.base.unwritable(cx, "key", source))?;
+        match bounds.from.or(bounds.to) {
+            Some(_) => self.run(cx, plan, StoreOp::Range),
+            None => self.run(cx, plan, StoreOp::All),
+        }
+    }
+
+    pub(super) fn run(&self, cx: &mut TaskContext, plan: RangePlan, op: StoreOp) -> ProcessResult<Rows<K, V>> {
+        let (started, task) = (self.base.meter.start(), cx.task());
         self.serialize_dirty(cx)?;
-        let from = self.bound(cx, from)?;
-        let to = self.bound(cx, to)?;
-        let lower = from.as_deref().map_or(Bound::Unbounded, Bound::Included);
-        let upper = to.as_deref().map_or(Bound::Unbounded, Bound::Included);
-        let task = cx.task();
-        let rows = cx
-            .state
-            .range(self.base.id, lower, upper, direction)
-            .map_err(|source| Error::state(task, source))?;
-        meter.done(op, started);
-        Ok(Rows {
-            _open: Some(OpenIterator::new(meter)),
+        let open = |scan: &Scan| {
+            let [lower, upper] = scan.bounds();
+            let rows = cx.state.range(self.base.id, lower, upper, scan.direction);
+            rows.map_err(|source| Error::state(task, source))
+        };
+        let rows = plan.rows(open, key_of, |source| unreadable(task, &self.base.name, &source))?;
+        self.base.meter.done(op, started);
+        Ok(self.decoded(cx, rows))
+    }
+
+    fn decoded(&self, cx: &TaskContext, rows: Selected<RangeIter>) -> Rows<K, V> {
+        Rows {
+            _open: Some(OpenIterator::new(&self.base.meter)),
             rows,
             decoder: self.decoder(cx),
             key: std::sync::Arc::clone(self.layout.key_serde()),
-        })
+        }
     }
 
     /// Returns a snapshot of the rows whose serialized key starts with `prefix`, ordered by key bytes. Later writes do
     /// not affect it. Java: `prefixScan`.
     ///
     /// # Errors
-    /// Fails if rows cannot be read.
+    /// Fails if rows cannot be read, or if no key of the format can have the prefix: a tuple does not start with the text of
+    /// its first field.
     pub fn prefix_scan(&self, cx: &mut TaskContext, prefix: &[u8]) -> ProcessResult<Rows<K, V>> {
-        let meter = &self.base.meter;
-        let started = meter.start();
+        check_prefix(self.layout.key_serde(), prefix).map_err(|source| self.base.unwritable(cx, "key", source))?;
+        let (started, task) = (self.base.meter.start(), cx.task());
         self.serialize_dirty(cx)?;
-        let task = cx.task();
-        let rows = cx
-            .state
-            .prefix(self.base.id, prefix, Direction::Forward)
-            .map_err(|source| Error::state(task, source))?;
-        meter.done(StoreOp::PrefixScan, started);
-        Ok(Rows {
-            _open: Some(OpenIterator::new(meter)),
-            rows,
-            decoder: self.decoder(cx),
-            key: std::sync::Arc::clone(self.layout.key_serde()),
-        })
+        let rows = cx.state.prefix(self.base.id, prefix, Direction::Forward);
+        let rows = rows.map_err(|source| Error::state(task, source))?;
+        self.base.meter.done(StoreOp::PrefixScan, started);
+        Ok(self.decoded(cx, Selected::One(rows)))
     }
+}
 
-    fn bound(&self, cx: &TaskContext, key: Option<&K>) -> ProcessResult<Option<Vec<u8>>> {
-        let Some(key) = key else { return Ok(None) };
-        let mut bytes = Vec::new();
-        self.layout
-            .encode(&self.base.topic, key, &mut bytes)
-            .map_err(|source| self.base.unwritable(cx, "key", source))?;
-        Ok(Some(bytes))
-    }
+/// Like [`prefix_scan`](TypedStore::prefix_scan), but starts at the bytes `from`, which must have the prefix.
+///
+/// # Errors
+/// Fails if rows cannot be read.
+pub fn prefix_scan_from<K: 'static, V: 'static>(
+    store: &KeyValueStore<K, V>,
+    cx: &mut TaskContext,
+    prefix: &[u8],
+    from: &[u8],
+) -> ProcessResult<Rows<K, V>> {
+    let (started, task) = (store.base.meter.start(), cx.task());
+    store.serialize_dirty(cx)?;
+    let until = KeyRange::prefix(prefix).until;
+    let upper = until.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
+    let rows = cx
+        .state
+        .range(store.base.id, Bound::Included(from), upper, Direction::Forward);
+    let rows = rows.map_err(|source| Error::state(task, source))?;
+    store.base.meter.done(StoreOp::PrefixScan, started);
+    Ok(store.decoded(cx, Selected::One(rows)))
+}
+
+/// Returns a snapshot of the rows whose key bytes are between those of two keys (inclusive), in the order of the bytes.
+///
+/// # Errors
+/// Fails if rows cannot be read.
+pub fn range_by_bytes<K: 'static, V: 'static>(
+    store: &KeyValueStore<K, V>,
+    cx: &mut TaskContext,
+    [from, to]: &[K; 2],
+    direction: Direction,
+) -> ProcessResult<Rows<K, V>> {
+    let encode = |key| store.base.encode_key(cx, store.layout.key_serde(), key);
+    let (from, to) = (
+        Some(encode(from)?.unwrap_or_default()),
+        Some(encode(to)?.unwrap_or_default()),
+    );
+    store.run(cx, RangePlan::One(Scan { from, to, direction }), StoreOp::Range)
+}
+
+/// Returns the key of a row of [`RangeIter`].
+pub(super) fn key_of(row: &(Box<[u8]>, Box<[u8]>)) -> &[u8] {
+    &row.0
 }
 
 /// An iterator over the rows of a key-value store, as of the moment it was created.
 pub struct Rows<K, V> {
-    pub(super) rows: RangeIter,
+    pub(super) rows: Selected<RangeIter>,
     /// `None` for a global store, whose metrics belong to another thread.
     pub(super) _open: Option<OpenIterator>,
     pub(super) decoder: Decoder<V>,

@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use streams_state::{Direction, VersionPut};
 
+use super::key_range::RangePlan;
 use super::{
     KeyValueStore, Layout, LruStore, Rows, SessionStore, TtlIter, TtlStore, TypedStore, ValueAndTimestamp,
     VersionedStore, WindowStore,
 };
 use crate::error::{Error, ProcessResult};
-use crate::metrics::meters::OpenIterator;
+use crate::metrics::meters::{OpenIterator, StoreOp};
 use crate::processor::TaskContext;
 use crate::{Record, Window, Windowed};
 
@@ -34,7 +35,7 @@ impl<K: 'static, V: 'static> KeyValueStore<K, V> {
     /// # Errors
     /// Fails if rows cannot be read.
     pub fn all(&self, cx: &mut TaskContext) -> ProcessResult<Rows<K, V>> {
-        self.range(cx, None, None, Direction::Forward)
+        self.run(cx, RangePlan::ALL, StoreOp::All)
     }
 }
 
@@ -110,7 +111,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
     /// # Errors
     /// Fails if rows cannot be read.
     pub fn all(&self, cx: &mut TaskContext) -> ProcessResult<TtlIter<K, V>> {
-        self.range(cx, None, None, Direction::Forward)
+        self.run(cx, RangePlan::ALL)
     }
 }
 

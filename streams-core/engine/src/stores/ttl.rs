@@ -11,6 +11,7 @@ use streams_state::{Direction, Expiring, ExpiringRows, StateError, StoreView};
 
 use super::decode::{read_stored_value, unreadable};
 use super::key_check::{self, KeyCheck};
+use super::key_range::{KeyBounds, RangePlan, Scan, Selected};
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
 use crate::codec::row_pack::{PackedRow, RowPack};
 use crate::error::{Error, ProcessResult};
@@ -217,19 +218,20 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             .map_err(|source| unreadable(task, &self.base.name, &source))
     }
 
-    /// Returns a snapshot of the unexpired rows between two inclusive keys (`None` is unbounded), in key byte order.
-    ///
-    /// # Errors
-    /// Fails if rows cannot be read.
-    pub fn range(
-        &self,
-        cx: &mut TaskContext,
-        from: Option<&K>,
-        to: Option<&K>,
-        direction: Direction,
-    ) -> ProcessResult<TtlIter<K, V>> {
-        let (from, to) = (self.bound(cx, from)?, self.bound(cx, to)?);
-        let rows = self.with_rows(cx, |rows| rows.range(from.as_deref(), to.as_deref(), direction))?;
+    /// Returns a snapshot of the unexpired rows in a range of keys.
+    pub(super) fn select(&self, cx: &mut TaskContext, bounds: &KeyBounds<'_, K>) -> ProcessResult<TtlIter<K, V>> {
+        let plan = bounds.plan(&self.key, &self.base.topic);
+        let plan = plan.map_err(|source| self.base.unwritable(cx, "key", source))?;
+        self.run(cx, plan)
+    }
+
+    pub(super) fn run(&self, cx: &mut TaskContext, plan: RangePlan) -> ProcessResult<TtlIter<K, V>> {
+        let task = cx.task();
+        let open = |scan: &Scan| {
+            let (from, to) = (scan.from.as_deref(), scan.to.as_deref());
+            self.with_rows(cx, |rows| rows.range(from, to, scan.direction))
+        };
+        let rows = plan.rows(open, key_of, |source| unreadable(task, &self.base.name, &source))?;
         Ok(TtlIter {
             rows,
             now_ms: cx.stream_time_ms(),
@@ -241,10 +243,11 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             _open: OpenIterator::new(&self.base.meter),
         })
     }
+}
 
-    fn bound(&self, cx: &TaskContext, key: Option<&K>) -> ProcessResult<Option<Vec<u8>>> {
-        key.map_or(Ok(None), |key| self.base.encode_key(cx, &self.key, key))
-    }
+/// Returns the key of a row of [`ExpiringRows`].
+fn key_of(row: &(Box<[u8]>, Box<[u8]>, i64)) -> &[u8] {
+    &row.0
 }
 
 /// Creates a store for a task, with a default TTL of `ttl_ms` in event time. `base` must refer to an expiring
@@ -279,7 +282,7 @@ pub fn first_lifetime_ms<K: 'static, V: 'static>(
     store: &TtlStore<K, V>,
     cx: &mut TaskContext,
 ) -> ProcessResult<Option<i64>> {
-    let first = store.range(cx, None, None, Direction::Forward)?.rows.next().transpose();
+    let first = store.all(cx)?.rows.next().transpose();
     let first = first.map_err(|source| Error::state(cx.task(), source))?;
     Ok(first.and_then(|(_, row, dies_at_ms)| dies_at_ms.checked_sub(i64::from_be_bytes(*row.first_chunk()?))))
 }
@@ -349,7 +352,7 @@ impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {
 
 /// An iterator over the unexpired rows of a [`TtlStore`], as of the moment it was created.
 pub struct TtlIter<K, V> {
-    rows: ExpiringRows,
+    rows: Selected<ExpiringRows>,
     now_ms: i64,
     key: SharedSerde<K>,
     value: SharedSerde<V>,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_state::{Direction, StorePage};
+use streams_state::StorePage;
 
 use super::computed::query_failed;
 use super::driver::TopologyTestDriver;
@@ -93,7 +93,7 @@ impl TopologyTestDriver {
         }
         let mut all = Vec::new();
         self.first_in(store, &kind::<K, V>("key-value"), |typed: &KeyValueStore<K, V>, cx| {
-            for row in typed.range(cx, None, None, Direction::Forward)? {
+            for row in typed.all(cx)? {
                 all.push(row?);
             }
             Ok(None::<()>)

@@ -22,6 +22,7 @@ use std::sync::Arc;
 
 pub use change::ChangeSerde;
 pub use defaults::as_json::JsonForm;
+pub use defaults::order::{ByteSpan, ByteSpans, KeyOrder, Rank};
 pub use field_names::{field_names, fields_inside};
 pub use format::{Format, short_type_name};
 pub use heap_size::heap_size;
@@ -125,6 +126,12 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// class: short, integer, long, float, double and UUID.
     fn list_element_size(&self) -> Option<usize> {
         None
+    }
+
+    /// Returns `true` if the bytes of keys sort as the keys do. A store's `range` then reads only the rows between its bounds.
+    /// Without this, it reads all keys of your own serde and compares them with `PartialOrd`.
+    fn sorts_by_bytes(&self) -> bool {
+        false
     }
 
     /// Estimates the heap memory that a value owns, for the limit of the caches. Without an estimate, a cache assumes four

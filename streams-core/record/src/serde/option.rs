@@ -57,6 +57,10 @@ impl<T, S: Serde<T>> Serde<Option<T>> for OptionSerde<S> {
         self.0.list_element_size()
     }
 
+    fn sorts_by_bytes(&self) -> bool {
+        self.0.sorts_by_bytes()
+    }
+
     fn heap_bytes(&self, value: &Option<T>) -> Option<usize> {
         value.as_ref().map_or(Some(0), |value| self.0.heap_bytes(value))
     }

@@ -174,6 +174,10 @@ macro_rules! as_is {
                 refill(into, bytes)
             }
 
+            fn sorts_by_bytes(&self) -> bool {
+                true
+            }
+
             fn heap_bytes(&self, value: &$type) -> Option<usize> {
                 Some(value.len())
             }

@@ -33,6 +33,10 @@ impl<T: 'static, S: Serde<T> + ?Sized> Serde<T> for Arc<S> {
         (**self).list_element_size()
     }
 
+    fn sorts_by_bytes(&self) -> bool {
+        (**self).sorts_by_bytes()
+    }
+
     fn heap_bytes(&self, value: &T) -> Option<usize> {
         (**self).heap_bytes(value)
     }

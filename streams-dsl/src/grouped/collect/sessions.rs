@@ -8,7 +8,9 @@ use std::rc::Rc;
 
 use streams_core::codec::MetadataKey;
 use streams_core::processor::{NodeBuilder, OperatorTime, TaskContext, expiry_time_ms, operator};
-use streams_core::stores::{Direction, KeyValueStore, PendingWindows, Rows, SessionLayout, SessionStore};
+use streams_core::stores::{
+    Direction, KeyValueStore, PendingWindows, Rows, SessionLayout, SessionStore, range_by_bytes,
+};
 use streams_core::topology::TopologyError;
 use streams_core::{ProcessResult, Record, Window, Windowed};
 
@@ -55,8 +57,7 @@ impl<K: Clone + 'static, V: 'static> SessionRows<K, V> {
         times: Window,
         direction: Direction,
     ) -> ProcessResult<Rows<RowKey<K>, V>> {
-        let [from, to] = bounds(key, times.start_ms, times.end_ms);
-        self.values.range(cx, Some(&from), Some(&to), direction)
+        range_by_bytes(&self.values, cx, &bounds(key, times.start_ms, times.end_ms), direction)
     }
 }
 

@@ -9,6 +9,7 @@ mod collections;
 mod decimals;
 mod hashed;
 mod integers;
+pub(crate) mod order;
 mod times;
 mod tuples;
 mod value;
