@@ -11,7 +11,8 @@ use streams_core::query::{StoreInfo, StoreRequest};
 use crate::caller::problem_of;
 use crate::json::{key_bytes, to_json};
 use crate::operations;
-use crate::routes::{MAX_ROWS, Wanted, page};
+use crate::routes::{MAX_ROWS, page};
+use crate::wanted::Wanted;
 use crate::wire::{Answer, Ask, Problem};
 
 /// The decoders of this crate.
@@ -77,7 +78,7 @@ const PROBLEMS: [&str; 2] = [
 const PARAMETERS: [&str; 4] = [
     "key=7&start_ms=0&as_of_ms=9&max_staleness_ms=5&max_lag=9",
     "key=%2D7&from_ms=0&to_ms=9",
-    "from=1&to=base64:AAE&after=1:Yg&limit=10",
+    "from=1&to=base64:AAAAAAAAAAk&after=1:Yg&limit=10",
     "partition=2&after=2:",
 ];
 const CHANGES: &str = r#"{"log_level":"debug","handlers":{"processing.exception.handler":"fail"},

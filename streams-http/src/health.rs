@@ -10,6 +10,7 @@ use axum::routing::get;
 use streams_core::BoxError;
 
 use crate::auth;
+use crate::exposure::Guard;
 
 /// The default timeout of a health check.
 pub(crate) const CHECK_LIMIT_MS: u64 = 5_000;
@@ -160,14 +161,14 @@ impl Checks {
     }
 }
 
-/// Returns the probe routes. The reasons for a failure require the token, because they may include hosts and users.
-pub(crate) fn router(checks: &Checks, tokens: Option<&auth::Tokens>) -> Router {
+/// Returns the probe routes. The reasons for a failure are data, because they may include hosts, users and records.
+pub(crate) fn router(checks: &Checks, tokens: Option<&auth::Tokens>, guard: &Guard) -> Router {
     let answer = |probe| {
-        let (checks, tokens) = (checks.clone(), tokens.cloned());
+        let (checks, tokens, guard) = (checks.clone(), tokens.cloned(), guard.clone());
         get(move |headers: HeaderMap| async move {
             let failures = checks.failures(probe).await;
             let may_read = |scopes: auth::Scopes| scopes.has_any(&[crate::Scope::Read, crate::Scope::Operate]);
-            match tokens.is_none_or(|tokens| tokens.scopes(&headers).is_some_and(may_read)) {
+            match guard.serves() && tokens.is_none_or(|tokens| tokens.scopes(&headers).is_some_and(may_read)) {
                 _ if failures.is_empty() => (StatusCode::OK, "yes\n".to_owned()),
                 true => (
                     StatusCode::SERVICE_UNAVAILABLE,

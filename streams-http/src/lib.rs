@@ -43,6 +43,7 @@
 //! | `GET /stores` | the list of stores |
 //! | `GET /stores/NAME?key=K` | a key's rows as JSON; filter by time with `start_ms`, `from_ms` and `to_ms`, or `as_of_ms` |
 //! | `GET /stores/NAME` | all rows of all instances, paged with `limit` and `after` (the previous response's `next`) |
+//! | `GET /stores/NAME?from=A&to=B` | the same for the keys from `A` to `B`, inclusive; each page is sorted by key |
 //! | `POST /stores/NAME/ask` | the same as raw bytes, for the client and between instances |
 //! | `GET /operations` | the current values of the settings that can change at runtime |
 //! | `POST /operations` | changes them: `{"paused": true}`, `{"paused_subtopologies": {"1": true}}`, `{"stream_threads": 3}`, `{"records_per_second": 5000}` (0 = no limit), `{"handlers": {"deserialization.exception.handler": "LogAndContinueExceptionHandler"}}`, `{"log_level": "debug"}`, `{"hand_over": true}`. Requires a server with a token; the `x-operator` header identifies the caller in the log |
@@ -59,6 +60,7 @@ mod auth;
 mod caller;
 mod client;
 mod error;
+mod exposure;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 mod health;
@@ -77,6 +79,7 @@ mod server;
 mod status;
 mod tls;
 mod views;
+mod wanted;
 mod wire;
 
 #[cfg(test)]

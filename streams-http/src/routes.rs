@@ -9,18 +9,18 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
-use serde::Deserialize;
 use serde_json::{Value, json};
 use streams_core::query::{
-    Freshness, HostInfo, LocalStores, PageOf, QueryDecision, QueryError, StoreAnswer, StoreInfo, StoreQuery,
-    StoreRequest,
+    HostInfo, LocalStores, QueryDecision, QueryError, QueryRow, StoreAnswer, StoreInfo, StoreRequest,
 };
+use streams_core::stores::Sieve;
 use tokio::time::Instant;
 
 use crate::caller::{Caller, HOPS, TIMEOUT};
-use crate::json::{key_bytes, to_json};
+use crate::json::to_json;
 use crate::path_parameter::PathParameter;
 use crate::search::Search;
+use crate::wanted::Wanted;
 use crate::wire::{Answer, Ask, Bytes, Problem};
 
 /// The maximum number of forwards. One instance's view of the assignment may be older than another's.
@@ -29,8 +29,6 @@ pub(crate) const MAX_HOPS: u32 = 2;
 const USUAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The maximum page size.
 pub(crate) const MAX_ROWS: usize = 10_000;
-/// The default page size.
-const USUAL_ROWS: usize = 100;
 
 /// The shared state of the routes.
 pub(crate) struct App {
@@ -185,107 +183,6 @@ async fn list(State(app): Shared) -> Result<Json<Value>, Problem> {
     ))
 }
 
-/// The parameters of the query string.
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct Wanted {
-    key: Option<String>,
-    from: Option<String>,
-    to: Option<String>,
-    start_ms: Option<i64>,
-    from_ms: Option<i64>,
-    to_ms: Option<i64>,
-    as_of_ms: Option<i64>,
-    partition: Option<i32>,
-    after: Option<String>,
-    limit: Option<usize>,
-    max_staleness_ms: Option<i64>,
-    max_lag: Option<i64>,
-}
-
-impl Wanted {
-    pub(crate) fn request(&self, store: String, info: &StoreInfo) -> Result<StoreRequest, String> {
-        let query = self.query(info)?;
-        let lists = query.key().is_none();
-        let (partition, after) = match self.after.as_deref() {
-            Some(text) => {
-                let place = place(text).ok_or("invalid `after`: pass the `next` value of the previous response")?;
-                (Some(place.0), place.1)
-            }
-            None => (self.partition.or(lists.then_some(0)), None),
-        };
-        Ok(StoreRequest {
-            partition,
-            page: PageOf {
-                after,
-                rows: self.limit.unwrap_or(USUAL_ROWS).clamp(1, MAX_ROWS),
-                ..PageOf::default()
-            },
-            freshness: Freshness {
-                max_staleness_ms: self.max_staleness_ms,
-                max_lag: self.max_lag,
-                ..Freshness::default()
-            },
-            ..StoreRequest::new(store, query)
-        })
-    }
-
-    fn query(&self, info: &StoreInfo) -> Result<StoreQuery, String> {
-        let format = info.formats.as_ref().map_or("", |(key, _)| key);
-        let bytes = |text: &Option<String>| text.as_deref().map(|text| key_bytes(format, text)).transpose();
-        let (key, from, to) = (bytes(&self.key)?, bytes(&self.from)?, bytes(&self.to)?);
-        let (from_ms, to_ms) = (self.from_ms.unwrap_or(0), self.to_ms.unwrap_or(i64::MAX - 1));
-        let direction = streams_core::query::Direction::Forward;
-        Ok(match (info.kind, key) {
-            ("window", Some(key)) => match self.start_ms {
-                Some(start_ms) => StoreQuery::Window { key, start_ms },
-                None => StoreQuery::Windows {
-                    from: Some(key.clone()),
-                    to: Some(key),
-                    from_ms,
-                    to_ms,
-                    direction,
-                },
-            },
-            ("window", None) => StoreQuery::Windows {
-                from,
-                to,
-                from_ms,
-                to_ms,
-                direction,
-            },
-            ("session", key) => StoreQuery::Sessions {
-                key,
-                from_end_ms: from_ms,
-                to_start_ms: to_ms,
-            },
-            ("versioned", Some(key)) => match (self.as_of_ms, self.from_ms.or(self.to_ms)) {
-                (Some(as_of_ms), _) => StoreQuery::Version { key, as_of_ms },
-                (None, Some(_)) => StoreQuery::Versions {
-                    key,
-                    from_ms,
-                    to_ms,
-                    direction,
-                },
-                (None, None) => StoreQuery::Get { key },
-            },
-            ("versioned", None) => return Err("a query of a versioned store requires `key`".to_owned()),
-            (_, Some(key)) => StoreQuery::Get { key },
-            (_, None) => StoreQuery::Range { from, to, direction },
-        })
-    }
-}
-
-/// Parses `PARTITION:PLACE`, the position at which a listing continues.
-fn place(text: &str) -> Option<(i32, Option<Vec<u8>>)> {
-    let (partition, place) = text.split_once(':')?;
-    let after = (!place.is_empty()).then(|| Bytes::parse(place));
-    Some((
-        partition.parse().ok()?,
-        after.map_or(Some(None), |after| after.map(Some))?,
-    ))
-}
-
 /// Returns rows as JSON.
 async fn rows(
     State(app): Shared,
@@ -298,8 +195,46 @@ async fn rows(
     let info = info(&app, &store).await?;
     let request = wanted.request(store, &info).map_err(refuse)?;
     let all_partitions = request.query.key().is_none() && wanted.partition.is_none();
-    let answer = serve_query(&app, request, (None, info.partitions), bounds(&headers)).await?;
+    let answer = match wanted.range(&info).map_err(refuse)? {
+        Some((sieve, _)) => serve_range(&app, request, &sieve, info.partitions, bounds(&headers)).await?,
+        None => serve_query(&app, request, (None, info.partitions), bounds(&headers)).await?,
+    };
     Ok(Json(page(&info, answer, all_partitions)))
+}
+
+/// Serves a page of the rows that pass a sieve. It reads on until the page is full, the partition ends or half of the time is over.
+async fn serve_range(
+    app: &Arc<App>,
+    mut request: StoreRequest,
+    sieve: &Sieve,
+    partitions: Option<i32>,
+    (hops, end): (u32, Instant),
+) -> Result<Answer, Problem> {
+    let sift = |rows: Vec<QueryRow>| {
+        let sifted = sieve.sift(rows, |row| &row.key);
+        sifted.map_err(|error| Problem::new(500, error.to_string()))
+    };
+    let half_time = end - end.saturating_duration_since(Instant::now()) / 2;
+    let (mut rows, mut bytes, mut missing) = (Vec::new(), 0, request.page.rows);
+    loop {
+        let answer = serve_query(app, request.clone(), (None, partitions), (hops, end)).await?;
+        let (mut page, host) = answer.into_parts();
+        let found = sift(page.rows)?;
+        // Only the end of a read has a cursor, so a read with too many rows is repeated with fewer.
+        if found.len() > missing && request.page.rows > missing {
+            request.page.rows = (request.page.rows / 2).max(missing);
+            continue;
+        }
+        bytes += found.iter().map(|row| row.key.len() + row.value.len()).sum::<usize>();
+        missing = missing.saturating_sub(found.len());
+        request.page.rows = (request.page.rows * 2).min(MAX_ROWS);
+        request.page.after.clone_from(&page.next);
+        rows.extend(found);
+        if missing == 0 || bytes >= request.page.bytes || page.next.is_none() || Instant::now() >= half_time {
+            page.rows = sift(rows)?;
+            return Ok(Answer::of(page, host.as_ref(), partitions));
+        }
+    }
 }
 
 /// Converts a local or forwarded result to JSON.
@@ -318,7 +253,7 @@ pub(crate) fn page(info: &StoreInfo, answer: Answer, all_partitions: bool) -> Va
 
 fn json_rows(info: &StoreInfo, answer: StoreAnswer) -> Vec<Value> {
     let (keys, values) = info.formats.as_ref().map_or(("", ""), |(key, value)| (key, value));
-    let row = |row: streams_core::query::QueryRow| {
+    let row = |row: QueryRow| {
         let mut object = json!({ "key": to_json(keys, &row.key), "value": to_json(values, &row.value) });
         let times = [
             ("timestamp_ms", row.timestamp_ms),

@@ -26,7 +26,7 @@ pub const SCOPES: &[Scope] = &[Scope::Read, Scope::SendEvents, Scope::ManageAcco
 /// Security settings for a server and its requests to other instances. All instances of an application must use the
 /// same settings.
 ///
-/// The default is plaintext HTTP without authentication.
+/// The default is plaintext HTTP without authentication, which serves data [only on loopback](StateServer::listen).
 ///
 /// In `App::http`, `server.security(…)` combines these settings with those from the environment:
 ///

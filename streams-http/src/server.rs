@@ -17,6 +17,7 @@ use tokio::sync::oneshot;
 use crate::auth;
 use crate::caller::{Caller, Mount};
 use crate::error::ServerError;
+use crate::exposure::{Guard, Listener};
 use crate::health::{self, CHECK_LIMIT_MS, Checks, Closures, HealthSource};
 use crate::operations;
 use crate::prometheus::{self, PrometheusRecorder};
@@ -215,18 +216,35 @@ impl StateServer {
         self
     }
 
-    /// Returns all routes, for mounting in your own server. That server must handle TLS itself.
+    /// Returns all routes, for mounting in your own server, which listens on `address` and must handle TLS itself. Without a
+    /// token, they serve no more than [`listen`](Self::listen) would on that address.
     ///
     /// If you nest them under a path such as `/streams`, queries are forwarded to that path at other instances.
     ///
     /// # Errors
     /// Returns [`ServerError::Tls`] if the TLS files for requests to other instances are invalid.
+    pub fn router_for(&self, address: SocketAddr) -> Result<Router, ServerError> {
+        self.routes_at(Listener::At(address))
+    }
+
+    /// Like [`router_for`](Self::router_for) the address in `application.server`. Without a token, the routes serve data only
+    /// if that is a loopback address whose port is not also bound on all addresses, which only Linux reveals.
+    ///
+    /// # Errors
+    /// See `router_for`.
     pub fn router(&self) -> Result<Router, ServerError> {
+        self.routes_at(Listener::Unknown)
+    }
+
+    fn routes_at(&self, listener: Listener) -> Result<Router, ServerError> {
         let mount = Mount::default();
-        let mut routes = self.own_routes(self, None, &mount)?;
+        let mut routes = self.own_routes(self, None, &mount, listener)?;
         let mut checks = self.checks_of(self);
         for (name, application) in &self.applications {
-            routes = routes.nest(&format!("/{name}"), application.own_routes(self, Some(name), &mount)?);
+            routes = routes.nest(
+                &format!("/{name}"),
+                application.own_routes(self, Some(name), &mount, listener)?,
+            );
             for (check, source) in &application.health {
                 checks.sources.push((format!("{name}/{check}"), Arc::clone(source)));
             }
@@ -235,24 +253,42 @@ impl StateServer {
         if checks.sources.is_empty() {
             return Ok(routes);
         }
-        Ok(routes.merge(health::router(&checks, self.security.tokens().as_ref())))
+        let tokens = self.security.tokens();
+        let guard = Guard::new(listener, tokens.is_some(), self.stores.as_deref());
+        Ok(routes.merge(health::router(&checks, tokens.as_ref(), &guard)))
     }
 
     /// Returns one application's routes on the port of `server`.
-    fn own_routes(&self, server: &StateServer, name: Option<&str>, mount: &Mount) -> Result<Router, ServerError> {
+    fn own_routes(
+        &self,
+        server: &StateServer,
+        name: Option<&str>,
+        mount: &Mount,
+        listener: Listener,
+    ) -> Result<Router, ServerError> {
         let security = server.security.for_mounted(&self.security);
-        let routes = self.guarded_routes(&security, name, mount)?;
+        let guard = Guard::new(listener, security.tokens().is_some(), self.stores.as_deref());
+        if self.stores.is_some() {
+            guard.log();
+        }
+        let routes = self.guarded_routes(&security, name, mount, &guard)?;
         #[cfg(feature = "kafka")]
         if let Some(instance) = &self.page {
             let status = status::router(instance.clone(), server.checks_of(self), &self.pages, &self.findings);
-            let routes = routes.merge(auth::require(status, READ, READ));
-            return Ok(auth::guard(routes, security.tokens()).merge(status::files(&self.pages)));
+            let routes = routes.merge(guard.protect(auth::require(status, READ, READ)));
+            return Ok(auth::guard(routes, security.tokens()).merge(guard.protect(status::files(&self.pages))));
         }
         Ok(auth::guard(routes, security.tokens()))
     }
 
     /// Returns the routes that require the token.
-    fn guarded_routes(&self, security: &Security, name: Option<&str>, mount: &Mount) -> Result<Router, ServerError> {
+    fn guarded_routes(
+        &self,
+        security: &Security,
+        name: Option<&str>,
+        mount: &Mount,
+        guard: &Guard,
+    ) -> Result<Router, ServerError> {
         let (mut routes, has_tokens) = (
             auth::require(self.others.clone(), READ, OPERATE),
             security.tokens().is_some(),
@@ -270,29 +306,28 @@ impl StateServer {
             });
             let (of_library, own): (Vec<_>, Vec<_>) = self.views.iter().cloned().partition(|view| view.store.is_some());
             added = views::router(&app, &of_library);
-            routes = routes.merge(views::router(&app, &own)).merge(auth::require(
-                routes::router(Arc::clone(&app)),
-                READ,
-                READ,
-            ));
+            let queries = auth::require(routes::router(Arc::clone(&app)), READ, READ);
+            routes = routes.merge(guard.protect(views::router(&app, &own).merge(queries)));
             let views = Views::new(app, &self.views, has_tokens);
             for (scopes, make) in &self.routes {
                 added = added.merge(auth::require(make(views.clone()), scopes, scopes));
             }
         }
         if let Some(operations) = &self.operations {
-            routes = routes.merge(auth::require(
+            routes = routes.merge(guard.protect(auth::require(
                 operations::router(Arc::clone(operations), has_tokens),
                 &[Scope::Read, Scope::Operate],
                 OPERATE,
-            ));
+            )));
         }
         if let Some(recorder) = &self.metrics {
             routes = routes.merge(auth::require(prometheus::router(recorder.clone()), READ, READ));
         }
         // A later release can add a path that the application already serves. Its routes come first, and its fallback last.
         Ok(match added.has_routes() {
-            true => routes.clone().fallback_service(added.fallback_service(routes)),
+            true => routes
+                .clone()
+                .fallback_service(guard.protect(added).fallback_service(routes)),
             false => routes,
         })
     }
@@ -314,20 +349,14 @@ impl StateServer {
 
     /// Starts the server on a dedicated thread. It runs until the returned value is dropped.
     ///
-    /// Any client that can reach the address can read the stores, so set a token unless it is a loopback address.
+    /// Without a [token](Security::bearer_token), an address other than loopback serves only the probes, the metrics and the
+    /// routes of [`merge`](Self::merge). Queries, operations and the status page then respond with 403.
     ///
     /// # Errors
     /// Fails if the address cannot be bound or TLS cannot be set up.
     pub fn listen(self, address: SocketAddr) -> Result<RunningServer, ServerError> {
-        if !address.ip().is_loopback() && self.security.tokens().is_none() {
-            tracing::warn!(
-                %address,
-                "the HTTP server has no authentication, so anyone who can reach this address can read its data; set a \
-                 bearer token"
-            );
-        }
         let failed = |source| ServerError::Listen { address, source };
-        let router = self.router()?;
+        let router = self.router_for(address)?;
         // An application with its own routes also owns `/`.
         #[cfg(feature = "kafka")]
         let router = match self.page.is_some() && !self.others.has_routes() {

@@ -1,11 +1,13 @@
 //! Servers on loopback ports over the stores of a test driver.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic)]
 
+mod exposure;
 mod health;
 mod nested;
 mod operations;
 mod placement;
 mod prometheus;
+mod ranges;
 mod tls;
 mod views;
 

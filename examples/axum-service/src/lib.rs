@@ -47,7 +47,7 @@ pub async fn serve() -> Result<(), BoxError> {
     let routes = Router::new()
         .route("/", get(async || "The service's own routes go here.\n"))
         .route("/metrics", get(async move || recorder.render()))
-        .nest("/streams", StateServer::of(&streams).router()?);
+        .nest("/streams", StateServer::of(&streams).router_for(address)?);
     // The probes must answer while the start blocks.
     let mut server = tokio::spawn(axum::serve(listener, routes).into_future());
     tracing::info!("listening on http://{address}");

@@ -34,12 +34,15 @@ fn variable(name: &str) -> Result<Option<String>, AppError> {
     }
 }
 
-/// Returns the tokens of the environment, if it has any.
-fn tokens() -> Result<Option<Security>, AppError> {
-    let mut security = variable("INSTANCE_TOKEN")?.map(|token| Security::default().bearer_token(&token));
+/// Returns the tokens of the environment.
+fn tokens() -> Result<Security, AppError> {
+    let mut security = Security::default();
+    if let Some(token) = variable("INSTANCE_TOKEN")? {
+        security = security.bearer_token(&token);
+    }
     for (name, scopes) in TOKENS {
         for token in variable(name)?.unwrap_or_default().split_whitespace() {
-            security = Some(security.unwrap_or_default().scoped_token(token, scopes));
+            security = security.scoped_token(token, scopes);
         }
     }
     Ok(security)
@@ -69,15 +72,7 @@ pub(super) fn serve(
     address: SocketAddr,
     changes: &[ChangeServer],
 ) -> Result<RunningServer, AppError> {
-    let server = match tokens()? {
-        None if address.ip().is_loopback() => StateServer::of(streams),
-        None => {
-            tracing::info!("serving only probes and metrics; set INSTANCE_TOKEN for the status page and queries");
-            StateServer::new().health_source("streams", streams.health())
-        }
-        Some(tokens) => StateServer::of(streams).security(tokens),
-    };
-    let mut server = server.security(tls()?);
+    let mut server = StateServer::of(streams).security(tokens()?).security(tls()?);
     match RECORDER.get_or_init(|| PrometheusRecorder::default().install().ok()) {
         Some(recorder) => server = server.metrics(recorder.clone()),
         None => tracing::warn!(

@@ -15,7 +15,7 @@ fn routes(stores: Arc<LocalStores>) -> StateServer {
 }
 
 fn nested(path: &str, server: &StateServer) -> RunningServer {
-    let program = Router::new().nest(path, server.router().unwrap());
+    let program = Router::new().nest(path, server.router_for("127.0.0.1:0".parse().unwrap()).unwrap());
     StateServer::new().merge(program).listen_on_loopback(0).unwrap()
 }
 

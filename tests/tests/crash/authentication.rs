@@ -96,7 +96,7 @@ fn access(instance: &Instance, route: &str, token: Option<&str>) -> Access {
 
 fn check_every_route(instance: &Instance, setup: Setup) {
     let valid = valid_tokens(setup);
-    let serves_data = setup.ip.is_loopback() || setup.environment == Environment::Tokens;
+    let serves_data = setup.ip.is_loopback() || !valid.is_empty();
     let root = if setup.code == Code::NewServer {
         " /inner/"
     } else {
