@@ -1,13 +1,17 @@
 //! `top_n`: the values with the highest scores, of a grouped stream, of its windows, or of a grouped table.
 
+mod leaders;
+
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::processor::{FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, operator};
 use streams_core::serde::{DefaultSerde, List, Part, PartOfValue, Serde, SerdeError, SharedSerde};
+use streams_core::stores::prefix_scan_from;
 use streams_core::{BoxError, Change, Windowed};
 
+use self::leaders::{Leader, RecentGroups};
 use super::pair::PairSerde;
 use super::{KGroupedStream, KGroupedTable, TimeWindowedKStream};
 use crate::Connect;
@@ -183,7 +187,11 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
             keys: pair(),
             rank: Box::new(rank),
         });
-        let tops = changes.process_values_with(move || Rank(Arc::clone(&ranking)), connect);
+        let rank = move || Rank {
+            ranking: Arc::clone(&ranking),
+            recent: RecentGroups::default(),
+        };
+        let tops = changes.process_values_with(rank, connect);
         tops.to_table(materialized)
     }
 }
@@ -200,7 +208,10 @@ struct Ranking<K, V, I> {
     rank: RankOf<V, I>,
 }
 
-struct Rank<K, V, I>(Arc<Ranking<K, V, I>>);
+struct Rank<K, V, I> {
+    ranking: Arc<Ranking<K, V, I>>,
+    recent: RecentGroups,
+}
 
 /// Maps scores to numbers whose big-endian bytes are in descending order of the scores, and back.
 fn invert(score: i64) -> i64 {
@@ -215,14 +226,19 @@ impl<K: Clone + 'static, V: Clone + 'static, I: 'static> FixedKeyProcessor<K, Ch
         cx: &mut FixedKeyContext<'_, K, Option<Top<V>>>,
         record: FixedKeyRecord<'_, K, Change<V>>,
     ) -> Result<(), BoxError> {
-        let (ranking, change) = (&*self.0, record.value());
+        let (ranking, change) = (&*self.ranking, record.value());
         let ranks = cx.key_value_store::<(K, (i64, I)), Copies<V>>(&ranking.store)?;
         // Both ranks come first, so that a panic in the user's function leaves the store unchanged.
         let steps = [(&change.old, -1), (&change.new, 1)].map(|(value, step)| {
             let value = value.as_ref()?;
             Some(((ranking.rank)(value), value, step))
         });
-        let mut highest_changed = i64::MIN;
+        let topic = operator::topics(cx).internal(&format!("{}-changelog", ranking.store));
+        let mut prefix = Vec::new();
+        if !ranking.keys.prefix(&topic, record.key(), &mut prefix)? {
+            return Ok(());
+        }
+        let (mut leaders, mut highest_changed) = (self.recent.take(&prefix), i64::MIN);
         for ((score, id), value, step) in steps.into_iter().flatten() {
             let key = (record.key().clone(), (invert(score), id));
             let before = ranks.get(cx, &key)?.map_or(0, |row| row.value.number);
@@ -233,25 +249,52 @@ impl<K: Clone + 'static, V: Clone + 'static, I: 'static> FixedKeyProcessor<K, Ch
                 (number > 0).then_some(Part { number, of }),
                 record.as_record(),
             )?;
+            leaders.note(ranking.leader(&topic, &key, number)?);
             highest_changed = highest_changed.max(score);
         }
-        let (topic, mut prefix) = (
-            operator::topics(cx).internal(&format!("{}-changelog", ranking.store)),
-            Vec::new(),
-        );
-        ranking.keys.prefix(&topic, record.key(), &mut prefix)?;
-        let mut top = Vec::new();
-        for row in ranks.prefix_scan(cx, &prefix)? {
-            let ((_, (inverted, _)), row) = row?;
-            let copies = usize::try_from(row.value.number)?.min(ranking.n - top.len());
-            top.extend(std::iter::repeat_n(row.value.of, copies).flatten());
-            if top.len() == ranking.n {
-                if highest_changed < invert(inverted) {
-                    return Ok(());
+        let (mut scanned, topic) = (Vec::new(), &topic);
+        let values = &mut scanned;
+        let nth_score = leaders.nth_score(ranking.n, |from| {
+            // Moved in, so that the iterator can keep it.
+            let values = { values };
+            Ok(prefix_scan_from(&ranks, cx, &prefix, from)?.map(move |row| {
+                let (key, row) = row?;
+                values.push(row.value.of);
+                ranking.leader(topic, &key, row.value.number)
+            }))
+        })?;
+        if nth_score.is_some_and(|score| highest_changed < score) {
+            self.recent.put_back(prefix, leaders);
+            return Ok(());
+        }
+        let known = leaders.rows.len() - scanned.len();
+        let (mut top, mut scanned) = (Vec::new(), scanned.into_iter());
+        for (at, leader) in leaders.rows.iter().enumerate() {
+            let value = match at < known {
+                true => {
+                    let key = ranking.keys.deserialize(topic, Some(&leader.key))?;
+                    ranks.get(cx, &key)?.and_then(|row| row.value.of)
                 }
+                false => scanned.next().flatten(),
+            };
+            top.extend(std::iter::repeat_n(value, leader.copies.min(ranking.n - top.len())).flatten());
+            if top.len() == ranking.n {
                 break;
             }
         }
+        self.recent.put_back(prefix, leaders);
         Ok(cx.forward(record.with_value(&(!top.is_empty()).then_some(Top(top))))?)
+    }
+}
+
+impl<K: 'static, V, I: 'static> Ranking<K, V, I> {
+    fn leader(&self, topic: &str, key: &(K, (i64, I)), copies: u32) -> Result<Leader, BoxError> {
+        let ((_, (inverted, _)), mut bytes) = (key, Vec::new());
+        self.keys.serialize(topic, key, &mut bytes)?;
+        Ok(Leader {
+            key: bytes,
+            score: invert(*inverted),
+            copies: usize::try_from(copies)?,
+        })
     }
 }

@@ -40,6 +40,32 @@ proptest! {
 }
 
 #[test]
+fn a_large_group_is_ranked_while_its_highest_rows_are_deleted() -> Result<(), BoxError> {
+    let builder = StreamsBuilder::new();
+    let grouped = builder
+        .table::<String, i64>("in")
+        .group_by(|_, score| ("all".to_owned(), *score));
+    grouped.top_n(3, |score| (*score, ()), "top").to_stream().to("out");
+    let mut driver = TopologyTestDriver::new(&builder.build()?, DriverOptions::default())?;
+    let input = TestInput::<String, Option<i64>>::of("in");
+    let output = TestOutput::<String, Option<Top<i64>>>::of("out");
+    // More rows than the operator remembers, each with a copy.
+    for row in 0..300 {
+        input.pipe(&mut driver, row.to_string(), Some(row / 2), 0)?;
+    }
+    for row in (0..300).rev() {
+        if row == 100 {
+            driver.restart()?;
+        }
+        input.pipe(&mut driver, row.to_string(), None, 0)?;
+        let expected = Vec::from_iter((0..row).rev().take(3).map(|row| row / 2));
+        let found = output.read_values_to_list(&mut driver)?.pop();
+        assert_eq!(found, Some((row > 0).then_some(Top(expected))));
+    }
+    Ok(())
+}
+
+#[test]
 fn a_window_keeps_its_top_values_and_the_earlier_of_equal_ones() {
     run(|b| {
         let windows = b
