@@ -4,7 +4,7 @@ use std::fmt;
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use streams_core::text::Printable;
+use streams_core::text::{Abridged, Printable};
 use streams_dsl::BoxError;
 
 /// The reason for a non-zero exit code. An application that stops gracefully or finishes its input exits with 0.
@@ -63,11 +63,11 @@ impl AppError {
             true => serde_json::json!({
                 "timestamp": jiff::Timestamp::now().to_string(),
                 "level": "ERROR",
-                "message": self.message,
+                "message": Abridged(self).to_string(),
                 "exit_code": self.exit as u8,
             })
             .to_string(),
-            false => format!("error: {self}"),
+            false => format!("error: {}", Abridged(self)),
         };
         let _ = writeln!(std::io::stderr(), "{line}");
     }

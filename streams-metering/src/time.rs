@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+use streams_core::text::parse_time;
 
 use crate::Error;
 use crate::error::{ensure, quoted};
@@ -21,7 +22,7 @@ impl Time {
 
     /// Parses RFC 3339, and also returns the nanoseconds below a millisecond.
     pub(crate) fn parse_exactly(text: &str) -> Result<(Time, u32), Error> {
-        let time = text.trim().parse::<Timestamp>().map_err(|_| {
+        let time = parse_time(text.trim()).ok_or_else(|| {
             let text = quoted(text);
             Error(format!(
                 "{text} is not an RFC 3339 time; write it with an offset, like 2026-01-31T12:00:00Z"
@@ -103,5 +104,17 @@ impl<'de> Deserialize<'de> for Time {
             true => String::deserialize(deserializer)?.parse().map_err(de::Error::custom),
             false => i64::deserialize(deserializer).map(Time),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn digits_below_a_nanosecond_are_cut_and_an_offset_is_below_a_day() {
+        let time = Time::parse_exactly("1970-01-01T00:00:01.123456789012Z");
+        assert_eq!(time.ok(), Some((Time(1_123), 456_789)));
+        assert!("2026-01-31T12:00:00+25:00".parse::<Time>().is_err());
     }
 }

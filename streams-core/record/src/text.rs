@@ -1,5 +1,6 @@
-//! Decodes text files, and escapes untrusted text for terminals and logs.
+//! Decodes text files and times, and escapes untrusted text for terminals and logs.
 
+use std::borrow::Cow;
 use std::fmt::{self, Display, Write};
 use std::io::{self, BufRead as _, BufReader, Read};
 
@@ -91,6 +92,53 @@ impl<T: Display> Display for Printable<T> {
     }
 }
 
+/// The most bytes of an error or a panic in a log line, before escaping.
+const MAX_LOGGED_BYTES: usize = 8_192;
+
+/// Displays a value as [`Printable`] does, but omits the middle of a long one. An error can quote a whole record, and its end
+/// often has the remedy.
+pub struct Abridged<T>(pub T);
+
+impl<T: Display> Display for Abridged<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = self.0.to_string();
+        if text.len() <= MAX_LOGGED_BYTES {
+            return Printable(text).fmt(f);
+        }
+        let (head, rest) = text.split_at(text.floor_char_boundary(MAX_LOGGED_BYTES / 2));
+        let (omitted, tail) = rest.split_at(rest.ceil_char_boundary(rest.len() - MAX_LOGGED_BYTES / 2));
+        let (head, omitted, tail) = (Printable(head), omitted.len(), Printable(tail));
+        write!(f, "{head} [{omitted} bytes omitted] {tail}")
+    }
+}
+
+/// Parses a time with an offset, as in RFC 3339. Digits below a nanosecond are cut off.
+#[must_use]
+pub fn parse_time(text: &str) -> Option<jiff::Timestamp> {
+    let time = text.parse().or_else(|_| with_nanoseconds(text).parse()).ok()?;
+    if text.ends_with('Z') {
+        return Some(time);
+    }
+    // jiff accepts offsets of up to 25 hours. The signs of a date come before its time.
+    let (_, after_date) = text.split('[').next()?.split_once(['T', 't', ' '])?;
+    let hours = after_date
+        .split_once(['+', '-'])
+        .and_then(|(_, offset)| offset.get(..2));
+    hours.is_none_or(|hours| hours < "24").then_some(time)
+}
+
+/// Cuts the fraction of a time's seconds to the nine digits that jiff accepts.
+pub(crate) fn with_nanoseconds(text: &str) -> Cow<'_, str> {
+    let Some((whole, rest)) = text.split_once('.') else {
+        return text.into();
+    };
+    let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
+    match rest.get(..9).filter(|_| rest.len() - after.len() > 9) {
+        Some(fraction) => format!("{whole}.{fraction}{after}").into(),
+        None => text.into(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -111,6 +159,32 @@ mod tests {
             ] {
                 assert_eq!(read_text(file.as_slice()).unwrap(), text);
             }
+        }
+    }
+
+    #[test]
+    fn a_long_text_keeps_its_start_and_its_end() {
+        assert_eq!(Abridged("a\nb").to_string(), r"a\nb");
+        let shown = Abridged(format!("start {} end", "€".repeat(300_000))).to_string();
+        assert!(shown.starts_with("start €") && shown.ends_with("€ end") && shown.contains(" bytes omitted] "));
+        assert!(shown.len() < MAX_LOGGED_BYTES + 30, "{}", shown.len());
+    }
+
+    #[test]
+    fn a_time_has_any_precision_and_an_offset_below_a_day() {
+        let nanoseconds = |text| parse_time(text).map(jiff::Timestamp::as_nanosecond);
+        assert_eq!(nanoseconds("1970-01-01T00:00:00.123456789987Z"), Some(123_456_789));
+        assert_eq!(nanoseconds("1970-01-01 23:59:00.000000001999+23:59"), Some(1));
+        assert_eq!(nanoseconds("1969-12-31t14:00:00-10:00[Etc/GMT+10]"), Some(0));
+        for offset in [
+            "+25:00",
+            "-24:00",
+            "+2400",
+            ".1234567890123+25:00",
+            ".1234567890x+01:00",
+            "",
+        ] {
+            assert_eq!(parse_time(&format!("2026-01-05T10:00:00{offset}")), None, "{offset}");
         }
     }
 

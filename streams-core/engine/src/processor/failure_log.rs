@@ -4,7 +4,7 @@ use std::error::Error as StdError;
 use std::fmt;
 
 use super::{Decision, ErrorContext};
-use crate::text::Printable;
+use crate::text::Abridged;
 use crate::trace::TraceContext;
 
 /// Of a key, a value or a header.
@@ -15,11 +15,13 @@ pub(super) fn log(context: &ErrorContext, what: &str, error: &(dyn StdError + 's
         Decision::Resume => "skipped",
         Decision::Fail => "stopped",
     };
+    let [event_id, business_key] =
+        [&context.event_id, &context.business_key].map(|id| id.as_ref().map(|id| Abridged(id).to_string()));
     tracing::warn!(
         topic = &*context.topic, partition = context.partition, offset = context.offset, task_id = %context.task,
-        node = context.node.as_deref().unwrap_or_default(), event_id = context.event_id.as_deref(),
-        business_key = context.business_key.as_deref(), trace_id = TraceContext::trace_id_of(&context.headers),
-        content = content(context).map(tracing::field::display), error = %Printable(with_causes(error)), result,
+        node = context.node.as_deref().unwrap_or_default(), event_id = event_id.as_deref(),
+        business_key = business_key.as_deref(), trace_id = TraceContext::trace_id_of(&context.headers),
+        content = content(context).map(tracing::field::display), error = %Abridged(with_causes(error)), result,
         "{what} failed"
     );
 }

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use super::failures::RecentFailures;
 use crate::error::Error;
 use crate::runtime::{FailureLog, StreamThreadCore, StreamThreadExceptionResponse, ThreadFailureAction};
+use crate::text::Abridged;
 
 /// The delay before a thread is replaced whose processor could not be initialized during an outage, in milliseconds.
 const OUTAGE_BACKOFF_MS: i64 = 5_000;
@@ -59,7 +60,7 @@ impl Uncaught {
         if crate::external::take_outage().is_some() {
             let after_ms = OUTAGE_BACKOFF_MS;
             self.replacements.fetch_add(1, Ordering::Relaxed);
-            tracing::warn!(%error, after_ms, "an external system failed while a task started; replacing the stream thread");
+            tracing::warn!(error = %Abridged(&error), after_ms, "an external system failed while a task started; replacing the stream thread");
             return ThreadFailureAction::Replace { after_ms, error };
         }
         let answer = {
@@ -79,13 +80,13 @@ impl Uncaught {
         match &reaction {
             ThreadFailureAction::Replace { after_ms, error } => {
                 self.replacements.fetch_add(1, Ordering::Relaxed);
-                tracing::error!(%error, after_ms, "the stream thread failed; replacing it");
+                tracing::error!(error = %Abridged(&error), after_ms, "the stream thread failed; replacing it");
             }
             ThreadFailureAction::ShutdownClient(error) => {
-                tracing::error!(%error, ?answer, "the stream thread failed; shutting down the client");
+                tracing::error!(error = %Abridged(&error), ?answer, "the stream thread failed; shutting down the client");
             }
             ThreadFailureAction::ShutdownApplication(error) => {
-                tracing::error!(%error, "the stream thread failed; requesting a shutdown of all instances");
+                tracing::error!(error = %Abridged(&error), "the stream thread failed; requesting a shutdown of all instances");
             }
         }
         reaction

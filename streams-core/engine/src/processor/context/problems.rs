@@ -99,7 +99,7 @@ impl TaskContext {
             let measured = match reported.measure.as_ref().map(|measure| measure(self)) {
                 Some(Ok(count)) => i64::try_from(count).unwrap_or(i64::MAX),
                 Some(Err(error)) => {
-                    tracing::warn!(problem = &*reported.name, %error, "cannot measure a problem");
+                    tracing::warn!(problem = &*reported.name, error = %crate::text::Abridged(&error), "cannot measure a problem");
                     before
                 }
                 // A problem that no processor watches any more has no cases.

@@ -352,7 +352,7 @@ impl CallsAhead {
         let Some(delay_ms) = self.step.settings.calls.delay_ms(failed_before, &error) else {
             return self.settle(number, Err(error));
         };
-        tracing::debug!(node = &*self.step.node, topic_partition = %self.input, offset, error = %crate::text::Printable(&error), delay_ms, "retrying a failed call");
+        tracing::debug!(node = &*self.step.node, topic_partition = %self.input, offset, error = %crate::text::Abridged(&error), delay_ms, "retrying a failed call");
         self.places
             .insert(number, Place::RetriesAt(cx.now_ms.saturating_add(delay_ms)));
     }

@@ -15,6 +15,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::serde::primitives::{convert_error, utf8};
 use crate::serde::{DefaultSerde, Serde, SerdeError};
+use crate::text::with_nanoseconds;
 
 /// ISO 8601 text. Times have nine fractional digits, so that their bytes sort in time order.
 #[derive(Clone, Copy, Debug, Default)]
@@ -89,7 +90,8 @@ impl<T: Temporal> Serde<T> for IsoText {
 
     fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         // The parser's error would quote the data.
-        let Ok(iso) = utf8::<T>(bytes)?.parse() else {
+        let text = utf8::<T>(bytes)?;
+        let Ok(iso) = text.parse().or_else(|_| with_nanoseconds(text).parse()) else {
             return Err(convert_error::<T>(format!(
                 "expected ISO 8601 text such as {}",
                 T::Iso::EXAMPLE

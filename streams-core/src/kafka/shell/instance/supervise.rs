@@ -133,7 +133,7 @@ impl Supervisor {
                 if leaving =>
             {
                 tracing::warn!(
-                    thread, %error,
+                    thread, error = %crate::text::Abridged(&error),
                     "a stream thread failed while being removed; the remaining threads take over its tasks"
                 );
                 self.failed += 1;

@@ -88,7 +88,7 @@ pub(crate) fn start(
         });
         let result = result.unwrap_or_else(|panic| Err(bug(format!("the global thread panicked: {panic}"))));
         if let Err(error) = result {
-            tracing::error!(%error, "the global thread failed and is stopping");
+            tracing::error!(error = %crate::text::Abridged(&error), "the global thread failed and is stopping");
             // Report the error to the caller of `start` if it is still waiting.
             if let Err(unheard) = ready.send(Progress::Failed(error)) {
                 if let Progress::Failed(error) = unheard.0 {

@@ -15,7 +15,7 @@ use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 use crate::record::GroupOffset;
 use crate::runtime::StreamThreadCore;
-use crate::text::Printable;
+use crate::text::Abridged;
 
 /// The delay before the first probe. It doubles for each further probe or outage.
 const FIRST_BACKOFF: Duration = Duration::from_millis(200);
@@ -85,7 +85,7 @@ impl Outages {
     fn start_probing(&mut self, subtopology: u32, outage: Outage, clock: Clock) -> ProcessResult {
         tracing::warn!(
             subtopology,
-            reason = %Printable(&outage.reason),
+            reason = %Abridged(&outage.reason),
             "an external system failed; waiting for it, then reprocessing the uncommitted records"
         );
         let now_ms = clock.now_ms();
@@ -122,7 +122,7 @@ fn probe(mut outage: Outage, mut backoff: Duration, cancelled: &Receiver<()>, cl
         };
         if now_ms - warned_ms >= WARNING_INTERVAL_MS {
             warned_ms = now_ms;
-            tracing::warn!(waited_ms, reason = %Printable(&reason), "still waiting for an external system");
+            tracing::warn!(waited_ms, reason = %Abridged(&reason), "still waiting for an external system");
         }
         backoff = doubled(backoff);
     }
