@@ -10,6 +10,7 @@ mod output;
 mod run;
 mod sort;
 mod spool;
+mod timestamps;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -17,6 +18,7 @@ use std::rc::Rc;
 
 use streams_core::config;
 use streams_core::test_driver::{LeftOut, broker_of, left_out};
+use streams_core::text::Abridged;
 use streams_core::topology::check_config;
 use streams_dsl::{
     BoxError, DriverOptions, FailedRecord, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
@@ -106,7 +108,7 @@ impl FileReader {
             topology,
             key_field,
             time_field,
-            latest_ms,
+            timestamps: timestamps::Timestamps::until(latest_ms),
         };
         paths.iter().try_for_each(|path| match &self.0 {
             Some(read) => read(path)?.into_iter().try_for_each(|event| input.push(event)),
@@ -206,7 +208,10 @@ impl InMemory {
             |topic: &String| formats::of_input(topology, topic).is_none() && !outputs.contains_key(&**topic);
         let drained = Some(dead_letters.clone()).filter(is_unused);
         let mut letters = DeadLetters::new(drained);
-        let mut run = EventsRun::process((topology, &config, args), input, printed, &mut letters)?;
+        let array_advice = input.array_advice.take();
+        let advise = || array_advice.iter().for_each(|advice| note(advice));
+        let run = EventsRun::process((topology, &config, args), input, printed, &mut letters);
+        let mut run = run.inspect_err(|_| advise())?;
         for hook in self.after {
             hook(&mut run).map_err(AppError::failed)?;
         }
@@ -219,7 +224,10 @@ impl InMemory {
         }
         letters.print(&run);
         let dropped = left_out.dropped.max(letters.records);
-        let remedy = if (letters.has_late || letters.records == 0) && !args.sort {
+        if dropped > 0 {
+            advise();
+        }
+        let remedy = if letters.has_old && !args.sort {
             "; if the file is not in the order of event time, add --sort"
         } else {
             ""
@@ -295,7 +303,7 @@ pub(crate) fn driver(
 }
 
 fn note(text: &str) {
-    let _ = writeln!(std::io::stderr(), "{}", one_line(text));
+    let _ = writeln!(std::io::stderr(), "{}", Abridged(one_line(text)));
 }
 
 #[cfg(test)]

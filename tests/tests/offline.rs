@@ -18,6 +18,8 @@ mod costs;
 #[cfg(feature = "fuzzing")]
 #[path = "offline/decoders.rs"]
 mod decoders;
+#[path = "offline/events.rs"]
+mod events;
 #[path = "offline/files.rs"]
 mod files;
 #[path = "offline/live.rs"]

@@ -19,7 +19,8 @@ pub(super) struct DeadLetters {
     lines: Vec<Line>,
     drops: u64,
     pub(super) records: u64,
-    pub(super) has_late: bool,
+    /// Whether a record was dropped because newer ones came before it.
+    pub(super) has_old: bool,
 }
 
 struct Line {
@@ -59,6 +60,9 @@ impl DeadLetters {
         self.records += 1;
         let Some(letter) = letter else { return };
         self.drops += u64::from(letter.is_drop());
+        let details = letter.details();
+        let reason = details.as_ref().and_then(|details| details.reason);
+        self.has_old |= matches!(reason, Some(DropReason::Late | DropReason::Expired));
         if letter.is_drop() && self.drops > SHOWN_DROPS {
             return;
         }
@@ -67,8 +71,7 @@ impl DeadLetters {
             position: Some((letter.place.clone(), letter.offset)),
             message: letter.message.clone(),
         };
-        if let Some(details) = letter.details() {
-            self.has_late |= details.reason == Some(DropReason::Late);
+        if let Some(details) = details {
             if let Some(window) = details.window {
                 let text = format!("; window {} to {}", time(window.start_ms), time(window.end_ms));
                 line.message += &text.replace('"', "");

@@ -12,6 +12,7 @@ use streams_dsl::{BoxError, Headers, Topology};
 use super::files::Files;
 use super::lines::Lines;
 use super::run::LARGE_BYTES;
+use super::timestamps::Timestamps;
 use super::{Event, formats};
 
 /// A line of a file that is given without a topic.
@@ -31,8 +32,7 @@ pub(super) struct Reader<'a> {
     pub(super) topology: &'a Topology,
     pub(super) key_field: Option<&'a str>,
     pub(super) time_field: Option<&'a str>,
-    /// The latest timestamp that `max.time.ahead.ms` allows.
-    pub(super) latest_ms: i64,
+    pub(super) timestamps: Timestamps,
 }
 
 impl Reader<'_> {
@@ -59,6 +59,7 @@ impl Reader<'_> {
         }
         let unreadable = |error| format!("cannot read {name}: {error}");
         let (mut lines, mut number, mut is_empty) = (Lines::open(path).map_err(unreadable)?, 0, true);
+        let array_advice = format!("{name} is a JSON array; write one event per line, as `jq -c '.[]'` does");
         let mut bar = (lines.progress.1 > LARGE_BYTES).then(|| ProgressBar::new(&format!("reading {name}")));
         while let Some(line) = lines.next().map_err(unreadable)? {
             bar.iter_mut()
@@ -68,7 +69,19 @@ impl Reader<'_> {
             // Concatenated files have a byte order mark on later lines too.
             let event = match lines.encoding.valid_text(without_byte_order_mark(&line)) {
                 Some(line) if line.trim().is_empty() => continue,
-                Some(line) => topic.map_or_else(|| self.record(line), |topic| self.value(topic, line)),
+                Some(line) => {
+                    let event = topic.map_or_else(|| self.record(line), |topic| self.value(topic, line));
+                    input
+                        .array_advice
+                        .take_if(|advice| !is_empty && *advice == array_advice);
+                    if is_empty && self.starts_array(topic, line) {
+                        if event.is_err() || serde_json::from_str::<&RawValue>(line).is_err() {
+                            return Err(array_advice.into());
+                        }
+                        input.array_advice = Some(array_advice.clone());
+                    }
+                    event
+                }
                 None => Err(format!("{INVALID_TEXT}, or unpack the file")),
             };
             match (event, &input.on_unreadable) {
@@ -131,25 +144,19 @@ impl Reader<'_> {
         Ok(Event {
             key: key.map_err(|error| format!("invalid key: {error}"))?.flatten(),
             value: value(&value_format).map_err(|error| format!("invalid value: {error}"))?,
-            timestamp_ms: time.map(|time| self.timestamp(time)).transpose()?,
+            timestamp_ms: time.map(|time| self.timestamps.read(time)).transpose()?,
             topic,
             headers: Headers::default(),
             origin: None,
         })
     }
 
-    fn timestamp(&self, time: &RawValue) -> Result<i64, String> {
-        let text = formats::unquoted(time);
-        let parsed = text.parse::<jiff::Timestamp>().map(|time| time.as_millisecond());
-        match text.parse().ok().or(parsed.ok()) {
-            Some(ms) if ms > self.latest_ms => Err(format!(
-                "the timestamp {time} is in the future; correct it or raise max.time.ahead.ms"
-            )),
-            Some(ms @ 0..) => Ok(ms),
-            _ => Err(format!(
-                "invalid timestamp {time}; use milliseconds since 1970, or a time with an offset such as \"2026-01-31T23:30:00Z\""
-            )),
-        }
+    /// Returns whether a file's first line starts a JSON array of events.
+    fn starts_array(&self, topic: Option<&str>, line: &str) -> bool {
+        let formats = topic.and_then(|topic| formats::of_input(self.topology, topic));
+        let is_text = formats.is_some_and(|(_, value)| matches!(&*value, "string" | "bytes"));
+        let elements = line.trim_start().strip_prefix('[').map(str::trim_start);
+        !is_text && elements.is_some_and(|rest| rest.is_empty() || rest.starts_with('{'))
     }
 }
 

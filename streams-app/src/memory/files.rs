@@ -27,6 +27,8 @@ pub struct Files {
     /// Gets the origin and the error of each line that cannot be read. Without it, the first such line ends the reading.
     pub on_unreadable: Option<OnUnreadable>,
     pub(super) latest_ms: Option<i64>,
+    /// The likely cause of a failure, if a file is one line with a JSON array. Its topic may also hold arrays.
+    pub(super) array_advice: Option<String>,
 }
 
 fn event(topic: &str, (record, origin): Stored) -> Event {
