@@ -167,7 +167,8 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
         let Some(selected) = selected else { return Ok(()) };
         let null_key = self.selected.is_null(&selected);
         if null_key && !self.is_left {
-            return lose(cx, Loss::new(&self.name, DropReason::NullKey));
+            let loss = Loss::new(&self.name, DropReason::NullKey);
+            return lose(cx, loss.because("the key to look up is null"));
         }
         let is_miss = Cell::new(false);
         let join = |row: Option<&VG>| {

@@ -153,7 +153,10 @@ where
             let row = answer.and_then(Option::as_ref);
             match operator::call_user(cx, &self.name, || (self.join)(record.key, record.value, row))? {
                 Some(Some(joined)) => self.children.forward(cx, record.with_value(&joined))?,
-                Some(None) if answer.is_none() => lose(cx, Loss::new(&self.name, DropReason::NullKey))?,
+                Some(None) if answer.is_none() => {
+                    let loss = Loss::new(&self.name, DropReason::NullKey);
+                    lose(cx, loss.because("the key to look up is null"))?;
+                }
                 _ => {}
             }
             Ok(())

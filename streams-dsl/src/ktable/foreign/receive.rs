@@ -63,7 +63,10 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
                 // In a left join, a row without a foreign key gets a response but is not stored.
                 return self.children.forward(cx, record);
             }
-            return lose(cx, Loss::new(&self.name, DropReason::NullKey));
+            return lose(
+                cx,
+                Loss::new(&self.name, DropReason::NullKey).because("it has no foreign key"),
+            );
         };
         if is_probe(record.headers) {
             return self.children.forward(cx, record);

@@ -145,8 +145,10 @@ impl<K: 'static, V: 'static, KO: 'static> Downstream<K, Change<V>> for Sender<K,
             .flatten()
             .any(|(_, instruction)| *instruction != Instruction::DeleteKeyAndPropagate);
         if !self.left_join && change.new.is_some() && !subscribes {
-            // The new row has no foreign key, so it has no result.
-            lose(cx, Loss::new(&self.name, DropReason::NullKey))?;
+            lose(
+                cx,
+                Loss::new(&self.name, DropReason::NullKey).because("it has no foreign key"),
+            )?;
         }
         self.subscriber.recent.sent(&primary_key, hash, change.old.is_none());
         let may_delete = !self.left_join || hash.is_none();

@@ -423,6 +423,31 @@ fn guide_lists_every_drop_site_and_reason() {
 }
 
 #[test]
+fn a_record_without_a_foreign_key_is_not_said_to_lack_its_key() {
+    let builder = StreamsBuilder::new();
+    let (rows, other) = (
+        builder.table::<String, String>("in"),
+        builder.table::<String, String>("other"),
+    );
+    rows.join_foreign_key(&other, |_, _| None, |_, _, _| 1_i64)
+        .to_stream()
+        .to("out");
+    let handlers = ErrorHandlers {
+        dead_letter_topic: Some("dropped".into()),
+        ..ErrorHandlers::default()
+    };
+    let options = DriverOptions {
+        handlers: Arc::new(handlers),
+        ..DriverOptions::default()
+    };
+    let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
+    driver.pipe("in", A, A, 0, &Headers::default()).unwrap();
+    let record = driver.read_record("dropped").unwrap();
+    let message = FailedRecord::of(None, None, 0, &record.headers).unwrap().message;
+    assert!(message.ends_with("because it has no foreign key"), "{message}");
+}
+
+#[test]
 fn every_drop_site_counts_and_logs_the_record_once() {
     for case in CASES {
         let mut counted = (0, Vec::new());
