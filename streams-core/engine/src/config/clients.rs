@@ -189,13 +189,13 @@ impl StreamsConfig {
                 add("allow.auto.create.topics", "false");
                 // The library handles a missing offset itself, because it knows what that implies.
                 add("auto.offset.reset", "error");
-                // At-least-once uses Java's default unless configured otherwise; librdkafka's default differs.
-                // Changelogs may hold aborted records from an earlier exactly-once run, and at-most-once must not read
-                // an offset whose transaction is unresolved.
-                if self.processing_guarantee != ProcessingGuarantee::AtLeastOnce || client == Client::Restore {
+                // Only at-least-once can ask for an input's aborted records. Changelogs may hold some from an earlier
+                // exactly-once run, and at-most-once must not read an offset whose transaction is unresolved.
+                let is_chosen = self.processing_guarantee == ProcessingGuarantee::AtLeastOnce
+                    && client != Client::Restore
+                    && self.given(client, "isolation.level").is_some();
+                if !is_chosen {
                     add("isolation.level", "read_committed");
-                } else if self.given(client, "isolation.level").is_none() {
-                    add("isolation.level", "read_uncommitted");
                 }
             }
             Client::Producer => {

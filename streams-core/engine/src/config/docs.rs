@@ -83,7 +83,7 @@ The library sets these properties itself. A different value is overridden with a
 |---|---|---|
 | consumers | `enable.auto.commit`, `enable.auto.offset.store`, `allow.auto.create.topics` | `false` |
 | consumers | `enable.partition.eof` | `true` |
-| consumers | `isolation.level` | `read_committed`. Under `at_least_once` you can set it for the main and global consumers, where it defaults to `read_uncommitted` as in Java |
+| consumers | `isolation.level` | `read_committed`. Under `at_least_once` you can set Java's default, `read_uncommitted`, for the main and global consumers |
 | consumers | `auto.offset.reset` | `error`. The library resets offsets itself, following the main consumer's `auto.offset.reset` |
 | consumers | `group.id` | `application.id` |
 | producers | `enable.idempotence`, `acks` | `true`, `all` |

@@ -61,14 +61,15 @@ fn main_consumer_has_the_required_properties() {
 }
 
 #[test]
-fn rule_2_7_isolation_defaults_to_javas_except_for_changelogs() {
+fn rule_2_7_aborted_input_is_read_only_on_request_and_never_from_changelogs() {
     let of = |pairs: &[(&str, &str)], client| with(pairs, client)["isolation.level"].clone();
     let alos = ("processing.guarantee", "at_least_once");
-    let given = ("consumer.isolation.level", "read_committed");
-    assert_eq!(of(&[alos], Client::Main), "read_uncommitted");
-    assert_eq!(of(&[alos], Client::Global), "read_uncommitted");
-    assert_eq!(of(&[alos, given], Client::Main), "read_committed");
-    assert_eq!(of(&[alos], Client::Restore), "read_committed");
+    let given = ("consumer.isolation.level", "read_uncommitted");
+    for client in [Client::Main, Client::Global] {
+        assert_eq!(of(&[alos], client), "read_committed");
+        assert_eq!(of(&[alos, given], client), "read_uncommitted");
+    }
+    assert_eq!(of(&[alos, given], Client::Restore), "read_committed");
     let amos = [
         ("processing.guarantee", "at_most_once"),
         ("processing.order", "arrival"),
