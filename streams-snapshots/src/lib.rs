@@ -56,7 +56,7 @@ mod stop;
 #[cfg(test)]
 mod tests;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -82,6 +82,8 @@ const WORKERS: usize = 2;
 pub struct ObjectSnapshots {
     store: Arc<dyn ObjectStore>,
     prefix: object_store::path::Path,
+    /// The directory of `prefix`, if the store is a file system.
+    directory: Option<PathBuf>,
     retain: usize,
     attempt: Duration,
     /// The *a* of the garbage collection rules.
@@ -128,6 +130,7 @@ impl ObjectSnapshots {
         Ok(ObjectSnapshots {
             store,
             prefix,
+            directory: None,
             retain: RETAIN,
             attempt: ATTEMPT,
             age: ATTEMPT,
@@ -144,7 +147,10 @@ impl ObjectSnapshots {
         let folder = folder.as_ref();
         std::fs::create_dir_all(folder).map_err(|error| SnapshotError::file("create", folder, error))?;
         let store = LocalFileSystem::new_with_prefix(folder).map_err(SnapshotError::store)?;
-        Self::new(Arc::new(store), "")
+        Ok(ObjectSnapshots {
+            directory: Some(folder.to_owned()),
+            ..Self::new(Arc::new(store), "")?
+        })
     }
 
     /// Creates a snapshot store from a URL: `file:///…`, `s3://bucket/prefix` (feature `s3`), or any other scheme that
@@ -162,7 +168,10 @@ impl ObjectSnapshots {
             .filter(|(name, value)| is_store_option(name, value))
             .map(|(name, value)| (name.to_ascii_lowercase(), value));
         let (store, prefix) = object_store::parse_url_opts(&parsed, options).map_err(SnapshotError::store)?;
-        Self::new(Arc::from(store), prefix.as_ref())
+        Ok(ObjectSnapshots {
+            directory: parsed.to_file_path().ok().filter(|_| parsed.scheme() == "file"),
+            ..Self::new(Arc::from(store), prefix.as_ref())?
+        })
     }
 
     /// Sets how many snapshots to keep per task regardless of age, at least 1. Defaults to 2, so that a corrupt

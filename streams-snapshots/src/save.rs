@@ -25,12 +25,26 @@ pub(crate) fn age(now: &ObjectMeta, object: &ObjectMeta) -> Duration {
     (now.last_modified - object.last_modified).to_std().unwrap_or_default()
 }
 
+/// Creates a directory to which other users have no access, as in `state.dir`. `object_store` would let everybody read it.
+fn create_private_directory(path: &std::path::Path) -> Result<(), SnapshotError> {
+    let mut private = std::fs::DirBuilder::new();
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut private, 0o770);
+    private
+        .recursive(true)
+        .create(path)
+        .map_err(|error| SnapshotError::file("create", path, error))
+}
+
 impl ObjectSnapshots {
     pub(crate) async fn save_all(
         &self,
         snapshot: TaskSnapshot<'_>,
         transfer: Transfer<'_>,
     ) -> Result<SavedSnapshot, SnapshotError> {
+        if let Some(directory) = &self.directory {
+            create_private_directory(&directory.join(&snapshot.owner.application_id))?;
+        }
         let place = self.place(snapshot.owner);
         let id = Uuid::new_v4().simple().to_string();
         let limit = tokio::time::timeout(self.attempt, self.save_files(snapshot, &place, &id, transfer));

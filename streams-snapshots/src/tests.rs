@@ -142,6 +142,23 @@ fn snapshot_round_trips_and_uploads_each_file_once() {
 }
 
 #[test]
+#[cfg(unix)]
+fn other_users_cannot_read_snapshots_in_a_directory() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let roots = [TempDir::new().unwrap(), TempDir::new().unwrap()];
+    let stores = [
+        ObjectSnapshots::in_folder(roots[0].path()),
+        ObjectSnapshots::from_url(&format!("file://{}", roots[1].path().display()), []),
+    ];
+    for (root, snapshots) in roots.iter().zip(stores) {
+        save(&snapshots.unwrap(), FIRST, mark(1, 40)).unwrap();
+        let mode = root.path().join("billing").metadata().unwrap().permissions().mode();
+        assert_eq!(mode & 0o007, 0, "{mode:o}");
+    }
+}
+
+#[test]
 fn load_skips_snapshots_that_do_not_match_the_changelog() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
