@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use streams_core::text::Printable;
+use streams_core::text::Abridged;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
 use tokio_postgres::Client;
@@ -233,7 +233,7 @@ impl<P: Provider> Calls<P> {
                 Err(error) if tries >= self.settings.tries => return Err(CallError::Unknown { tries, last: error }),
                 Err(error) => {
                     tracing::warn!(
-                        provider = self.name, idempotency_key, tries, error = %Printable(&error),
+                        provider = self.name, idempotency_key, tries, error = %Abridged(&error),
                         "the call failed; retrying with the same idempotency key"
                     );
                     let pause = self.settings.pause.saturating_mul(1 << (tries - 1).min(16));
