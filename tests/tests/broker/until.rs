@@ -277,7 +277,13 @@ fn reused_run_id_reads_the_requested_range_or_fails() {
             .to_stream()
             .to(names.of("out"));
     });
-    feed(&app, 10);
+    // Unlike in `feed`, each key is in one partition, as `group_by_key` needs.
+    let record = |at: i32| {
+        NewRecord::new(at.to_string(), "a")
+            .partition(at % 2)
+            .at(1_000 + i64::from(at))
+    };
+    app.kafka().produce(app.name("in"), (0..10).map(record)).unwrap();
     let run = |from_ms, until_ms| {
         let state = tempfile::tempdir().unwrap();
         let done = app

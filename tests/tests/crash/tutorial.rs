@@ -291,6 +291,23 @@ fn assert_inputs_are_checked(app: &ChildApp, id: &str, log: &str) {
     );
 }
 
+/// A first start needs the whole history of `accounts`. The topic has Kafka's default retention again afterwards.
+fn start_once_with_unlimited_retention(service: &ChildApp, id: &str) {
+    let mut refused = service.start().unwrap();
+    assert_eq!(refused.wait(LIMIT).unwrap(), Exit::Code(1), "{:#?}", refused.lines());
+    let log = refused.lines().join("\n");
+    assert!(log.contains("cannot start to read accounts"), "{log}");
+
+    let topics = broker().topics();
+    let keep = |ms| topics.replace_configs("accounts", &[("retention.ms", ms)]).unwrap();
+    keep("-1");
+    let mut first = service.start().unwrap();
+    let has_committed = || Ok(!topics.committed_offsets(id, "accounts")?.is_empty());
+    wait_until("the first commit", LIMIT, has_committed).unwrap();
+    assert!(first.terminate(LIMIT).unwrap().is_success(), "{:#?}", first.lines());
+    keep("604800000");
+}
+
 /// The only test on the shared broker that uses the program's fixed topic names.
 #[test]
 fn sigterm_stops_the_service_gracefully() {
@@ -305,12 +322,16 @@ fn sigterm_stops_the_service_gracefully() {
     let app = ChildApp::new(PROGRAM).args(target).current_dir(folder.path());
     let service = app.clone().args(["--http=127.0.0.1:0", "--log-format=json"]);
     let service = service.env("STREAMS_ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME", &dead_letters);
-    let mut running = service.env("STREAMS_STREAMS_HEARTBEAT_MAX_MS", "300").start().unwrap();
+    let service = service.env("STREAMS_STREAMS_HEARTBEAT_MAX_MS", "300");
+    start_once_with_unlimited_retention(&service, &id);
+    let mut running = service.start().unwrap();
     let json = |line: &str| serde_json::from_str::<serde_json::Value>(line).unwrap();
     let listening = running.wait_for_line(LIMIT, |line| line.contains("listening for HTTP"));
     let address = json(&listening.unwrap())["address"].as_str().unwrap().to_owned();
     wait_until("readiness", LIMIT, || Ok(get(&address, "/ready").0.contains("200"))).unwrap();
-    assert!(get(&address, "/metrics").1.contains("kafka_streams_"));
+    let is_at_risk = |line: &str| line.starts_with("kafka_streams_inputs_at_risk{") && line.ends_with(" 1");
+    let has_gauge = || Ok(get(&address, "/metrics").1.lines().any(is_at_risk));
+    wait_until("the gauge of the accounts topic", LIMIT, has_gauge).unwrap();
     assert!(kafka.topics().list().unwrap().contains(&dead_letters));
 
     assert!(running.terminate(LIMIT).unwrap().is_success(), "{:#?}", running.lines());

@@ -388,8 +388,10 @@ impl Task {
 
     /// Returns whether the task has passed transaction markers or advanced its watermark since the last commit.
     pub(crate) fn has_passed_markers(&self) -> bool {
-        let names_all = self.limits.names_every_input;
-        self.queues.iter().any(|queue| queue.has_passed_markers(names_all)) || self.has_new_progress()
+        // An input whose records have yet to arrive gets its offset with them, and needs no commit of its own.
+        let must_be_named = |queue: &PartitionQueue| self.limits.names_every_input && queue.is_drained();
+        let mut queues = self.queues.iter();
+        queues.any(|queue| queue.has_passed_markers(must_be_named(queue))) || self.has_new_progress()
     }
 
     /// Returns whether a node requested a commit.

@@ -20,7 +20,7 @@ pub(super) fn changes_old_default(fact: &str, old: &Facts, new: &Facts) -> bool 
 
 /// Returns the rule for a fact about the layout, or `None` for another fact.
 pub(super) fn rule(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
-    const KEPT: Rule = (Compatible, "the stored data keeps its meaning");
+    const SAME_MEANING: Rule = (Compatible, "the stored data keeps its meaning");
     Some(match fact {
         "key.layout" | "value.layout" if changes_old_default(fact, old, new) => {
             (NeedsReset, Format::AVRO_LAYOUT_REMEDY)
@@ -35,7 +35,7 @@ pub(super) fn rule(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
             "stored values would be read as other variants; restore the order of the variants and the branches, or add a \
              version with `Versioned`",
         ),
-        "key.layout" | "value.layout" | "key.variants" | "value.variants" => KEPT,
+        "key.layout" | "value.layout" | "key.variants" | "value.variants" => SAME_MEANING,
         _ => return None,
     })
 }
