@@ -114,7 +114,9 @@ impl World<'_> {
 
     pub(super) fn reset(&self) -> Option<ResetTo> {
         let trimmed = self.harm.as_ref().map(|harm| harm.calamity) == Some(FatalFault::InputTrimmed);
-        (!trimmed).then_some(ResetTo::Earliest)
+        // An application with state must stop under the default policy too.
+        let has_state = !self.scenario.changelogs.is_empty();
+        (has_state || !trimmed).then_some(ResetTo::Earliest)
     }
 
     /// Returns whether the changelog partition was recreated.
@@ -141,6 +143,7 @@ impl World<'_> {
             }
             (FatalFault::IdentityCopied, Error::TaskMigrated { .. }) => true,
             (FatalFault::InputTrimmed, Error::Topics { message }) => message.contains("outside the log"),
+            (FatalFault::InputTrimmed, Error::TaskCorrupted { reason, .. }) => reason.contains("allow.lost.input="),
             _ => false,
         }
     }

@@ -384,9 +384,11 @@ fn every_kind_of_fault_is_injected_by_some_seed() {
         let report = entry("failing", seed).run(seed..seed + 1);
         faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
     }
-    // Few seeds tear a changelog of metering.
-    let report = topologies::in_group_of(29, entry("logged-metering", 29)).run(29..30);
-    faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
+    // Few seeds tear a changelog of metering, or of a versioned store.
+    for (name, seed) in [("logged-metering", 29), ("timed-rows", 1)] {
+        let report = topologies::in_group_of(seed, entry(name, seed)).run(seed..seed + 1);
+        faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
+    }
     let disruptions = Disruption::ALL.iter().map(|disruption| disruption.name());
     let others = [
         "abort marker lost",
