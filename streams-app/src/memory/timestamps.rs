@@ -70,7 +70,7 @@ impl Timestamps {
     fn are_seconds(&self, number: i64) -> bool {
         let signs = [
             (RECENT_SECONDS..=self.latest_ms / 1_000).contains(&number),
-            // Milliseconds that somebody has written are a whole second, or next to one.
+            // Hand-written milliseconds are a whole second, or next to one.
             (number + 1) % 1_000 > 2,
             !self.counts_from_zero.get(),
         ];

@@ -108,6 +108,7 @@ A transactional producer's `message.timeout.ms` is capped at the transaction tim
 `auto.offset.reset` accepts `earliest`, `latest`, `none`, or `by_duration:` followed by an ISO 8601 duration, such as
 `by_duration:P7D` (KIP-1106). `by_duration` starts at the first record that is no older than the duration by the wall
 clock, or at the log end offset if all records are older. A source can override the setting with `Consumed::reset`.
+It does not apply to unread records that were deleted, if the application has state: see `allow.lost.input`.
 For `latest` and `by_duration`, the start offset is looked up once and committed immediately, so a restart does not skip
 records that arrived in between.
 ";

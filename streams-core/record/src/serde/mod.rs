@@ -157,6 +157,8 @@ pub trait Serde<T>: Send + Sync + 'static {
 
     /// Returns the paths of the fields that are stored by name, such as `lines.amount`. A lockfile uses them to find a renamed
     /// field, whose stored values would be lost. The default is none.
+    ///
+    /// An Avro serde lists its layout and the branches of its variants here. A serde that wraps another must pass its entries on.
     fn field_names(&self) -> Vec<String> {
         Vec::new()
     }
