@@ -48,6 +48,8 @@ fn output(file: &str, flags: &str, variables: &[&str]) -> Vec<String> {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("usage.json"), file).unwrap();
     let mut child = ChildApp::this_test(CHILD).unwrap().current_dir(directory.path());
+    // A backtrace would add to the length of a JSON line, which a test limits.
+    child = child.env("RUST_BACKTRACE", "0");
     for name in variables {
         child = child.env(name, "1");
     }
