@@ -38,10 +38,10 @@ pub fn inputs_of_state(topology: &Topology) -> BTreeSet<&str> {
 /// Returns the input topics whose records reach a store.
 #[must_use]
 pub fn inputs_feeding_stores(plan: &TopologyPlan) -> BTreeSet<&str> {
-    let feeding = plan.feeding(|sub| !sub.stores.is_empty());
+    let reaching = plan.reaching_stores();
     let mut inputs = BTreeSet::new();
     for sub in &plan.subtopologies {
-        if !sub.stores.is_empty() || feeding.contains(&sub.id) {
+        if reaching.contains(&sub.id) {
             inputs.extend(sub.external_sources().map(|topic| &**topic));
         }
     }

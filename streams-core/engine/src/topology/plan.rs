@@ -129,6 +129,24 @@ impl TopologyPlan {
         feeding
     }
 
+    /// Returns whether any task has a store.
+    pub(crate) fn has_stores(&self) -> bool {
+        self.subtopologies.iter().any(|sub| !sub.stores.is_empty())
+    }
+
+    /// Returns the sub-topologies whose records reach a store, their own or another's.
+    pub(crate) fn reaching_stores(&self) -> BTreeSet<u32> {
+        let has_stores = |sub: &SubtopologyPlan| !sub.stores.is_empty();
+        let mut reaching = self.feeding(has_stores);
+        reaching.extend(
+            self.subtopologies
+                .iter()
+                .filter(|sub| has_stores(sub))
+                .map(|sub| sub.id),
+        );
+        reaching
+    }
+
     /// Returns the repartition topics and changelogs that the application needs, each once.
     #[must_use]
     pub fn internal_topics(&self) -> Vec<&InternalTopic> {

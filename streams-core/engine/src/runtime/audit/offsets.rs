@@ -12,13 +12,9 @@ use crate::{TaskId, TopicPartition};
 const LISTED: usize = 20;
 
 impl Audit<'_> {
-    pub(super) fn has_stores(&self) -> bool {
-        self.plan.subtopologies.iter().any(|sub| !sub.stores.is_empty())
-    }
-
     /// With stores the setting is not enough: the stateless tasks would replay into state that has the input already.
     pub(super) fn may_replay(&self) -> bool {
-        self.allows_replay() && !self.has_stores()
+        self.allows_replay() && !self.plan.has_stores()
     }
 
     fn feeds_stores(&self, sub: &SubtopologyPlan) -> bool {
@@ -27,7 +23,7 @@ impl Audit<'_> {
 
     /// Returns whether the records that `sub` reads reach a store.
     pub(super) fn has_state_from(&self, sub: &SubtopologyPlan) -> bool {
-        !sub.stores.is_empty() || self.feeds_stores(sub)
+        self.plan.reaching_stores().contains(&sub.id)
     }
 
     /// Returns whether any changelog was ever written. None was after a reset with Kafka's tools.
@@ -275,7 +271,7 @@ impl Audit<'_> {
             ),
         };
         let finding = Finding::new(kind, task, reason);
-        if self.has_stores() {
+        if self.plan.has_stores() {
             return finding;
         }
         finding.or_replay("To continue where auto.offset.reset specifies")

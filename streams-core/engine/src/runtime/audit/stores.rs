@@ -193,7 +193,7 @@ impl Audit<'_> {
                 self.settings.start_over(self.plan),
             );
             let finding = Finding::new(Evidence::Local, task, reason);
-            if self.has_stores() {
+            if self.plan.has_stores() {
                 return finding;
             }
             finding.or_replay("To continue without those records")

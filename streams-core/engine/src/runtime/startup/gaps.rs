@@ -36,7 +36,7 @@ impl StartUps {
 impl StreamThreadCore {
     /// Returns whether a gap in any input stops the application.
     pub(in crate::runtime) fn stops_at_gaps(&self) -> bool {
-        self.plan.subtopologies.iter().any(|sub| !sub.stores.is_empty())
+        self.plan.has_stores()
     }
 
     /// Returns the gap that has stopped the thread, if one has.

@@ -10,7 +10,7 @@ use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, ResetTo};
 use crate::runtime::slot::Slot;
 use crate::task::TaskInput;
-use crate::topology::{AutoOffsetReset, NodeKind, SubtopologyPlan, nodes_of};
+use crate::topology::{AutoOffsetReset, NodeKind, nodes_of};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -183,12 +183,10 @@ impl StreamThreadCore {
         // At-most-once processes nothing before it is committed.
         let remembers = !self.claims();
         let policies: Vec<_> = offsets.iter().map(|(at, _)| self.reset_to(&at.topic)).collect();
-        let has_state = |sub: &SubtopologyPlan| !sub.stores.is_empty();
-        let feeding_state = self.plan.feeding(has_state);
+        let reaching_stores = self.plan.reaching_stores();
         for (id, slot) in &mut self.tasks {
             let Slot::Starting { inputs, .. } = slot else { continue };
-            let stateful =
-                feeding_state.contains(&id.subtopology) || self.plan.subtopology(id.subtopology).is_some_and(has_state);
+            let stateful = reaching_stores.contains(&id.subtopology);
             for input in inputs.iter_mut().filter(|input| input.start_offset == UNRESOLVED) {
                 let mut known = offsets.iter().zip(&policies);
                 let Some(((at, offset), policy)) = known.find(|((tp, _), _)| *tp == input.topic_partition) else {
