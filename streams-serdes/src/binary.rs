@@ -37,7 +37,7 @@ fn write_checked<T: serde::Serialize, E: ToString>(
 
 /// Defines a serde without settings from its `write` and `read` functions. `read` must not consume trailing bytes.
 macro_rules! serde_of {
-    ($(#[$doc:meta])* $name:ident, $format:literal, $heap_bytes:expr, $field_names:expr, $($bounds:tt)+) => {
+    ($(#[$doc:meta])* $name:ident, $format:literal, $heap_bytes:expr, $field_names:expr, $json:expr, $($bounds:tt)+) => {
         $(#[$doc])*
         pub struct $name<T>(PhantomData<fn() -> T>);
 
@@ -87,6 +87,10 @@ macro_rules! serde_of {
                 $field_names()
             }
 
+            fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+                $json(&self.deserialize(topic, Some(bytes)).ok()?)
+            }
+
             fn format(&self) -> String {
                 $format.to_owned()
             }
@@ -106,7 +110,7 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    MessagePack, "messagepack", streams_core::serde::heap_size, streams_core::serde::field_names::<T>,
+    MessagePack, "messagepack", streams_core::serde::heap_size, streams_core::serde::field_names::<T>, round_trip::json_of,
     serde::Serialize + serde::de::DeserializeOwned
 }
 
@@ -144,7 +148,7 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Cbor, "cbor", streams_core::serde::heap_size, streams_core::serde::field_names::<T>,
+    Cbor, "cbor", streams_core::serde::heap_size, streams_core::serde::field_names::<T>, round_trip::json_of,
     serde::Serialize + serde::de::DeserializeOwned
 }
 
@@ -183,7 +187,8 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Postcard, "postcard", streams_core::serde::heap_size, Vec::new, serde::Serialize + serde::de::DeserializeOwned
+    Postcard, "postcard", streams_core::serde::heap_size, Vec::new, round_trip::json_of,
+    serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "postcard")]
@@ -238,7 +243,7 @@ serde_of! {
     /// assert_eq!(name, "ann");
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Protobuf, "protobuf", |_| None, Vec::new, prost::Message + Default
+    Protobuf, "protobuf", |_| None, Vec::new, |_| None, prost::Message + Default
 }
 
 #[cfg(feature = "protobuf")]

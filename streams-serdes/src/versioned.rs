@@ -193,6 +193,15 @@ impl<T: 'static> Serde<T> for Versioned<T> {
         self.serde.is_null(value)
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        if self.is_current(bytes) {
+            return self.serde.to_json(topic, split(bytes).1);
+        }
+        let (upcast, mut current) = (self.deserialize(topic, Some(bytes)).ok()?, Vec::new());
+        self.serde.serialize(topic, &upcast, &mut current).ok()?;
+        self.serde.to_json(topic, &current)
+    }
+
     fn format(&self) -> String {
         match self.newest {
             UNMARKED => self.serde.format(),

@@ -54,6 +54,15 @@ impl<K: 'static, I: 'static> Serde<(K, I)> for PairSerde<K, I> {
         .concat()
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        let (key, item) = split(bytes)?;
+        let (key, item) = (
+            self.0.to_json(topic, key)?,
+            streams_core::serde::nullable_json(&self.1, topic, item)?,
+        );
+        Some(format!("[{key},{item}]"))
+    }
+
     fn format(&self) -> String {
         format!("pair of {} and {}", self.0.format(), self.1.format())
     }

@@ -51,6 +51,10 @@ impl<V, S: Serde<V>> Serde<Top<V>> for TopSerde<S> {
         self.0.deserialize(topic, bytes).map(Top)
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        Serde::<Vec<V>>::to_json(&self.0, topic, bytes)
+    }
+
     fn format(&self) -> String {
         Serde::<Vec<V>>::format(&self.0)
     }

@@ -71,6 +71,12 @@ impl<K, S: Serde<K>> Serde<Zoned<K>> for ZonedSerde<S> {
         self.0.field_names()
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        let (zone, key) = split(bytes)?;
+        let (key, zone) = (self.0.to_json(topic, key)?, serde_json::Value::from(zone.name()));
+        Some(format!(r#"{{"key":{key},"zone":{zone}}}"#))
+    }
+
     fn format(&self) -> String {
         format!("{ZONED}{}", self.0.format())
     }

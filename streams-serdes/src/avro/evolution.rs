@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use streams_core::serde::round_trip::json_of;
 use streams_core::{Serde, SerdeError};
 
 use super::datum::{Datum, Value};
@@ -55,7 +56,7 @@ impl SchemaRegistry {
     /// Java counterpart: `GenericAvroDeserializer`.
     #[must_use]
     pub fn avro_as_written<T: DeserializeOwned + 'static>(&self) -> Registered<T> {
-        self.avro_reader(None)
+        self.avro_reader(None).shown_by(self.avro_reader(None))
     }
 
     fn avro_reader<T: DeserializeOwned + 'static>(&self, own: Option<Avro<T>>) -> Registered<T> {
@@ -199,6 +200,10 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConfluentDatum<T> {
         let mut with_length = Vec::new();
         wire::encode_bytes(content, &mut with_length);
         self.0.deserialize(topic, Some(&with_length))
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        json_of(&self.deserialize(topic, Some(bytes)).ok()?)
     }
 
     fn field_names(&self) -> Vec<String> {

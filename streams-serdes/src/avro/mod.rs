@@ -29,7 +29,7 @@ use std::sync::Arc;
 use apache_avro::rabin::Rabin;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use streams_core::serde::round_trip::{Encoding, with_frame_hint, write_checked};
+use streams_core::serde::round_trip::{Encoding, json_of, with_frame_hint, write_checked};
 use streams_core::{BoxError, Serde, SerdeError};
 
 use self::layout::{Choice, Described, Framing};
@@ -213,6 +213,10 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         let bytes = not_null::<T>(bytes)?;
         read(bytes, self.mapping(self.layout(topic))).map_err(|error| with_frame_hint(error, bytes))
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        json_of(&self.deserialize(topic, Some(bytes)).ok()?)
     }
 
     fn format(&self) -> String {

@@ -52,6 +52,8 @@ pub struct Registered<T> {
     ids: Arc<Cache<String, u32>>,
     read: Arc<Read<T>>,
     writing: Option<Arc<Writing<T>>>,
+    /// Reads the records as JSON, if the serde has no schema of its own.
+    shown_by: Option<SharedSerde<serde_json::Value>>,
 }
 
 type Read<T> = dyn Fn(&Frame<'_>) -> Result<Decoded<T>, SerdeError> + Send + Sync;
@@ -98,12 +100,19 @@ impl<T: 'static> Registered<T> {
             ids: Arc::default(),
             read: Arc::new(read),
             writing: None,
+            shown_by: None,
         }
     }
 
     pub(crate) fn writing(mut self, schema: Schema, indexes: Vec<u8>, serde: impl Serde<T>) -> Self {
         let serde = Arc::new(serde);
         self.writing = Some(Arc::new(Writing { schema, indexes, serde }));
+        self
+    }
+
+    #[cfg(feature = "avro")]
+    pub(crate) fn shown_by(mut self, serde: impl Serde<serde_json::Value>) -> Self {
+        self.shown_by = Some(Arc::new(serde));
         self
     }
 
@@ -162,6 +171,18 @@ impl<T: 'static> Serde<T> for Registered<T> {
         }
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        if let Some(reader) = &self.shown_by {
+            return Some(reader.deserialize(topic, Some(bytes)).ok()?.to_string());
+        }
+        // The serde of the content reads only its own schema, and registers nothing.
+        let (content, mut own) = (&self.writing.as_ref()?.serde, Vec::new());
+        content
+            .serialize(topic, &self.deserialize(topic, Some(bytes)).ok()?, &mut own)
+            .ok()?;
+        content.to_json(topic, &own)
+    }
+
     fn format(&self) -> String {
         format!("registry({})", self.format)
     }
@@ -181,6 +202,7 @@ impl<T> Clone for Registered<T> {
             ids: Arc::clone(&self.ids),
             read: Arc::clone(&self.read),
             writing: self.writing.clone(),
+            shown_by: self.shown_by.clone(),
         }
     }
 }

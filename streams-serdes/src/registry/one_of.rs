@@ -73,6 +73,17 @@ impl<E: 'static> Serde<E> for OneOf<E> {
         )))
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        for tolerance in [Likeness::Same, Likeness::Similar] {
+            for variant in &self.variants {
+                if let Decoded::Value(_) = variant.read(topic, Some(bytes), tolerance).ok()? {
+                    return variant.to_json(topic, bytes);
+                }
+            }
+        }
+        None
+    }
+
     fn format(&self) -> String {
         let formats = BTreeSet::from_iter(self.variants.iter().map(|variant| variant.format()));
         Vec::from_iter(formats).join(" or ")
@@ -88,6 +99,7 @@ trait EventType<E>: Send + Sync {
     fn read(&self, topic: &str, bytes: Option<&[u8]>, tolerance: Likeness) -> Result<Decoded<E>, SerdeError>;
     /// Returns `None` for another variant.
     fn write(&self, topic: &str, value: &E, out: &mut Vec<u8>) -> Option<Result<bool, SerdeError>>;
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String>;
     fn format(&self) -> String;
     fn field_names(&self) -> Vec<String>;
 }
@@ -108,6 +120,10 @@ impl<T: 'static, E> EventType<E> for Variant<T, E> {
 
     fn write(&self, topic: &str, value: &E, out: &mut Vec<u8>) -> Option<Result<bool, SerdeError>> {
         (self.content)(value).map(|content| self.serde.serialize(topic, content, out))
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        self.serde.to_json(topic, bytes)
     }
 
     fn format(&self) -> String {

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::dropped::released::RowBytes;
+use super::dropped::routing::hop::{Hop, Inject, inject};
 use super::dropped::serdes::bytes_by_type;
 use super::rows::RowReader;
 use super::{ReadAhead, RecordTimes, TaskContext, Upcoming};
@@ -18,7 +19,7 @@ use crate::error::{ProcessResult, TopologyError};
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::NodeMeter;
 use crate::serde::{Format, SharedSerde};
-use crate::stores::{GlobalStore, KeyValueStore, TableStore, TaskStores};
+use crate::stores::{GlobalStore, KeyValueStore, StoreSerdes, TableStore, TaskStores};
 use crate::topics::SourceTopic;
 use crate::{Record, TopicPartition};
 
@@ -47,13 +48,21 @@ pub(super) struct Child<K, V> {
     node: Rc<dyn Downstream<K, V>>,
     reached: Rc<Cell<u64>>,
     is_read: bool,
+    hop: Hop<K, V>,
 }
 
 impl<K, V> Child<K, V> {
     #[inline]
     pub(super) fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        if cx.is_routing() {
+            return self.hop.enter(cx, record, &*self.node, &self.reached);
+        }
         self.reached.set(self.reached.get().wrapping_add(1));
-        self.node.process(cx, record)
+        self.node.process(cx, record)?;
+        if cx.is_routing() {
+            self.hop.leave(cx, record);
+        }
+        Ok(())
     }
 }
 
@@ -117,8 +126,11 @@ impl<K, V> Children<K, V> {
 #[derive(Clone)]
 pub struct AnyNode {
     node: Rc<dyn Any>,
-    types: &'static str,
+    pub(super) types: &'static str,
     takes: Takes,
+    /// Its index in the topology.
+    pub(crate) number: usize,
+    pub(super) inject: Inject,
     pub(crate) reached: Rc<Cell<u64>>,
     /// See [`Children::are_read`].
     pub(crate) is_read: bool,
@@ -141,6 +153,8 @@ impl AnyNode {
             node: Rc::new(Typed(node)),
             types: std::any::type_name::<(K, V)>(),
             takes: Takes::Results,
+            number: 0,
+            inject: inject::<K, V>,
             reached: Rc::default(),
             is_read: false,
         }
@@ -172,6 +186,7 @@ impl AnyNode {
             node: Rc::clone(&typed.0),
             reached: Rc::clone(&self.reached),
             is_read: self.is_read,
+            hop: Hop::new(self.number),
         })
     }
 }
@@ -186,6 +201,11 @@ pub trait NodeFactory: Send + Sync {
 
     /// Returns the key and value formats that a sink writes, or `None` if they are unknown or this is not a sink.
     fn written(&self) -> Option<(Format, Format)> {
+        None
+    }
+
+    /// Returns a sink's serdes, or `None` if they are unknown or this is not a sink.
+    fn serdes(&self) -> Option<StoreSerdes> {
         None
     }
 
@@ -301,6 +321,11 @@ pub trait SourceFactory: Send + Sync {
 
     /// Returns the key and value formats that the source reads, or `None` if they are unknown.
     fn formats(&self) -> Option<(Format, Format)> {
+        None
+    }
+
+    /// Returns the source's serdes, or `None` if they are unknown.
+    fn serdes(&self) -> Option<StoreSerdes> {
         None
     }
 

@@ -13,6 +13,7 @@ use super::{RecordContext, TaskContext};
 use crate::Record;
 use crate::error::{ProcessResult, TopologyError};
 use crate::serde::{Format, SerdeError, SharedSerde};
+use crate::stores::StoreSerdes;
 use crate::stores::key_check::{KeyCheck, rewrite_with};
 use crate::topics::SourceTopic;
 use schema_headers::SchemaHeaders;
@@ -66,6 +67,10 @@ pub struct TypedSink<K, V> {
 impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
     fn written(&self) -> Option<(Format, Format)> {
         Some((Format::of(&*self.key), Format::of(&*self.value)))
+    }
+
+    fn serdes(&self) -> Option<StoreSerdes> {
+        Some(StoreSerdes::of(&self.key, &self.value))
     }
 
     fn has_partitioner(&self) -> bool {

@@ -14,6 +14,7 @@ use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming, 
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult, TopologyError, catch_user};
 use crate::fetch::FetchedRecord;
 use crate::serde::{Format, SerdeError, SharedSerde};
+use crate::stores::StoreSerdes;
 use crate::{Headers, Record, TopicPartition};
 
 /// The times from which a record's event time can be chosen, in milliseconds since the Unix epoch.
@@ -112,6 +113,10 @@ impl<K: 'static, V: 'static> SourceFactory for TypedSource<K, V> {
         Some((Format::of(&*self.key), Format::of(&*self.value)))
     }
 
+    fn serdes(&self) -> Option<StoreSerdes> {
+        Some(StoreSerdes::of(&self.key, &self.value))
+    }
+
     fn extracts_time(&self) -> bool {
         matches!(self.timestamps, Timestamps::Extracted(_))
     }
@@ -150,6 +155,10 @@ impl<K: 'static, V: 'static> SourceFactory for ExtractingSource<K, V> {
 
     fn formats(&self) -> Option<(Format, Format)> {
         self.source.formats()
+    }
+
+    fn serdes(&self) -> Option<StoreSerdes> {
+        self.source.serdes()
     }
 
     fn extracts_time(&self) -> bool {

@@ -1,4 +1,4 @@
-//! A store's serdes, for code that does not know its types.
+//! The serdes of a store or a topic, for code that does not know its types.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::WindowEnds;
 use crate::serde::{Format, SerdeError, SharedSerde};
 
-/// A store's type-erased serdes, as provided by its [factory](crate::stores::StoreFactory).
+/// The type-erased serdes of a store, a source or a sink, as provided by its factory.
 #[derive(Clone)]
 pub struct StoreSerdes {
     typed: Arc<dyn Erased>,
@@ -20,6 +20,8 @@ struct Typed<K, V>(SharedSerde<K>, SharedSerde<V>);
 trait Erased: Send + Sync {
     fn serdes(&self) -> [&dyn Any; 2];
     fn formats(&self) -> [Format; 2];
+    fn key_json(&self, topic: &str, key: &[u8]) -> Option<String>;
+    fn value_json(&self, topic: &str, value: &[u8]) -> Option<String>;
     fn is_current(&self, value: &[u8]) -> bool;
     fn rewritten(&self, topic: &str, value: &[u8]) -> Result<Option<Vec<u8>>, SerdeError>;
 }
@@ -31,6 +33,14 @@ impl<K: 'static, V: 'static> Erased for Typed<K, V> {
 
     fn formats(&self) -> [Format; 2] {
         [Format::of(&*self.0), Format::of(&*self.1)]
+    }
+
+    fn key_json(&self, topic: &str, key: &[u8]) -> Option<String> {
+        self.0.to_json(topic, key)
+    }
+
+    fn value_json(&self, topic: &str, value: &[u8]) -> Option<String> {
+        self.1.to_json(topic, value)
     }
 
     fn is_current(&self, value: &[u8]) -> bool {
@@ -58,6 +68,18 @@ impl StoreSerdes {
     pub fn in_windows(mut self, ends: WindowEnds) -> Self {
         self.windows = Some(ends);
         self
+    }
+
+    /// Applies [`Serde::to_json`](crate::Serde::to_json) to a key.
+    #[must_use]
+    pub fn key_json(&self, topic: &str, key: &[u8]) -> Option<String> {
+        self.typed.key_json(topic, key)
+    }
+
+    /// Applies [`Serde::to_json`](crate::Serde::to_json) to a value.
+    #[must_use]
+    pub fn value_json(&self, topic: &str, value: &[u8]) -> Option<String> {
+        self.typed.value_json(topic, value)
     }
 
     /// Applies [`Serde::is_current`](crate::Serde::is_current) to a value.
@@ -92,7 +114,8 @@ impl StoreSerdes {
     }
 
     /// Returns the formats of the keys and the values.
-    pub(crate) fn formats(&self) -> [Format; 2] {
+    #[must_use]
+    pub fn formats(&self) -> [Format; 2] {
         self.typed.formats()
     }
 }

@@ -1,7 +1,7 @@
 //! Lists (`ListSerializer`, `ListDeserializer`).
 
 use super::primitives::{convert_error, null_of};
-use super::{Serde, SerdeError};
+use super::{Serde, SerdeError, nullable_json};
 use crate::codec::{ListEncoding, decode_list, encode_list};
 
 /// A serde for lists of the inner serde's type, in Java's list format.
@@ -66,6 +66,15 @@ pub(super) fn read_list<T, C: FromIterator<T>>(
         .collect()
 }
 
+/// Converts a list to a JSON array.
+pub(super) fn list_json<T>(serde: &impl Serde<T>, topic: &str, bytes: &[u8]) -> Option<String> {
+    let mut elements = Vec::new();
+    for element in decode_list(encoding(serde.list_element_size()), bytes).ok()? {
+        elements.push(nullable_json(serde, topic, element)?);
+    }
+    Some(format!("[{}]", elements.join(",")))
+}
+
 pub(super) fn encoding(element_size: Option<usize>) -> ListEncoding {
     element_size.map_or(ListEncoding::Variable, ListEncoding::Fixed)
 }
@@ -79,6 +88,10 @@ impl<T, S: Serde<T>> Serde<Vec<T>> for List<S> {
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Vec<T>, SerdeError> {
         read_list(&self.0, topic, bytes)
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        list_json(&self.0, topic, bytes)
     }
 
     fn format(&self) -> String {

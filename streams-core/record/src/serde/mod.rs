@@ -21,7 +21,7 @@ mod windowed;
 use std::sync::Arc;
 
 pub use change::ChangeSerde;
-pub use defaults::as_json::JsonForm;
+pub use defaults::as_json::{JsonForm, nullable_json};
 pub use defaults::order::{ByteSpan, ByteSpans, KeyOrder, Rank};
 pub use field_names::{field_names, fields_inside};
 pub use format::{Format, short_type_name};
@@ -138,6 +138,14 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// times the serialized length.
     fn heap_bytes(&self, _value: &T) -> Option<usize> {
         None
+    }
+
+    /// Converts serialized bytes to JSON text, which the `streams` commands show and compare. Returns `None` if that is not
+    /// possible, and the commands then show text or hexadecimal digits.
+    ///
+    /// The default knows the [formats](Self::format) of the default serdes. Implement it for a binary format of your own.
+    fn to_json(&self, _topic: &str, bytes: &[u8]) -> Option<String> {
+        defaults::as_json::json_by_format(&self.format(), bytes)
     }
 
     /// Returns the format's name. Serdes with the same name must be able to read each other's bytes. A lockfile

@@ -65,6 +65,10 @@ impl<T, S: Serde<T>> Serde<Option<T>> for OptionSerde<S> {
         value.as_ref().map_or(Some(0), |value| self.0.heap_bytes(value))
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        self.0.to_json(topic, bytes)
+    }
+
     fn format(&self) -> String {
         self.0.format()
     }

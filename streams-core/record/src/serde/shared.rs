@@ -41,6 +41,10 @@ impl<T: 'static, S: Serde<T> + ?Sized> Serde<T> for Arc<S> {
         (**self).heap_bytes(value)
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        (**self).to_json(topic, bytes)
+    }
+
     fn format(&self) -> String {
         (**self).format()
     }

@@ -88,6 +88,14 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for TimeWindowed<S> {
         self.inner.field_names()
     }
 
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        let (key, start) = bytes.split_last_chunk()?;
+        let start_ms = i64::from_be_bytes(*start);
+        let end_ms = self.ends.map(|ends| ends.window_of_key(key, start_ms).end_ms);
+        let (key, end_ms) = (self.inner.to_json(topic, key)?, serde_json::Value::from(end_ms));
+        Some(format!(r#"{{"key":{key},"start_ms":{start_ms},"end_ms":{end_ms}}}"#))
+    }
+
     fn format(&self) -> String {
         format!("time-windowed({})", self.inner.format())
     }
@@ -137,6 +145,17 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for SessionWindowed<S> {
 
     fn field_names(&self) -> Vec<String> {
         self.0.field_names()
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        let (rest, start) = bytes.split_last_chunk()?;
+        let (key, end) = rest.split_last_chunk()?;
+        let (key, start_ms, end_ms) = (
+            self.0.to_json(topic, key)?,
+            i64::from_be_bytes(*start),
+            i64::from_be_bytes(*end),
+        );
+        Some(format!(r#"{{"key":{key},"start_ms":{start_ms},"end_ms":{end_ms}}}"#))
     }
 
     fn format(&self) -> String {

@@ -1,6 +1,7 @@
 //! The crate `streams-serdes`.
 
 mod apicurio;
+mod as_json;
 mod avro;
 mod avro_release;
 mod debezium;

@@ -47,6 +47,21 @@ impl JsonForm {
     }
 }
 
+/// Converts bytes to JSON text if their format is known, which includes Java's primitive ones.
+pub(crate) fn json_by_format(mut format: &str, bytes: &[u8]) -> Option<String> {
+    Form::parse(&mut format)
+        .filter(|_| format.is_empty())?
+        .to_json(Some(bytes))
+}
+
+/// Like [`Serde::to_json`], but converts Kafka's null to `null`.
+pub fn nullable_json<T>(serde: &(impl Serde<T> + ?Sized), topic: &str, bytes: Option<&[u8]>) -> Option<String> {
+    match bytes {
+        Some(bytes) => serde.to_json(topic, bytes),
+        None => Some("null".to_owned()),
+    }
+}
+
 #[derive(Clone, Debug)]
 enum Form {
     Text,
@@ -78,12 +93,12 @@ impl Form {
         }
         Some(match (name, inner.as_slice()) {
             ("tuple", [_, ..]) => Form::Tuple(inner),
-            ("sequence" | "set", [element]) => Form::List(Box::new(element.clone())),
+            ("list" | "sequence" | "set", [element]) => Form::List(Box::new(element.clone())),
             ("map", [Form::Text, value]) => Form::Object(Box::new(value.clone())),
             ("map", [_, _]) => Form::List(Box::new(Form::Tuple(inner))),
             ("string", []) => Form::Text,
             ("decimal", []) => Form::Decimal,
-            ("json", []) => Form::Json,
+            ("json" | "connect-json", []) => Form::Json,
             ("uuid", []) => Form::scalar::<uuid::Uuid>(),
             ("boolean", []) => Form::scalar::<bool>(),
             ("float", []) => Form::scalar::<f32>(),

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use super::as_json::json_by_format;
 use super::tuples::{Fields, combinations, heap_bytes, put_field};
 use crate::serde::format::each_inside;
-use crate::serde::list::{read_list, write_list};
+use crate::serde::list::{list_json, read_list, write_list};
 use crate::serde::primitives::convert_error;
 use crate::serde::{DefaultSerde, Format, Serde, SerdeError};
 
@@ -44,6 +45,10 @@ macro_rules! collections {
                 let capacity: fn(&$type) -> usize = $capacity;
                 let owned: Option<usize> = value.iter().map(|element| heap_bytes(&self.0, element)).sum();
                 Some(owned? + capacity(value) * size_of::<T>())
+            }
+
+            fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+                list_json(&self.0, topic, bytes)
             }
 
             fn format(&self) -> String {
@@ -89,6 +94,11 @@ impl<K: Ord, V, SK: Serde<K>, SV: Serde<V>> Serde<BTreeMap<K, V>> for Elements<F
             bytes += heap_bytes(keys, key)? + heap_bytes(values, value)?;
         }
         Some(bytes)
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        let as_object = json_by_format(&Serde::<BTreeMap<K, V>>::format(self), bytes);
+        as_object.or_else(|| list_json::<(K, V)>(&self.0, topic, bytes))
     }
 
     fn format(&self) -> String {

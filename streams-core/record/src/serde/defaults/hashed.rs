@@ -4,10 +4,11 @@
 use std::collections::{HashMap, HashSet};
 use std::hash::{BuildHasher, Hash};
 
+use super::as_json::json_by_format;
 use super::collections::Elements;
 use super::tuples::{Fields, combinations, heap_bytes, put_field};
 use crate::serde::format::each_inside;
-use crate::serde::list::{read_list, write_list};
+use crate::serde::list::{list_json, read_list, write_list};
 use crate::serde::{Bytes, DefaultSerde, Format, OptionSerde, Serde, SerdeError};
 
 /// Returns the bytes of `key`, or `None` for a null.
@@ -35,6 +36,10 @@ impl<T: Eq + Hash, H: BuildHasher + Default, S: Serde<T>> Serde<HashSet<T, H>> f
     fn heap_bytes(&self, set: &HashSet<T, H>) -> Option<usize> {
         let owned: Option<usize> = set.iter().map(|element| heap_bytes(&self.0, element)).sum();
         Some(owned? + set.capacity() * size_of::<T>())
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        list_json(&self.0, topic, bytes)
     }
 
     fn format(&self) -> String {
@@ -78,6 +83,11 @@ impl<K: Eq + Hash, V, H: BuildHasher + Default, SK: Serde<K>, SV: Serde<V>> Serd
             bytes += heap_bytes(keys, key)? + heap_bytes(values, value)?;
         }
         Some(bytes)
+    }
+
+    fn to_json(&self, topic: &str, bytes: &[u8]) -> Option<String> {
+        let as_object = json_by_format(&Serde::<HashMap<K, V, H>>::format(self), bytes);
+        as_object.or_else(|| list_json::<(K, V)>(&self.0, topic, bytes))
     }
 
     fn format(&self) -> String {

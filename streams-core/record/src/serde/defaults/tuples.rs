@@ -1,7 +1,7 @@
 //! Tuples: each field's length in four big-endian bytes (-1 for null), followed by its bytes.
 
 use crate::serde::primitives::{convert_error, null_of};
-use crate::serde::{DefaultSerde, Format, Serde, SerdeError};
+use crate::serde::{DefaultSerde, Format, Serde, SerdeError, nullable_json};
 
 /// The serde of a tuple, made of the serdes of its fields.
 #[derive(Clone, Copy, Debug, Default)]
@@ -83,6 +83,11 @@ macro_rules! tuple {
 
             fn heap_bytes(&self, value: &($($type,)*)) -> Option<usize> {
                 [$(heap_bytes(&self.0.$at, &value.$at)),*].into_iter().sum()
+            }
+
+            fn to_json(&self, topic: &str, mut bytes: &[u8]) -> Option<String> {
+                let fields = [$(nullable_json(&self.0.$at, topic, take_field::<()>(&mut bytes).ok()?)?),*];
+                bytes.is_empty().then(|| format!("[{}]", fields.join(",")))
             }
 
             fn format(&self) -> String {

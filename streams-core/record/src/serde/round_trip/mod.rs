@@ -25,6 +25,13 @@ pub use writer::Observed;
 /// The depth at which writing stops, so that a value that no format can read does not overflow the stack either.
 const MAX_WRITE_DEPTH: u16 = 160;
 
+/// Returns a value as JSON text, or `None` if JSON would lose a part of it.
+pub fn json_of<T: Serialize + ::serde::de::DeserializeOwned>(value: &T) -> Option<String> {
+    let mut json = Vec::new();
+    to_json(value, &mut json).ok()?;
+    String::from_utf8(json).ok()
+}
+
 /// The kind of format that a value is written in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encoding {
