@@ -30,6 +30,7 @@
 
 mod application;
 mod commands;
+mod decode;
 mod format;
 pub mod internal;
 mod report;

@@ -5,6 +5,7 @@ use std::io::Write as _;
 
 use serde::Serialize;
 use serde_json::{Value, json};
+use streams_core::progress_bar::ProgressBar;
 use streams_core::text::Printable;
 
 /// The output format.
@@ -37,6 +38,12 @@ impl Report {
 #[derive(Debug)]
 pub(crate) struct Failure {
     message: String,
+}
+
+impl From<Failure> for streams_dsl::BoxError {
+    fn from(failure: Failure) -> Self {
+        failure.message.into()
+    }
 }
 
 impl Failure {
@@ -84,11 +91,23 @@ impl Console {
         }
     }
 
+    /// Returns a function that shows how many of a step's items are done, on this process's standard error.
+    pub(crate) fn progress(&self, step: &str) -> impl FnMut(u64, u64) + use<> {
+        let mut bar = matches!(self, Console::Process).then(|| ProgressBar::new(step));
+        move |done, total| {
+            if let Some(bar) = &mut bar {
+                bar.set(done, total);
+            }
+        }
+    }
+
     /// Prints a result and returns the exit code.
     pub(crate) fn print_result(&mut self, answer: Result<Report, Failure>, output: Output) -> u8 {
         match (answer, output) {
             (Ok(report), _) => {
                 match output {
+                    // A command that prints JSON Lines has done so already.
+                    Output::Text if report.text.is_empty() => {}
                     Output::Text => self.out(report.text.trim_end()),
                     Output::Json => self.out(format_args!("{:#}", report.json)),
                 }

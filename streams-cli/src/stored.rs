@@ -2,12 +2,12 @@
 
 use serde_json::{Value, json};
 use streams_core::StoredRow;
-use streams_core::serde::JsonForm;
 use streams_core::topology::{LockedStore, locked_stores};
 use streams_dsl::StreamsConfig;
 use streams_dsl::lock::TopologyLock;
 
 use crate::application::{Application, lockfile};
+use crate::decode::{Column, Columns, WantedKey};
 use crate::format::Format;
 use crate::report::Failure;
 use crate::time::moment;
@@ -76,64 +76,18 @@ impl Rows {
                 }
             },
         };
-        let of = |given: Option<Format>, form: fn(&LockedStore) -> &str| {
-            given.map_or_else(|| Column::named(known.as_ref().map_or("", form)), Column::Plain)
-        };
+        // A lockfile that is given can be that of another version.
+        let topology = application.filter(|_| self.lock.is_none()).map(Application::topology);
+        let columns = known
+            .as_ref()
+            .map(|known| Columns::of_store(topology, &config.application_id, known));
+        let columns = columns.unwrap_or_default();
         Ok(Reading {
-            key: of(self.key_format, LockedStore::key_format),
-            value: of(self.value_format, |store| &store.value),
+            key: self.key_format.map_or(columns.key, Column::from),
+            value: self.value_format.map_or(columns.value, Column::from),
             has_time: !self.plain && known.as_ref().is_none_or(|store| store.has_time),
             store: known,
         })
-    }
-}
-
-/// The format of a store's keys or values.
-#[derive(Clone, Debug)]
-enum Column {
-    Plain(Format),
-    /// A binary format that is shown and entered as JSON.
-    Converted(JsonForm),
-}
-
-impl Column {
-    /// Takes a name of [`Serde::format`](streams_dsl::Serde::format).
-    fn named(format: &str) -> Self {
-        match format {
-            "string" => Column::Plain(Format::String),
-            "json" => Column::Plain(Format::Json),
-            "integer" => Column::Plain(Format::I32),
-            "long" => Column::Plain(Format::I64),
-            "double" => Column::Plain(Format::F64),
-            _ => JsonForm::of(format).map_or(Column::Plain(Format::Auto), Column::Converted),
-        }
-    }
-
-    fn show<T>(&self, bytes: Option<&[u8]>, show: fn(Format, Option<&[u8]>) -> T) -> T {
-        match self {
-            Column::Plain(format) => show(*format, bytes),
-            Column::Converted(form) => match bytes.and_then(|bytes| form.to_json(bytes)) {
-                Some(json) => show(Format::Json, Some(json.as_bytes())),
-                None => show(Format::Auto, bytes),
-            },
-        }
-    }
-
-    fn text(&self, bytes: Option<&[u8]>) -> String {
-        self.show(bytes, Format::text)
-    }
-
-    fn json(&self, bytes: Option<&[u8]>) -> Value {
-        self.show(bytes, Format::json)
-    }
-
-    fn bytes(&self, text: &str) -> Result<Vec<u8>, String> {
-        match self {
-            Column::Plain(format) => format.bytes(text),
-            Column::Converted(form) => form
-                .to_bytes(text)
-                .ok_or_else(|| format!("`{text}` is not a key of this store; write it as JSON, as its rows are shown")),
-        }
     }
 }
 
@@ -146,21 +100,6 @@ pub(crate) struct Shown {
     pub(crate) json: Value,
 }
 
-/// Decodes bytes in a format named by [`Serde::format`](streams_dsl::Serde::format). Windowed keys include the window
-/// start.
-pub(crate) fn formatted(format: &str, bytes: Option<&[u8]>) -> String {
-    let windowed = format
-        .strip_prefix("time-windowed(")
-        .and_then(|inner| inner.strip_suffix(')'));
-    match (windowed, bytes.and_then(|bytes| bytes.split_last_chunk::<8>())) {
-        (Some(inner), Some((key, start))) => {
-            let start = moment(i64::from_be_bytes(*start));
-            format!("{}@{start}", formatted(inner, Some(key)))
-        }
-        _ => Column::named(format).text(bytes),
-    }
-}
-
 impl Reading {
     /// Returns the format of this store's changelog, where a value's timestamp is the record's timestamp.
     pub(crate) fn in_changelog(mut self) -> Self {
@@ -168,9 +107,9 @@ impl Reading {
         self
     }
 
-    /// Encodes a key entered by the user.
-    pub(crate) fn key(&self, text: &str) -> Result<Vec<u8>, Failure> {
-        self.key.bytes(text).map_err(Failure::of)
+    /// Parses a key entered by the user.
+    pub(crate) fn key(&self, text: &str) -> Result<WantedKey, Failure> {
+        self.key.wanted(text).map_err(Failure::of)
     }
 
     pub(crate) fn show(&self, row: &StoredRow<'_>) -> Shown {

@@ -22,6 +22,8 @@ mod decoders;
 mod events;
 #[path = "offline/files.rs"]
 mod files;
+#[path = "offline/lineage.rs"]
+mod lineage;
 #[path = "offline/live.rs"]
 mod live;
 #[path = "offline/lost_files.rs"]

@@ -61,7 +61,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     };
     let is_wanted = |record: &ReadRecord| {
         let row = row_of(&kind, record);
-        key.as_ref().is_none_or(|key| row.key == key)
+        key.as_ref().is_none_or(|key| key.is(row.key))
     };
     let inspector = target.inspector(application)?;
     let parts = inspector.read_where(&part, is_wanted).map_err(Failure::of)?;

@@ -5,6 +5,7 @@ use streams_core::kafka::inspect::{BlockingProducer, PartitionPart, ReadFrom, Re
 use streams_core::text::Printable;
 
 use crate::application::{Application, Target};
+use crate::decode::{Column, Columns};
 use crate::format::Format;
 use crate::report::{Failure, Report};
 use crate::table::table;
@@ -43,24 +44,12 @@ pub(crate) struct Args {
     /// Maximum number of records per partition
     #[arg(long, value_name = "NUMBER", default_value_t = 100)]
     limit: usize,
-    /// Format of the keys
-    #[arg(
-        long,
-        value_enum,
-        default_value_t,
-        value_name = "FORMAT",
-        visible_alias = "key-format"
-    )]
-    key: Format,
-    /// Format of the values
-    #[arg(
-        long,
-        value_enum,
-        default_value_t,
-        value_name = "FORMAT",
-        visible_alias = "value-format"
-    )]
-    value: Format,
+    /// Format of the keys [default: the application's serde in its own binary, otherwise auto]
+    #[arg(long, value_enum, value_name = "FORMAT", visible_alias = "key-format")]
+    key: Option<Format>,
+    /// Format of the values [default: as for the keys]
+    #[arg(long, value_enum, value_name = "FORMAT", visible_alias = "value-format")]
+    value: Option<Format>,
     /// Show headers too
     #[arg(long)]
     headers: bool,
@@ -91,8 +80,16 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         uncommitted: args.isolation == Which::Both,
     };
     let parts = target.topic_inspector(application)?.read(&part).map_err(Failure::of)?;
-    let text: Vec<String> = parts.iter().map(|part| args.text(part)).collect();
-    let partitions: Vec<Value> = parts.iter().map(|part| args.json(part)).collect();
+    let known = match application {
+        Some(_) => Columns::of_topic(application, &target.config(application)?, &args.topic),
+        None => Columns::default(),
+    };
+    let columns = Columns {
+        key: args.key.map_or(known.key, Column::from),
+        value: args.value.map_or(known.value, Column::from),
+    };
+    let text: Vec<String> = parts.iter().map(|part| args.text(part, &columns)).collect();
+    let partitions: Vec<Value> = parts.iter().map(|part| args.json(part, &columns)).collect();
     Ok(Report {
         text: text.join("\n\n"),
         json: json!({ "topic": args.topic, "partitions": partitions }),
@@ -101,7 +98,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
 }
 
 impl Args {
-    fn text(&self, part: &PartitionPart) -> String {
+    fn text(&self, part: &PartitionPart, columns: &Columns) -> String {
         let ends = part.ends;
         let mut text = format!(
             "{}-{}: offsets {} to {}",
@@ -117,7 +114,7 @@ impl Args {
             return text;
         }
         let row = |record: &ReadRecord| {
-            let mut value = self.value.text(record.value.as_deref());
+            let mut value = columns.value.text(record.value.as_deref());
             if self.headers {
                 for (name, content) in &record.headers {
                     value.push_str(&format!("  {name}={}", Format::Auto.text(content.as_deref())));
@@ -127,7 +124,7 @@ impl Args {
                 record.offset.to_string(),
                 moment(record.timestamp_ms),
                 word(record.state).to_owned(),
-                self.key.text(record.key.as_deref()),
+                columns.key.text(record.key.as_deref()),
                 value,
             ]
         };
@@ -135,7 +132,7 @@ impl Args {
         format!("{text}\n{}", table(["OFFSET", "TIME", "STATE", "KEY", "VALUE"], &rows))
     }
 
-    fn json(&self, part: &PartitionPart) -> Value {
+    fn json(&self, part: &PartitionPart, columns: &Columns) -> Value {
         let record = |record: &ReadRecord| {
             let headers = record.headers.iter();
             let headers = headers.map(|(name, value)| json!([name, Format::Auto.json(value.as_deref())]));
@@ -144,8 +141,8 @@ impl Args {
                 "timestamp_ms": record.timestamp_ms,
                 "state": record.state,
                 "producer_id": record.producer_id,
-                "key": self.key.json(record.key.as_deref()),
-                "value": self.value.json(record.value.as_deref()),
+                "key": columns.key.json(record.key.as_deref()),
+                "value": columns.value.json(record.value.as_deref()),
                 "headers": headers.collect::<Vec<_>>(),
             })
         };

@@ -1,32 +1,61 @@
 //! `streams reprocess`: processes old input again while the application keeps running.
 
+mod compare;
+mod differences;
+mod outputs;
+mod spool;
+mod temporary;
+
+use std::time::Duration;
+
 use serde_json::{Map, Value, json};
+use streams_core::inspect::Lineage;
 use streams_core::kafka::inspect::Inspector;
 use streams_core::topology::{cumulative_inputs, required_history};
 use streams_dsl::savepoint::Savepoints;
-use streams_dsl::{DropReason, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, Topology};
+use streams_dsl::{
+    BoxError, DropReason, KafkaStreams, Reprocess, ReprocessPreview, ReprocessWarning, RunReport, RunUntil, State,
+    StreamsConfig, TopicPartition, Topology,
+};
 
 use crate::application::{Application, Target, own};
-use crate::report::{Console, Failure, Report};
+use crate::report::{Console, Failure, Output, Report};
 use crate::time::{moment, time_ms};
 
-/// Reprocesses old input with separate state, then exits. Dry run unless --apply is given
+/// Computes past results again, and compares them with the live ones or writes them to other topics
 ///
-/// The running application is not affected. If interrupted, run the command again to resume. Several processes, each
-/// with its own state.dir, can share the work unless the command warns against it. Exits with 1 if records were dropped
-/// as late, or if an input lacks history that the topology requires. Only available in the application's own binary.
+/// The running application is not affected, but its closures run again. Only available in the application's own binary.
+///
+/// With --compare, a temporary application reads all input that the results from --from to --until depend on, and is then
+/// deleted. Exits with 1 if a result differs, or if the comparison is incomplete.
+///
+/// Otherwise, it is a dry run unless --apply is given. If interrupted, run the command again to resume. Several processes,
+/// each with its own state.dir, can share the work unless the command warns against it. Exits with 1 if records were dropped
+/// as late, or if an input lacks history that the results depend on.
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Example, using the application's own binary:
+#[command(after_help = "Examples, using the application's own binary:
+  billing streams reprocess --compare --from 2026-12-01T00:00:00Z --until 2027-01-01T00:00:00Z
   billing streams reprocess --as billing-december --from 2026-12-01T00:00:00Z --until 2027-01-03T00:00:00Z --output-suffix -december")]
 pub(crate) struct Args {
-    /// The application.id of this run: its group, state and internal topics are named after it
-    #[arg(long = "as", value_name = "ID")]
-    id: String,
-    /// Start at this record timestamp, such as 2026-12-01T00:00:00Z, or milliseconds since 1970 [default: the oldest record]
+    /// Print how the recomputed results differ from those in the live outputs, and leave nothing behind
+    #[arg(long, conflicts_with_all = ["output_topic", "output_suffix"])]
+    compare: bool,
+    /// How --compare prints the differences
+    #[arg(long, value_enum, default_value_t, requires = "compare")]
+    format: Layout,
+    /// Maximum number of differences in the table [default: 100]
+    #[arg(long, value_name = "NUMBER", requires = "compare")]
+    limit: Option<usize>,
+    /// The application.id of this run: its group, state and internal topics are named after it. With --compare, the start of
+    /// that id [default there: the live application's]
+    #[arg(long = "as", value_name = "ID", required_unless_present = "compare")]
+    id: Option<String>,
+    /// Start at this record timestamp, such as 2026-12-01T00:00:00Z, or milliseconds since 1970. Inputs that feed a table are
+    /// read from their start. With --compare, the event time of the first results [default: the oldest record]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
     /// Start with the state and the offsets of this savepoint
-    #[arg(long, value_name = "NAME", conflicts_with = "from", requires = "location")]
+    #[arg(long, value_name = "NAME", requires = "location")]
     savepoint: Option<String>,
     /// Where the savepoints are: a directory, or a URL such as s3://bucket/prefix
     #[arg(long, value_name = "PLACE", env = "SAVEPOINT_LOCATION", hide_env_values = true)]
@@ -34,7 +63,7 @@ pub(crate) struct Args {
     /// Run although an input lacks records that the results depend on
     #[arg(long)]
     accept_missing_history: bool,
-    /// Stop before this record timestamp [default: the current log end]
+    /// Stop before this record timestamp. With --compare, the event time at which the results end [default: the current log end]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     until: Option<i64>,
     /// Write to topic NEW instead of OLD; may be repeated
@@ -43,9 +72,32 @@ pub(crate) struct Args {
     /// Append this suffix to the names of all other output topics and the dead-letter topic
     #[arg(long, value_name = "SUFFIX", allow_hyphen_values = true)]
     output_suffix: Option<String>,
-    /// Start reprocessing
+    /// Start reprocessing; --compare does not need it
     #[arg(long)]
     apply: bool,
+}
+
+/// How differences are printed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+enum Layout {
+    /// A table of the first ones
+    #[default]
+    Table,
+    /// All of them, one JSON object per line; the summary goes to standard error
+    Jsonl,
+}
+
+impl Args {
+    fn savepoint(&self, config: &StreamsConfig) -> Result<Option<(Savepoints, &str)>, Failure> {
+        let (Some(name), Some(location)) = (&self.savepoint, &self.location) else {
+            return Ok(None);
+        };
+        let storage = streams_snapshots::savepoint_storage(location).map_err(Failure::of)?;
+        Ok(Some((
+            Savepoints::new(storage, &config.application_id),
+            name.trim_end_matches('/'),
+        )))
+    }
 }
 
 pub(super) fn old_and_new(text: &str) -> Result<(String, String), String> {
@@ -57,33 +109,54 @@ pub(crate) fn run(
     args: &Args,
     target: &Target,
     application: Option<&Application>,
+    output: Output,
+    console: &mut Console,
+) -> Result<Report, Failure> {
+    let known = own(application, "reprocess")?;
+    if args.from.zip(args.until).is_some_and(|(from, until)| until <= from) {
+        return Err(Failure::of(
+            "the time range is empty: --from must be earlier than --until",
+        ));
+    }
+    if args.format == Layout::Jsonl && output == Output::Json {
+        return Err(Failure::of(
+            "--output json prints one document, and --format jsonl several; pass only one of them",
+        ));
+    }
+    match &args.id {
+        Some(id) if !args.compare => write(args, id, target, known, console),
+        _ => compare::run(args, target, known, console),
+    }
+}
+
+/// Previews or runs the reprocessing into other topics.
+fn write(
+    args: &Args,
+    id: &str,
+    target: &Target,
+    application: &Application,
     console: &Console,
 ) -> Result<Report, Failure> {
-    let topology = own(application, "reprocess")?.topology();
+    let (topology, config) = (application.topology(), target.config(Some(application))?);
     let mut until = args.until.map_or_else(RunUntil::now, RunUntil::time_ms);
     if let Some(from) = args.from {
-        if args.until.is_some_and(|until| until <= from) {
+        if args.savepoint.is_some() {
             return Err(Failure::of(
-                "the time range is empty: --from must be earlier than --until",
+                "--savepoint determines where the run starts; remove --from",
             ));
         }
         if let Some(topic) = required_history(topology).next() {
             return Err(Failure::of(format!(
                 "--from would skip history of `{topic}` that the results depend on; run `{}`, and select the results that \
                  you need from the output",
-                without_from(args)
+                without_from(args, id)
             )));
         }
         until = until.from_time_ms(from);
     }
-    let config = target.config(application)?;
-    let mut run = Reprocess::new(topology, &config, &args.id, until);
-    if let (Some(name), Some(location)) = (&args.savepoint, &args.location) {
-        let storage = streams_snapshots::savepoint_storage(location).map_err(Failure::of)?;
-        run = run.from_savepoint(
-            &Savepoints::new(storage, &config.application_id),
-            name.trim_end_matches('/'),
-        );
+    let mut run = Reprocess::new(topology, &config, id, until);
+    if let Some((savepoints, name)) = args.savepoint(&config)? {
+        run = run.from_savepoint(&savepoints, name);
     }
     if let Some(suffix) = &args.output_suffix {
         run = run.output_suffix(suffix);
@@ -91,13 +164,62 @@ pub(crate) fn run(
     let outputs = args.output_topic.iter();
     let run = outputs.fold(run, |run, (old, new)| run.output(old, new));
     let planned = run.preview().map_err(Failure::of)?;
-    let lost = Vec::from_iter(
-        planned
-            .warnings
-            .iter()
-            .filter(|warning| loses_history(topology, warning)),
-    );
-    if let Some(warning) = lost.first()
+    refuse_lost_history(args, topology, &planned)?;
+    if !args.apply {
+        return Ok(preview(&planned));
+    }
+    let inspector = target.inspector(Some(application))?;
+    let topology = inspector.with_matched_topics(topology).map_err(Failure::of)?;
+    let own = Inspector::new(&config.application_id(id)).map_err(Failure::of)?;
+    run.restore(super::savepoint::progress_bars(console))
+        .map_err(Failure::of)?;
+    let streams = run.start().map_err(Failure::of)?;
+    let done = wait_for(&streams, &own, &planned, console, || Ok(())).map_err(Failure::of)?;
+    let mut report = finished(done.records, &done.dropped);
+    add_outputs(&mut report, &planned, &inspector);
+    let tables = Lineage::of(&topology).table_inputs();
+    for warning in &planned.warnings {
+        let loses_rows =
+            matches!(warning, ReprocessWarning::InputGone { partition, .. } if tables.contains(&partition.topic));
+        if loses_rows || loses_history(&topology, warning) {
+            report.text += &format!("\nThe results depend on history that may be lost: {warning}.");
+            report.is_fine &= args.accept_missing_history;
+        }
+    }
+    Ok(report)
+}
+
+/// Shows how much of the input is committed until the run has ended, or until `check` fails.
+fn wait_for(
+    streams: &KafkaStreams,
+    own: &Inspector,
+    planned: &ReprocessPreview,
+    console: &Console,
+    check: impl Fn() -> Result<(), BoxError>,
+) -> Result<RunReport, BoxError> {
+    let total: i64 = planned.inputs.values().map(|part| part.end - part.begin).sum();
+    let mut progress = console.progress("reprocessing");
+    progress(0, total.unsigned_abs());
+    while !streams.wait_for(Duration::from_secs(1), State::is_final) {
+        check()?;
+        let mut done = 0;
+        for partition in own.lag().map(|lag| lag.partitions).unwrap_or_default() {
+            let part = planned
+                .inputs
+                .get(&TopicPartition::new(&*partition.topic, partition.partition));
+            if let (Some(part), Some(committed)) = (part, partition.committed) {
+                done += (committed.min(part.end) - part.begin).max(0);
+            }
+        }
+        progress(done.unsigned_abs(), total.unsigned_abs());
+    }
+    let report = streams.run_report()?;
+    progress(1, 1);
+    Ok(report)
+}
+
+fn refuse_lost_history(args: &Args, topology: &Topology, planned: &ReprocessPreview) -> Result<(), Failure> {
+    if let Some(warning) = planned.warnings.iter().find(|warning| loses_history(topology, warning))
         && !args.accept_missing_history
         && cumulative_inputs(topology).next().is_some()
     {
@@ -106,19 +228,7 @@ pub(crate) fn run(
              --savepoint NAME, or add --accept-missing-history to use only the remaining records"
         )));
     }
-    if !args.apply {
-        return Ok(preview(&planned));
-    }
-    run.restore(super::savepoint::progress_bars(console))
-        .map_err(Failure::of)?;
-    let done = run.run().map_err(Failure::of)?;
-    let mut report = finished(done.records, &done.dropped);
-    add_outputs(&mut report, &planned, &target.inspector(application)?);
-    for warning in lost {
-        report.text += &format!("\nThe results depend on history that may be lost: {warning}.");
-        report.is_fine &= args.accept_missing_history;
-    }
-    Ok(report)
+    Ok(())
 }
 
 /// Returns whether a warning is about an input whose every record the results depend on.
@@ -136,8 +246,8 @@ fn loses_history(topology: &Topology, warning: &ReprocessWarning) -> bool {
 }
 
 /// Returns the command for the same run from the oldest records.
-fn without_from(args: &Args) -> String {
-    let mut words = vec![format!("streams reprocess --as {}", args.id)];
+fn without_from(args: &Args, id: &str) -> String {
+    let mut words = vec![format!("streams reprocess --as {id}")];
     words.extend(args.until.map(|until| format!("--until {}", moment(until))));
     words.extend(
         args.output_topic

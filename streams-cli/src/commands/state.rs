@@ -65,7 +65,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
                 .filter(|task| task.stores().iter().any(|known| known.name == *store))
             {
                 task.rows(store, &mut |row| {
-                    if key.as_ref().is_some_and(|key| row.key != key) {
+                    if key.as_ref().is_some_and(|key| !key.is(row.key)) {
                         return true;
                     }
                     more = rows.len() >= args.limit;

@@ -14,6 +14,11 @@ pub trait WindowRule: fmt::Debug + Send + Sync {
         self.end_ms(start_ms)
     }
 
+    /// Returns the window that contains a time, or `None` if that depends on the key.
+    fn window_at(&self, _time_ms: i64) -> Option<Window> {
+        None
+    }
+
     /// Returns the maximum window length, in ms.
     fn longest_ms(&self) -> i64;
 }

@@ -153,6 +153,10 @@ impl WindowRule for Rules {
         self.window_of(start_ms.max(0)).end_ms
     }
 
+    fn window_at(&self, time_ms: i64) -> Option<Window> {
+        Some(self.window_of(time_ms.max(0)))
+    }
+
     fn longest_ms(&self) -> i64 {
         self.unit.longest_ms()
     }

@@ -1,5 +1,10 @@
 //! Runs the commands of the chapter "Reprocess a month" on the billing example, including a SIGKILL midway.
 
+#[path = "reprocess/corrections.rs"]
+mod corrections;
+#[path = "reprocess/service.rs"]
+mod service;
+
 use std::path::Path;
 use std::process::ExitCode;
 use std::time::Duration;

@@ -266,17 +266,21 @@ impl TopologyTestDriver {
             value: value.map(<[u8]>::to_vec),
             headers: headers.clone(),
         };
-        let topic_partition = TopicPartition::new(topic, partition);
+        self.append_to(&TopicPartition::new(topic, partition), &record)
+    }
+
+    fn append_to(&mut self, topic_partition: &TopicPartition, record: &LogRecord) -> ProcessResult {
+        let (key, value, timestamp_ms) = (record.key.as_deref(), record.value.as_deref(), record.timestamp_ms);
         let log = self
             .broker
-            .log_mut(&topic_partition)
+            .log_mut(topic_partition)
             .ok_or_else(|| bug("a partition of the topic is missing"))?;
         let offset = log.append(record.clone(), None);
         if let Some(global) = &mut self.global {
             let id = global
                 .assignments()
                 .iter()
-                .find(|a| a.topic_partition == topic_partition)
+                .find(|a| a.topic_partition == *topic_partition)
                 .map(|a| a.id);
             if let Some(id) = id {
                 let mut batch = PartitionBatch::new(id, 0);
@@ -527,6 +531,23 @@ pub fn planned_topology(driver: &TopologyTestDriver) -> &TopologyPlan {
 pub fn pass_time_to(driver: &mut TopologyTestDriver, time_ms: i64) -> ProcessResult {
     driver.passed_ms = driver.passed_ms.max(Some(time_ms));
     driver.advance_wall_clock_ms(time_ms.saturating_sub(driver.now_ms).max(0))
+}
+
+/// Like [`TopologyTestDriver::pipe`], but writes to a given partition. The record keeps its offset, by which a redriven copy
+/// finds it, unless earlier ones are still waiting.
+///
+/// # Errors
+/// Fails if the partition does not exist, or if the topology fails.
+pub fn pipe_to(driver: &mut TopologyTestDriver, at: &TopicPartition, record: &LogRecord) -> ProcessResult {
+    let committed = driver.broker.committed(at).map_or(0, |(offset, _)| *offset);
+    if let Some(log) = driver.broker.log_mut(at)
+        && committed == log.high_watermark()
+        && committed < record.offset
+    {
+        log.skip_to(record.offset);
+    }
+    driver.append_to(at, record)?;
+    driver.run_until_idle()
 }
 
 pub(super) fn make_topics(

@@ -72,6 +72,12 @@ impl Log {
         self.first = end;
     }
 
+    /// Discards all entries, and leaves a gap up to `offset`, as compaction does.
+    pub(super) fn skip_to(&mut self, offset: i64) {
+        self.entries.clear();
+        self.first = offset;
+    }
+
     /// Returns the first readable offset.
     #[must_use]
     pub fn log_start(&self) -> i64 {

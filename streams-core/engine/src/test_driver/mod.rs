@@ -21,7 +21,9 @@ pub use broker::{MemoryBroker, ProducerSession, TransactionError};
 pub use computed::read_tasks;
 pub use consumer::MemoryConsumer;
 pub use deploy::{Deploy, OnOwed, deploy};
-pub use driver::{DriverOptions, TopologyTestDriver, broker_of, core_of, join_misses, pass_time_to, planned_topology};
+pub use driver::{
+    DriverOptions, TopologyTestDriver, broker_of, core_of, join_misses, pass_time_to, pipe_to, planned_topology,
+};
 pub use end_of_input::{LeftOut, close_windows, count_unmatched, left_out};
 pub use log::Log;
 pub use restart::{compact_changelogs, restart_on_lasting_disk, restart_on_slow_disk};

@@ -29,32 +29,6 @@ pub fn dynamic_sinks(topology: &Topology) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Returns the external topics that are read only as tables.
-#[must_use]
-pub fn table_inputs(topology: &Topology) -> BTreeSet<Arc<str>> {
-    let mut tables = BTreeSet::new();
-    for source in &topology.nodes {
-        let NodeKind::Source { topics, .. } = &source.kind else {
-            continue;
-        };
-        let mut children = topology
-            .nodes
-            .iter()
-            .filter(|node| node.parents.contains(&source.name))
-            .peekable();
-        let is_table = |kind: &NodeKind| matches!(kind, NodeKind::Processor { factory } if factory.makes_table());
-        if children.peek().is_some() && children.all(|child| is_table(&child.kind)) {
-            tables.extend(
-                topics
-                    .iter()
-                    .filter(|topic| !topic.internal)
-                    .map(|topic| Arc::clone(&topic.name)),
-            );
-        }
-    }
-    tables
-}
-
 /// Returns a copy of the topology with its outputs redirected. `other` maps old topic names to new ones. The names
 /// of nodes, stores and internal topics are unchanged.
 ///

@@ -195,6 +195,12 @@ pub fn add_operator(
     topology.timings.insert(name.into(), timing);
 }
 
+/// Returns what a node has declared.
+#[must_use]
+pub fn timing_of<'t>(topology: &'t Topology, node: &NodeDefinition) -> &'t Timing {
+    topology.timing(node)
+}
+
 /// Returns the clocks that must all emit a window before `store` may forget it. See [`Timing::awaited_clocks`].
 pub fn awaited_clocks<'t>(topology: &'t Topology, store: &'t str) -> impl Iterator<Item = &'t Arc<str>> {
     let users = topology.nodes.iter();

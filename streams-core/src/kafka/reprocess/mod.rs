@@ -68,8 +68,8 @@ pub struct Reprocess {
 impl Reprocess {
     /// Creates a run named `application_id` over the range `until`, with the live application's topology and settings.
     ///
-    /// Tables and compacted inputs are always read from the beginning, because a row may be older than the records that
-    /// join with it. In log-time order, the run uses the cut-over that the live application has stored.
+    /// A start time does not apply to compacted inputs, nor to those that feed a table, an aggregate that is looked up or a
+    /// processor's store, because a row may be older than the records that use it. In log-time order, the run uses the cut-over that the live application has stored.
     #[must_use]
     pub fn new(topology: &Topology, running: &StreamsConfig, application_id: &str, until: RunUntil) -> Self {
         // This applies regardless of `auto.offset.reset`.

@@ -72,7 +72,7 @@ pub enum ReprocessWarning {
         /// The input partition.
         partition: TopicPartition,
     },
-    /// Records in the range were redriven from the dead-letter topic, so the input has them twice.
+    /// A release before 0.2.0 has redriven records in the range from the dead-letter topic, so the input has them twice.
     #[non_exhaustive]
     InputRedriven {
         /// Their partitions and offsets.
@@ -94,7 +94,7 @@ impl fmt::Display for ReprocessWarning {
             ),
             Self::InputRedriven { records } => write!(
                 f,
-                "these records were redriven, so the run can process both them and their copies: {records}"
+                "these records were redriven by a release before 0.2.0, so the run can process both them and their copies: {records}"
             ),
             Self::InputCompacted { topic } => write!(
                 f,

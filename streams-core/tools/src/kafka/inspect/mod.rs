@@ -9,6 +9,7 @@ pub(super) mod new_topics;
 mod partitioning;
 mod read;
 pub(super) mod recovery;
+mod replay;
 mod transactions;
 mod watermarks;
 
@@ -28,7 +29,6 @@ pub use crate::inspect::doctor::{Facts, Finding, Severity};
 pub use crate::inspect::{
     ApplicationSummary, Audit, AuditReport, BlockingProducer, Effect, Explainer, GroupReport, IdCount, IdField,
     InputRecord, LagReport, LogEnds, MemberReport, PartitionLag, Permission, RecordState, TransactionReport,
-    in_task_order,
 };
 pub use crate::metrics::DroppedRecords;
 pub use crate::test_driver::LogRecord;
@@ -37,6 +37,7 @@ pub use error::InspectError;
 pub use new_topics::{NewTopics, create_topics};
 pub use read::{AuditedTopics, PartitionPart, ReadFrom, ReadPart, ReadRecord};
 pub use recovery::examine_recovery;
+pub use replay::ReplayInput;
 pub use transactions::{AbortTarget, Aborted};
 pub use watermarks::InputWatermark;
 

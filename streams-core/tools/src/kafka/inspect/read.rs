@@ -300,7 +300,7 @@ impl Inspector {
         }
     }
 
-    fn starts(
+    pub(super) fn starts(
         &self,
         from: ReadFrom,
         ends: &[(TopicPartition, LogEnds)],

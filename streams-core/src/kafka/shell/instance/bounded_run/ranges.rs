@@ -7,11 +7,12 @@ use super::agree::{Ends, PAUSE_MS, REQUEST_TIMEOUT_MS, failed};
 use super::{Place, RunUntil};
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
+use crate::inspect::Lineage;
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::errors::ClientError;
 use crate::kafka::reprocess::{configs_of, is_compacted};
 use crate::runtime::EndingInputs;
-use crate::topology::{Topology, required_history, table_inputs};
+use crate::topology::{Topology, required_history};
 use streams_core_client::at_time::offsets_at;
 use streams_core_client::deadline::Deadline;
 
@@ -104,7 +105,7 @@ pub(crate) fn ranges(
     let mut begins = until.begin.as_ref().map(|begin| place(begin, &oldest)).transpose()?;
     if let (Some(begins), Some(Place::TimeMs(_))) = (&mut begins, &until.begin) {
         // A table's row may be older than the records that join with it.
-        let tables = table_inputs(topology);
+        let tables = Lineage::of(topology).table_inputs();
         for (topic, configs) in configs_of(admin, inputs.given.iter().map(|topic| &**topic))? {
             if tables.contains(&*topic) || configs.is_some_and(|configs| is_compacted(&configs)) {
                 let whole = oldest.iter().filter(|(partition, _)| *partition.topic == *topic);

@@ -1,0 +1,322 @@
+//! `streams reprocess --compare`: recomputes results in a temporary application, and prints how the live ones differ.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+use streams_core::kafka::inspect::Inspector;
+use streams_dsl::{BoxError, ReprocessPreview, ReprocessWarning, RunUntil, TopicPartition};
+
+use super::differences::{Counts, Difference, Selection};
+use super::outputs::{Output, Reader, Timestamps, offsets_of};
+use super::temporary::Temporary;
+use super::{Args, Layout, refuse_lost_history, wait_for};
+use crate::application::{Application, Target};
+use crate::commands::savepoint::progress_bars;
+use crate::decode::{Columns, text_of};
+use crate::report::{Console, Failure, Report};
+use crate::table::table;
+use crate::time::moment;
+
+const DEFAULT_ROWS: usize = 100;
+
+/// The findings of a comparison.
+#[derive(Default)]
+struct Findings {
+    /// The first differences, each with its topic.
+    listed: Vec<(String, Difference)>,
+    counts: Vec<(String, Counts)>,
+    warnings: Vec<String>,
+    /// Whether a result may be wrong without being listed, or be listed without being wrong.
+    is_incomplete: bool,
+}
+
+pub(super) fn run(
+    args: &Args,
+    target: &Target,
+    application: &Application,
+    console: &mut Console,
+) -> Result<Report, Failure> {
+    let (config, inspector) = (target.config(Some(application))?, target.inspector(Some(application))?);
+    let prefix = args.id.as_deref().unwrap_or(&config.application_id);
+    let mut temporary = Temporary::new(prefix, &config, application.topology()).map_err(Failure::of)?;
+    let found = compare(args, target, application, &inspector, &mut temporary, console);
+    let removed = temporary.remove();
+    let mut found = found.map_err(|error| match &removed {
+        Ok(()) => Failure::of(format!("{error}\nThe temporary application was deleted.")),
+        Err(left) => Failure::of(format!("{error}\n{left}")),
+    })?;
+    found.is_incomplete |= removed.is_err();
+    found.warnings.extend(removed.err());
+    Ok(found.report(args, console))
+}
+
+fn compare(
+    args: &Args,
+    target: &Target,
+    application: &Application,
+    inspector: &Inspector,
+    temporary: &mut Temporary,
+    console: &mut Console,
+) -> Result<Findings, BoxError> {
+    let config = target.config(Some(application))?;
+    let outputs = Output::all(application, &config);
+    if outputs.is_empty() {
+        return Err("the topology writes to no output topic, so there is nothing to compare".into());
+    }
+    // These are listed before the ends of the inputs, so all of their records result from input that is recomputed.
+    let mut before = BTreeMap::new();
+    for topic in temporary.outputs.keys() {
+        before.insert(topic.clone(), offsets_of(inspector, topic)?);
+    }
+    // The run reads to the end, because only later input closes a window and brings its late records.
+    let (mut until, savepoint, mut saved_ms) = (RunUntil::now(), args.savepoint(&config)?, None);
+    if savepoint.is_none() {
+        let topology = inspector.with_matched_topics(application.topology())?;
+        let inputs = inspector.replay_inputs(&topology, args.from)?.into_iter();
+        until = until.from_offsets(inputs.filter(|input| !input.is_global).flat_map(|input| input.begins));
+    }
+    let mut run = temporary.reprocess(until);
+    if let Some((savepoints, name)) = &savepoint {
+        run = run.from_savepoint(savepoints, name);
+        saved_ms = savepoints
+            .list()?
+            .iter()
+            .find(|info| info.name == *name)
+            .map(|info| info.time_ms);
+    }
+    let planned = run.preview()?;
+    refuse_lost_history(args, application.topology(), &planned)?;
+    let mut found = Findings::default();
+    found.add_warnings(args, &planned);
+    let offsets: i64 = planned.inputs.values().map(|part| part.end - part.begin).sum();
+    console.err(format_args!(
+        "Recomputing {offsets} offsets as the temporary application {}.",
+        temporary.id
+    ));
+    temporary.create_outputs()?;
+    run.restore(progress_bars(console))?;
+    temporary.check_signals()?;
+    temporary.start(&run)?;
+    let own = Inspector::new(&temporary.own_config())?;
+    let done = wait_for(temporary.streams()?, &own, &planned, console, || {
+        temporary.check_signals()
+    })?;
+    for (reason, records) in &done.dropped {
+        found
+            .warnings
+            .push(format!("The run dropped records as {reason}: {records}."));
+    }
+    found.warnings.extend(unprocessed(inspector, &done.ends));
+
+    let reader = Reader {
+        application,
+        config: &config,
+        inspector,
+        temporary,
+        before: &before,
+    };
+    for output in &outputs {
+        let selection = Selection {
+            kind: output.results.kind,
+            times: args.from.or(saved_ms).unwrap_or(i64::MIN)..args.until.unwrap_or(i64::MAX),
+            saved_ms,
+        };
+        found.add_output(args, &reader, output, &selection, console)?;
+    }
+    Ok(found)
+}
+
+/// Describes the recomputed input that the live application has not processed.
+fn unprocessed(inspector: &Inspector, ends: &BTreeMap<TopicPartition, i64>) -> Option<String> {
+    let partitions = match inspector.lag() {
+        Ok(lag) => lag.partitions,
+        Err(error) => return Some(format!("The live application's progress is unknown: {error}.")),
+    };
+    let mut left = 0;
+    for partition in partitions {
+        if let Some(end) = ends.get(&TopicPartition::new(&*partition.topic, partition.partition)) {
+            left += (end - partition.committed.unwrap_or(partition.ends.start)).max(0);
+        }
+    }
+    (left > 0).then(|| {
+        format!("The live application has yet to process {left} of the offsets, so it can lack their results.")
+    })
+}
+
+impl Findings {
+    fn add_warnings(&mut self, args: &Args, planned: &ReprocessPreview) {
+        for warning in &planned.warnings {
+            let is_lost = matches!(
+                warning,
+                ReprocessWarning::InputGone { .. } | ReprocessWarning::InputReplaced { .. }
+            );
+            self.is_incomplete |= is_lost && !args.accept_missing_history;
+            if *warning != ReprocessWarning::OneProcess {
+                self.warnings.push(format!("Warning: {warning}."));
+            }
+        }
+    }
+
+    fn add_output(
+        &mut self,
+        args: &Args,
+        reader: &Reader<'_>,
+        output: &Output,
+        selection: &Selection,
+        console: &mut Console,
+    ) -> Result<(), BoxError> {
+        let topic = &output.topic;
+        let settings = reader.temporary.settings_of(topic)?.unwrap_or_default();
+        let setting = |name: &str| {
+            settings
+                .get(name)
+                .and_then(|it| it.value.as_deref())
+                .unwrap_or_default()
+        };
+        let timestamps = match setting("message.timestamp.type") {
+            "LogAppendTime" => Timestamps::LogTime,
+            _ => Timestamps::EventTime,
+        };
+        let has_windows = Columns::of_topic(Some(reader.application), reader.config, topic)
+            .key
+            .is_windowed();
+        if timestamps == Timestamps::LogTime && !has_windows && selection.times != (i64::MIN..i64::MAX) {
+            self.is_incomplete = true;
+            self.warnings.push(format!(
+                "{topic} was not compared: it has LogAppendTime, so its records have no event time. Compare without --from and --until."
+            ));
+            return Ok(());
+        }
+        let spool = output.read(
+            reader,
+            selection,
+            timestamps,
+            console.progress(&format!("comparing {topic}")),
+        )?;
+        let mut counts = Counts::default();
+        for slots in spool.parts() {
+            reader.temporary.check_signals()?;
+            for difference in slots?.compare(selection, &mut counts) {
+                if args.format == Layout::Jsonl {
+                    console.out(json_of(topic, &difference));
+                } else if self.listed.len() < args.limit.unwrap_or(DEFAULT_ROWS) {
+                    self.listed.push((topic.clone(), difference));
+                }
+            }
+        }
+        let is_cut = reader
+            .before
+            .get(topic)
+            .is_some_and(|all| all.values().any(|offsets| offsets.start > 0));
+        if counts.only_recomputed > 0 && (is_cut || setting("cleanup.policy").contains("compact")) {
+            self.warnings.push(format!(
+                "Retention or compaction may have removed records of {topic}, so a result that only the run has can have been written."
+            ));
+        }
+        self.counts.push((output.name(), counts));
+        Ok(())
+    }
+
+    fn report(mut self, args: &Args, console: &mut Console) -> Report {
+        let different: u64 = self.counts.iter().map(|(_, counts)| counts.different()).sum();
+        if different == 0 && self.counts.iter().all(|(_, counts)| counts.equal == 0) {
+            self.is_incomplete = true;
+            let remedy = "Check --from and --until. A window has no final result until later input has closed it";
+            self.warnings.push(format!("No results were compared. {remedy}."));
+        }
+        let mut lines = Vec::new();
+        let unlisted = different - self.listed.len() as u64;
+        if unlisted > 0 && args.format == Layout::Table {
+            lines.push(format!(
+                "… and {unlisted} more; raise --limit, or list all with --format jsonl"
+            ));
+        }
+        for (name, counts) in &self.counts {
+            let Counts {
+                equal,
+                changed,
+                only_live,
+                only_recomputed,
+                unsettled,
+            } = counts;
+            lines.push(format!(
+                "{name}: {equal} equal, {changed} changed, {only_live} only live, {only_recomputed} only recomputed"
+            ));
+            if *unsettled > 0 {
+                lines.push(format!(
+                    "  {unsettled} not compared, because the application changed them during the run"
+                ));
+            }
+        }
+        lines.extend(self.warnings.iter().cloned());
+        let mut text = crate::table::lines(&lines);
+        if args.format == Layout::Jsonl {
+            console.err(std::mem::take(&mut text));
+        } else if !self.listed.is_empty() {
+            let rows = Vec::from_iter(self.listed.iter().map(|(topic, difference)| row_of(topic, difference)));
+            text = format!(
+                "{}\n{text}",
+                table(["TOPIC", "KEY", "WINDOW OR TIME", "LIVE", "RECOMPUTED"], &rows)
+            );
+        }
+        let differences = Vec::from_iter(self.listed.iter().map(|(topic, difference)| json_of(topic, difference)));
+        Report {
+            text,
+            json: json!({
+                "differences": differences,
+                "more": unlisted > 0,
+                "outputs": BTreeMap::from_iter(self.counts),
+                "warnings": self.warnings,
+                "complete": !self.is_incomplete,
+            }),
+            is_fine: different == 0 && !self.is_incomplete,
+        }
+    }
+}
+
+fn parsed(json: &str) -> Value {
+    serde_json::from_str(json).unwrap_or_else(|_| json.into())
+}
+
+fn row_of(topic: &str, difference: &Difference) -> [String; 5] {
+    let Difference {
+        slot,
+        time_ms,
+        live,
+        recomputed,
+    } = difference;
+    let cell = |json: &Option<String>| {
+        json.as_deref()
+            .map_or_else(|| "-".to_owned(), |json| text_of(&parsed(json)))
+    };
+    let time = moment(slot.window.map_or(*time_ms, |window| window.start_ms));
+    [
+        topic.to_owned(),
+        text_of(&parsed(&slot.key)),
+        time,
+        cell(live),
+        cell(recomputed),
+    ]
+}
+
+fn json_of(topic: &str, difference: &Difference) -> Value {
+    let Difference {
+        slot,
+        time_ms,
+        live,
+        recomputed,
+    } = difference;
+    json!({
+        "topic": topic,
+        "key": parsed(&slot.key),
+        "window": slot.window.map(|window| json!({ "start": moment(window.start_ms), "end": window.end_ms.map(moment) })),
+        "timestamp": moment(*time_ms),
+        "difference": match (live, recomputed) {
+            (Some(_), Some(_)) => "changed",
+            (Some(_), None) => "only_live",
+            (None, _) => "only_recomputed",
+        },
+        "live": live.as_deref().map(parsed),
+        "recomputed": recomputed.as_deref().map(parsed),
+    })
+}

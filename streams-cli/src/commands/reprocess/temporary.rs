@@ -1,0 +1,193 @@
+//! The temporary application of a comparison: its names and settings, and their removal.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use streams_core::config::ClientIds;
+use streams_core::kafka::StopSignals;
+use streams_core::kafka::admin::{AdminClient, TopicConfig, TopicSpec};
+use streams_core::kafka::errors::ClientErrorKind;
+use streams_core::kafka::reset::Reset;
+use streams_core::kafka::target::with_tokens;
+use streams_core::topology::outputs_of;
+use streams_dsl::lock::TopologyLock;
+use streams_dsl::{BoxError, KafkaStreams, Reprocess, RunUntil, StreamsConfig, Topology};
+
+const REQUEST_MS: u64 = 30_000;
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Dropping it removes everything that it has created, also after a panic of the application's serdes.
+pub(super) struct Temporary {
+    /// It ends with a random part, so that no other topic or group starts with it.
+    pub(super) id: String,
+    /// The temporary topic for each of the live application's outputs, and for its dead-letter topic.
+    pub(super) outputs: BTreeMap<String, String>,
+    pub(super) directory: PathBuf,
+    /// The live application's settings, without those that identify an instance.
+    config: StreamsConfig,
+    topology: Topology,
+    admin: AdminClient,
+    streams: Option<KafkaStreams>,
+    is_removed: bool,
+    is_interrupted: Arc<AtomicBool>,
+    _signals: StopSignals,
+}
+
+impl Temporary {
+    pub(super) fn new(prefix: &str, live: &StreamsConfig, topology: &Topology) -> Result<Self, BoxError> {
+        let random = uuid::Uuid::new_v4().simple().to_string();
+        let id = format!("{prefix}-compare-{random:.12}");
+        let mut outputs = BTreeMap::new();
+        let written = outputs_of(topology).into_iter().map(|topic| topic.to_string());
+        for (number, topic) in written
+            .chain(live.errors_dead_letter_queue_topic_name.clone())
+            .enumerate()
+        {
+            outputs.insert(topic, format!("{id}-output-{number}"));
+        }
+        let directory = std::env::temp_dir().join(&id);
+        // A static member would stay in the group after its close.
+        let config = live.clone().property("main.consumer.group.instance.id", "")?;
+        let mut config = config.state_dir(directory.join("state")).num_standby_replicas(0);
+        (config.process_id, config.application_server) = (None, None);
+        let admin = AdminClient::new(with_tokens(
+            live,
+            live.admin_properties(&ClientIds::new(live, "compare")),
+        ))?;
+
+        let is_interrupted = Arc::new(AtomicBool::new(false));
+        let flag = Arc::clone(&is_interrupted);
+        let signals = StopSignals::for_command(move || flag.store(true, Ordering::SeqCst))?;
+        let mut builder = std::fs::DirBuilder::new();
+        #[cfg(unix)]
+        std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+        let created = builder.create(&directory);
+        created.map_err(|error| format!("cannot create {}: {error}; set TMPDIR", directory.display()))?;
+        Ok(Temporary {
+            id,
+            outputs,
+            directory,
+            config,
+            topology: topology.clone(),
+            admin,
+            streams: None,
+            is_removed: false,
+            is_interrupted,
+            _signals: signals,
+        })
+    }
+
+    /// Fails once the process has received Ctrl-C or SIGTERM.
+    pub(super) fn check_signals(&self) -> Result<(), BoxError> {
+        match self.is_interrupted.load(Ordering::SeqCst) {
+            true => Err("the comparison was interrupted".into()),
+            false => Ok(()),
+        }
+    }
+
+    pub(super) fn reprocess(&self, until: RunUntil) -> Reprocess {
+        let mut run = Reprocess::new(&self.topology, &self.config, &self.id, until);
+        for (live, own) in &self.outputs {
+            run = run.output(live, own);
+        }
+        run
+    }
+
+    /// Returns a topic's settings, or `None` if it does not exist.
+    pub(super) fn settings_of(&self, topic: &str) -> Result<Option<BTreeMap<String, TopicConfig>>, BoxError> {
+        match self.admin.describe_configs_of(&[topic], REQUEST_MS)?.pop() {
+            Some((_, Ok(settings))) => Ok(Some(settings)),
+            Some((_, Err(error))) if error.kind != ClientErrorKind::UnknownTopic => Err(error.into()),
+            _ => Ok(None),
+        }
+    }
+
+    /// Creates outputs that keep every record with its timestamp, whatever the live ones do.
+    pub(super) fn create_outputs(&self) -> Result<(), BoxError> {
+        let partitions = BTreeMap::from_iter(self.admin.list_topics(REQUEST_MS)?);
+        let unlimited = i64::MAX.to_string();
+        let mut specs = Vec::new();
+        for (live, own) in &self.outputs {
+            let fixed = [
+                ("cleanup.policy", "delete"),
+                ("retention.ms", "-1"),
+                ("retention.bytes", "-1"),
+                ("message.timestamp.type", "CreateTime"),
+            ];
+            let mut configs = Vec::from_iter(fixed.map(|(name, value)| (name.to_owned(), value.to_owned())));
+            for (name, setting) in self.settings_of(live)?.unwrap_or_default() {
+                let Some(value) = setting.value else { continue };
+                match &*name {
+                    "max.message.bytes" if !setting.is_default => configs.push((name, value)),
+                    // The results are older than they were when the application wrote them.
+                    "message.timestamp.before.max.ms" | "message.timestamp.difference.max.ms" if value != unlimited => {
+                        configs.push((name, unlimited.clone()));
+                    }
+                    _ => {}
+                }
+            }
+            specs.push(TopicSpec {
+                name: own.clone(),
+                partitions: partitions.get(live).copied().unwrap_or(1),
+                replication_factor: -1,
+                configs,
+            });
+        }
+        for (_, created) in self.admin.create_topics(&specs, REQUEST_MS)? {
+            created?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn start(&mut self, run: &Reprocess) -> Result<(), BoxError> {
+        self.streams = Some(run.start()?);
+        Ok(())
+    }
+
+    pub(super) fn streams(&self) -> Result<&KafkaStreams, BoxError> {
+        Ok(self.streams.as_ref().ok_or("the run has not started")?)
+    }
+
+    /// Returns the settings with which to inspect the temporary application.
+    pub(super) fn own_config(&self) -> StreamsConfig {
+        self.config.clone().application_id(&self.id)
+    }
+
+    /// Stops the run, and deletes its topics, groups and directory.
+    pub(super) fn remove(&mut self) -> Result<(), String> {
+        if std::mem::replace(&mut self.is_removed, true) {
+            return Ok(());
+        }
+        let has_stopped = self.streams.take().is_none_or(|streams| streams.close(CLOSE_TIMEOUT));
+        let deleted = if has_stopped {
+            self.delete_from_kafka()
+        } else {
+            Err("the run has not stopped".into())
+        };
+        let removed = std::fs::remove_dir_all(&self.directory);
+        let (id, directory) = (&self.id, self.directory.display());
+        deleted
+            .map_err(|error| format!("Delete the topics and groups whose names start with {id} yourself: {error}"))?;
+        removed.map_err(|error| format!("Delete {directory} yourself: {error}"))
+    }
+
+    fn delete_from_kafka(&self) -> Result<(), BoxError> {
+        let mut reset = Reset::new(self.own_config()).lock(TopologyLock::of(&self.topology)?);
+        let prefix = format!("{}-", self.id);
+        for (topic, _) in self.admin.list_topics(REQUEST_MS)? {
+            if topic.starts_with(&prefix) {
+                reset = reset.own(topic);
+            }
+        }
+        Ok(reset.delete()?)
+    }
+}
+
+impl Drop for Temporary {
+    fn drop(&mut self) {
+        let _ = self.remove();
+    }
+}
