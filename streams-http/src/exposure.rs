@@ -5,6 +5,9 @@ use std::sync::{Arc, OnceLock};
 
 use axum::Router;
 use axum::extract::Request;
+use axum::http::header::HOST;
+use axum::http::uri::Authority;
+use axum::http::{HeaderMap, Uri};
 use axum::middleware::{Next, from_fn};
 use axum::response::IntoResponse;
 use streams_core::query::{HostInfo, LocalStores};
@@ -17,6 +20,9 @@ const ON_THE_NETWORK: &str = "without a token, an address other than loopback se
 const UNKNOWN_ADDRESS: &str = "without a token, queries and the status page are served only on a loopback address; call \
                                `Security::bearer_token`, or pass the listener's address to `StateServer::router_for`";
 
+const FOREIGN_HOST: &str = "without a token, data is served only to requests for `localhost` or an IP address; use such a URL, let \
+                            the proxy send `Host: localhost`, or set INSTANCE_TOKEN (without `App`, `Security::bearer_token`)";
+
 /// Where a server listens.
 #[derive(Clone, Copy)]
 pub(crate) enum Listener {
@@ -28,7 +34,10 @@ pub(crate) enum Listener {
 /// Whether the routes with an application's data are served.
 #[derive(Clone, Copy)]
 enum Exposure {
+    /// Requests need a token.
     Served,
+    /// Only this machine can connect.
+    Local,
     Withheld(&'static str),
 }
 
@@ -36,7 +45,7 @@ enum Exposure {
 #[derive(Clone)]
 pub(crate) struct Guard {
     exposure: Arc<OnceLock<Exposure>>,
-    /// The `application.server` of an unknown listener. It is checked at the first request, when the listener exists.
+    /// `application.server`. For an unknown listener it is checked at the first request, when the listener exists.
     own_host: Option<HostInfo>,
 }
 
@@ -44,7 +53,7 @@ impl Guard {
     pub(crate) fn new(listener: Listener, has_tokens: bool, stores: Option<&LocalStores>) -> Self {
         let exposure = match listener {
             _ if has_tokens => Exposure::Served.into(),
-            Listener::At(address) if is_loopback(address.ip()) => Exposure::Served.into(),
+            Listener::At(address) if is_loopback(address.ip()) => Exposure::Local.into(),
             Listener::At(_) => Exposure::Withheld(ON_THE_NETWORK).into(),
             Listener::Unknown => OnceLock::new(),
         };
@@ -61,18 +70,42 @@ impl Guard {
         }
         let guard = self.clone();
         routes.layer(from_fn(move |request: Request, next: Next| {
-            let exposure = guard.exposure();
+            let refusal = guard.refusal(request.uri(), request.headers());
             async move {
-                match exposure {
-                    Exposure::Served => next.run(request).await,
-                    Exposure::Withheld(reason) => Problem::new(403, reason).into_response(),
+                match refusal {
+                    None => next.run(request).await,
+                    Some(reason) => Problem::new(403, reason).into_response(),
                 }
             }
         }))
     }
 
-    pub(crate) fn serves(&self) -> bool {
-        matches!(self.exposure(), Exposure::Served)
+    /// Returns why a request gets no data, if it gets none.
+    pub(crate) fn refusal(&self, uri: &Uri, headers: &HeaderMap) -> Option<&'static str> {
+        match self.exposure() {
+            Exposure::Served => None,
+            Exposure::Local if self.is_for_this_machine(uri, headers) => None,
+            Exposure::Local => Some(FOREIGN_HOST),
+            Exposure::Withheld(reason) => Some(reason),
+        }
+    }
+
+    /// Any web page can point its own domain at 127.0.0.1, and then read the responses. Its requests name that domain.
+    fn is_for_this_machine(&self, uri: &Uri, headers: &HeaderMap) -> bool {
+        // HTTP/2 has the host in the URI. Browsers always send one or the other.
+        let authority = match headers.get(HOST) {
+            Some(host) => Authority::try_from(host.as_bytes()),
+            None => uri.host().unwrap_or("localhost").parse(),
+        };
+        let Ok(authority) = authority else { return false };
+        let name = authority.host().to_ascii_lowercase();
+        name == "localhost"
+            || name.ends_with(".localhost")
+            || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+            || self
+                .own_host
+                .as_ref()
+                .is_some_and(|own| own.host.eq_ignore_ascii_case(&name))
     }
 
     /// Logs why data is withheld, if that is already known.
@@ -86,7 +119,7 @@ impl Guard {
         *self
             .exposure
             .get_or_init(|| match self.own_host.as_ref().is_some_and(is_only_on_loopback) {
-                true => Exposure::Served,
+                true => Exposure::Local,
                 false => Exposure::Withheld(UNKNOWN_ADDRESS),
             })
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use axum::Router;
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::routing::get;
 use streams_core::BoxError;
 
@@ -165,10 +165,11 @@ impl Checks {
 pub(crate) fn router(checks: &Checks, tokens: Option<&auth::Tokens>, guard: &Guard) -> Router {
     let answer = |probe| {
         let (checks, tokens, guard) = (checks.clone(), tokens.cloned(), guard.clone());
-        get(move |headers: HeaderMap| async move {
+        get(move |uri: Uri, headers: HeaderMap| async move {
             let failures = checks.failures(probe).await;
             let may_read = |scopes: auth::Scopes| scopes.has_any(&[crate::Scope::Read, crate::Scope::Operate]);
-            match guard.serves() && tokens.is_none_or(|tokens| tokens.scopes(&headers).is_some_and(may_read)) {
+            let is_served = guard.refusal(&uri, &headers).is_none();
+            match is_served && tokens.is_none_or(|tokens| tokens.scopes(&headers).is_some_and(may_read)) {
                 _ if failures.is_empty() => (StatusCode::OK, "yes\n".to_owned()),
                 true => (
                     StatusCode::SERVICE_UNAVAILABLE,

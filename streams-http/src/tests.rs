@@ -76,10 +76,14 @@ fn request(address: SocketAddr, path: &str, headers: &str) -> (u16, String) {
 }
 
 fn send(address: SocketAddr, method_and_path: &str, headers: &str) -> (u16, String) {
+    send_for_host(address, "localhost", method_and_path, headers)
+}
+
+fn send_for_host(address: SocketAddr, host: &str, method_and_path: &str, headers: &str) -> (u16, String) {
     let mut stream = TcpStream::connect(address).unwrap();
     write!(
         stream,
-        "{method_and_path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{headers}\r\n"
+        "{method_and_path} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n{headers}\r\n"
     )
     .unwrap();
     let mut text = String::new();

@@ -51,6 +51,29 @@ fn data_needs_loopback_or_a_token() {
 }
 
 #[test]
+fn a_domain_that_points_at_loopback_needs_a_token() {
+    let driver = filled();
+    let local = server(local_stores(&driver)).listen_on_loopback(0).unwrap();
+    let guarded = server(local_stores(&driver)).security(Security::default().bearer_token("secret"));
+    let guarded = guarded.listen_on_loopback(0).unwrap();
+    let status =
+        |server: &RunningServer, host, path| send_for_host(server.address(), host, &format!("GET {path}"), TOKEN).0;
+    for path in DATA {
+        for host in ["pages.example:8080", "localhost.example", "127.0.0.1.example", ""] {
+            assert_eq!(
+                [status(&local, host, path), status(&guarded, host, path)],
+                [403, 200],
+                "{host}"
+            );
+        }
+        for host in ["LOCALHOST:8080", "billing.localhost", "127.0.0.1:8080", "[::1]:8080"] {
+            assert_eq!(status(&local, host, path), 200, "{host}");
+        }
+    }
+    assert_eq!(status(&local, "pages.example", "/ready"), 200);
+}
+
+#[test]
 fn the_reasons_of_a_failed_probe_are_data() {
     let unready = || StateServer::new().health(|| true, || false);
     let body = |server: RunningServer| request((Ipv4Addr::LOCALHOST, server.address().port()).into(), "/ready", "").1;
