@@ -422,6 +422,19 @@ tests:
         exp_samples:
           - { labels: '{alertname="KafkaStreamsHistoryAtRisk", job="ill"}', value: 1 }
 
+  - name: a permission that a safeguard needs is withdrawn
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_missing_safeguards{job="ill", instance="a"}', values: '0x5 2x10' }
+      - { series: 'kafka_streams_missing_safeguards{job="well", instance="b"}', values: '0x5 1x1 0x8' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsSafeguardMissing", job="ill"}', value: 1 }
+
   - name: drops of a task that is scraped once and then moves away
     interval: 1m
     input_series:

@@ -348,6 +348,15 @@ groups:
           description: "Retention or compaction can remove records of {{ $value }} input(s) whose whole history a replay needs. `doctor` prints the command that prevents it."
           runbook_url: docs/guide/src/runbooks.md#history-at-risk
 
+      - alert: KafkaStreamsSafeguardMissing
+        expr: max by (job, instance) (kafka_streams_missing_safeguards) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} on {{ $labels.instance }} runs without {{ $value }} of its safeguards"
+          description: "Data could be lost without notice, usually because a permission is missing. The status page gives the cause."
+          runbook_url: docs/guide/src/runbooks.md#missing-safeguard
+
       # State
       - alert: KafkaStreamsRestoreSlow
         expr: sum by (job, instance) (kafka_streams_state_updater_active_restoring_tasks) > 0

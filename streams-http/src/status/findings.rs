@@ -113,6 +113,7 @@ impl Findings {
                 ConditionKind::WarmUpStalled => Some("Stalled warm-up"),
                 ConditionKind::WrongClock => Some("Wrong clock"),
                 ConditionKind::TopicUnchecked | ConditionKind::CommitChecksStalled => Some("Unchecked commits"),
+                ConditionKind::SafeguardMissing => Some("Missing safeguard"),
                 _ => None,
             };
             let severity = match condition.kind {

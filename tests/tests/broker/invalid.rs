@@ -277,7 +277,7 @@ fn any_number_of_bad_records_for_dynamic_topics_is_dropped() {
     assert_eq!((app.records("out").len(), app.records("dead").len()), (MANY, MANY));
 }
 
-/// A topic that accepts no age at all stands in for a wrong clock.
+/// A topic that accepts no age at all rejects records as it would under a wrong clock.
 #[test]
 fn a_first_start_whose_time_is_rejected_names_the_clock() {
     let app = with_topics(Local::without_topics("wrong-clock", copy), &[]);

@@ -44,6 +44,8 @@ metrics! {
         => "Partitions with fewer in-sync replicas than `min.insync.replicas`, checked once a minute. Writes to them cannot be committed. Absent if the application may not read the topic's configs.";
     INPUTS_AT_RISK: Client "inputs-at-risk" Gauge Count Ours
         => "Inputs that are declared with `require_history`, but whose retention or compaction can remove records. Checked once a minute.";
+    MISSING_SAFEGUARDS: Client "missing-safeguards" Gauge Count Ours
+        => "Safeguards against a loss of data that the instance cannot apply, usually for lack of a permission. The status page describes each.";
 
     SAVEPOINT_AGE_SECONDS: Client "savepoint-age-seconds" Gauge Seconds Ours
         => "Age of the application's newest savepoint, checked once a minute. Absent before the first savepoint, and without Read on `<application.id>-savepoints`.";

@@ -37,6 +37,11 @@ impl ReplicaMetrics {
     pub fn inputs_at_risk(&self, count: usize) {
         self.0.gauge(&table::INPUTS_AT_RISK).set(float_of(count));
     }
+
+    /// Publishes the number of safeguards that the instance cannot apply.
+    pub fn missing_safeguards(&self, count: usize) {
+        self.0.gauge(&table::MISSING_SAFEGUARDS).set(float_of(count));
+    }
 }
 
 pub(super) fn labels(level: RecordingLevel, client_id: &str, application_id: &str) -> Labels {

@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use streams_state::{ChangelogFacts, Cleanup};
 
+use super::conditions::Conditions;
 use super::sync::lock;
 use crate::TopicPartition;
 use crate::error::{ProcessResult, is_unknown_topic};
@@ -83,9 +84,9 @@ pub(super) struct Cluster {
 }
 
 impl Cluster {
-    pub(super) fn new(admin: AdminClient) -> Self {
+    pub(super) fn new(admin: AdminClient, conditions: &Arc<Conditions>) -> Self {
         Cluster {
-            limits: Arc::new(LimitCache::new(admin.clone())),
+            limits: Arc::new(LimitCache::new(admin.clone(), Arc::clone(conditions))),
             admin,
             policies: BTreeMap::new(),
             creation: Mutex::default(),
@@ -128,6 +129,10 @@ impl Cluster {
 
     pub(super) fn admin(&self) -> &AdminClient {
         &self.admin
+    }
+
+    pub(super) fn conditions(&self) -> &Arc<Conditions> {
+        &self.limits.conditions
     }
 
     pub(super) fn limits(&self) -> &Arc<LimitCache> {

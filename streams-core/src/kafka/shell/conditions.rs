@@ -1,8 +1,11 @@
 //! Problems that do not stop an instance. Each is shown on the status page while it lasts, and logged once a minute.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::sync::Mutex;
 
+use super::clock::Clock;
+use super::safeguards::Safeguard;
 use super::sync::lock;
 use crate::metrics::DroppedRecords;
 
@@ -43,6 +46,8 @@ pub enum ConditionKind {
     TopicUnchecked,
     /// A commit has been waiting for its check for a minute.
     CommitChecksStalled,
+    /// The instance cannot apply a safeguard against a loss of data, usually for lack of a permission.
+    SafeguardMissing,
 }
 
 impl ConditionKind {
@@ -57,6 +62,7 @@ impl ConditionKind {
             ConditionKind::WrongClock => "wrong-clock",
             ConditionKind::TopicUnchecked => "topic-unchecked",
             ConditionKind::CommitChecksStalled => "commit-checks-stalled",
+            ConditionKind::SafeguardMissing => "safeguard-missing",
         }
     }
 }
@@ -66,6 +72,8 @@ impl Condition {
     fn is_recent(&self, now_ms: i64) -> bool {
         let lifetime_ms = match self.kind {
             ConditionKind::ExpiredOutput => DroppedRecords::RECENT_MS,
+            // Most safeguards are tried only when tasks start.
+            ConditionKind::SafeguardMissing => i64::MAX,
             _ => LOG_INTERVAL_MS,
         };
         now_ms - self.last_ms < lifetime_ms
@@ -87,7 +95,7 @@ impl Conditions {
             return false;
         }
         // A permission may be withheld on purpose.
-        let is_logged_once = kind == ConditionKind::TopicUnchecked;
+        let is_logged_once = matches!(kind, ConditionKind::TopicUnchecked | ConditionKind::SafeguardMissing);
         let logged_ms = logged_ms.filter(|logged_ms| is_logged_once || now_ms - logged_ms < LOG_INTERVAL_MS);
         let condition = Condition {
             kind,
@@ -106,6 +114,25 @@ impl Conditions {
     /// Removes a condition, and returns whether it held.
     pub(crate) fn clear(&self, kind: ConditionKind, subject: &str) -> bool {
         lock(&self.0).remove(&(kind, subject.to_owned())).is_some()
+    }
+
+    /// Records that a safeguard cannot be applied, until [`safeguard_works`](Self::safeguard_works). That raises an alert. Stopping
+    /// instead would protect no record.
+    pub(crate) fn safeguard_fails(&self, safeguard: Safeguard, subject: &str, cause: impl Display) {
+        let message = format!("{}: {cause}", safeguard.failure(subject));
+        let (kind, subject) = (ConditionKind::SafeguardMissing, safeguard.key(subject));
+        self.raise(kind, &subject, &message, Clock::new().now_ms());
+    }
+
+    pub(crate) fn safeguard_works(&self, safeguard: Safeguard, subject: &str) {
+        self.clear(ConditionKind::SafeguardMissing, &safeguard.key(subject));
+    }
+
+    pub(crate) fn missing_safeguards(&self) -> usize {
+        let all = lock(&self.0);
+        all.keys()
+            .filter(|(kind, _)| *kind == ConditionKind::SafeguardMissing)
+            .count()
     }
 
     pub(crate) fn current(&self, now_ms: i64) -> Vec<Condition> {

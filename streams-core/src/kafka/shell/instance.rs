@@ -136,6 +136,7 @@ impl Inner {
                 Arc::clone(&directory),
                 InputCheck::new(&inputs.topology, &inputs.plan),
                 restores,
+                Arc::clone(cluster.conditions()),
             )),
             joined_tables: Arc::new(JoinedTables::new(
                 JoinChecks::new(&inputs.topology, &inputs.plan),
@@ -192,7 +193,7 @@ impl Inner {
     fn cluster(&self, ids: &ClientIds) -> ProcessResult<Cluster> {
         let admin = admin(with_tokens(&self.config, self.config.admin_properties(ids)))?;
         let dropped_records = DroppedRecordsTopic::of(&self.config, &lock(&self.handlers));
-        Ok(Cluster::new(admin).with_dropped_records(dropped_records))
+        Ok(Cluster::new(admin, &self.uncaught.recent.conditions).with_dropped_records(dropped_records))
     }
 
     /// Checks for a restore before the global stores and a rolling deploy use the directory. If the brokers do not respond, the
@@ -227,6 +228,7 @@ impl Inner {
             cluster.admin().clone(),
             topics.collect(),
             InputNeeds::of(&inputs.topology, &inputs.plan, false),
+            Arc::clone(cluster.conditions()),
             metrics,
             SavepointAge::new(config, ids),
         )

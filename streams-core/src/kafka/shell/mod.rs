@@ -14,6 +14,7 @@ pub(crate) mod instance;
 mod memory_pressure;
 mod memory_quota;
 mod restore;
+mod safeguards;
 mod state;
 mod sync;
 mod thread;

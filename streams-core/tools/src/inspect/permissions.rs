@@ -92,7 +92,11 @@ impl Permission {
         for changelog in versioned_changelogs(topology, &plan) {
             may(&changelog, "AlterConfigs");
         }
-        plan.global.iter().for_each(|global| may(&global.topic, "Read"));
+        for global in &plan.global {
+            may(&global.topic, "Read");
+            // `delete.retention.ms` determines whether a local copy has missed tombstones.
+            may(&global.topic, "DescribeConfigs");
+        }
         // The application's prefix covers the default topic of dropped records.
         if let Some(letters) = &config.errors_dead_letter_queue_topic_name {
             // The topic is created if it is missing.

@@ -1,6 +1,7 @@
 //! Limits of topics whose settings the application may not read.
 
-use streams_testkit::NewRecord;
+use streams_core::kafka::ConditionKind;
+use streams_testkit::{NewRecord, wait_until};
 
 use super::*;
 use crate::invalid::{AFTER_MAX, HOUR_MS, ONE_DAY_AHEAD, copy, now_ms, produce_around, skip_bad_record, with_topics};
@@ -54,6 +55,48 @@ fn without_describe_configs_the_default_retention_is_assumed() {
     assert_eq!(app.records("out").len(), 1);
 }
 
+fn wait_for_missing_safeguard(streams: &KafkaStreams, text: &str) {
+    let is_reported = || {
+        let mut conditions = streams
+            .health()
+            .overview()
+            .into_iter()
+            .flat_map(|overview| overview.conditions);
+        Ok(conditions.any(|found| found.kind == ConditionKind::SafeguardMissing && found.message.contains(text)))
+    };
+    wait_until(text, LIMIT, is_reported).unwrap();
+}
+
+#[test]
+fn required_history_that_cannot_be_checked_refuses_only_a_first_start() {
+    let application = || {
+        let mut app = Local::on(strict_broker(), &unique("blind"), |builder, names| {
+            let input = names.of("in");
+            let stream = builder.require_history(input).stream::<String, String>(input);
+            stream.to(names.of("out"));
+        });
+        app.topic("in", 1, &[("retention.ms", "-1")]);
+        app.topic("out", 1, &[]);
+        app.produce("in", &[("a", Some("x"), now_ms())]);
+        app
+    };
+    let new = application();
+    deny_describe_configs(&new);
+    assert_names(
+        &wait_error(&new.start()),
+        &["retention cannot be checked", "DescribeConfigs"],
+    );
+
+    let running = application();
+    let streams = running.start();
+    running.wait_committed(&streams, "in", 1);
+    stop(&streams);
+    deny_describe_configs(&running);
+    let streams = running.start_running();
+    wait_for_missing_safeguard(&streams, "history that a replay needs");
+    stop(&streams);
+}
+
 fn repartitioning(timestamp_type: &str, time_ms: i64) -> Local {
     let app = Local::on(strict_broker(), &unique("blind"), |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
@@ -80,6 +123,7 @@ fn without_describe_configs_a_repartition_topic_is_used_unless_it_replaces_times
     let collector = app.kafka().collector();
     let records = collector.wait_for_count(app.name("out"), 1, LIMIT).unwrap();
     assert_eq!(records[0].timestamp, time_ms);
+    wait_for_missing_safeguard(&streams, &format!("configs of {}-keys-repartition", app.id));
     stop(&streams);
 
     let app = repartitioning("LogAppendTime", time_ms);

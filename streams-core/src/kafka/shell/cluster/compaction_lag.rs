@@ -7,6 +7,7 @@ use super::topic_limits::Described;
 use super::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::admin::{AdminClient, TopicSpec};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::shell::sync::lock;
 use crate::topics::alter_command;
 use crate::topology::raised_compaction_lag;
@@ -29,7 +30,7 @@ pub(super) fn raise_before_creation(admin: &AdminClient, spec: &mut TopicSpec, d
 }
 
 impl Cluster {
-    /// Raises the lag of existing `changelogs`. A change that the brokers deny is logged with its command. The error is a
+    /// Raises the lag of existing `changelogs`. A change that the brokers deny is reported with its command. The error is a
     /// request to repeat.
     pub(super) fn raise_compaction_lags(
         &self,
@@ -39,12 +40,16 @@ impl Cluster {
         let mut denied = lock(&self.keeps_compaction_lag);
         for (topic, configs) in described {
             let Ok(configs) = configs else { continue };
-            if !changelogs.contains(&**topic) || denied.contains(topic) {
+            if !changelogs.contains(&**topic) {
                 continue;
             }
             let Some((name, lag_ms)) = raised_compaction_lag(|name| configs.get(name)?.value.as_deref()) else {
+                self.conditions().safeguard_works(Safeguard::CompactionLag, topic);
                 continue;
             };
+            if denied.contains(topic) {
+                continue;
+            }
             let setting = [(name.clone(), lag_ms.clone())];
             match self.admin.set_configs(topic, &setting, REQUEST_TIMEOUT_MS) {
                 Ok(()) => tracing::info!(
@@ -57,11 +62,9 @@ impl Cluster {
                 }
                 Err(error) => {
                     let remedy = alter_command(topic, &[(&name, &lag_ms)]);
-                    tracing::warn!(
-                        %error, remedy,
-                        "failed to raise the compaction lag of a versioned store's changelog; a restore can miss versions \
-                         with old event times"
-                    );
+                    let cause = format!("{error}; run {remedy}");
+                    self.conditions()
+                        .safeguard_fails(Safeguard::CompactionLag, topic, cause);
                     denied.insert(topic.clone());
                 }
             }

@@ -11,6 +11,7 @@ use crate::dead_letters::dropped_records_topic;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicConfig, TopicOperation, TopicSpec, actual_setting};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::shell::sync::lock;
 use crate::membership::grant_text;
 use crate::processor::ErrorHandlers;
@@ -176,7 +177,7 @@ impl DroppedRecordsTopic {
         Ok(largest.map(|bytes| (bytes + HEADER_BYTES).min(i32::MAX.into())))
     }
 
-    /// Raises the limits that would reject or delete records. A change that the brokers deny is logged with its command.
+    /// Raises the limits that would reject or delete records. A change that the brokers deny is reported with its command.
     fn raise_limits(&self, admin: &AdminClient, limits: &LimitCache, timeout_ms: u64) -> Result<(), ClientError> {
         let topic = &self.spec.name;
         // A write reports a missing topic, and the cache of limits a missing permission.
@@ -185,6 +186,9 @@ impl DroppedRecordsTopic {
         };
         let raised = self.raised(&configs, self.needed_bytes(admin, timeout_ms)?);
         let mut denied = lock(&self.denied);
+        if raised.is_empty() {
+            limits.conditions.safeguard_works(Safeguard::DroppedRecordLimits, topic);
+        }
         if raised.is_empty() || raised == *denied {
             return Ok(());
         }
@@ -198,11 +202,10 @@ impl DroppedRecordsTopic {
             }
             Err(error) => {
                 let settings = Vec::from_iter(raised.iter().map(|(key, value)| (&**key, &**value)));
-                tracing::warn!(
-                    %error, remedy = alter_command(topic, &settings),
-                    "failed to raise the limits of the topic of dropped records; it can delete records early, and one that \
-                     does not fit stops the application"
-                );
+                let cause = format!("{error}; run {}", alter_command(topic, &settings));
+                limits
+                    .conditions
+                    .safeguard_fails(Safeguard::DroppedRecordLimits, topic, cause);
                 *denied = raised;
             }
         }

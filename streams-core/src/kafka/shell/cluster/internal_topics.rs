@@ -18,6 +18,7 @@ use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicDescription, TopicSpec, actual_setting};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::InternalTopicManager;
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
 use crate::membership::classic::{MatchedTopics, TaskLayout, TopicsReport};
@@ -306,7 +307,7 @@ pub(crate) fn missing_topics(
 /// Checks and returns the settings of all internal topics. An unsafe one that a topic only inherits is corrected. The outer error
 /// lists the others; the inner one is a request to repeat.
 ///
-/// A topic whose settings may not be read passes with a warning, because an application without changelogs runs without
+/// A topic whose settings may not be read passes with an alert, because an application without changelogs runs without
 /// DescribeConfigs. Delivery reports still reveal whether such a topic replaces timestamps.
 pub(super) fn check_settings(
     admin: &AdminClient,
@@ -318,7 +319,10 @@ pub(super) fn check_settings(
     let names: Vec<&str> = internal.keys().copied().collect();
     let described = limits.describe(&names, REQUEST_TIMEOUT_MS);
     let mut problems = Vec::new();
-    let described = described.unwrap_or_else(|error| vec![(String::new(), Err(error))]);
+    let described = described.unwrap_or_else(|error| {
+        let failed = |name: &&str| ((*name).to_owned(), Err(error.clone()));
+        names.iter().map(failed).collect()
+    });
     for (name, configs) in &described {
         let configs = match configs {
             Ok(configs) => configs,
@@ -326,14 +330,15 @@ pub(super) fn check_settings(
                 return Ok(Err(error.clone()));
             }
             Err(error) => {
-                tracing::warn!(
-                    %error,
-                    "failed to check the configs of an internal topic; wrong retention or compaction settings could \
-                     lose records"
-                );
+                limits
+                    .conditions
+                    .safeguard_fails(Safeguard::InternalTopicSettings, name, error);
                 continue;
             }
         };
+        limits
+            .conditions
+            .safeguard_works(Safeguard::InternalTopicSettings, name);
         let Some(topic) = internal.get(&**name) else { continue };
         let found = requirements::unsafe_settings(topic, plan.reads_repartition(name), |setting| {
             actual_setting(configs, setting)

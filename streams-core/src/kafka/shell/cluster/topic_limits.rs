@@ -37,8 +37,9 @@ pub(crate) struct LimitCache {
     producer: Mutex<ProducerLimits>,
     /// Changelogs and timestamps that tasks have noted since the last rejection.
     invalid_rows: Mutex<BTreeSet<(String, i64)>>,
-    /// `stop.on.expired.output`, and where such output is reported otherwise.
-    on_expired: OnceLock<(bool, Arc<Conditions>)>,
+    /// `stop.on.expired.output`, for a stream thread.
+    stops_on_expired: OnceLock<bool>,
+    pub(super) conditions: Arc<Conditions>,
 }
 
 #[derive(Debug, Default)]
@@ -54,20 +55,21 @@ struct Entry {
 }
 
 impl LimitCache {
-    pub(crate) fn new(admin: AdminClient) -> Self {
+    pub(crate) fn new(admin: AdminClient, conditions: Arc<Conditions>) -> Self {
         LimitCache {
             admin,
             clock: Clock::new(),
             topics: Mutex::default(),
             producer: Mutex::default(),
             invalid_rows: Mutex::default(),
-            on_expired: OnceLock::new(),
+            stops_on_expired: OnceLock::new(),
+            conditions,
         }
     }
 
-    /// Sets whether expired output stops the thread, and where it is reported if not.
-    pub(crate) fn on_expired_output(&self, stops: bool, conditions: Arc<Conditions>) {
-        let _ = self.on_expired.set((stops, conditions));
+    /// Sets whether expired output stops the thread. Otherwise it is reported.
+    pub(crate) fn on_expired_output(&self, stops: bool) {
+        let _ = self.stops_on_expired.set(stops);
     }
 
     pub(crate) fn set_producer(&self, limits: ProducerLimits) {
@@ -223,7 +225,7 @@ impl LimitSource for LimitCache {
         };
         let (retention, requested_ms) = cached();
         // An operator may just have raised it.
-        let would_stop = age_ms > retention.max_age_ms() && self.on_expired.get().is_some_and(|(stops, _)| *stops);
+        let would_stop = age_ms > retention.max_age_ms() && self.stops_on_expired.get() == Some(&true);
         if self.clock.now_ms() - requested_ms < if would_stop { FRESH_MS } else { RECHECK_MS } {
             return retention;
         }
@@ -240,12 +242,13 @@ impl LimitSource for LimitCache {
     }
 
     fn allows_expired(&self, topic: &str, description: &str) -> bool {
-        let Some((stops, conditions)) = self.on_expired.get() else {
+        let Some(stops) = self.stops_on_expired.get() else {
             return true;
         };
         if !stops {
             let message = format!("{description}. To stop instead of writing them, set stop.on.expired.output=true");
-            conditions.raise(ConditionKind::ExpiredOutput, topic, &message, self.clock.now_ms());
+            self.conditions
+                .raise(ConditionKind::ExpiredOutput, topic, &message, self.clock.now_ms());
         }
         !stops
     }

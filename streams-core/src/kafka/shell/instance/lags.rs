@@ -130,7 +130,8 @@ impl KafkaStreams {
         })?;
         let config = &self.inner.config;
         let ids = ClientIds::new(config, &process_id);
-        let cluster = Cluster::new(admin(with_tokens(config, config.admin_properties(&ids)))?);
+        let admin = admin(with_tokens(config, config.admin_properties(&ids)))?;
+        let cluster = Cluster::new(admin, &self.inner.uncaught.recent.conditions);
         let listed = cluster.offsets(partitions, OffsetSpec::Latest, Isolation::ReadUncommitted);
         listed.map_err(|error| {
             Box::new(Error::Kafka {

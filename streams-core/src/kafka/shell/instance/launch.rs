@@ -278,8 +278,10 @@ impl Launcher {
             took_ns: Vec::new(),
         };
         let conditions = Arc::clone(&inner.uncaught.recent.conditions);
-        let limits = clients.cluster.limits();
-        limits.on_expired_output(config.stop_on_expired_output, Arc::clone(&conditions));
+        clients
+            .cluster
+            .limits()
+            .on_expired_output(config.stop_on_expired_output);
         let (target, wake) = (clients.committed.target().clone(), clients.consumer.wake_handle());
         let progress = ProgressPoller::new(config, ids, number, target, wake, conditions);
         let joined_tables = Arc::clone(joined_tables);

@@ -77,7 +77,8 @@ impl QueryEnvironment for Around {
             .map_err(|error| error.to_string())
             .and_then(|admin| {
                 let inputs = inner.inputs.refresh(&admin, REQUEST_TIMEOUT_MS)?;
-                let described = inputs.and_then(|inputs| Ok((Cluster::new(admin).topics(&inputs.plan)?, inputs)));
+                let cluster = Cluster::new(admin, &inner.uncaught.recent.conditions);
+                let described = inputs.and_then(|inputs| Ok((cluster.topics(&inputs.plan)?, inputs)));
                 described.map_err(|error| error.to_string())
             });
         match topics {

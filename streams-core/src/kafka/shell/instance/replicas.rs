@@ -2,18 +2,22 @@
 //! first symptom is aborted transactions.
 //!
 //! In between, it sends a request whenever the brokers have been quiet, so that an idle instance can detect an outage.
-//! The same thread publishes the age of the newest savepoint, and whether an input can lose history that the topology requires.
+//! The same thread publishes the age of the newest savepoint, whether an input can lose history that the topology requires, and
+//! the number of missing safeguards.
 
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
 use crate::config::{ClientIds, StreamsConfig};
 use crate::inspect::doctor::InputNeeds;
 use crate::kafka::admin::{AdminClient, PartitionReplicas};
-use crate::kafka::errors::ClientError;
+use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::newest_savepoint::NewestSavepoint;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
+use crate::kafka::shell::conditions::Conditions;
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::publish::SavepointMetrics;
 use streams_core_client::deadline::Deadline;
 use streams_core_engine::publish::{ReplicaMetrics, TopicReplicas};
@@ -40,6 +44,7 @@ impl ReplicaWatch {
         admin: AdminClient,
         topics: Vec<String>,
         histories: Vec<InputNeeds>,
+        conditions: Arc<Conditions>,
         metrics: ReplicaMetrics,
         mut savepoint: SavepointAge,
     ) -> Self {
@@ -55,11 +60,12 @@ impl ReplicaWatch {
                         None => admin.list_topics(PROBE_MS).is_ok(),
                     };
                 }
+                metrics.missing_safeguards(conditions.missing_safeguards());
                 if !next_check.has_passed() {
                     continue;
                 }
                 next_check = Deadline::after_ms(CHECK_INTERVAL_MS);
-                if let Err(error) = look(&admin, &topics, &histories, &metrics) {
+                if let Err(error) = look(&admin, &topics, &histories, &conditions, &metrics) {
                     tracing::debug!(%error, "failed to check for under-replicated topics; retrying in one minute");
                 }
                 savepoint.publish(&admin);
@@ -113,6 +119,7 @@ fn look(
     admin: &AdminClient,
     topics: &[String],
     histories: &[InputNeeds],
+    conditions: &Conditions,
     metrics: &ReplicaMetrics,
 ) -> Result<(), ClientError> {
     let names: Vec<&str> = topics.iter().map(String::as_str).collect();
@@ -124,6 +131,21 @@ fn look(
     };
     let is_at_risk = |input: &&InputNeeds| input.history_at_risk(|key| config(&input.topic, key)).is_some();
     metrics.inputs_at_risk(histories.iter().filter(is_at_risk).count());
+    for (topic, configs) in &configs {
+        if !histories
+            .iter()
+            .any(|input| input.topic == *topic && input.needs_history())
+        {
+            continue;
+        }
+        match configs {
+            Err(error) if matches!(error.kind, ClientErrorKind::Denied(_)) => {
+                conditions.safeguard_fails(Safeguard::InputRetention, topic, error);
+            }
+            Err(_) => {}
+            Ok(_) => conditions.safeguard_works(Safeguard::InputRetention, topic),
+        }
+    }
     for (topic, description) in described {
         // The topic may not exist yet, or this client may not describe it.
         let Ok(description) = description else { continue };

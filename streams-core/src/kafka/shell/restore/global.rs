@@ -17,6 +17,7 @@ use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::controls::Controlled;
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::shell::uncaught::Uncaught;
 use crate::metrics::drops::ReportedDrops;
 use crate::restore::LogCheck;
@@ -154,11 +155,9 @@ fn logs(
         Ok(facts) => facts,
         // Permission to read a table's topic does not imply permission to read its configs.
         Err(error) if matches!(error.kind, ClientErrorKind::Denied(_)) => {
-            tracing::warn!(
-                %error,
-                "not authorized to check the global stores against their topics; deleted rows may remain if this \
-                 instance was offline for longer than delete.retention.ms"
-            );
+            cluster
+                .conditions()
+                .safeguard_fails(Safeguard::GlobalStores, &plan.application_id, error);
             Vec::new()
         }
         Err(error) => return Err(client(error)),

@@ -190,7 +190,7 @@ impl StreamThread {
                 self.counts.mark_requested(now_ms);
                 self.warn_of_missing_outputs(&topics);
                 if !tasks.is_empty() {
-                    self.joined_tables.verify(&topics)?;
+                    self.joined_tables.verify(&topics, self.clients.cluster.conditions())?;
                 }
                 let Clients { sizes, cluster, .. } = &mut self.clients;
                 topics.set_source(self.counts.source(cluster));

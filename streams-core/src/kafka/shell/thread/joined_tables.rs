@@ -5,6 +5,8 @@ use std::sync::{Arc, Once};
 use crate::config::StreamsConfig;
 use crate::error::ProcessResult;
 use crate::kafka::inspect::Inspector;
+use crate::kafka::shell::conditions::Conditions;
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::topics::Topics;
 use streams_core_engine::partitioning::JoinChecks;
 
@@ -27,7 +29,7 @@ impl JoinedTables {
     }
 
     /// Fails if a table is partitioned differently from a topic it is joined with.
-    pub(super) fn verify(&self, topics: &Topics) -> ProcessResult {
+    pub(super) fn verify(&self, topics: &Topics, conditions: &Conditions) -> ProcessResult {
         self.sampled.call_once(|| {
             let is_split = |topic: &str| topics.partitions(topic).is_some_and(|count| count > 1);
             let joined = self.checks.external_topics().into_iter();
@@ -37,10 +39,7 @@ impl JoinedTables {
                     .map_err(Box::new)
                     .and_then(|inspector| Ok(inspector.sample_keys(&self.checks, topic, true)?))
                 {
-                    tracing::warn!(
-                        topic, %error,
-                        "failed to sample a joined table; only new rows will be checked for correct partitioning"
-                    );
+                    conditions.safeguard_fails(Safeguard::JoinedTable, topic, error);
                 }
             }
         });

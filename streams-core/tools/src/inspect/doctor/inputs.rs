@@ -70,6 +70,12 @@ impl InputNeeds {
         found
     }
 
+    /// Returns whether a replay needs every record of the topic.
+    #[must_use]
+    pub fn needs_history(&self) -> bool {
+        self.history
+    }
+
     /// Returns the finding for a topic whose history is required, if this configuration lets the brokers remove records.
     pub fn history_at_risk<'c>(&self, config: impl Fn(&str) -> Option<&'c str>) -> Option<Finding> {
         // An empty policy neither deletes nor compacts.

@@ -9,7 +9,9 @@ use streams_state::{InputHistory, StateDirectory};
 use super::InputCheck;
 use crate::TopicPartition;
 use crate::config::NumberedLosses;
+use crate::kafka::shell::conditions::Conditions;
 use crate::kafka::shell::instance::restores::Restores;
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::shell::sync::lock;
 use crate::runtime::TopicFacts;
 
@@ -21,16 +23,23 @@ pub(crate) struct SharedHistory {
     pub(crate) restores: Arc<Restores>,
     stops_application: AtomicBool,
     pub(crate) inputs: InputCheck,
+    conditions: Arc<Conditions>,
 }
 
 impl SharedHistory {
-    pub(crate) fn new(directory: Arc<StateDirectory>, inputs: InputCheck, restores: Arc<Restores>) -> Self {
+    pub(crate) fn new(
+        directory: Arc<StateDirectory>,
+        inputs: InputCheck,
+        restores: Arc<Restores>,
+        conditions: Arc<Conditions>,
+    ) -> Self {
         SharedHistory {
             history: OnceLock::new(),
             restores,
             directory,
             stops_application: AtomicBool::new(false),
             inputs,
+            conditions,
         }
     }
 
@@ -77,8 +86,10 @@ impl SharedHistory {
     }
 
     fn store(&self, history: &InputHistory) {
-        if let Err(error) = self.directory.store_input_history(history) {
-            tracing::warn!(%error, "failed to store the input history; a later loss of the group's offsets may go unnoticed");
+        let folder = self.directory.folder().display().to_string();
+        match self.directory.store_input_history(history) {
+            Ok(()) => self.conditions.safeguard_works(Safeguard::InputHistory, &folder),
+            Err(error) => self.conditions.safeguard_fails(Safeguard::InputHistory, &folder, error),
         }
     }
 

@@ -22,6 +22,7 @@ use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{GroupTarget, committed_offsets, offsets_so_far};
 use crate::kafka::shell::cluster::inputs::Inputs;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::membership::MembershipError;
 use crate::runtime::{
@@ -61,7 +62,6 @@ pub(crate) struct Auditor {
     /// The copies of manually set offsets, as of the last audit.
     recovered: SavedOffsets,
     awaited_copy_end: Option<i64>,
-    has_warned_of_copy: bool,
     /// Whether the copy of the offsets is known not to be mirrored.
     has_own_copy: bool,
     /// The inputs for which this thread has warned that they start without an offset.
@@ -100,7 +100,6 @@ impl Auditor {
             waiting: None,
             recovered: SavedOffsets::new(),
             awaited_copy_end: None,
-            has_warned_of_copy: false,
             has_own_copy: false,
             reset_topics: BTreeSet::new(),
             cutover_ms: None,
@@ -237,13 +236,10 @@ impl Auditor {
             return Ok(None);
         }
         let topic = super::copy_topic::prepare(cluster.admin(), &self.config)?;
-        if let Err(cause) = &topic
-            && !std::mem::replace(&mut self.has_warned_of_copy, true)
-        {
-            tracing::warn!(
-                cause,
-                "cannot keep a copy of the offsets; they cannot be restored if the group is deleted or expires"
-            );
+        let (conditions, application) = (cluster.conditions(), &self.config.application_id);
+        match &topic {
+            Ok(_) => conditions.safeguard_works(Safeguard::WritingOffsetCopy, application),
+            Err(cause) => conditions.safeguard_fails(Safeguard::WritingOffsetCopy, application, cause),
         }
         Ok(topic.ok())
     }
@@ -256,10 +252,15 @@ impl Auditor {
             Ok(found) => found,
             Err(error @ MembershipError::Unreachable { .. }) => return Err(retry(error.to_string())),
             Err(error) => {
-                tracing::warn!(%error, "failed to list the group's offsets; each task checks only its own offsets and state");
+                cluster
+                    .conditions()
+                    .safeguard_fails(Safeguard::OffsetAudit, &self.config.application_id, error);
                 return Ok(None);
             }
         };
+        cluster
+            .conditions()
+            .safeguard_works(Safeguard::OffsetAudit, &self.config.application_id);
         self.is_first_start = found.is_empty();
         let offsets = GroupOffsets::new(&found);
         if let Err(message) = offsets.check_cutover(&self.config) {

@@ -5,6 +5,7 @@ use std::sync::Mutex;
 use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
 use crate::inspect::doctor::InputNeeds;
+use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::shell::sync::lock;
 use crate::topology::{Topology, TopologyPlan};
@@ -34,6 +35,16 @@ impl InputCheck {
             let topic = &input.topic;
             let configs = match cluster.admin().describe_configs(topic, REQUEST_TIMEOUT_MS) {
                 Ok(configs) => configs,
+                Err(error)
+                    if start == Start::First
+                        && input.needs_history()
+                        && matches!(error.kind, ClientErrorKind::Denied(_)) =>
+                {
+                    let message =
+                        format!("cannot start to read {topic}, because its retention cannot be checked: {error}");
+                    return Err(Box::new(Error::Topics { message }));
+                }
+                // The monitor of the replicas tries again once a minute for the inputs whose history is required.
                 Err(error) => {
                     tracing::warn!(topic, %error, "failed to read an input's settings; its timestamps and retention are not checked");
                     continue;

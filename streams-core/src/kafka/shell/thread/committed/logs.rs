@@ -8,6 +8,7 @@ use crate::fetch::FetchedRecord;
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::restore_offsets::RestoreError;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
+use crate::kafka::shell::safeguards::Safeguard;
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::runtime::{CallFailure, FailureClass, Logs, Ranges};
 
@@ -74,11 +75,15 @@ impl ClusterLogs<'_> {
             return Ok(SavedOffsets::new());
         }
         let clients = Clients::new(self.config, "audit").map_err(read_failure)?;
+        let (conditions, application) = (self.cluster.conditions(), &self.config.application_id);
         match clients.read_saved_offsets(stable) {
-            Ok(saved) => Ok(saved),
+            Ok(saved) => {
+                conditions.safeguard_works(Safeguard::ReadingOffsetCopy, application);
+                Ok(saved)
+            }
             Err(RestoreError::Brokers(error)) => Err(read_failure(error)),
             Err(error) => {
-                tracing::warn!(%error, "the start-up checks ignore the copy of the offsets");
+                conditions.safeguard_fails(Safeguard::ReadingOffsetCopy, application, error);
                 Ok(SavedOffsets::new())
             }
         }
