@@ -210,14 +210,15 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             // A session has no timestamp other than its end, as in Java's session stores.
             timestamped: self.timestamped && !matches!(self.shape, Shape::Session(_)),
         };
-        let (key, value) = (self.key, self.value);
+        let (key, value, ttl_ms) = (self.key, self.value, self.store.ttl_ms);
         let factory: Arc<dyn StoreFactory> = match (self.shape, self.life, self.special) {
             (_, _, Some(factory)) => factory,
-            (Shape::KeyValue, Retention::Versions { .. }, None) => Arc::new(VersionedFactory { key, value }),
+            (Shape::KeyValue, Retention::Versions { .. }, None) => Arc::new(VersionedFactory { key, value, ttl_ms }),
             (shape, _, None) => Arc::new(TypedFactory {
                 key,
                 value,
                 options,
+                ttl_ms,
                 logs_headers: self.logs_headers,
                 clock_key: (!self.of_operation && !matches!(shape, Shape::KeyValue))
                     .then(|| MetadataKey::Clock.with(&self.name).into()),
@@ -259,6 +260,7 @@ pub(crate) struct TypedFactory<K, V> {
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     options: StoreOptions,
+    ttl_ms: Option<i64>,
     logs_headers: bool,
     shape: Shape,
     open: Open<K, V>,
@@ -300,6 +302,10 @@ impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
 
     fn clock_key(&self) -> Option<&str> {
         self.clock_key.as_deref()
+    }
+
+    fn ttl_ms(&self) -> Option<i64> {
+        self.ttl_ms
     }
 
     fn computed_values(&self) -> Option<&ComputedValues> {

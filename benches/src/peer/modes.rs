@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use anyhow::bail;
 use streams_dsl::{
-    EmitStrategy, Grouped, JoinWindows, Joined, KTable, Materialized, SessionWindows, StreamJoined, StreamsBuilder,
-    Suppressed, TableJoined, TimeWindows, Topology, Windowed,
+    EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KTable, Materialized, SessionWindows, StreamJoined,
+    StreamsBuilder, Suppressed, TableJoined, TimeWindows, Topology, Windowed,
 };
 
 /// The modes that there are.
-pub const NAMES: [&str; 16] = [
+pub const NAMES: [&str; 19] = [
     "copy",
     "map",
     "sum",
@@ -26,6 +26,9 @@ pub const NAMES: [&str; 16] = [
     "fk",
     "rcopy",
     "rwindow",
+    "revise",
+    "ttl",
+    "versions",
 ];
 
 fn amount(value: &str) -> i64 {
@@ -83,6 +86,27 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
                 .to_stream()
                 .to(output);
         }
+        // Java's peer lacks these two.
+        "ttl" => {
+            let stored = Materialized::named("sums").ttl(duration("TTL_MS", 5_000));
+            let grouped = builder.stream::<String, String>(input).group_by_key();
+            grouped
+                .aggregate(|| 0, |_, value, sum| sum + amount(value), stored)
+                .to_stream()
+                .to(output);
+        }
+        // A tenth of the records are versions, which apply from `AGE_MS` before their timestamps.
+        "versions" => {
+            let age_ms = i64::try_from(duration("AGE_MS", 0).as_millis())?;
+            let all = builder.stream::<String, String>(input);
+            let rows = all.filter(|_, value| amount(value) % 10 == 0);
+            let rows = rows.update_meta(move |_, meta| meta.timestamp_ms -= age_ms);
+            let rows = rows.map_values(|_, value| Some(amount(value)));
+            let table = rows.to_table(Materialized::named("versions").versioned(HOUR));
+            let usage = all.filter(|_, value| amount(value) % 10 != 0);
+            usage.join_table(&table, |_, value, row| amount(value) + row).to(output);
+            table.late_versions().to(output);
+        }
         "rsum" => {
             let stream = builder
                 .stream::<Option<Vec<u8>>, String>(input)
@@ -116,13 +140,29 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
         }
         "window" | "suppress" | "final" => {
             let sums = match mode {
-                "suppress" => windows(&builder, input, emit).suppress(Suppressed::until_window_closes()),
-                _ => windows(&builder, input, emit),
+                "suppress" => windows(&builder.stream(input), emit).suppress(Suppressed::until_window_closes()),
+                _ => windows(&builder.stream(input), emit),
             };
             let stream = sums
                 .to_stream()
                 .select_key(|windowed, _| format!("{}@{}", windowed.key, windowed.window.start_ms));
             stream.to(output);
+        }
+        // Java's peer lacks this. A tenth of the records are 30 seconds behind, and a key's last value is its window's total.
+        "revise" => {
+            let stream = builder.stream::<String, String>(input).update_meta(|record, meta| {
+                if amount(record.value) % 10 == 0 {
+                    meta.timestamp_ms -= 30_000;
+                }
+            });
+            let sums = windows(&stream, EmitStrategy::OnWindowClose);
+            let revised = sums
+                .revisions(HOUR)
+                .flat_map_values(|_, revision| revision.new.as_ref().map(|new| new.value));
+            sums.values()
+                .merge(&revised)
+                .select_key(|windowed, _| format!("{}@{}", windowed.key, windowed.window.start_ms))
+                .to(output);
         }
         // Java's peer lacks `final-session`, which has a budget in the tests of costs.
         "session" | "final-session" => {
@@ -194,10 +234,10 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
     Ok(builder.build()?)
 }
 
-fn windows(builder: &StreamsBuilder, input: &str, emit: EmitStrategy) -> KTable<Windowed<String>, i64> {
+fn windows(stream: &KStream<String, String>, emit: EmitStrategy) -> KTable<Windowed<String>, i64> {
     let windows = TimeWindows::of(duration("WINDOW_MS", 10_000)).grace(duration("GRACE_MS", 5_000));
-    let grouped = builder.stream::<String, String>(input).group_by_key();
-    grouped
+    stream
+        .group_by_key()
         .windowed_by(windows)
         .emit_strategy(emit)
         .aggregate(|| 0, |_, value, sum| sum + amount(value), "wsums")

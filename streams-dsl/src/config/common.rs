@@ -10,6 +10,8 @@ pub(crate) struct StoreSettings {
     pub(crate) logging: Option<BTreeMap<String, String>>,
     /// `None` uses the topology's default.
     pub(crate) in_memory: Option<bool>,
+    /// How long a table's row outlives its timestamp.
+    pub(crate) ttl_ms: Option<i64>,
 }
 
 impl StoreSettings {
@@ -19,6 +21,7 @@ impl StoreSettings {
             caching,
             logging: Some(BTreeMap::new()),
             in_memory: None,
+            ttl_ms: None,
         }
     }
 

@@ -6,7 +6,10 @@ use std::time::Duration;
 use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 
 use super::common::{StoreSettings, store_settings};
+use crate::graph::Shared;
+use crate::names::NameKind;
 use crate::serdes::Chosen;
+use crate::windows::millis;
 
 /// Settings for a table's store: name, serdes, caching, changelog and storage type.
 ///
@@ -99,6 +102,12 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
         self
     }
 
+    /// Returns the store of a step that needs none by itself: the named one, or one for a TTL.
+    pub(crate) fn requested_store(&self, builder: &Shared, step: NameKind) -> Option<String> {
+        (self.name.is_some() || self.store.ttl_ms.is_some())
+            .then(|| builder.with(|graph| graph.names.store(step.prefix(), self.name.as_deref())))
+    }
+
     /// Names the store.
     #[must_use]
     pub fn with_name(mut self, name: &str) -> Self {
@@ -134,6 +143,41 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
     #[must_use]
     pub fn versioned(mut self, history: Duration) -> Self {
         self.history = Some(history);
+        self
+    }
+
+    /// Deletes each row `ttl` of event time after its timestamp, and emits a tombstone for it.
+    ///
+    /// A table's row has the timestamp of its last update, and an aggregate that of its latest record. The row expires when the
+    /// watermark reaches that time plus `ttl`, before any record of that time. So nothing expires without input, except in log-time
+    /// order. An aggregate then starts again from its initial value. In `count_distinct`, each item expires by itself.
+    ///
+    /// The tombstone has the time of the expiry, or the watermark if the row was overdue when it was written. Even with a record
+    /// cache, the table emits each row's last value and then its tombstone.
+    ///
+    /// An existing table can gain, change or lose its TTL, and the new setting applies to all its rows. A task that finds rows
+    /// from before the TTL reads them once before it continues. Without exactly-once, it does so at every start.
+    ///
+    /// The table gets a store even without a name, and a second one, `<name>-expiry`. It needs a changelog of its own, so
+    /// `reuse_source_topics` does not apply. Rows that a processor writes straight to the table's store do not expire.
+    ///
+    /// `build` rejects a TTL where it would give wrong results: on windowed, versioned and global tables, after `spread_over`, and
+    /// on the aggregate of a grouped table. For the last, give the TTL to the table before `group_by`.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let clicks = b.stream::<String, i64>("clicks").group_by_key();
+    ///     clicks.count(Materialized::named("recent-clicks").ttl(MINUTE)).to_stream().to("counts")
+    /// })
+    /// .pipe("clicks", [("ann", 1, at(0)), ("ann", 1, at(10_000)), ("ann", 1, at(90_000))])
+    /// .gives("counts", [("ann", Some(1), at(0)), ("ann", Some(2), at(10_000)), ("ann", None, at(70_000)), ("ann", Some(1), at(90_000))]);
+    /// ```
+    ///
+    /// Not in Java. Flink's state TTL counts processing time, and emits nothing.
+    #[must_use]
+    pub fn ttl(mut self, ttl: Duration) -> Self {
+        self.store.ttl_ms = Some(millis(ttl));
         self
     }
 

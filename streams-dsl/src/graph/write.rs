@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core::topology::timing::{Versions, add_operator};
+use streams_core::stores::expiry_store_name;
+use streams_core::topology::timing::{Delay, Versions, add_operator};
 use streams_core::topology::{
     AutoOffsetReset, Editor, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError,
 };
@@ -27,6 +28,7 @@ impl Graph {
             optimizer.join_on_one_store();
         }
         let Optimizer { mut graph, merged } = optimizer;
+        graph.add_expiries();
         graph.name_cogroup_topics(&merged);
         graph.register_readers();
         graph.watch_silent_inputs();
@@ -46,6 +48,7 @@ impl Graph {
             Editor::of(&mut topology).copartition(graph.topics_of(group, &merged));
         }
         graph.write_joins(&mut topology, &merged);
+        graph.refuse_unreachable_revisions();
         graph.refuse_open_choices(&mut topology);
         let mut findings = std::mem::take(&mut graph.findings);
         if config.explicit_names {
@@ -266,6 +269,10 @@ fn write_table(topology: &mut Topology, name: &str, table: &TableSource, config:
     if table.materialized {
         timing.versions = versions_of(&table.store);
     }
+    let expires = table.store.factory.ttl_ms().is_some();
+    if expires {
+        timing.delay = Delay::UpTo(0);
+    }
     add_operator(
         topology,
         name,
@@ -277,10 +284,14 @@ fn write_table(topology: &mut Topology, name: &str, table: &TableSource, config:
         return;
     }
     let mut store = table.store.clone().by(&config);
-    if config.optimization.reuse_source_topics && !table.is_scheduled {
+    // The source topic has no tombstones for expired rows.
+    if config.optimization.reuse_source_topics && !table.is_scheduled && !expires {
         store.changelog = store.changelog.map(|changelog| changelog.in_source_topic(&table.topic));
     }
     let store_name = store.spec.name.clone();
     Editor::of(topology).add_store(store);
     Editor::of(topology).connect_store(name, &store_name);
+    if expires {
+        Editor::of(topology).connect_store(name, &expiry_store_name(&store_name));
+    }
 }

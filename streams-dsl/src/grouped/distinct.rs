@@ -1,9 +1,11 @@
 //! `count_distinct`, windowed and non-windowed. Each distinct item is a separate row in a second store.
 
+mod expiring;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, operator};
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext, operator};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore, log_store_after};
 use streams_core::topology::{StoreDefinition, TopologyError};
@@ -26,8 +28,9 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// equal if their bytes are. A repeated item produces no update. Records with a null key or value are
     /// [dropped](crate#dropped-records).
     ///
-    /// The store `<name>-items` has one row per key and item, so an update costs the same however large the set is. Its
-    /// rows never expire; use windows to bound them. The result cannot be versioned.
+    /// The store `<name>-items` has one row per key and item, so an update costs the same however large the set is. With
+    /// a [TTL](Materialized::ttl), an item counts until that long after its latest record, and a key without items is deleted. An
+    /// item from before the TTL counts from its first record until it is seen again. The result cannot be versioned.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -45,10 +48,14 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
         item: impl Fn(&K, &V) -> I + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, i64>>,
     ) -> KTable<K, i64> {
-        let materialized = materialized.into();
+        let mut materialized = materialized.into();
         let (items, definition) = Items::new(self, item, &materialized, KeyValueShape);
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
-        let store = Arc::clone(&items.store);
+        // The items have taken the TTL. A cache of the counts could hide a tombstone.
+        if materialized.store.ttl_ms.take().is_some() {
+            let steps = self.after_items(expiring::factory(items, key, value), definition, i64::shared());
+            return steps.aggregate_rows(COUNT, materialized.caching(false), expiring::add_step::<K>);
+        }
         let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let node = NewItems {
                 name: builder.name(),
@@ -59,25 +66,38 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
             };
             Ok(AnyNode::new::<K, V>(Rc::new(node)))
         });
+        self.after_items(factory, definition, Arc::clone(&self.value))
+            .count(materialized)
+    }
+
+    /// Adds the node that has the store of the items, and returns its output.
+    fn after_items<V2: 'static>(
+        &self,
+        factory: Arc<dyn NodeFactory>,
+        items: StoreDefinition,
+        value: SharedSerde<V2>,
+    ) -> KGroupedStream<K, V2> {
         let (node, sources) = self.stream.builder.with(|graph| {
             let name = graph.names.node(NameKind::Distinct, None);
-            let (parent, sources) = self.input(graph, &store);
-            (
-                graph.add(
-                    name,
-                    &[parent],
-                    Processor::with_store(factory, definition, Timing::immediate(Lookups::None)),
-                ),
-                sources,
-            )
+            let (parent, sources) = self.input(graph, &items.spec.name);
+            let kind = Processor::with_store(factory, items, Timing::immediate(Lookups::None));
+            (graph.add(name, &[parent], kind), sources)
         });
         let stream = KStream {
+            builder: self.stream.builder.clone(),
             node,
+            key: self.stream.key.clone(),
+            value: Some(Arc::clone(&value)),
             sources,
             key_changed: false,
-            ..self.stream.clone()
         };
-        KGroupedStream { stream, ..self.clone() }.count(materialized)
+        KGroupedStream {
+            stream,
+            key: Arc::clone(&self.key),
+            value,
+            name: self.name.clone(),
+            repartition: Arc::clone(&self.repartition),
+        }
     }
 }
 

@@ -10,6 +10,7 @@ use streams_core::processor::{
     without_value,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
+use streams_core::stores::LookupTimes;
 use streams_core::topology::TopologyError;
 use streams_core::{BoxError, ProcessResult, Record};
 
@@ -17,7 +18,7 @@ use super::join_grace::{self, Grace};
 use super::table_key::TableKey;
 use super::{KStream, Keys};
 use crate::config::Joined;
-use crate::graph::{Processor, TableLookup, Timing};
+use crate::graph::{LateLimit, Lookups, Processor, TableLookup, Timing};
 use crate::ktable::{KTable, TableView};
 use crate::names::NameKind;
 use crate::node::lose_record;
@@ -166,6 +167,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let is_versioned = history_ms.is_some();
         let is_latest = view.is_latest;
         let history = stores.first().filter(|_| is_versioned && !is_latest).cloned();
+        let shares_input = table.sources.iter().any(|source| stream.sources.contains(source));
         let grace = joined.grace.map(|grace| Grace {
             grace_ms: millis(grace),
             key: Arc::clone(&key),
@@ -177,6 +179,10 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 children: builder.children::<K, V2>()?,
                 late: builder.late_children::<K, V>()?,
                 history: history.clone(),
+                lookups: history
+                    .as_ref()
+                    .map(|store| LookupTimes::open(builder.context(), store)),
+                shares_input,
                 rows: (view.open)(builder)?,
                 key: Arc::clone(&key),
                 value: Arc::clone(&value),
@@ -235,6 +241,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if let Some(added) = graph.node_mut(node) {
                 added.flags.takes_null_keys = is_left;
             }
+            if !is_latest && lookups == Lookups::Tables {
+                graph.set_late_limit(node, LateLimit::History(history_ms));
+            }
             if is_versioned {
                 self.offer_late(graph, (node, node), &stream.sources);
             }
@@ -258,6 +267,9 @@ struct TableJoin<K, V, KT, VT, V2> {
     late: Children<K, V>,
     /// The table's store, if it is versioned.
     history: Option<Arc<str>>,
+    lookups: Option<LookupTimes>,
+    /// Whether the stream's records may also update the table.
+    shares_input: bool,
     rows: Rc<dyn TableView<KT, VT>>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
@@ -290,6 +302,11 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
             join_row(cx, &*self.rows, (TableKey::<KT>::table_key(record.key), time_ms), &join)?
         };
         self.meter.joined(!is_miss.get());
+        if let Some(lookups) = self.lookups.filter(|_| !null_key) {
+            // A record that looks up its key and then replaces the row is not late for itself.
+            let time_ms = record.timestamp_ms.saturating_sub(i64::from(self.shares_input));
+            lookups.note(cx, time_ms, !is_miss.get());
+        }
         if let (Some(store), true) = (&self.history, is_miss.get())
             && operator::is_before_history(cx, store, record.timestamp_ms)?
         {

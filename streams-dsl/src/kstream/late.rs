@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext, operator};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{VersionedStore, on_expired, take_expired_updates};
+use streams_core::stores::{VersionedStore, on_expired, on_late_version, take_expired_updates};
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::KStream;
@@ -114,12 +114,52 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     /// Not in Java.
     #[must_use]
     pub fn late(&self) -> KStream<K, Option<V>> {
+        self.stream_of("late", Updates::Expired)
+    }
+
+    /// Returns the versions that arrive after a stream-table join has looked up this table as of their time or later, so that
+    /// its results may need a correction. Each has the time from which it applies; `None` is a deletion.
+    ///
+    /// The table still stores such a version, unless it is [older than the history](Self::late). With or without this stream, it
+    /// is counted as the [problem](crate::Problem) `late-versions`. [`Joined::grace`](crate::Joined::grace) makes a join wait for
+    /// a table that is always slightly behind.
+    ///
+    /// The times of lookups are kept for each task, not for each key. A version can therefore be reported although only other
+    /// keys were looked up. One that repeats the stored version is not, and neither is a new row unless some lookup has found none.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let prices = b.table_with::<String, i64>("prices", Consumed::default(), Materialized::named("prices").versioned(DAY));
+    ///     b.stream::<String, i64>("usage").join_table(&prices, |_, units, price| units * price).to("amounts");
+    ///     prices.late_versions().to("prices-to-review")
+    /// })
+    /// .pipe("prices", [("gb", 3, at(0))])
+    /// .pipe("usage", [("gb", 7, at(2_000))])
+    /// .pipe("prices", [("gb", 5, at(1_000)), ("gb", 6, at(3_000))])
+    /// .gives("amounts", [("gb", 21, at(2_000))])
+    /// .gives("prices-to-review", [("gb", 5, at(1_000))]);
+    /// ```
+    ///
+    /// Not in Java.
+    #[must_use]
+    pub fn late_versions(&self) -> KStream<K, Option<V>> {
+        self.stream_of("late_versions", Updates::AfterLookups)
+    }
+
+    fn stream_of(&self, method: &str, updates: Updates) -> KStream<K, Option<V>> {
         let node = self.builder.with(|graph| {
             if self.view.stored_by != [self.node] || !graph.is_versioned(&self.view.stored_by) {
-                graph.found("`late` requires a table with its own versioned store; use `Materialized::versioned`");
+                graph.found(format!(
+                    "`{method}` requires a table with its own versioned store; use `Materialized::versioned`"
+                ));
             }
             graph.materialize(self.node);
-            add_late(graph, self.node, self.expired_rows(|parts| Rc::new(PassThrough(parts))))
+            add_late(
+                graph,
+                self.node,
+                self.listener(updates, |parts| Rc::new(PassThrough(parts))),
+            )
         });
         self.updates_at(node)
     }
@@ -132,26 +172,32 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             input: input.node,
             parent: self.node,
             sources: self.sources.clone(),
-            kind: self.expired_rows(move |parts| Rc::new(NullForDeletion(parts, Arc::clone(&serde)))),
+            kind: self.listener(Updates::Expired, move |parts| {
+                Rc::new(NullForDeletion(parts, Arc::clone(&serde)))
+            }),
         };
         self.builder.with(|graph| graph.late_outlets.push(outlet));
     }
 
-    /// Returns a child for this table that passes the updates which its store rejects to the node that `make` returns.
-    fn expired_rows<VO: 'static>(
+    /// Returns a child for this table that passes some updates of its store to the node that `make` returns.
+    fn listener<VO: 'static>(
         &self,
+        updates: Updates,
         make: impl Fn(Parts<K, VO>) -> Rc<dyn Downstream<K, Option<V>>> + Send + Sync + 'static,
     ) -> Kind {
         let store = self.view.stores.first().cloned().unwrap_or_default();
         let factory = move |builder: &mut NodeBuilder<'_>| {
             let (name, children): (_, Children<K, VO>) = (builder.name(), builder.children()?);
             let versions = builder.store::<VersionedStore<K, V>>(&store)?;
-            if children.are_read() {
+            if updates == Updates::Expired && children.are_read() {
                 take_expired_updates(&versions);
             }
             let listener = make(Parts { name, children });
-            on_expired(&versions, &listener);
-            Ok(AnyNode::new::<K, Change<V>>(Rc::new(ExpiredRows {
+            match updates {
+                Updates::Expired => on_expired(&versions, &listener),
+                Updates::AfterLookups => on_late_version(&versions, &listener),
+            }
+            Ok(AnyNode::new::<K, Change<V>>(Rc::new(ListenerOwner {
                 _listener: listener,
             })))
         };
@@ -161,6 +207,15 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             Timing::of_dropped_records(),
         )
     }
+}
+
+/// The updates of a versioned table that a stream receives.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Updates {
+    /// Those that are older than the history.
+    Expired,
+    /// Those that arrive after their time was looked up.
+    AfterLookups,
 }
 
 /// Adds a node for late records below `parent`.
@@ -184,11 +239,11 @@ fn late_records<K: 'static, V: 'static>() -> Kind {
 }
 
 /// Owns the listener of a table's store, and ignores the table's changes.
-struct ExpiredRows<K, V> {
+struct ListenerOwner<K, V> {
     _listener: Rc<dyn Downstream<K, Option<V>>>,
 }
 
-impl<K, V> Downstream<K, Change<V>> for ExpiredRows<K, V> {
+impl<K, V> Downstream<K, Change<V>> for ListenerOwner<K, V> {
     fn process(&self, _: &mut TaskContext, _: Record<'_, K, Change<V>>) -> ProcessResult {
         Ok(())
     }

@@ -33,7 +33,7 @@ pub(super) struct Rules {
 
 impl<K: 'static, V: 'static> KTable<K, V> {
     /// Derives a table by applying `compute` to each row; `None` means no row. The result is stored only if
-    /// `materialized` has a name.
+    /// `materialized` has a name or a TTL.
     pub(super) fn derive<V2, F>(
         &self,
         rules: Rules,
@@ -47,7 +47,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     {
         let (compute, flags) = (Arc::new(compute), Arc::new(TableFlags::default()));
         let key = materialized.key.clone().unwrap_or_else(|| Arc::clone(&self.key));
-        let stored = materialized.name.clone();
+        let stored = materialized.requested_store(&self.builder, rules.step);
         let versioned = self.builder.with(|graph| graph.is_versioned(&self.view.stored_by));
         let asked = rules.skip_absent && self.builder.with(|graph| (self.request_old)(graph, false));
         if asked {

@@ -15,6 +15,7 @@ mod source;
 mod suppress;
 mod to_stream;
 mod transform_values;
+mod ttl;
 mod view;
 
 use std::sync::Arc;

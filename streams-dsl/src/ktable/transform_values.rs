@@ -149,7 +149,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
         let key = materialized.key.clone().unwrap_or_else(|| Arc::clone(&self.key));
         let value = materialized.value.resolve(None);
         let flags = Arc::new(TableFlags::default());
-        let stored = materialized.name.clone();
+        let stored = materialized.requested_store(&self.builder, NameKind::TransformValues);
         let uses: Vec<Arc<str>> = connect.stores.iter().map(|store| store.as_str().into()).collect();
         let factory = factory::<K, V, V2, T>(
             stored.as_deref().map(Arc::from),

@@ -44,7 +44,7 @@ impl Stores {
     ///
     /// An expired row is invisible. The next commit removes it and writes a tombstone, so the changelog and all
     /// replicas shrink too. Expiry follows the task's stream time: without new records, nothing expires. Processors
-    /// access the store with `ttl_store`. Not in Java.
+    /// access the store with `ttl_store`. For a table, use [`Materialized::ttl`](crate::Materialized::ttl). Not in Java.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -81,6 +81,8 @@ impl Stores {
 pub(super) struct VersionedFactory<K, V> {
     pub(super) key: SharedSerde<K>,
     pub(super) value: SharedSerde<V>,
+    /// Kept only so that `build` can reject it.
+    pub(super) ttl_ms: Option<i64>,
 }
 
 impl<K: 'static, V: 'static> StoreFactory for VersionedFactory<K, V> {
@@ -95,6 +97,10 @@ impl<K: 'static, V: 'static> StoreFactory for VersionedFactory<K, V> {
 
     fn formats(&self) -> Option<StoreFormats> {
         Some(StoreFormats::of(&*self.key, &*self.value))
+    }
+
+    fn ttl_ms(&self) -> Option<i64> {
+        self.ttl_ms
     }
 
     fn is_timestamped(&self) -> bool {

@@ -230,3 +230,38 @@ fn row_expiring_before_already_removed_rows_is_removed_too() {
     let keys: Vec<_> = tombstones.filter_map(|record| record.key).collect();
     assert_eq!(keys, [&b"a"[..], b"late"]);
 }
+
+/// Stores each record without a TTL.
+struct KeepForever;
+
+impl Processor<String, i64, String, i64> for KeepForever {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, i64>,
+        record: Record<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        let rows = cx.key_value_store::<String, i64>("rows")?;
+        rows.put(cx, record.key, Some(*record.value), record)?;
+        Ok(())
+    }
+}
+
+#[test]
+fn the_rows_of_a_plain_store_expire_once_it_has_a_ttl() {
+    use streams_core::test_driver::{Deploy, OnOwed, deploy};
+    let mut driver = crate::common::driver(|b| {
+        b.add_state_store(Stores::key_value::<String, i64>("rows"));
+        let stream = b.stream::<String, i64>("in");
+        stream.process_with(|| KeepForever, Connect::stores(["rows"])).to("out");
+    });
+    crate::common::pipe(&mut driver, "in", "old", 1, 1_000);
+    crate::common::pipe(&mut driver, "in", "recent", 1, 8_000);
+    let outcome = deploy(&mut driver, topology(10), OnOwed::Refuse).unwrap();
+    assert_eq!(outcome, Deploy::Applied(Vec::new()));
+    assert_eq!(pipe(&mut driver, "new", 1, 11), 2);
+    let deleted = log(&driver).into_iter().filter(|record| record.value.is_none());
+    assert_eq!(
+        Vec::from_iter(deleted.map(|record| record.key)),
+        [Some(b"old".to_vec())]
+    );
+}

@@ -355,23 +355,27 @@ fn a_window_store_keeps_the_bucket_width_it_was_created_with() {
 }
 
 #[test]
-fn a_plain_store_that_becomes_versioned_starts_empty_only_if_its_changelog_has_the_rows() {
-    for has_own_changelog in [false, true] {
+fn a_plain_store_that_gains_a_history_or_a_ttl_starts_empty_only_if_its_changelog_has_the_rows() {
+    let kinds = [
+        StoreSpec::versioned("counts", 1_000),
+        StoreSpec::expiring("counts", 1_000),
+    ];
+    for (kind, has_own_changelog) in kinds.iter().flat_map(|kind| [(kind, false), (kind, true)]) {
         let home = Home::new();
         let mut state = home.try_open(vec![StoreSpec::key_value("counts")]).unwrap();
         commit(&mut state, b"k", Some(b"1"), 1);
         state.close().unwrap();
-        let versioned = StoreSpec {
+        let changed = StoreSpec {
             has_own_changelog,
-            ..StoreSpec::versioned("counts", 1_000)
+            ..kind.clone()
         };
-        let opened = home.try_open(vec![versioned.clone()]);
+        let opened = home.try_open(vec![changed.clone()]);
         if !has_own_changelog {
             assert!(matches!(opened, Err(StateError::WrongKind { .. })));
             continue;
         }
         opened.unwrap().close().unwrap();
-        let mut state = home.try_open(vec![versioned]).unwrap();
+        let mut state = home.try_open(vec![changed]).unwrap();
         let id = state.store_id("counts").unwrap();
         assert_eq!(state.store_metadata(id), None, "it is restored from the start");
         let mut rows = 0;

@@ -168,11 +168,11 @@ impl Known {
         let mut emptied = Vec::new();
         for ((spec, place), id) in places.iter_mut().zip(0_u32..) {
             let Place::Durable(family) = *place else { continue };
-            if self.becomes_versioned(spec) {
+            if self.gains_history_or_ttl(spec) {
                 tracing::info!(
                     task,
                     store = spec.name,
-                    "the store is now versioned; restoring it from its changelog"
+                    "the store is now versioned or has a TTL; restoring it from its changelog"
                 );
                 database.remove_row(&mut batch, &MetadataRow::Store(&spec.name, NO_METADATA));
                 self.from_zero.insert(spec.name.clone(), None);
@@ -224,9 +224,10 @@ impl Known {
         Ok(metadata)
     }
 
-    /// Returns whether a plain store on disk is now versioned, and can get its rows from the changelog, whose format is the same.
-    fn becomes_versioned(&self, spec: &StoreSpec) -> bool {
-        matches!(spec.kind, StoreKind::Versioned { .. })
+    /// Returns whether a plain store on disk is now versioned or expiring, and can get its rows from the changelog, whose format
+    /// is the same.
+    fn gains_history_or_ttl(&self, spec: &StoreSpec) -> bool {
+        matches!(spec.kind, StoreKind::Versioned { .. } | StoreKind::Expiring { .. })
             && matches!(self.layouts.get(&spec.name), Some(StoredLayout::KeyValue))
             && spec.has_own_changelog
             // Only a store with a changelog has a position.

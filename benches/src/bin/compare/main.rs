@@ -46,6 +46,8 @@ fn main() -> Result<()> {
             Suite::Guarantees => suites::guarantees(&bench),
             Suite::Order => suites::order(&bench),
             Suite::LogTime => suites::log_time(&bench),
+            Suite::Revisions => suites::revisions(&bench),
+            Suite::Tables => suites::tables(&bench),
             Suite::Alerts => alerts::measure(&bench).map(|()| Vec::new())?,
             Suite::Allowance => allowance::measure(&bench).map(|()| Vec::new())?,
             Suite::Ingest => ingest::measure(&bench).map(|()| Vec::new())?,

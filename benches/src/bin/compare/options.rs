@@ -22,6 +22,10 @@ pub(crate) enum Suite {
     Order,
     /// Log-time order against event-time order
     LogTime,
+    /// Final windows with revisions for a tenth of the records, against a grace period that waits for them
+    Revisions,
+    /// Sums with a TTL, and a join whose versioned table gets late rows
+    Tables,
     /// From a usage event to its quota alert in log-time order, for several values of max.input.delay.ms
     Alerts,
     /// The CPU time and the alerts' latency of metering at 1,000 events per second

@@ -308,6 +308,31 @@ pub(crate) fn order(bench: &Bench) -> Vec<Row> {
     }]
 }
 
+/// The same input with revisions, and with a grace period that makes no record late. The last results must be equal.
+pub(crate) fn revisions(bench: &Bench) -> Vec<Row> {
+    let revising = rust(bench, "revise", USAGE);
+    let waiting = revising.clone().variable("GRACE_MS", 60_000);
+    let entries = vec![revising.named("revisions"), waiting.named("long grace")];
+    vec![Row {
+        needs_closing: true,
+        ..row("revise", Table, 500_000, entries)
+    }]
+}
+
+/// A TTL of a day deletes no sum. One of five seconds deletes more than half of them before their next record.
+pub(crate) fn tables(bench: &Bench) -> Vec<Row> {
+    let (plain, expiring) = (rust(bench, "sum", USAGE), rust(bench, "ttl", USAGE));
+    let lasting = expiring.clone().variable("TTL_MS", DAY_MS);
+    let timely = rust(bench, "versions", USAGE);
+    let late = timely.clone().variable("AGE_MS", 1_000);
+    vec![
+        row("ttl", Table, 1_000_000, vec![lasting.named("TTL"), plain.named("no TTL")]),
+        row("ttl-expiring", Table, 300_000, vec![expiring.variable("TTL_MS", 5_000)]),
+        row("timely-versions", Stream, 200_000, vec![timely]),
+        row("late-versions", Stream, 200_000, vec![late]),
+    ]
+}
+
 /// The Kafka timestamps are the event times, so both orders do the same work and must write the same results.
 pub(crate) fn log_time(bench: &Bench) -> Vec<Row> {
     let entries = |mode, shape| {

@@ -1,6 +1,7 @@
 //! Problems that an application defines, and its tasks' counts of them.
 
 use super::DroppedRecords;
+use crate::stores::versioned::late::LATE_VERSIONS;
 
 /// Something in an application's data that needs an operator, such as an order that cannot be delivered.
 ///
@@ -89,7 +90,8 @@ pub fn describe_problem<'p>(
     declared: impl IntoIterator<Item = &'p Problem>,
     now_ms: i64,
 ) -> (String, Problem) {
-    let problem = declared.into_iter().find(|problem| problem.name == count.name).copied();
+    let mut known = declared.into_iter().copied().chain([LATE_VERSIONS]);
+    let problem = known.find(|problem| problem.name == count.name);
     let what = problem.map_or_else(|| format!("Cases of `{}`", count.name), |it| it.description.to_owned());
     let last = count
         .last_ms

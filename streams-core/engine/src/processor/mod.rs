@@ -27,7 +27,7 @@ pub use crate::metrics::TaskCounters;
 pub use answers::Answers;
 pub use api::{ForwardFailed, Processor, ProcessorContext, ProcessorNode, ProcessorSupplier, SideOutput};
 pub use bad_records::{RawBytes, report_own_bad_records};
-pub use context::clocks::{expiry_time_ms, keep_closed};
+pub use context::clocks::{expiry_time_ms, keep_closed, keep_revisable};
 pub use context::progress::clock_lead_ms;
 pub use context::source_time::restamp_rejected_outputs;
 pub use context::{EventTimer, OperatorTime, OutputTopic, TaskContext};
@@ -42,7 +42,7 @@ pub use handlers::{
 };
 pub(crate) use node::BuiltGraph;
 pub use node::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RawRecord, SourceFactory, SourceNode};
-pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
+pub(crate) use punctuation::{Callback, Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
 pub(crate) use read_ahead::{Lookahead, SOON_MS};
 pub use read_ahead::{ReadAhead, Upcoming, is_timer, upcoming_key, without_value};

@@ -35,6 +35,8 @@ struct Schedule {
     callback: Callback,
     /// It fires only when requested by `wake_by`. Its owner derives that time from a store.
     is_alarm: bool,
+    /// Even in arrival order, it fires before the record that makes it due.
+    precedes_records: bool,
     /// Always the task's for the wall clock.
     timeline: Timeline,
 }
@@ -125,6 +127,7 @@ impl PunctuationQueue {
             next_ms,
             callback,
             is_alarm: false,
+            precedes_records: false,
             timeline: Timeline::Task,
         });
         id
@@ -138,6 +141,13 @@ impl PunctuationQueue {
             .into_iter()
             .for_each(|schedule| schedule.is_alarm = true);
         id
+    }
+
+    /// Makes an alarm of stream time fire before the record that makes it due, even in arrival order.
+    pub(crate) fn run_before_records(&mut self, id: PunctuatorId) {
+        for schedule in self.schedules.iter_mut().filter(|schedule| schedule.id == id) {
+            schedule.precedes_records = true;
+        }
     }
 
     /// Makes an alarm fire at `time_ms` at the latest.
@@ -210,10 +220,19 @@ impl PunctuationQueue {
         kind: PunctuationType,
         time_ms: i64,
     ) -> Option<(PunctuatorId, Callback)> {
-        let due = self
-            .schedules
-            .iter_mut()
-            .filter(|s| s.kind == kind && s.timeline == timeline && s.next_ms <= time_ms.min(i64::MAX - 1));
+        self.take_due_if(time_ms, |schedule| {
+            schedule.kind == kind && schedule.timeline == timeline
+        })
+    }
+
+    /// Like [`take_due`](Self::take_due), among the alarms that [run before records](Self::run_before_records).
+    pub(crate) fn take_due_before_record(&mut self, time_ms: i64) -> Option<(PunctuatorId, Callback)> {
+        self.take_due_if(time_ms, |schedule| schedule.precedes_records)
+    }
+
+    fn take_due_if(&mut self, time_ms: i64, is_wanted: impl Fn(&Schedule) -> bool) -> Option<(PunctuatorId, Callback)> {
+        let schedules = self.schedules.iter_mut();
+        let due = schedules.filter(|schedule| is_wanted(schedule) && schedule.next_ms <= time_ms.min(i64::MAX - 1));
         let schedule = due.min_by_key(|schedule| schedule.next_ms)?;
         let mut next_ms = schedule.next_ms.saturating_add(schedule.interval_ms);
         if next_ms <= time_ms {
@@ -224,7 +243,7 @@ impl PunctuationQueue {
         }
         schedule.next_ms = next_ms;
         self.taken = Some((schedule.id, time_ms));
-        let punctuator = (Owner::Schedule(schedule.id), kind);
+        let punctuator = (Owner::Schedule(schedule.id), schedule.kind);
         self.running.push(Punctuation { punctuator, time_ms });
         Some((schedule.id, Rc::clone(&schedule.callback)))
     }

@@ -16,7 +16,7 @@ use crate::serde::{Format, Serde, SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
 
 /// A value with the event time (ms since the Unix epoch) of its last update. Java: `ValueAndTimestamp`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ValueAndTimestamp<V> {
     /// The value.
     pub value: V,
@@ -212,6 +212,11 @@ pub trait StoreFactory: Send + Sync {
 
     /// Returns the key of the store's own clock in the offset-commit metadata, if it has one.
     fn clock_key(&self) -> Option<&str> {
+        None
+    }
+
+    /// Returns how long after its timestamp a table's row [expires](super::expiry_store), in milliseconds.
+    fn ttl_ms(&self) -> Option<i64> {
         None
     }
 

@@ -64,7 +64,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(is_pending)
     }
 
-    fn has_dirty_entry(&self, key: &[u8]) -> bool {
+    pub(super) fn has_dirty_entry(&self, key: &[u8]) -> bool {
         let mut cache = self.cache.borrow_mut();
         let slot = cache.find(key).and_then(|at| cache.slot(at));
         slot.is_some_and(|slot| slot.context.is_some())

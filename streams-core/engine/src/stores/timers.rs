@@ -3,6 +3,8 @@
 //! Each timer has two rows: `0 ++ id ++ key` holds `clock ++ time`, and `clock ++ time ++ id ++ key` sorts the timers of a clock.
 //! The second is written before the first and deleted after it, so a changelog that a crash has cut off loses no timer.
 
+pub(crate) mod expiry;
+
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::ops::Bound;
@@ -22,6 +24,8 @@ use crate::serde::SharedSerde;
 const PREFIX: usize = 9;
 /// The most due timers that one scan reads.
 const SCANNED_TIMERS: usize = 64;
+/// A task can commit after this many timers, even if more are due at the same time.
+pub(crate) const TIMERS_PER_STEP: u64 = 16;
 
 /// When a timer fires. Times are milliseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,15 +140,28 @@ impl<K: 'static> TimerStore<K> {
                 format!("the timers of {name} would never fire: its key type must be that of the processor's input");
             return Err(operator::failed_for_good(cx, name, &reason));
         };
-        let (old, due) = (self.rows.get(cx, &row)?, timer.due());
+        let old = self.rows.get(cx, &row)?;
+        Ok(self.replace(cx, alarm, &row, old, timer)?)
+    }
+
+    /// Writes a timer. `old` is the current value of its `row`.
+    fn replace(
+        &self,
+        cx: &mut TaskContext,
+        alarm: &mut Alarm,
+        row: &[u8],
+        old: Option<Vec<u8>>,
+        timer: Timer,
+    ) -> ProcessResult {
+        let due = timer.due();
         if old.as_ref() == Some(&due) {
             return Ok(());
         }
-        let sorted = sorted_key(&due, &row);
+        let sorted = sorted_key(&due, row);
         self.write(cx, &sorted, Some(&[1]))?;
-        self.write(cx, &row, Some(&due))?;
+        self.write(cx, row, Some(&due))?;
         if let Some(old) = old {
-            self.write(cx, &sorted_key(&old, &row), None)?;
+            self.write(cx, &sorted_key(&old, row), None)?;
         }
         cx.punctuations
             .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
@@ -199,24 +216,37 @@ impl<K: 'static> TimerStore<K> {
             return Ok(false);
         }
         for clock in CLOCKS {
-            let order = cx.source.plan.as_ref().filter(|_| clock == PunctuationType::StreamTime);
-            let (hold_ms, wake) = (order.map_or(0, |order| order.declared_hold_ms(node)), wake.clone());
-            let callback =
-                move |cx: &mut TaskContext, _, time_ms: i64| wake(cx, clock, time_ms.saturating_sub(hold_ms));
-            let schedule = cx.punctuations.add_alarm(clock, Rc::new(callback));
-            let timeline = cx.source.timeline_of(node);
-            cx.punctuations.start(schedule, timeline, cx.source.time_of(timeline));
-            self.alarms.borrow_mut().push(Alarm {
-                clock,
-                schedule,
-                hold_ms,
-                from: vec![tag(clock)],
-                due: Vec::new(),
-                lookahead: Lookahead::default(),
-            });
+            let wake = wake.clone();
+            self.add_alarm(cx, node, clock, 0, move |cx, time_ms| wake(cx, clock, time_ms));
             self.take_due(cx, clock, -1)?;
         }
         Ok(true)
+    }
+
+    /// Makes `wake` run `delay_ms` after a timer of `clock` may be due, with the time up to which timers are.
+    fn add_alarm(
+        &self,
+        cx: &mut TaskContext,
+        node: &str,
+        clock: PunctuationType,
+        delay_ms: i64,
+        wake: impl Fn(&mut TaskContext, i64) -> ProcessResult + 'static,
+    ) -> PunctuatorId {
+        let order = cx.source.plan.as_ref().filter(|_| clock == PunctuationType::StreamTime);
+        let hold_ms = delay_ms.saturating_add(order.map_or(0, |order| order.declared_hold_ms(node)));
+        let callback = move |cx: &mut TaskContext, _, time_ms: i64| wake(cx, time_ms.saturating_sub(hold_ms));
+        let schedule = cx.punctuations.add_alarm(clock, Rc::new(callback));
+        let timeline = cx.source.timeline_of(node);
+        cx.punctuations.start(schedule, timeline, cx.source.time_of(timeline));
+        self.alarms.borrow_mut().push(Alarm {
+            clock,
+            schedule,
+            hold_ms,
+            from: vec![tag(clock)],
+            due: Vec::new(),
+            lookahead: Lookahead::default(),
+        });
+        schedule
     }
 
     /// Reads the rows of the timers that are due soon after `time_ms`, and lets `request` add those that a timer's key
@@ -344,7 +374,7 @@ impl<K: 'static> TimerStore<K> {
             .base
             .encode_checked_key(cx, &self.keys, &self.key, key)?
             .ok_or("a timer's key must not be null")?;
-        Ok([&[0][..], &id.to_be_bytes(), &key].concat())
+        Ok(timer_row(id, &key))
     }
 
     fn decode(&self, cx: &TaskContext, due: &[u8], id: i64) -> ProcessResult<Timer> {
@@ -409,6 +439,10 @@ pub fn timers_before<K: 'static>(
         ));
     }
     Ok(found)
+}
+
+fn timer_row(id: i64, key: &[u8]) -> Vec<u8> {
+    [&[0][..], &id.to_be_bytes(), key].concat()
 }
 
 fn sorted_key(due: &[u8], row: &[u8]) -> Vec<u8> {

@@ -1,5 +1,7 @@
 //! A typed versioned store: each key's values with their validity intervals (KIP-889). Never cached, as in Java.
 
+pub(crate) mod late;
+
 use crate::processor::GuardedSerde;
 use crate::processor::dropped::loss::Loss;
 use crate::processor::dropped::released::RowBytes;
@@ -9,6 +11,7 @@ use std::rc::{Rc, Weak};
 
 use streams_state::{Direction, Version, VersionPut, VersionRow};
 
+use self::late::{LATE_VERSIONS, LookupTimes};
 use super::decode::unreadable;
 use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
@@ -57,6 +60,9 @@ pub struct VersionedStore<K, V> {
     on_expired: RefCell<Vec<Weak<dyn Downstream<K, Option<V>>>>>,
     /// Whether a stream of the topology receives the updates that are older than the history.
     has_late_stream: Cell<bool>,
+    /// Set once the store is open.
+    lookups: Cell<Option<LookupTimes>>,
+    on_late: RefCell<Vec<Weak<dyn Downstream<K, Option<V>>>>>,
 }
 
 impl<K: 'static, V: 'static> VersionedStore<K, V> {
@@ -157,7 +163,15 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         record: Record<'_, K, ()>,
     ) -> ProcessResult<Update<V>> {
         let from_ms = record.timestamp_ms;
+        let (_, valid_from_ms) = times_of_version(cx, from_ms);
+        let is_late = self.is_late(cx, key, value.as_ref(), valid_from_ms)?;
         let put = self.put_encoded(cx, key, value.as_ref(), from_ms)?;
+        if is_late {
+            cx.count_problem(&LATE_VERSIONS, 1);
+            for listener in self.on_late.borrow().iter().filter_map(Weak::upgrade) {
+                listener.process(cx, record.with_value(&value).with_timestamp(valid_from_ms))?;
+            }
+        }
         let is_latest = match put {
             VersionPut::Expired => {
                 for listener in self.on_expired.borrow().iter().filter_map(Weak::upgrade) {
@@ -196,11 +210,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         };
         let bytes = present.then_some(buffer.as_slice());
         let (task, id) = (cx.task(), self.base.id);
-        let is_current = |_: &i64| from_ms == cx.record_context().timestamp_ms;
-        let (known_ms, from_ms) = match cx.source.future_row {
-            Some(row) if is_current(&from_ms) => (row.known_ms.min(from_ms), row.valid_from_ms),
-            _ => (from_ms, cx.source.effective_ms.filter(is_current).unwrap_or(from_ms)),
-        };
+        let (known_ms, from_ms) = times_of_version(cx, from_ms);
         // A version that is ahead of log time expires no others. Only the store's own changelog can tell a restore so.
         let log_time_ms = cx.log_time_ms().filter(|_| self.base.changelog.is_some());
         let known_ms = log_time_ms.map_or(known_ms, |time_ms| time_ms.min(known_ms));
@@ -372,6 +382,17 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     }
 }
 
+/// Returns when a version with this timestamp became known, and when it takes effect. They differ for a row from the future.
+fn times_of_version(cx: &TaskContext, timestamp_ms: i64) -> (i64, i64) {
+    if timestamp_ms != cx.record_context().timestamp_ms {
+        return (timestamp_ms, timestamp_ms);
+    }
+    match cx.source.future_row {
+        Some(row) => (row.known_ms.min(timestamp_ms), row.valid_from_ms),
+        None => (timestamp_ms, cx.source.effective_ms.unwrap_or(timestamp_ms)),
+    }
+}
+
 /// Creates the store for a task. `base` must refer to a versioned store in the task's state.
 pub fn new_versioned_store<K: 'static, V: 'static>(
     base: StoreBuilder,
@@ -387,6 +408,8 @@ pub fn new_versioned_store<K: 'static, V: 'static>(
         value_buffer: RefCell::default(),
         on_expired: RefCell::default(),
         has_late_stream: Cell::new(false),
+        lookups: Cell::new(None),
+        on_late: RefCell::default(),
     }
 }
 
@@ -402,6 +425,10 @@ pub fn take_expired_updates<K, V>(store: &VersionedStore<K, V>) {
 }
 
 impl<K: 'static, V: 'static> ManagedStore for VersionedStore<K, V> {
+    fn open(&self, cx: &mut TaskContext) {
+        self.lookups.set(Some(LookupTimes::open(cx, &self.base.name)));
+    }
+
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         let (task, id) = (cx.task(), self.base.id);
         cx.state()

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use streams_state::{StoreId, StoreKind, TaskState};
 
 use super::choice::{IdleClock, Ties};
-use super::drop_rules::drop_rules;
+use super::drop_rules::{drop_rules, route_graph};
 use super::fences::{Fences, LOAD_FIRST_POLL_MS};
 use super::lineage::{KnownRestores, Lineage};
 use super::order::Order;
@@ -18,6 +18,7 @@ use super::queue::PartitionQueue;
 use super::{Task, TaskLimits};
 use crate::calls::CallRunner;
 use crate::codec::{CommitMetadata, MetadataKey, advance_position};
+use crate::dead_letters::passes::{Passes, predates_passes};
 use crate::error::{Error, ProcessResult, bug};
 use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
@@ -135,7 +136,11 @@ impl Task {
         let lineages = Vec::from_iter(inputs.iter().map(|input| Lineage::of(input, topology, known_restores)));
         let restores = lineages.iter().filter_map(|lineage| lineage.restore);
         cx.restore = restores.max_by_key(|marks| (marks.restored_ms, marks.generation));
-        let (mut partition_times, operator_times) = committed_times(&inputs, &cx.state)?;
+        let (mut partition_times, mut operator_times) = committed_times(&inputs, &cx.state)?;
+        if repeats || claims {
+            // Without a transaction, a crash can keep a row and lose the timer of its TTL.
+            operator_times.retain(|key, _| MetadataKey::RowsHaveTimers.suffix_of(key).is_none());
+        }
         Order::forget_future_times(&cx, &inputs, &mut partition_times);
         let stream_time_ms = partition_times.iter().copied().max().unwrap_or(-1);
         cx.set_committed_times(operator_times, stream_time_ms, repeats);
@@ -157,6 +162,14 @@ impl Task {
         let mut queues = make_queues(topology, plan, inputs.clone(), &partition_times, &cx.meters)?;
         if let (Some(order), Some((_, whole))) = (&mut order, order_plan) {
             order.connect(&cx, (topology, whole), &inputs, &mut queues);
+        }
+        for (queue, input) in queues.iter_mut().zip(&inputs).filter(|_| id != GLOBAL_TASK) {
+            let metadata = input.metadata().unwrap_or_default();
+            let application_id = operator::topics(&cx).application_id();
+            let passes = Passes::open(&metadata, application_id, input.start_offset, now_ms);
+            cx.add_routed_input(&input.topic_partition.topic, passes, queue.is_repartition);
+            // A redrive waits for this commit, which shows that no earlier release reads the partition.
+            queue.start_is_uncommitted |= predates_passes(&metadata);
         }
         if claims {
             queues.iter_mut().for_each(PartitionQueue::claim_first);
@@ -266,8 +279,14 @@ pub(super) fn committed_times(
     }
     let is_committed = std::collections::BTreeSet::from_iter(operator_times.keys().cloned());
     for (key, time) in state.operator_times() {
+        // A version without the TTL may have written rows since the copy was made.
+        if MetadataKey::RowsHaveTimers.suffix_of(key).is_some() {
+            continue;
+        }
         // A store's name is the key of what it has emitted on close. If the commit has only its clock, it now emits updates.
-        if !is_committed.contains(&MetadataKey::Clock.with(key)) {
+        // Likewise, it has stopped keeping rows for revisions.
+        let store = MetadataKey::Revisable.suffix_of(key).unwrap_or(key);
+        if !is_committed.contains(&MetadataKey::Clock.with(store)) {
             operator_times.entry(key.clone()).or_insert(*time);
         }
     }
@@ -374,8 +393,9 @@ pub(super) fn make_nodes(
     let mut made: BTreeMap<Arc<str>, AnyNode> = BTreeMap::new();
     let mut sources: Vec<Rc<dyn SourceNode>> = Vec::new();
     cx.drops.rules = drop_rules(topology, operator::topics(cx), cx.task());
+    cx.drops.routing.graph = route_graph(topology);
     cx.progress.holders.waits = topology.wall_clock_waits();
-    for node in definitions.iter().rev() {
+    for (number, node) in plan.nodes.iter().zip(&definitions).rev() {
         let children = definitions.iter().filter(|child| child.parents.contains(&node.name));
         // Children run in wiring order, which is the order in which they were added.
         let mut children: Vec<_> = children.collect();
@@ -393,6 +413,8 @@ pub(super) fn make_nodes(
                 report_held(&mut builder);
                 any.is_read |= is_read;
                 any.reached = cx.meters.reached(&node.name);
+                any.number = *number;
+                cx.drops.routing.add_node(&any);
                 made.insert(Arc::clone(&node.name), any);
             }
         }

@@ -6,6 +6,7 @@ mod calls;
 mod choice;
 mod drop_rules;
 mod epoch;
+mod expiry;
 mod fences;
 mod heads;
 mod horizon;
@@ -29,6 +30,7 @@ use crate::fetch::{FetchedRecord, PartitionBatch, PartitionId};
 use crate::metrics::RecordingLevel;
 use crate::metrics::meters::{TaskMeters, header_bytes};
 use crate::order::{FutureRows, Timeline};
+use crate::processor::{Callback, PunctuationQueue, PunctuatorId};
 use crate::processor::{PunctuationType, RawRecord, RecordContext, Schedules, SourceNode, TaskContext, TaskCounters};
 use crate::query::ServedTask;
 use crate::stores::{CacheBudget, TaskStores};
@@ -227,6 +229,13 @@ impl Task {
             if !self.queues.get(at).is_some_and(|queue| self.horizon.admits(queue)) {
                 break;
             }
+            if !self.cx.punctuations.is_empty() && self.expire_before_head(at)? {
+                done += 1;
+                if goes_on() {
+                    continue;
+                }
+                break;
+            }
             self.cx.counters.enforced_processing += u64::from(is_enforced);
             self.read_ahead();
             self.process_measured(at, is_traced)?;
@@ -293,8 +302,8 @@ impl Task {
             topic_partition: &queue.topic_partition,
         };
         let process = |cx: &mut TaskContext| match is_traced {
-            true => cx.process_traced(|cx| source.process(cx, raw)),
-            false => source.process(cx, raw),
+            true => cx.process_traced(|cx| cx.route_input(|cx| source.process(cx, raw))),
+            false => cx.route_input(|cx| source.process(cx, raw)),
         };
         let processed = match &mut queue.partition_check {
             Some(check) => check.process(cx, raw, process),
@@ -346,8 +355,16 @@ impl Task {
     }
 
     fn punctuate(&mut self, timeline: Timeline, kind: PunctuationType, time_ms: i64) -> ProcessResult<usize> {
+        self.run_punctuations(time_ms, |queue| queue.take_due(timeline, kind, time_ms))
+    }
+
+    fn run_punctuations(
+        &mut self,
+        time_ms: i64,
+        take_due: impl Fn(&mut PunctuationQueue) -> Option<(PunctuatorId, Callback)>,
+    ) -> ProcessResult<usize> {
         let mut done = 0;
-        while let Some((id, callback)) = self.cx.punctuations.take_due(timeline, kind, time_ms) {
+        while let Some((id, callback)) = take_due(&mut self.cx.punctuations) {
             self.cx.current = RecordContext::of_punctuation(time_ms);
             let started = self.cx.meters.recording.now_ns();
             let called = callback(&mut self.cx, id, time_ms).and_then(|()| self.cx.forward_bad_records());
@@ -367,7 +384,7 @@ impl Task {
     }
 
     /// Returns its schedules, with the punctuations that succeeded or failed.
-    pub(crate) fn punctuations(&self) -> &crate::processor::PunctuationQueue {
+    pub(crate) fn punctuations(&self) -> &PunctuationQueue {
         &self.cx.punctuations
     }
 

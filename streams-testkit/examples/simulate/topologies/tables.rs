@@ -1,5 +1,8 @@
 //! Table joins, table groupings and optimized topologies, checked against an independent recomputation.
 
+#[path = "expiring.rs"]
+mod expiring;
+
 use std::collections::BTreeMap;
 
 use streams_dsl::{
@@ -11,7 +14,22 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 use super::{Entry, built, records, some};
 
 /// The topologies in this file.
-pub(super) const ALL: [Entry; 2] = [
+pub(super) const ALL: [Entry; 5] = [
+    Entry {
+        name: "expiring-rows",
+        share: 2,
+        make: expiring::rows,
+    },
+    Entry {
+        name: "expiring-at-least-once",
+        share: 1,
+        make: expiring::at_least_once,
+    },
+    Entry {
+        name: "late-versions",
+        share: 1,
+        make: expiring::late_versions,
+    },
     Entry {
         name: "table-joins",
         share: 2,

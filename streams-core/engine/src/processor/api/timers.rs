@@ -7,12 +7,10 @@ use crate::Record;
 use crate::error::{Error, ProcessResult, TopologyError};
 use crate::processor::{Downstream, PunctuationType, RecordContext, TaskContext, Upcoming};
 use crate::stores::TimerStore;
+use crate::stores::timers::TIMERS_PER_STEP;
 
 pub(in crate::processor) const NO_TIMER_METHOD: &str =
     "a timer is due, but the processor does not implement `on_timer`";
-
-/// An ordered task can commit after this many timers, even if more are due at the same time.
-const TIMERS_PER_STEP: u64 = 16;
 
 impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     /// Returns a timer store. `K` is the key type of the processor's input.

@@ -11,6 +11,7 @@ use super::super::{
 };
 use super::{Facts, Section, TopologyLock};
 use crate::serde::Format;
+use crate::stores::timers::expiry::expiring_table;
 use crate::topology::{StoreRole, WindowAdvance, find_store, nodes_of, plan_of};
 
 /// A placeholder for the application id, which is not in the file. It is as short as possible, so that it makes no name
@@ -145,6 +146,14 @@ impl FactCollector<'_> {
         let mut facts = Facts::new();
         put_layout(&mut facts, &definition.spec);
         put_role(&mut facts, &definition.role);
+        if let Some(ttl_ms) = definition.factory.ttl_ms() {
+            put(&mut facts, "row.ttl.ms", ttl_ms);
+        }
+        if let Some(table) = expiring_table(name)
+            && find_store(self.topology, table).is_some_and(|table| table.factory.ttl_ms().is_some())
+        {
+            put(&mut facts, "expires", table);
+        }
         if let Some(formats) = definition.factory.formats() {
             put_format(&mut facts, "key", &formats.key);
             put_format(&mut facts, "value", &formats.value);

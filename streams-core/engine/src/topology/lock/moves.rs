@@ -39,7 +39,9 @@ pub(super) fn pair_stores<'a>(new: &'a TopologyLock, old: &'a TopologyLock) -> P
         let is_other_kind = old_facts.contains_key("emits")
             && generated(was).is_none()
             && has_items(&old_stores, was) != has_items(&new_stores, is);
-        if generated(is).is_none() && (is_moved || is_other_kind || rules::added_facts_conflict(old_facts, new_facts)) {
+        // The timers of a TTL are rebuilt from their table.
+        let is_new = is_moved || is_other_kind || new_facts.contains_key("expires");
+        if generated(is).is_none() && (is_new || rules::added_facts_conflict(old_facts, new_facts)) {
             pairs.removed.push(was);
             pairs.added.push(is);
         } else {

@@ -108,16 +108,24 @@ pub(super) fn of_emission(old: &Facts, new: &Facts) -> Rule {
     )
 }
 
-/// Returns the rule for the facts that change when a plain table becomes versioned, if its own changelog has its rows.
+/// Returns the rule for the facts that change when a plain store gains a history or a TTL, if its own changelog has its rows.
 pub(super) fn of_added_history(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
     let changelog = new.get("changelog")?;
     let has_own_changelog = changelog != "off" && !changelog.starts_with("topic ");
-    let becomes_versioned =
-        old.get("kind")? == "key-value" && old.contains_key("value.time") && new.get("kind")? == "versioned";
-    (becomes_versioned && has_own_changelog && ["kind", "value.time"].contains(&fact)).then_some((
-        Compatible,
-        "the rows are restored from the changelog once, each as a version of its own time; going back needs a reset",
-    ))
+    if !has_own_changelog || old.get("kind")? != "key-value" || !old.contains_key("value.time") {
+        return None;
+    }
+    let advice = match (new.get("kind")?.as_str(), fact) {
+        ("versioned", "kind" | "value.time") => {
+            "the rows are restored from the changelog once, each as a version of its own time; going back needs a reset"
+        }
+        ("expiring", "kind" | "ttl.ms") => {
+            "the rows are restored from the changelog once, and expire one TTL after their timestamps; do not change the \
+             TTL until they have, and going back needs a reset"
+        }
+        _ => return None,
+    };
+    Some((Compatible, advice))
 }
 
 /// Returns the rule for a fact of a store whose name is unchanged.
@@ -129,6 +137,16 @@ pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> 
         "key.type" | "value.type" => (
             Compatible,
             "only the type name changed, not the format; make sure that the new type can read the existing rows",
+        ),
+        "row.ttl.ms" if new.is_none() => (Compatible, "rows no longer expire, and expired rows do not return"),
+        "row.ttl.ms" => (
+            Compatible,
+            "the TTL applies to the existing rows too; those that are older are deleted after the start, and expired \
+             rows do not return",
+        ),
+        "expires" if old.is_none() || new.is_none() => (
+            NeedsReset,
+            "the timers of a table's TTL have the name of another store; rename that store or the table",
         ),
         "ttl.ms" => (Compatible, "the existing rows keep their expiry times"),
         "retention.ms" | "history.ms" => (

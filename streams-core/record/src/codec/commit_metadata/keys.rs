@@ -35,12 +35,20 @@ keys! {
     DeletedSessions = "deleted~",
     /// `<store>`: one more than the last window end, or event time, that the operator has closed with any grace period.
     Closed = "closed~",
+    /// `<store>`: the first window end from which no row has been deleted, so that late records can revise it.
+    Revisable = "revisable~",
     /// `<store>`: up to this source time, the clock still waits for a longer delay that an earlier deploy had upstream.
     EarlierHold = "hold~",
     /// `<store>`: by how much that delay was longer.
     ExtraHold = "extra~",
     /// `<store>`, or a node without one: its declared delay, which a clock of this task waits for.
     UpstreamDelay = "delay~",
+    /// `<store>`: every row of this table with a TTL has a timer.
+    RowsHaveTimers = "ttl~",
+    /// `<store>`: the latest event time as of which a join has read this versioned table.
+    LookedUp = "looked~",
+    /// `<store>`: the same, of the lookups that found no row.
+    Missed = "missed~",
     /// The number of commits that advanced no offset.
     Standing = "standing",
     /// Under at-most-once, the number of the claim that committed the offset.
@@ -165,11 +173,23 @@ keys! {
     AcceptedReplay = "replayed:",
     /// `<store>`: the number of its last loss that `allow.lost.stores` has named.
     AcceptedLoss = "lost:",
+
+    // Redrives.
+    /// `<id>`: the number of dead letters that this pass over the input has written. For other suffixes, see `Passes`.
+    Pass = "pass:",
+    /// `<store>`, or a node's own name: the application reads the stream of its late records.
+    ReadsLate = "late-read:",
 }
 
 impl MetadataKey {
-    /// The entries that keep results right when a deploy changes a grace period.
-    pub const FOR_DEPLOYS: [MetadataKey; 4] = [Self::Closed, Self::EarlierHold, Self::ExtraHold, Self::UpstreamDelay];
+    /// The entries that keep results right when a deploy changes a grace period, or the time for revisions.
+    pub const FOR_DEPLOYS: [MetadataKey; 5] = [
+        Self::Closed,
+        Self::Revisable,
+        Self::EarlierHold,
+        Self::ExtraHold,
+        Self::UpstreamDelay,
+    ];
 
     /// Returns whether `key` has one of the prefixes [`FOR_DEPLOYS`](Self::FOR_DEPLOYS).
     #[must_use]
@@ -205,11 +225,11 @@ mod tests {
 
     #[test]
     fn released_keys_keep_their_text() {
-        let released = " ~ held deleted~ closed~ hold~ extra~ delay~ standing claim avro: @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
+        let released = " ~ held deleted~ closed~ revisable~ hold~ extra~ delay~ ttl~ looked~ missed~ standing claim avro: @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: unreconciled: rows: input: ~usage ~compared ~horizon ~shorter ~grown \
-            ~set-horizon ~set-grace ~set-rule replayed: lost:";
+            ~set-horizon ~set-grace ~set-rule replayed: lost: pass: late-read:";
         let texts = Vec::from_iter(MetadataKey::ALL.iter().map(|key| key.text()));
         assert_eq!(texts.join(" "), released);
     }

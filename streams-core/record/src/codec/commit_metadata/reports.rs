@@ -67,11 +67,12 @@ impl CommitMetadata {
 
     /// Runs `add` on the metadata without the entries for tools, then restores those that fit. Processing does not need them.
     pub fn before_reports(&mut self, add: impl FnOnce(&mut Self)) {
-        let groups: [&[&str]; 4] = [
+        let groups: [&[&str]; 5] = [
             &MetadataKey::FOR_DEPLOYS.map(MetadataKey::text),
             &[DROPPED, DROPPED_AT],
             &[LATE_BEFORE, DEDUPLICATES_FROM],
             &[PROBLEM, PROBLEM_AT],
+            &[MetadataKey::LookedUp, MetadataKey::Missed, MetadataKey::RowsHaveTimers].map(MetadataKey::text),
         ];
         let groups = groups.map(|prefixes| {
             let is_report = |(key, _): &(Arc<str>, i64)| prefixes.iter().any(|prefix| key.starts_with(prefix));
