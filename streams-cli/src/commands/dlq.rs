@@ -1,9 +1,9 @@
 //! `streams dlq`: lists and redrives the records of a dead-letter topic.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use serde_json::{Value, json};
-use streams_core::dead_letters::filter_takes;
 use streams_dsl::FailedRecord;
 use streams_dsl::dead_letters::{LetterFilter, RedriveDecision};
 use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
@@ -37,26 +37,17 @@ enum Command {
         #[arg(long, value_name = "NUMBER", default_value_t = SHOWN)]
         limit: usize,
     },
-    /// Sends each record back to its source topic, once. Dry run unless --apply is given
+    /// Sends each record back to where it was lost, once. Dry run unless --apply is given
     ///
-    /// The records are appended to the topic and processed as new records. The dead-letter records are kept. If
-    /// interrupted, run the command again to resume. Records that the application would discard as duplicates or as
-    /// late are not sent, and the command then exits with 1.
+    /// A record is appended to its topic, and the application delivers it only to the stores and topics that lack it. The
+    /// dead-letter records are kept. If interrupted, run the command again to resume. A record that would count twice is
+    /// held back, and the command then exits with 1.
     Redrive {
         #[command(flatten)]
         letters: Letters,
         /// Send the records
         #[arg(long)]
         apply: bool,
-        /// Let records through the drop_duplicates steps that they passed before they failed; all steps after those run again
-        #[arg(long)]
-        bypass_deduplication: bool,
-        /// Send records even if the application will discard them
-        #[arg(long)]
-        force: bool,
-        /// Also send the records that were dropped without a failure, such as late ones
-        #[arg(long)]
-        include_drops: bool,
     },
 }
 
@@ -111,24 +102,9 @@ impl Letters {
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     match &args.command {
-        Command::List { letters, limit } => list(&letters.redrive(target, application)?, &letters.filter(), *limit),
-        Command::Redrive {
-            letters,
-            apply,
-            bypass_deduplication,
-            force,
-            include_drops,
-        } => {
-            let mut redrive = letters.redrive(target, application)?;
-            if *bypass_deduplication {
-                redrive = redrive.bypass_deduplication();
-            }
-            if *include_drops {
-                redrive = redrive.only(letters.filter().redrive_drops());
-            }
-            if *force {
-                redrive = redrive.force();
-            }
+        Command::List { letters, limit } => list(&letters.redrive(target, application)?, *limit),
+        Command::Redrive { letters, apply } => {
+            let redrive = letters.redrive(target, application)?;
             let outcome = if *apply {
                 redrive.apply()
             } else {
@@ -139,10 +115,10 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     }
 }
 
-fn list(redrive: &Redrive, filter: &LetterFilter, limit: usize) -> Result<Report, Failure> {
+fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
     let (mut lines, mut letters, mut more) = (Vec::new(), Vec::new(), 0_u64);
     let visit = |letter: &FailedRecord, fate: RedriveDecision, risk: Option<&RedriveRisk>| {
-        if fate == RedriveDecision::LeftOut && !filter_takes(filter, letter) {
+        if fate == RedriveDecision::LeftOut {
             return;
         }
         if letters.len() >= limit {
@@ -232,19 +208,24 @@ fn described(letter: &FailedRecord, fate: RedriveDecision, risk: Option<&Redrive
         "is_drop": letter.is_drop(),
         "details": details,
         "fate": word(fate),
-        "risk": risk.map(ToString::to_string),
+        "risk": match fate {
+            RedriveDecision::HeldBack(obstacle) => Some(obstacle.to_string()),
+            _ => risk.map(ToString::to_string),
+        },
     })
 }
 
 /// Returns the text that the listing shows for a record's status.
-fn describe(fate: RedriveDecision) -> &'static str {
-    match fate {
+fn describe(fate: RedriveDecision) -> String {
+    let text = match fate {
         RedriveDecision::Send { .. } => "can be redriven",
         RedriveDecision::Sent => "already redriven",
-        RedriveDecision::LeftOut => "redriven only with --include-drops",
+        RedriveDecision::LeftOut => "excluded by the filter",
         RedriveDecision::NoRecord => "has no input record",
         RedriveDecision::NoTopic => "its topic does not exist",
-    }
+        RedriveDecision::HeldBack(obstacle) => return format!("held back: {obstacle}"),
+    };
+    text.to_owned()
 }
 
 /// Returns the value of the JSON field `fate`. Scripts compare it, so it must not change.
@@ -255,23 +236,21 @@ fn word(fate: RedriveDecision) -> &'static str {
         RedriveDecision::LeftOut => "left out",
         RedriveDecision::NoRecord => "has no record",
         RedriveDecision::NoTopic => "its topic is gone",
+        RedriveDecision::HeldBack(_) => "held back",
     }
+}
+
+fn listed(reasons: &BTreeMap<impl Display, u64>) -> Value {
+    let each = reasons.iter();
+    each.map(|(reason, records)| json!({ "risk": reason.to_string(), "records": records }))
+        .collect()
 }
 
 fn redriven(outcome: &RedriveOutcome) -> Report {
     let report = &outcome.report;
-    let hint = if !report.is_done {
-        "\nNothing was sent. Run again with --apply to redrive the records."
-    } else if report.sent.is_empty() {
-        ""
-    } else {
-        "\nIf you keep savepoints, run `streams savepoint create` now. Restoring an older one can process these records twice."
-    };
-    let listed = |risks: &BTreeMap<RedriveRisk, u64>| {
-        let each = risks
-            .iter()
-            .map(|(risk, records)| json!({ "risk": risk.to_string(), "records": records }));
-        each.collect::<Value>()
+    let hint = match report.is_done {
+        true => "",
+        false => "\nNothing was sent. Run again with --apply to redrive the records.",
     };
     Report {
         text: format!("{outcome}{hint}"),
@@ -281,12 +260,11 @@ fn redriven(outcome: &RedriveOutcome) -> Report {
             "sent": report.sent,
             "sent_before": report.sent_before,
             "left_out": report.left_out,
-            "skipped_drops": outcome.skipped_drops,
             "without_record": report.without_record,
             "without_topic": report.without_topic,
             "held_back": listed(&outcome.held_back),
             "sent_at_risk": listed(&outcome.sent_at_risk),
         }),
-        is_fine: report.without_topic.is_empty() && outcome.held_back.is_empty() && outcome.sent_at_risk.is_empty(),
+        is_fine: report.without_topic.is_empty() && !outcome.has_problems(),
     }
 }

@@ -6,6 +6,7 @@ use crate::codec::drain_request::Request;
 use crate::codec::end_offset;
 use crate::dead_letters::{
     DETAIL_HEADERS, DropDetails, FailedRecord, GENERATION_HEADER, REDRIVEN_HEADER, Redriven, place_in_generation,
+    reencoded_route,
 };
 use crate::inspect::IdField;
 use crate::membership::classic::ShareClaim;
@@ -32,6 +33,11 @@ pub(super) const TARGETS: &[Target] = &[
         name: "redriven_notes",
         check: redriven_notes,
         seeds: || valid(&[NOTES], |seed| !redriven(seed).is_empty()),
+    },
+    Target {
+        name: "redrive_route",
+        check: |bytes| read_back(reencoded_route(bytes), |encoded| reencoded_route(encoded)),
+        seeds: || valid(&[ROUTE], |seed| reencoded_route(seed).is_some()),
     },
     Target {
         name: "id_field",
@@ -164,6 +170,8 @@ fn drop_details(bytes: &[u8]) -> Result<(), String> {
         "a damaged header hides no other",
     )
 }
+
+const ROUTE: &str = r#"{"application":"app","pass":7,"number":0,"offset":2,"route":{"ends":[{"at":{"label":"store sums","nth":0,"of":1},"via":5,"path":0}],"shape":9,"resume":{"after":{"label":"lines","nth":0,"of":1},"types":3,"rows":[{"key":"YQ==","value":null,"timestamp_ms":1}]},"windows":[[0,10],[5,15]],"late":"sums"}}"#;
 
 /// Each line is a note.
 fn redriven(bytes: &[u8]) -> Redriven {

@@ -1,12 +1,12 @@
 //! Reads the notes that a redrive leaves in partition 0 of the dead-letter topic.
 //!
-//! A redriven record is in its topic twice. A replay that starts at or before the original processes both.
+//! A redriven record is in its topic twice. A replay skips the copy, unless a release before 0.2.0 has sent it.
 
 use std::fmt;
 use std::ops::{Range, RangeInclusive};
 
 use crate::TopicPartition;
-use crate::dead_letters::{REDRIVEN_HEADER, RedrivenRuns};
+use crate::dead_letters::{REDRIVEN_HEADER, RedrivenRuns, SCOPE_HEADER};
 use crate::fetch::FetchedRecord;
 
 /// How many runs of offsets a message names.
@@ -18,6 +18,8 @@ pub(crate) struct Note {
     pub(crate) at: TopicPartition,
     /// The generation of their offsets.
     pub(crate) generation: i64,
+    /// Whether the copies have routes, by which a replay recognizes them.
+    pub(crate) is_routed: bool,
     runs: Vec<RangeInclusive<i64>>,
 }
 
@@ -30,8 +32,15 @@ impl Note {
         Some(Note {
             at: TopicPartition::new(topic, place.partition),
             generation: generation.parse().ok()?,
+            is_routed: record.headers.clone().any(|(name, _)| name == SCOPE_HEADER),
             runs,
         })
+    }
+
+    /// Returns whether a record is the malformed note of copies that a replay would not recognize.
+    pub(crate) fn hides_copies(record: &FetchedRecord<'_>) -> bool {
+        let has = |header: &str| record.headers.clone().any(|(name, _)| name == header);
+        has(REDRIVEN_HEADER) && !has(SCOPE_HEADER) && Self::of(record).is_none()
     }
 }
 
@@ -57,6 +66,14 @@ impl Originals {
                 1 => self.named.push(format!("{at}@{first}")),
                 _ => self.named.push(format!("{at}@{first}-{}", end - 1)),
             }
+        }
+    }
+
+    /// Adds the unknown records of a malformed note.
+    pub(crate) fn add_unknown(&mut self, note_offset: i64) {
+        if self.named.len() < NAMED_RUNS {
+            self.named
+                .push(format!("those of the malformed note at offset {note_offset}"));
         }
     }
 

@@ -53,6 +53,10 @@ where
             let reason = null_reason(self.node.parts.key.is_null(record.key));
             return self.node.lose(cx, Loss::new(&self.node.name, reason), record);
         }
+        // The record is redriven as late, and its other windows have it.
+        if let Some([missed, _]) = operator::owed_windows(cx) {
+            return self.node.miss(cx, &[missed], record);
+        }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let last_end = record.timestamp_ms.saturating_add(self.windows.difference_ms());
         if self.node.clocks.is_closed(last_end, observed) {
@@ -101,17 +105,33 @@ where
     }
 
     fn apply(&self, cx: &mut TaskContext, steps: &[WindowWrite<'_>], record: Record<'_, K, V>) -> ProcessResult {
-        let mut closed = Vec::new();
+        let (mut closed, mut is_counted) = (Vec::new(), false);
         for step in steps {
             let window = self.window(step.start_ms);
             if self.is_closed(cx, window) {
                 closed.push(window);
             } else {
-                let next = |cx: &mut TaskContext, stored| self.next_row(cx, step.base, record, stored);
+                let next = |cx: &mut TaskContext, stored| {
+                    let row = self.next_row(cx, step.base, record, stored)?;
+                    is_counted |= row.is_some();
+                    Ok(row)
+                };
                 self.node.update(cx, window, record, Some(&self.pending), next)?;
             }
         }
-        self.node.miss(cx, &closed, record)
+        if is_counted || !closed.is_empty() {
+            operator::forbid_redrive(cx);
+        }
+        self.miss(cx, &closed, record)
+    }
+
+    /// Drops a record for the closed windows. A route cannot list several, because their distances vary.
+    fn miss(&self, cx: &mut TaskContext, closed: &[Window], record: Record<'_, K, V>) -> ProcessResult {
+        self.node.miss(cx, closed, record)?;
+        if closed.iter().any(|window| Some(window) != closed.first()) {
+            operator::forbid_redrive(cx);
+        }
+        Ok(())
     }
 
     /// Applies the steps, unless `add` fails for one of them.
@@ -136,7 +156,7 @@ where
             let Some(row) = row else { return Ok(()) };
             rows.push((window, row));
         }
-        self.node.miss(cx, &closed, record)?;
+        self.miss(cx, &closed, record)?;
         for (window, row) in rows {
             self.node.replace(cx, window, record, Some(&self.pending), row)?;
         }

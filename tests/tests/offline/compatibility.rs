@@ -25,6 +25,13 @@ const CHANGED_SETTINGS: [&str; 8] = [
     "stop.on.expired.output",
 ];
 
+/// The flags that the changelog says to delete.
+const REMOVED_FLAGS: [&str; 3] = [
+    "streams dlq redrive --bypass-deduplication",
+    "streams dlq redrive --force",
+    "streams dlq redrive --include-drops",
+];
+
 /// Returns one of the latest release's lists.
 fn fixture(file: &str) -> String {
     std::fs::read_to_string(project_file(&format!("tests/compatibility/fixtures/interface/{file}"))).unwrap()
@@ -43,7 +50,9 @@ fn assert_all_exist(released: &str, exists: impl Fn(&str) -> bool) {
 #[test]
 fn released_commands_and_flags_exist() {
     let current = interface::commands();
-    assert_kept("commands.txt", |line| current.contains(line));
+    assert_kept("commands.txt", |line| {
+        current.contains(line) || REMOVED_FLAGS.contains(&line)
+    });
     // This flag is hidden, so the lists lack it.
     assert_eq!(
         streams_cli::ask(["--rolling-deploys", "completions", "bash"], None).exit_code,

@@ -37,7 +37,7 @@ pub struct DropDetails {
     /// If the record missed several windows, the last of them. [`window`](Self::window) is then the first.
     pub last_window: Option<Window>,
     /// The store or node that released the record, if it is a stored row or one of several parts of an input record. Its
-    /// position is then that of the input which caused the release, and it cannot be redriven.
+    /// position is then that of the input which caused the release. A part can be redriven, but a stored row cannot.
     pub released_by: Option<String>,
 }
 

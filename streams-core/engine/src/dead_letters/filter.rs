@@ -15,7 +15,6 @@ pub struct LetterFilter {
     error: Option<String>,
     from_ms: Option<i64>,
     to_ms: Option<i64>,
-    pub(super) redrives_drops: bool,
 }
 
 impl LetterFilter {
@@ -44,14 +43,6 @@ impl LetterFilter {
     #[must_use]
     pub fn to_ms(mut self, to_ms: i64) -> Self {
         self.to_ms = Some(to_ms);
-        self
-    }
-
-    /// Lets a redrive also send the records that were [dropped](FailedRecord::is_drop) without a failure. It skips them
-    /// otherwise, because most would be dropped again, and some are already in another result.
-    #[must_use]
-    pub fn redrive_drops(mut self) -> Self {
-        self.redrives_drops = true;
         self
     }
 }

@@ -1,10 +1,13 @@
 //! Adjusts a dead-letter record so that its topic accepts it.
 
-use super::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER, ORIGINAL_TIMESTAMP_HEADER};
+use super::route::{ROUTE_HEADER, write_obstacle};
+use super::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER, ORIGINAL_TIMESTAMP_HEADER, RedriveObstacle};
 use crate::Headers;
 
 /// The length to which the error message of an oversized dead letter is cut.
 const SHORT_MESSAGE_BYTES: usize = 256;
+/// An oversized dead letter loses a longer route, which contains records.
+const SHORT_ROUTE_BYTES: usize = 4_096;
 
 impl DeadLetter {
     /// Sets the dead letter's timestamp to the current time, and keeps its event time in a header.
@@ -16,7 +19,7 @@ impl DeadLetter {
         self.headers.add(ORIGINAL_TIMESTAMP_HEADER, Some(original.as_bytes()));
     }
 
-    /// Shortens the description of the error. The record itself is never cut.
+    /// Shortens the description of the error, and removes a long route. The record itself is never cut.
     pub(crate) fn shorten_message(&mut self) {
         let [_, message, stacktrace, ..] = DEAD_LETTER_HEADERS;
         let mut headers = Headers::default();
@@ -28,6 +31,10 @@ impl DeadLetter {
                 value = start.utf8_chunks().next().map(|chunk| chunk.valid().as_bytes());
             }
             headers.add(&header.key, value);
+        }
+        let route = headers.last(ROUTE_HEADER).and_then(|header| header.value.as_deref());
+        if route.is_some_and(|route| route.len() > SHORT_ROUTE_BYTES) {
+            write_obstacle(&mut headers, RedriveObstacle::TooLarge);
         }
         self.headers = headers;
     }

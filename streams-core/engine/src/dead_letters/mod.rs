@@ -2,23 +2,29 @@
 //!
 //! The handlers in [`processor`](crate::processor) write them as a [`DeadLetter`].
 
-pub mod deduplication;
 pub(crate) mod details;
 mod filter;
 mod fit;
 pub(crate) mod generation;
 mod letter;
+mod notes;
+mod obstacle;
+pub(crate) mod passes;
 mod reason;
 pub(crate) mod redriven;
+pub(crate) mod route;
 mod sort;
 
 pub use details::{DETAIL_HEADERS, DropDetails, dropped_records_topic};
 pub use filter::{LetterFilter, filter_takes};
 pub use generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use letter::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
+pub use notes::{RedriveNotes, SCOPE_HEADER};
+pub use obstacle::RedriveObstacle;
 pub use reason::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage, null_or_outdated, null_reason};
 pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
-pub use sort::{RedriveDecision, RedrivePlanner};
+pub use route::{COPY_HEADER, ROUTE_HEADER, has_passed, reencoded_route};
+pub use sort::{CommittedInput, RedriveDecision, RedrivePlanner, RedrivenCopy};
 
 use crate::processor::in_generation;
 use crate::{EventId, Headers, TopicPartition};
@@ -50,7 +56,7 @@ pub const ORIGINAL_TIMESTAMP_HEADER: &str = "__streams.errors.timestamp";
 ///
 /// # What a record contains
 ///
-/// A failed or dropped record has its key and value as they were last serialized. Only the first kind can be redriven:
+/// A failed or dropped record has its key and value as they were last serialized. Only the first kind, and its parts, can be redriven:
 ///
 /// | The record comes from | Its key and value |
 /// |---|---|
@@ -90,7 +96,7 @@ pub struct FailedRecord {
     pub value: Option<Vec<u8>>,
     /// Event time, milliseconds since the Unix epoch.
     pub timestamp_ms: i64,
-    /// The record's own headers, and those that [`details`](Self::details) reads.
+    /// The record's own headers, those that [`details`](Self::details) reads, and its route for a redrive.
     pub headers: Headers,
 }
 

@@ -32,6 +32,7 @@ const RUNS_PER_NOTE: usize = 1_000;
 pub struct Redriven {
     /// First offset → last offset of each run.
     runs: BTreeMap<TopicPartition, BTreeMap<i64, i64>>,
+    has_malformed: bool,
 }
 
 /// The value of one [`REDRIVEN_HEADER`].
@@ -118,7 +119,7 @@ impl Redriven {
         for header in notes {
             is_note = true;
             let Some(note) = header.value.as_deref().and_then(RedrivenRuns::parse) else {
-                tracing::warn!("ignoring a malformed marker of redriven dead letters");
+                self.has_malformed = true;
                 continue;
             };
             for run in note.runs {
@@ -126,6 +127,11 @@ impl Redriven {
             }
         }
         is_note
+    }
+
+    /// Returns whether a note could not be read, so that the set may lack records.
+    pub(super) fn has_malformed(&self) -> bool {
+        self.has_malformed
     }
 
     /// Adds a run, which may overlap others.
@@ -194,11 +200,11 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_note_is_a_note_all_the_same_and_changes_nothing() {
+    fn a_malformed_note_is_a_note_and_is_reported() {
         for note in ["", "a", "a-0@", "a-0@x", "a-0@5-3", "a-0@1,-2", "a-x@1"] {
             let mut read = Redriven::default();
             assert!(read.read(&header(note)), "{note}");
-            assert!(read.is_empty(), "{note}");
+            assert!(read.is_empty() && read.has_malformed(), "{note}");
         }
         assert!(!Redriven::default().read(Headers::empty()));
     }

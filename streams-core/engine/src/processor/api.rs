@@ -4,7 +4,7 @@ mod global;
 mod side_output;
 mod timers;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::ops::{Deref, DerefMut};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -174,6 +174,8 @@ struct NodeParts {
     store_names: Vec<Arc<str>>,
     stores: TaskStores,
     may_buffer: bool,
+    /// How many records the current call has forwarded.
+    results: Cell<usize>,
 }
 
 /// A fatal failure of a child node. The thread stops even if the processor ignores this error.
@@ -214,6 +216,7 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
         serialize: fn(&TaskContext, Record<'_, K, V>) -> Option<RowBytes>,
         forward: impl FnOnce(&mut TaskContext) -> ProcessResult,
     ) -> ProcessResult {
+        self.node.results.set(self.node.results.get() + 1);
         if self.cx.has_bytes() && self.input.is_none_or(|input| input == RecordIdentity::of(record)) {
             return forward(self.cx);
         }
@@ -403,6 +406,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
             side_children: builder.side_children(),
             store_names: builder.store_names().to_vec(),
             stores: builder.stores(),
+            results: Cell::new(0),
         };
         let node = Rc::new_cyclic(
             |me: &std::rc::Weak<TypedProcessor<P, KIn, VIn, KOut, VOut>>| TypedProcessor {
@@ -443,6 +447,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         code: impl FnOnce(&mut P, &mut ProcessorContext<'_, KOut, VOut>) -> Result<(), BoxError>,
     ) -> ProcessResult {
         let mut failure = None;
+        self.parts.results.set(0);
         let (called, store_failure) = watch_failures(|| {
             catch_user(|| code(&mut self.processor.borrow_mut(), &mut self.context(cx, &mut failure)))
         });
@@ -452,10 +457,13 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         if let Some(failure) = store_failure {
             return Err(store_failed(cx, &self.parts.name, &failure));
         }
-        match called {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(error)) | Err(error) => operator::user_code_failed(cx, &self.parts.name, error),
+        if let Ok(Err(error)) | Err(error) = called {
+            operator::user_code_failed(cx, &self.parts.name, error)?;
         }
+        if cx.is_routing() {
+            cx.drops.routing.note_results(self.parts.results.get());
+        }
+        Ok(())
     }
 }
 

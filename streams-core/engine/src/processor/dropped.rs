@@ -5,6 +5,7 @@ pub(crate) mod history_start;
 pub(crate) mod loss;
 pub(crate) mod parts;
 pub(crate) mod released;
+pub(crate) mod routing;
 pub(crate) mod serdes;
 
 use std::sync::Arc;
@@ -12,8 +13,9 @@ use std::sync::Arc;
 use self::loss::{Counter, DropRules, Loss, lose};
 use self::released::{Origin, Unwritten};
 use super::{OperatorTime, TaskContext, operator};
+use crate::Headers;
 use crate::codec::reports::drop_keys;
-use crate::dead_letters::{DROP_REASONS, DropReason};
+use crate::dead_letters::{COPY_HEADER, DROP_REASONS, DropReason, GENERATION_HEADER, RESTORE_HEADER, ROUTE_HEADER};
 use crate::metrics::drops::{SKIPPED_INPUT, UNPARTITIONED};
 use crate::record::GLOBAL_TASK;
 
@@ -35,9 +37,9 @@ struct UnloggedDrops {
 }
 
 /// A task's state for dropped records.
-#[derive(Debug)]
 pub(crate) struct DropLog {
     pub(crate) rules: DropRules,
+    pub(crate) routing: routing::Routing,
     pub(super) origin: Origin,
     serdes: serdes::SerdesByType,
     /// The drops that wait for the bytes of a released row or a part.
@@ -63,6 +65,7 @@ impl Default for DropLog {
         };
         DropLog {
             rules: DropRules::default(),
+            routing: routing::Routing::default(),
             origin: Origin::default(),
             serdes: serdes::SerdesByType::default(),
             unwritten: Vec::new(),
@@ -120,6 +123,25 @@ impl TaskContext {
         self.lose_or_stop(Loss::anonymous(reason));
     }
 
+    /// Returns the headers of the current input record as error handlers and dead-letter records get them.
+    #[must_use]
+    pub(crate) fn headers_of_failed_record(&self) -> Headers {
+        let mut headers = self.current.headers.clone();
+        for name in [COPY_HEADER, ROUTE_HEADER, RESTORE_HEADER, GENERATION_HEADER] {
+            headers.remove(name);
+        }
+        if let Some(marks) = self.restore {
+            headers.add(RESTORE_HEADER, Some(marks.restored_ms.to_string().as_bytes()));
+        }
+        if self.current.generation() != 0 {
+            headers.add(
+                GENERATION_HEADER,
+                Some(self.current.generation().to_string().as_bytes()),
+            );
+        }
+        headers
+    }
+
     /// Drops a record for a caller that cannot return an error.
     pub(crate) fn lose_or_stop(&mut self, loss: Loss<'_>) {
         if let Err(error) = lose(self, loss) {
@@ -157,7 +179,9 @@ impl TaskContext {
         let untold = self.drops.of(reason);
         untold.records += 1;
         if is_written {
-            untold.remedy = Some("`streams dlq list` shows those that no result or stream of the topology has");
+            untold.remedy = Some(
+                "`streams dlq list` shows them, each with the step that dropped it; other steps may have counted them",
+            );
         }
         if !Arc::ptr_eq(&untold.topic, &self.current.topic) {
             untold.topic = Arc::clone(&self.current.topic);

@@ -1,13 +1,16 @@
-//! Derives from the topology where a task keeps the records that it drops.
+//! Derives from the topology where a task keeps the records that it drops, and how a redriven one can reach its step.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::TaskId;
 use crate::dead_letters::details::dropped_records_topic;
 use crate::processor::dropped::loss::DropRules;
+use crate::processor::dropped::routing::graph::{Graph, Rerun, Step, kind_of};
 use crate::record::GLOBAL_TASK;
-use crate::topics::Topics;
-use crate::topology::{NodeKind, SinkTopic, Topology, is_generated, nodes_of};
+use crate::topics::{SourceTopic, Topics};
+use crate::topology::timing::{Buffer, Delay, Lookups};
+use crate::topology::{NodeDefinition, NodeKind, SinkTopic, Topology, is_generated, nodes_of};
 
 pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> DropRules {
     let mut rules = DropRules::default();
@@ -18,11 +21,7 @@ pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> 
     rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
     rules.unskippable.clone_from(&topology.unskippable);
     for node in nodes_of(topology) {
-        if let NodeKind::Sink {
-            topic: SinkTopic::Static(topic),
-            ..
-        } = &node.kind
-        {
+        if let Some(topic) = written_topic(node) {
             let topic = topic.full_name(topics.application_id());
             rules.sinks.entry(topic).or_insert_with(|| Arc::clone(&node.name));
         }
@@ -42,4 +41,85 @@ pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> 
         }
     }
     rules
+}
+
+pub(super) fn route_graph(topology: &Topology) -> Graph {
+    let nodes = nodes_of(topology);
+    let numbers = BTreeMap::from_iter(nodes.iter().enumerate().map(|(number, node)| (&node.name, number)));
+    let mut steps = Vec::from_iter(nodes.iter().map(|node| step_of(topology, node)));
+    for (number, node) in nodes.iter().enumerate() {
+        let parents = Vec::from_iter(node.parents.iter().filter_map(|parent| numbers.get(parent).copied()));
+        for parent in &parents {
+            // A task connects a stream that is merged with itself once.
+            if let Some(step) = steps.get_mut(*parent).filter(|step| !step.children.contains(&number)) {
+                step.children.push(number);
+            }
+        }
+        if let Some(step) = steps.get_mut(number) {
+            step.parents = parents;
+        }
+    }
+    Graph::new(steps)
+}
+
+/// Describes a node, without its edges.
+fn step_of(topology: &Topology, node: &NodeDefinition) -> Step {
+    let timing = topology.timing(node);
+    let only_looks_up = matches!(timing.lookups, Lookups::Tables | Lookups::Windows) && timing.buffer == Buffer::None;
+    let label = match (node.stores.first(), written_topic(node)) {
+        (Some(store), _) => format!("store {store}"),
+        (None, Some(topic)) => format!("topic {}", topic.name),
+        (None, None) => kind_of(&node.name).to_owned(),
+    };
+    let is_operator = matches!(node.kind, NodeKind::Processor { .. });
+    Step {
+        name: Arc::clone(&node.name),
+        label,
+        named_store: node.stores.iter().find(|store| !is_generated(store)).cloned(),
+        parents: Vec::new(),
+        children: Vec::new(),
+        rerun: match node.stores.is_empty() || only_looks_up {
+            true => Rerun::Harmless,
+            false => Rerun::Counts,
+        },
+        has_store: !node.stores.is_empty(),
+        is_processor: is_operator && timing.lookups == Lookups::Unknown,
+        takes_late: timing.delay == Delay::DroppedRecords,
+        fills_tables: makes_table(node) || (written_topic(node).is_some() && only_fills_tables(topology, node)),
+    }
+}
+
+fn written_topic(node: &NodeDefinition) -> Option<&SourceTopic> {
+    match &node.kind {
+        NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            ..
+        } => Some(topic),
+        _ => None,
+    }
+}
+
+fn makes_table(node: &NodeDefinition) -> bool {
+    matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
+}
+
+/// Returns whether all records of a sink become rows of tables, through repartition topics and steps without stores.
+fn only_fills_tables(topology: &Topology, sink: &NodeDefinition) -> bool {
+    let (mut pending, mut seen) = (vec![sink], BTreeSet::new());
+    while let Some(node) = pending.pop() {
+        if makes_table(node) || !seen.insert(&node.name) {
+            continue;
+        }
+        let topic = written_topic(node).filter(|topic| topic.internal);
+        let follows = |next: &&NodeDefinition| match (&next.kind, topic) {
+            (NodeKind::Source { topics, .. }, Some(topic)) => topics.contains(topic),
+            _ => next.parents.contains(&node.name),
+        };
+        let known = pending.len();
+        pending.extend(nodes_of(topology).iter().filter(follows));
+        if !node.stores.is_empty() || pending.len() == known {
+            return false;
+        }
+    }
+    true
 }

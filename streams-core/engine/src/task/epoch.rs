@@ -60,6 +60,11 @@ impl Task {
         self.cx.unlogged()?;
         self.advance_drained_time()?;
         self.cx.note_held_times()?;
+        for queue in &self.queues {
+            if queue.first_end.is_some_and(|end| queue.position() >= end) {
+                self.cx.note_caught_up(&queue.topic_partition.topic);
+            }
+        }
         if let Some(order) = &mut self.order {
             order.refresh_timer(&mut self.cx)?;
             order.note_positions(&self.queues, self.cx.now_ms);
@@ -154,6 +159,7 @@ impl Task {
             if let Some(mark) = queue.lineage.history {
                 mark.add_to(metadata);
             }
+            self.cx.save_routing(&queue.topic_partition.topic, metadata);
         });
         metadata
     }

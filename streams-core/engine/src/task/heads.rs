@@ -5,6 +5,7 @@ use super::{Task, no_record, no_source};
 use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
 use crate::processor::context::source_time::future::FutureRow;
+use crate::processor::dropped::routing::copies::is_copy;
 use crate::processor::{RawRecord, TaskContext};
 
 /// In a repartition topic, when a versioned table's row from the future applies: 8 bytes, big-endian.
@@ -61,6 +62,11 @@ impl Task {
         } = self;
         let queue = queues.get_mut(at).ok_or_else(no_source)?;
         let (batch, index) = queue.head().ok_or_else(no_record)?;
+        if !queue.is_repartition && is_copy(batch, index) && cx.skips_copy(&queue.topic_partition.topic, batch, index) {
+            queue.pop();
+            self.touched = true;
+            return Ok(());
+        }
         let source = sources.get(queue.source).ok_or_else(no_source)?;
         let (topic_partition, record_ms) = (&queue.topic_partition, batch.timestamp_ms(index));
         let generation = queue.lineage.generation();

@@ -337,12 +337,11 @@ impl Facts {
 
     fn clocks(&self, topic: &str, partition: i32) -> CommitMetadata {
         let text = self.committed(topic, partition).map_or("", |offset| &offset.metadata);
-        // Marks, drop counts and cursors are about the topics and tasks of the old id.
-        CommitMetadata::decode(text)
-            .unwrap_or_default()
-            .without_marks()
-            .without_drop_counts()
-            .without_order()
+        // Marks, passes, drop counts and cursors are about the topics and tasks of the old id.
+        let mut metadata = CommitMetadata::decode(text).unwrap_or_default();
+        let passes = crate::codec::MetadataKey::Pass.text();
+        metadata.entries.retain(|key, _| !key.starts_with(passes));
+        metadata.without_marks().without_drop_counts().without_order()
     }
 }
 

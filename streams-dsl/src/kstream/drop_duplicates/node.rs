@@ -47,10 +47,11 @@ impl<I: 'static, F> Ids<I, F> {
                 )
             });
             let grace_ms = self.within.grace_ms;
-            operator::add_deduplication(builder.context(), time, grace_ms);
+            let name = builder.name();
+            operator::add_deduplication(builder.context(), &name, time, grace_ms);
             let node = DropDuplicates {
                 open_from_ms: keep_closed(builder.context(), time, move |time_ms| time_ms.saturating_sub(grace_ms)),
-                name: builder.name(),
+                name,
                 children: builder.children::<K, V>()?,
                 late: builder.late_children::<K, V>()?,
                 key: Arc::clone(&key),
@@ -141,7 +142,11 @@ impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
         let is_late = time_ms < open_from_ms.max(self.open_from_ms);
         // The bytes only identify the record in dead letters. The store reports an id that cannot be serialized.
         let _ = catch_user(|| self.serde.serialize(&self.changelog, id, bytes));
-        if !operator::bypasses_deduplication(cx, &self.store_name, bytes) {
+        let redriven = operator::redriven_id(cx, &self.store_name, bytes);
+        if redriven == Some(operator::RedrivenId::Counted) {
+            return Ok(());
+        }
+        if redriven.is_none() {
             if is_late {
                 let loss = Loss::new(&self.name, DropReason::Late);
                 self.lose(cx, loss.unless_kept(self.late.are_read()), record)?;
@@ -165,8 +170,6 @@ impl<K: 'static, V: 'static, I: 'static, F> DropDuplicates<K, V, I, F> {
                 })))
             })?;
         }
-        operator::forward_deduplicated(cx, (&self.store_name, bytes), record, |cx, record| {
-            self.children.forward(cx, record)
-        })
+        operator::forward_deduplicated(cx, (&self.store_name, bytes), |cx| self.children.forward(cx, record))
     }
 }

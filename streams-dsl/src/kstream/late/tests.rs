@@ -40,14 +40,10 @@ fn risks<const N: usize>(
         Some((partition, metadata))
     });
     let committed: BTreeMap<_, _> = committed.collect();
-    let check = RedriveCheck::new("app", Some(committed), has_topology.then_some(&topology));
+    let check = RedriveCheck::new("app", committed, has_topology.then_some(&topology));
     let values = ["ProcessingException", "", "", "in", "0", "0"].map(|value| Some(value.as_bytes()));
     let headers: Headers = DEAD_LETTER_HEADERS.into_iter().zip(values).collect();
-    times_ms.map(|time_ms| {
-        check
-            .check(&FailedRecord::of(None, None, time_ms, &headers).unwrap(), false)
-            .0
-    })
+    times_ms.map(|time_ms| check.check(&FailedRecord::of(None, None, time_ms, &headers).unwrap()))
 }
 
 fn grouped(builder: &StreamsBuilder) -> KGroupedStream<String, i64> {
@@ -143,8 +139,4 @@ fn missing_information_is_reported() {
         risks(hours, (false, false), [0, NOW_MS]),
         [Some(RedriveRisk::Unknown), None]
     );
-    // The dead-letter record lacks the header that lists the deduplication steps it passed.
-    let unique = |b: &StreamsBuilder| drop(b.stream::<String, i64>("in").drop_duplicates(MINUTE, "step"));
-    let expected = RedriveRisk::PossibleDuplicate("step".to_owned());
-    assert_eq!(risks(unique, (true, false), [NOW_MS]), [Some(expected)]);
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use streams_core::codec::CommitMetadata;
 use streams_core::codec::reports::drop_keys;
-use streams_core::dead_letters::{LetterFilter, RedriveDecision, RedrivePlanner, Redriven};
 use streams_core::processor::{Decision, ErrorContext, HandlerResponse, ProcessingHandler};
 use streams_core::test_driver::{broker_of, planned_topology};
 use streams_core::{TaskId, TopicPartition};
@@ -51,6 +50,7 @@ fn a_late_record_keeps_its_format() {
         __streams.errors.reason: late
         __streams.errors.window: 1800093600000..1800097200000
         __streams.errors.timestamp: 1800095400000
+        __streams.errors.route: {"application":"app","pass":163692094741173,"number":0,"offset":2,"route":{"ends":[{"at":{"label":"store sums","nth":0,"of":1},"via":2324731497,"path":0}],"shape":3075264737,"windows":[[1800093600000,1800097200000],[1800093600000,1800097200000]],"late":"sums"}}
     "#]]
     .assert_eq(&text);
     let failed = &dropped(&driver)[0];
@@ -151,19 +151,6 @@ fn a_crash_neither_loses_nor_repeats_a_drop() {
         assert_eq!(driver.crashes(), 1);
         assert_eq!(dropped_units(&driver), [(DropReason::Late, 100)]);
     }
-}
-
-#[test]
-fn a_redrive_skips_drops_unless_asked() {
-    let mut driver = start(&defaults(), hourly);
-    send_late(&mut driver);
-    let decide = |filter: LetterFilter| {
-        let mut planner = RedrivePlanner::new(&filter, Redriven::default(), [("in".to_owned(), 1)].into());
-        planner.sort(&dropped(&driver)[0])
-    };
-    assert_eq!(decide(LetterFilter::default()), RedriveDecision::LeftOut);
-    let asked = decide(LetterFilter::default().redrive_drops());
-    assert_eq!(asked, RedriveDecision::Send { partition: 0 });
 }
 
 type Build = fn(&StreamsBuilder, &Stream);

@@ -1,6 +1,6 @@
 //! When one record becomes several and some of them fail, the others are in no dead letter.
 
-use streams_core::dead_letters::{LetterFilter, RedriveDecision, RedrivePlanner, Redriven};
+use streams_core::dead_letters::RedriveNotes;
 
 use super::*;
 use crate::common::pipe;
@@ -31,10 +31,8 @@ fn run(units: i64, build: impl FnOnce(&Stream) -> Stream) -> TopologyTestDriver 
     driver
 }
 
-fn is_redriven(letter: &FailedRecord) -> bool {
-    let filter = LetterFilter::default();
-    let mut planner = RedrivePlanner::new(&filter, Redriven::default(), [("in".to_owned(), 1)].into());
-    planner.sort(letter) == RedriveDecision::Send { partition: 0 }
+fn is_redriven(driver: &TopologyTestDriver) -> bool {
+    redrives::plan(driver, &mut RedriveNotes::default(), &dropped(driver)[0]).is_ok()
 }
 
 #[test]
@@ -43,7 +41,6 @@ fn the_dead_letter_has_only_the_part_that_failed() {
         let driver = run(47, |s| split(s).try_map_values(|_, units| reject_large(*units)));
         assert_eq!(results(&driver), [7]);
         assert_eq!(dropped_units(&driver), [(DropReason::Failed, 40)]);
-        assert!(!is_redriven(&dropped(&driver)[0]));
     }
 }
 
@@ -52,7 +49,7 @@ fn a_record_whose_parts_all_fail_is_one_dead_letter() {
     for split in SPLITS {
         let driver = run(100, |s| split(s).try_map_values(|_, units| reject_large(*units)));
         assert_eq!(dropped_units(&driver), [(DropReason::Failed, 100)]);
-        assert!(is_redriven(&dropped(&driver)[0]));
+        assert!(is_redriven(&driver));
     }
 }
 
@@ -65,7 +62,7 @@ fn a_part_without_a_serde_keeps_its_record_which_is_not_redriven() {
     });
     assert_eq!(results(&driver), [7]);
     assert_eq!(dropped_units(&driver), [(DropReason::Failed, 47)]);
-    assert!(!is_redriven(&dropped(&driver)[0]));
+    assert!(!is_redriven(&driver));
 }
 
 #[test]
@@ -80,7 +77,7 @@ fn a_part_of_a_final_result_is_kept_without_the_others() {
 }
 
 #[test]
-fn a_record_that_is_in_another_pair_is_not_redriven() {
+fn the_dead_letter_of_one_pair_is_marked_as_a_part() {
     let mut driver = start(&with_dead_letters(defaults()), |b| {
         let (usage, other) = (b.stream::<String, i64>("in"), b.stream::<String, i64>("other"));
         let pairs = usage.join(&other, |_, a, b| a + b, JoinWindows::of(HOUR).grace(MINUTE));
@@ -93,7 +90,7 @@ fn a_record_that_is_in_another_pair_is_not_redriven() {
     let [letter] = &dropped(&driver)[..] else {
         panic!("not one record")
     };
-    assert!(!is_redriven(letter));
+    assert!(letter.details().unwrap().released_by.is_some());
 }
 
 /// Forwards 40 units a minute after each record.

@@ -1,6 +1,6 @@
 //! A result that fails or is late downstream is kept as its window or buffer released it.
 
-use streams_core::dead_letters::{LetterFilter, RedriveDecision, RedrivePlanner, Redriven};
+use streams_core::dead_letters::{RedriveDecision, RedriveNotes};
 
 use super::*;
 use crate::common::pipe;
@@ -43,9 +43,8 @@ fn a_failed_result_has_its_customer_window_and_units() {
             let details = failed.details().unwrap();
             assert_eq!(details.window, Some(Window::new(time(10, 0), time(11, 0))));
             assert!(details.operator.is_some() && details.released_by.is_some());
-            let filter = LetterFilter::default().redrive_drops();
-            let mut planner = RedrivePlanner::new(&filter, Redriven::default(), [("in".to_owned(), 1)].into());
-            assert_eq!(planner.sort(failed), RedriveDecision::NoRecord);
+            let decision = redrives::plan(&driver, &mut RedriveNotes::default(), failed).err();
+            assert_eq!(decision, Some(RedriveDecision::NoRecord));
         }
     }
 }

@@ -62,7 +62,7 @@ impl Billing {
 }
 
 #[test]
-fn redrive_withholds_deduplicated_records_until_deduplication_is_bypassed() {
+fn redriven_records_pass_their_deduplication_once() {
     let billing = Billing::start("redrive-dedupe", |input, price| {
         let items = input.flat_map_values(|_, items| items.split(',').map(str::to_owned).collect::<Vec<_>>());
         let unique = items.drop_duplicates_by(DuplicatesWithin::of(MINUTE).per_key(), |_, item| item.clone(), "seen");
@@ -74,19 +74,9 @@ fn redrive_withholds_deduplicated_records_until_deduplication_is_bypassed() {
         ("a", Some("bad-1"), 3_000),
         ("a", Some("much-later"), 7_200_000),
     ]);
-    for arguments in [&[][..], &["--apply"]] {
-        let (exit_code, text) = billing.redrive(arguments);
-        assert_eq!(exit_code, 1, "{text}");
-        assert!(text.contains("duplicate") && text.contains("`seen`"), "{text}");
-        assert!(text.contains("--bypass-deduplication"), "{text}");
-    }
-    let config = StreamsConfig::new(&billing.app.id, billing.app.kafka().bootstrap());
-    let redrive =
-        streams_dsl::redrive::Redrive::new(config.errors_dead_letter_queue_topic_name(billing.app.name("dlq")));
-    assert!(redrive.run().unwrap_err().to_string().contains("duplicate"));
     assert_eq!(billing.output(), ["one", "two", "much-later"]);
     for _ in 0..2 {
-        let (exit_code, text) = billing.redrive(&["--apply", "--bypass-deduplication"]);
+        let (exit_code, text) = billing.redrive(&["--apply"]);
         assert_eq!(exit_code, 0, "{text}");
         assert_eq!(billing.output(), ["one", "two", "much-later", "bad-1", "bad-2"]);
     }
@@ -96,7 +86,7 @@ fn redrive_withholds_deduplicated_records_until_deduplication_is_bypassed() {
 }
 
 #[test]
-fn records_that_failed_before_deduplication_are_redriven_unless_late() {
+fn a_record_that_is_late_for_a_deduplication_by_now_becomes_a_drop() {
     let billing = Billing::start("redrive-before", |input, price| {
         input.map_values(price).drop_duplicates(MINUTE, "seen")
     });
@@ -105,14 +95,16 @@ fn records_that_failed_before_deduplication_are_redriven_unless_late() {
         ("b", Some("good"), 7_200_000),
         ("c", Some("bad-recent"), 7_140_000),
     ]);
-    let (exit_code, text) = billing.redrive(&["--apply", "--bypass-deduplication"]);
-    assert!(exit_code == 1 && text.contains("late for `seen`"), "{text}");
+    let (exit_code, text) = billing.redrive(&["--apply"]);
+    assert!(exit_code == 0 && text.contains("late for `seen`"), "{text}");
     assert_eq!(billing.output(), ["good", "bad-recent"]);
+    let (_, text) = billing.redrive(&[]);
+    assert!(text.contains("1 records were held back: late"), "{text}");
     stop(&billing.streams);
 }
 
 #[test]
-fn redrive_withholds_records_of_closed_windows_until_forced() {
+fn a_record_whose_window_has_closed_by_now_reaches_the_late_stream() {
     let billing = Billing::start("redrive-window", |input, price| {
         let by_key = input.map_values(price).group_by(|key, _| key.to_uppercase());
         let hours = by_key.windowed_by(TimeWindows::of(HOUR).grace(Duration::ZERO));
@@ -132,11 +124,7 @@ fn redrive_withholds_records_of_closed_windows_until_forced() {
     };
     wait_output(&["C"]);
     let (exit_code, text) = billing.redrive(&["--apply"]);
-    assert_eq!(exit_code, 1, "{text}");
-    assert!(text.contains("late for `hours`") && text.contains("--force"), "{text}");
-    wait_output(&["C", "B"]);
-    let (_, text) = billing.redrive(&["--apply", "--force"]);
-    assert!(text.contains("late for `hours`"), "{text}");
-    wait_output(&["C", "B", "late bad-closed"]);
+    assert!(exit_code == 0 && text.contains("late for `hours`"), "{text}");
+    wait_output(&["C", "late bad-closed", "B"]);
     stop(&billing.streams);
 }

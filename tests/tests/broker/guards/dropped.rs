@@ -99,7 +99,7 @@ fn the_topic_is_not_created_beside_a_dead_letter_topic() {
 }
 
 #[test]
-fn drops_are_listed_and_only_redriven_on_request() {
+fn late_records_are_listed_and_not_sent_to_be_dropped_again() {
     let app = Service::new(hourly);
     send_late(&app, "late");
     run_until(&app, 2);
@@ -121,23 +121,8 @@ fn drops_are_listed_and_only_redriven_on_request() {
         "{listed}"
     );
 
-    let skipped = "1 dropped records were skipped, because they did not fail. Pass --include-drops";
-    assert_exits(app.plain("dlq redrive --apply --force"), 0, skipped);
-    assert_exits(
-        app.own("dlq redrive --apply --include-drops"),
-        1,
-        "1 records were held back",
-    );
+    assert_exits(app.plain("dlq redrive --apply"), 0, "1 records were held back: late");
     assert_eq!(app.records("in").len(), 2);
-    assert_exits(
-        app.own("dlq redrive --apply --include-drops --force"),
-        1,
-        "1 records redriven",
-    );
-    let copy = app.records("in").remove(2);
-    assert_eq!((copy.value_text(), copy.timestamp), ("late".to_owned(), OLD_MS));
-    assert!(!format!("{:?}", copy.headers).contains("errors.reason"), "{copy:?}");
-    assert_exits(app.plain("reset"), 0, "Redriven, so the replay");
 }
 
 #[test]

@@ -2,10 +2,12 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use streams_core::dead_letters::REDRIVEN_HEADER;
 use streams_dsl::StreamsBuilder;
 use streams_dsl::savepoint::{Restore, Savepoints};
+use streams_testkit::NewRecord;
 
-use super::service::{Service, assert_fails, assert_succeeds};
+use super::service::{Service, assert_exits, assert_fails, assert_succeeds};
 use super::{finish, offsets_of, send, totals};
 use crate::permissions::strict_broker;
 
@@ -23,20 +25,50 @@ fn assert_warns((exit_code, output): (u8, String), warning: &str) {
 }
 
 #[test]
-fn no_replay_doubles_a_redriven_record_silently() {
+fn a_restore_a_reset_and_a_reprocessing_count_a_redriven_record_once() {
     let app = Service::new(count_good).with_dead_letters();
-    let (input, letters) = (app.name("in"), app.name("side"));
     send(&app, 0, &["early", "good"]);
     finish(&app, &app.start(), 1);
     app.savepoint("create");
-    let savepoints = Savepoints::new(streams_snapshots::savepoint_storage(app.location()).unwrap(), &app.id);
-    let name = savepoints.newest().unwrap().name;
     app.produce("in", &[("late", Some("2"), 2_000), ("good", Some("3"), 3_000)]);
     finish(&app, &app.start(), 2);
     IS_FIXED.store(true, Ordering::Relaxed);
-    assert_warns(app.own("dlq redrive --apply"), "streams savepoint create");
+    assert_warns(app.own("dlq redrive --apply"), "2 records redriven");
+    finish(&app, &app.start(), 4);
+    assert_eq!(totals(&app), "early=1 good=2 late=1");
 
-    // Only `late` is replayed together with its copy.
+    // The savepoint lacks `early`, and the replay reads the original of `late`.
+    app.savepoint("restore --replace --apply");
+    app.produce("in", &[("last", Some("4"), 4_000)]);
+    finish(&app, &app.start(), 8);
+    assert_eq!(totals(&app), "early=1 good=2 last=1 late=1");
+
+    assert_succeeds(app.own("reset --apply"));
+    app.produce("in", &[("last", Some("5"), 5_000)]);
+    finish(&app, &app.start(), 14);
+    assert_eq!(totals(&app), "early=1 good=2 last=2 late=1");
+    assert_warns(app.own("dlq redrive --apply"), "no records redriven");
+
+    assert_succeeds(app.own(&format!("reprocess --as {}2 --output-suffix .again --apply", app.id)));
+    let again = app.kafka().collect(&format!("{}.again", app.name("out"))).unwrap();
+    let late = again.iter().rfind(|record| record.key.as_deref() == Some(b"late"));
+    assert_eq!(late.unwrap().value, Some(1_i64.to_be_bytes().to_vec()));
+}
+
+#[test]
+fn no_replay_doubles_the_copy_of_an_earlier_release_silently() {
+    let app = Service::new(count_good).with_dead_letters();
+    let (input, letters) = (app.name("in"), app.name("side"));
+    app.produce("in", &[("good", Some("0"), 500), ("good", Some("1"), 1_000)]);
+    finish(&app, &app.start(), 2);
+    app.savepoint("create");
+    let savepoints = Savepoints::new(streams_snapshots::savepoint_storage(app.location()).unwrap(), &app.id);
+    let name = savepoints.newest().unwrap().name;
+    app.produce("in", &[("good", Some("2"), 2_000), ("good", Some("3"), 3_000)]);
+    let note = NewRecord::new("", "").header(REDRIVEN_HEADER, format!("{input}-0@0,2"));
+    app.kafka().produce(letters, [note]).unwrap();
+
+    // Only the second of those records is replayed together with its copy.
     let (offsets, doubled) = (offsets_of(&app), format!("copies: {input}-0@2"));
     let restore = app.located(&format!("savepoint restore {name} --replace --apply"));
     assert_fails(app.own(&restore), &format!("{doubled}. "));
@@ -47,7 +79,7 @@ fn no_replay_doubles_a_redriven_record_silently() {
         .unwrap();
     assert_warns(
         app.own(&app.located(&format!("reprocess --as {}2 --savepoint {name}", app.id))),
-        &doubled,
+        &format!("{input}-0@2"),
     );
     assert_warns(app.own("reset"), &format!("copies: {input}-0@0, {input}-0@2"));
 
@@ -59,14 +91,46 @@ fn no_replay_doubles_a_redriven_record_silently() {
     mirror.mirror(app.kafka(), letters);
     assert_fails(mirror.own(&plan), &format!("{doubled}. "));
     assert_succeeds(mirror.own(&format!("{plan} --new-input {input}")));
-
-    app.savepoint("create");
-    app.savepoint("restore --replace --apply");
-    finish(&app, &app.start(), 4);
-    assert_eq!(totals(&app), "early=1 good=2 late=1");
     assert_succeeds(app.own(&format!("{restore} --accept-redriven")));
-    finish(&app, &app.start(), 8);
-    assert_eq!(totals(&app), "early=1 good=2 late=2");
+}
+
+#[test]
+fn the_dead_letter_of_an_earlier_release_is_redriven_after_the_upgrade() {
+    let app = Service::new(|builder, id| {
+        let input = builder.stream::<String, String>(&format!("{id}.in"));
+        input.for_each(|key, _| assert_eq!(key, "good"));
+        let counts = input.filter(|_, _| true).named("price").group_by_key().count("c");
+        counts.to_stream().to(&format!("{id}.out"));
+    });
+    let app = app.with_dead_letters();
+    send(&app, 0, &["good"]);
+    finish(&app, &app.start(), 1);
+    let mut letter = NewRecord::new("failed", "1").at(1_000);
+    for (name, value) in [
+        ("exception", "ProcessingException"),
+        ("topic", app.name("in")),
+        ("partition", "0"),
+        ("offset", "0"),
+        ("operator", "price"),
+        ("reason", "failed"),
+    ] {
+        letter = letter.header(format!("__streams.errors.{name}"), value);
+    }
+    app.kafka().produce(app.name("side"), [letter]).unwrap();
+    app.edit_metadata(|_, metadata| metadata.entries.retain(|key, _| !key.starts_with("pass:")));
+    assert_exits(
+        app.plain(&format!("dlq redrive --apply --dlq {}", app.name("side"))),
+        1,
+        "release 0.2.0 or later",
+    );
+
+    // The new release commits without any input.
+    let streams = app.start();
+    let is_sent = || Ok(app.own("dlq redrive --apply").1.contains("1 records redriven"));
+    streams_testkit::wait_until("the redrive", streams_tests::local::LIMIT, is_sent).unwrap();
+    finish(&app, &streams, 2);
+    assert_eq!(totals(&app), "failed=1 good=1");
+    assert_warns(app.own("dlq redrive"), "no records would be redriven");
 }
 
 #[test]

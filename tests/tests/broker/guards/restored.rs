@@ -6,8 +6,9 @@ use std::time::Duration;
 use streams_core::codec::{MOVED, RestoreMarks, UNFINISHED_RESTORE};
 use streams_core::config::parse_optimization;
 use streams_dsl::TopologyConfig;
+use streams_dsl::dead_letters::RedriveObstacle;
 use streams_dsl::prelude::*;
-use streams_dsl::redrive::{Redrive, RedriveRisk};
+use streams_dsl::redrive::Redrive;
 use streams_dsl::savepoint::{Restore, Save, Savepoints};
 use streams_snapshots::{ObjectSnapshots, savepoint_storage};
 use streams_testkit::wait_until;
@@ -155,8 +156,8 @@ fn a_redrive_distinguishes_records_across_a_restore() {
     app.savepoint("restore --replace --apply");
     send(&app, 0, &["new", "good"]);
     finish(&app, &app.start(), 2);
-    for sent in [1, 0] {
-        assert_eq!(redrive(), (sent, vec![(RedriveRisk::BeforeRestore, 1)]));
+    for sent in [2, 0] {
+        assert_eq!(redrive(), (sent, vec![]));
     }
 }
 
@@ -174,7 +175,7 @@ fn input_that_a_restore_repeats_is_not_redriven() {
     finish(&app, &app.start(), 2);
     app.savepoint("restore --replace --apply");
     let outcome = Redrive::new(app.config()).apply().unwrap();
-    assert_eq!(Vec::from_iter(outcome.held_back), [(RedriveRisk::BeforeRestore, 1)]);
+    assert_eq!(Vec::from_iter(outcome.held_back), [(RedriveObstacle::Replayed, 1)]);
 }
 
 #[test]

@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use super::DropReason;
 use super::released::{Origin, RowBytes, Unwritten};
+use super::routing::Author;
 use crate::Window;
-use crate::dead_letters::DropDetails;
 use crate::dead_letters::details::DROPPED_CLASS;
+use crate::dead_letters::route::{Route, window_span};
+use crate::dead_letters::{DropDetails, FailedRecord};
 use crate::error::{Error, ProcessResult};
 use crate::processor::{DeadLetter, Decision, HandlerResponse, TaskContext, operator};
 use crate::record::GLOBAL_TASK;
@@ -283,15 +285,26 @@ impl TaskContext {
         };
         let mut destination = Destination::DeadLetters(failure);
         if let Some(letters) = own_letters {
-            if !letters.is_empty() && self.accepts_dead_letters() {
-                for letter in &letters {
-                    self.emit_dead_letter(letter)?;
-                    self.counters.produced_records += 1;
-                    self.note_dead_letter(&letter.topic);
-                }
-            }
             // The handler's letters can have the record only if it was passed the bytes.
             let have_record = !letters.is_empty() && self.has_input_bytes();
+            if !letters.is_empty() && self.accepts_dead_letters() {
+                let route = Route {
+                    ids: self.drops.deduplication.ids(),
+                    ..Route::default()
+                };
+                let trace = match have_record && !stops {
+                    true => self.start_trace(failure.node, route)?,
+                    false => None,
+                };
+                let mut traced = Vec::new();
+                for letter in letters {
+                    self.note_dead_letter(&letter.topic);
+                    // A letter in the handler's own format stays as it is.
+                    let trace = trace.filter(|_| FailedRecord::of(None, None, 0, &letter.headers).is_some());
+                    traced.push((letter, trace));
+                }
+                self.emit_routed(traced, Author::Handler)?;
+            }
             if have_record || !self.writes_drops() {
                 destination = Destination::Elsewhere;
             }
@@ -335,12 +348,24 @@ impl TaskContext {
         let by_time = |window: &Window| (window.start_ms, window.end_ms);
         let window = loss.windows.iter().copied().min_by_key(by_time);
         let last_window = loss.windows.iter().copied().max_by_key(by_time);
+        let operator = loss.node.map(|node| self.drops.rules.known_name(node).to_owned());
+        let route = Route {
+            ids: self.drops.deduplication.ids(),
+            windows: window.zip(last_window).map(|(first, last)| window_span(first, last)),
+            late: operator.clone().filter(|_| loss.reason == DropReason::Late),
+            ..Route::default()
+        };
+        let trace = match target {
+            Target::Dropped | Target::Failed => self.start_trace(loss.node, route)?,
+            Target::BadRecords(_) => None,
+        };
         let mut unwritten = Unwritten {
+            trace,
             letter,
             target,
             place: self.current.without_raw(),
             details: DropDetails {
-                operator: loss.node.map(|node| self.drops.rules.known_name(node).to_owned()),
+                operator,
                 reason: Some(loss.reason),
                 window,
                 // A sliding window can be missed in two roles, and is still one window.
@@ -421,6 +446,7 @@ impl TaskContext {
             target,
             place,
             details,
+            trace,
             ..
         } = unwritten;
         let is_bad_record = matches!(target, Target::BadRecords(_));
@@ -435,8 +461,6 @@ impl TaskContext {
         if matches!(target, Target::Dropped) || self.drops.rules.own_topic.as_ref() == Some(&letter.topic) {
             letter.restamp(self.now_ms);
         }
-        self.emit_dead_letter(&letter)?;
-        self.counters.produced_records += 1;
-        Ok(())
+        self.emit_routed([(letter, trace)], Author::Library)
     }
 }

@@ -1,6 +1,6 @@
 //! The dead letters of a record that a step has turned into several, such as the results of `flat_map`.
 //!
-//! If only some parts go missing, the record's own bytes would count the others twice, and a redrive would repeat them.
+//! If only some parts go missing, the dead letters have those parts, and a redrive resumes with them.
 
 use super::released::{Origin, RowBytes, Unwritten};
 use crate::Record;
@@ -79,7 +79,7 @@ impl RecordParts {
     /// Fails if a dead letter has no bytes, or if its topic does not accept it.
     #[inline]
     pub fn finish(self, cx: &mut TaskContext, node: &str) -> ProcessResult {
-        if self.lost.is_empty() {
+        if self.lost.is_empty() && !cx.is_routing() {
             return Ok(());
         }
         self.write(cx, node)
@@ -87,7 +87,17 @@ impl RecordParts {
 
     #[cold]
     fn write(self, cx: &mut TaskContext, node: &str) -> ProcessResult {
-        if self.count == 1 || (self.are_all_lost_alike() && cx.has_bytes()) {
+        let traces = |letters: &Vec<Unwritten>| Vec::from_iter(letters.iter().filter_map(|letter| letter.trace));
+        let traces = Vec::from_iter(self.lost.iter().map(traces));
+        let is_whole =
+            self.count <= 1 || (self.are_all_lost_alike() && cx.has_bytes() && cx.drops.routing.are_alike(&traces));
+        if cx.is_routing() {
+            cx.drops
+                .routing
+                .note_results(if is_whole { self.count.min(1) } else { self.count });
+        }
+        if is_whole {
+            cx.drops.routing.merge(&traces);
             for mut letter in self.lost.into_iter().next().unwrap_or_default() {
                 // One of several parts cannot stand for the record.
                 letter.row = letter.row.filter(|_| self.count == 1);
@@ -100,13 +110,13 @@ impl RecordParts {
             let is_repeat = is_record_written;
             for mut letter in letters {
                 if letter.deduplications > cx.drops.deduplication.depth() && cx.has_input_bytes() {
-                    // A redrive of the record is exact, because the deduplication step discards its other parts.
+                    // The deduplication step identifies the part.
                     letter.row = None;
                     cx.send_or_defer(letter, node)?;
                 } else if let Some(row) = letter.row.take() {
                     cx.send_with_rows(letter, node, &[row])?;
-                } else if !is_repeat {
-                    // Without a serde the whole record is kept, and this header prevents its redrive.
+                } else if !is_repeat || letter.trace.is_some_and(|trace| cx.drops.routing.can_redrive(trace)) {
+                    // Without a serde the whole record is kept, and this header says that only a part of it is missing.
                     letter.details.released_by = Some(node.to_owned());
                     cx.send_or_defer(letter, node)?;
                     is_record_written = true;

@@ -41,6 +41,8 @@ pub(super) struct Unwritten {
     pub(super) row: Option<RowBytes>,
     /// The number of deduplication steps that it had passed.
     pub(super) deduplications: usize,
+    /// The number of its trace, if it stems from the current input record.
+    pub(super) trace: Option<usize>,
 }
 
 /// The serialized form of a released row.
@@ -140,7 +142,9 @@ impl TaskContext {
 
     #[cold]
     fn write_released(&mut self, earlier: usize, released_by: &str, rows: &[RowBytes]) -> ProcessResult {
-        for unwritten in self.drops.unwritten.split_off(earlier) {
+        for mut unwritten in self.drops.unwritten.split_off(earlier) {
+            // The input record has only caused the release.
+            unwritten.trace = None;
             self.send_with_rows(unwritten, released_by, rows)?;
         }
         Ok(())

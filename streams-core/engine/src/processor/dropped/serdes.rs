@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::released::RowBytes;
 use crate::Record;
-use crate::processor::TaskContext;
+use crate::dead_letters::route::Bytes;
+use crate::processor::{GuardedSerde, TaskContext};
 use crate::serde::SharedSerde;
 
 /// One `SharedSerde<T>` for each type that the task reads or writes.
@@ -40,4 +41,11 @@ pub(in crate::processor) fn bytes_by_type<K: 'static, V: 'static>(
         &**value,
         Some(record.value),
     )
+}
+
+/// Reads a key or value that [`bytes_by_type`] has written.
+pub(super) fn read_by_type<T: 'static>(cx: &TaskContext, bytes: &Option<Bytes>) -> Option<T> {
+    let bytes = bytes.as_ref().map(|bytes| bytes.0.as_slice());
+    let serde = cx.drops.serdes.get::<T>()?;
+    serde.deserialize_guarded(&cx.dead_letter_topic()?, bytes).ok()
 }

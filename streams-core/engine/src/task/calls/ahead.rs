@@ -11,6 +11,7 @@ use crate::calls::step::{CallStep, Outcome};
 use crate::calls::{Attempt, CallRunner, PauseInput};
 use crate::error::{Error, FailurePlace, ProcessResult, bug, catch_user};
 use crate::fetch::PartitionBatch;
+use crate::processor::dropped::routing::copies::is_copy;
 use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, in_generation};
 use crate::{BoxError, EventId, TopicPartition};
 
@@ -173,7 +174,12 @@ impl CallsAhead {
             is_settled: false,
         };
         let read = self.read(cx, &record)?;
-        let lane = self.find_lane(&mut record, read);
+        let is_elsewhere =
+            is_copy(batch, index) && !cx.routes_copy_to(&self.input.topic, (&**batch, index), &self.step.node);
+        let lane = match is_elsewhere {
+            true => Err("the call was not made for the copy from an earlier redrive; redrive the record again".into()),
+            false => self.find_lane(&mut record, read),
+        };
         self.records.push_back(record);
         match lane {
             Err(error) => self.settle(number, Err(error)),

@@ -14,7 +14,7 @@ use super::upgrade::{Clients, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
 use crate::dead_letters::{
-    FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven, filter_takes,
+    CommittedInput, FailedRecord, LetterFilter, RedriveDecision, RedriveNotes, RedrivePlanner, RedrivenCopy,
     place_in_generation,
 };
 use crate::fetch::FetchedRecord;
@@ -23,6 +23,7 @@ use crate::redrive_notes::Note;
 use crate::topology::{Topology, check_name};
 use crate::{BoxError, Headers, TopicPartition};
 
+pub use crate::dead_letters::RedriveObstacle;
 pub use crate::inspect::RedriveRisk;
 pub use outcome::RedriveOutcome;
 pub use replay::{redriven_after_reset, redriven_in};
@@ -31,17 +32,13 @@ pub use report::{RedriveError, RedriveReport};
 /// The maximum size of one transaction, in bytes.
 const TRANSACTION_BYTES: usize = 8 << 20;
 
-/// A tool that sends failed records back to the topics in which they failed. Each is sent once, even if it has several
-/// dead-letter records: a note of what was sent is written to the dead-letter topic in the same transaction. The tool
-/// can crash or be interrupted and then rerun, even with another filter. The dead-letter records are not deleted.
+/// A tool that sends failed and dropped records back to where they were lost. Each loss is sent once: a note of it is written
+/// to the dead-letter topic in the same transaction. The tool can crash or be interrupted and then rerun, even with another
+/// filter. The dead-letter records are not deleted.
 ///
-/// Records are appended to their partition with their original bytes, headers and event time. The application processes
-/// them as new, so the steps before the failure run again. A record that exhausted `map_values_with_retries` returns to
-/// its last retry topic, which repeats only that step.
-///
-/// A record that the application would discard is held back and reported: one that `drop_duplicates` has already seen,
-/// or one that is late for a window, a join or a versioned table. See
-/// [`bypass_deduplication`](Self::bypass_deduplication) and [`force`](Self::force).
+/// A record is appended to its partition with its original bytes, headers and event time, and with its route. The application
+/// delivers it only to the stores and topics that lack it, and a replay skips it. A record for which that is impossible is
+/// held back, with a [`RedriveObstacle`].
 ///
 /// # Example
 /// ```no_run
@@ -62,8 +59,6 @@ pub struct Redrive {
     config: StreamsConfig,
     filter: LetterFilter,
     topology: Option<Topology>,
-    bypass: bool,
-    force: bool,
 }
 
 impl std::fmt::Debug for Redrive {
@@ -83,8 +78,6 @@ impl Redrive {
             config,
             filter: LetterFilter::default(),
             topology: None,
-            bypass: false,
-            force: false,
         }
     }
 
@@ -103,23 +96,7 @@ impl Redrive {
         self
     }
 
-    /// Lets each record pass the `drop_duplicates` steps that it had passed before it failed. All steps after those run
-    /// again for it, including those that succeeded the first time.
-    #[must_use]
-    pub fn bypass_deduplication(mut self) -> Self {
-        self.bypass = true;
-        self
-    }
-
-    /// Sends records even if the application will discard them, for example into a `late` stream. They count as sent.
-    #[must_use]
-    pub fn force(mut self) -> Self {
-        self.force = true;
-        self
-    }
-
-    /// Passes every dead-letter record and its decision to `visit`, without changing anything. Records that would be
-    /// held back are listed as [`RedriveDecision::Send`]; [`plan`](Self::plan) distinguishes them.
+    /// Passes every dead-letter record and its decision to `visit`, without changing anything.
     ///
     /// # Errors
     /// Fails if the dead-letter topic is not set or does not exist, or if a broker request fails.
@@ -176,37 +153,30 @@ impl Redrive {
     ) -> Result<RedriveOutcome, RedriveError> {
         let letters = DeadLetterLog::of(self)?;
         let mut outcome = RedriveOutcome::of(RedriveReport::of(&letters.topic, sender.is_some()));
-        let mut held = Redriven::default();
-        letters.sort(&self.filter, |letter, fate| {
-            let RedriveDecision::Send { partition } = fate else {
-                // The planner considers a record sent after its first dead-letter record.
-                if fate == RedriveDecision::Sent && held.holds_letter(letter) {
-                    let (risk, _) = letters.check.check(letter, self.bypass);
-                    let partition = letter.place.partition;
-                    visit(letter, RedriveDecision::Send { partition }, risk.as_ref());
-                } else if fate == RedriveDecision::LeftOut && filter_takes(&self.filter, letter) {
-                    outcome.skipped_drops += 1;
+        let mut planner = RedrivePlanner {
+            application_id: &self.config.application_id,
+            filter: &self.filter,
+            committed: &letters.committed,
+            topics: &letters.topics,
+            sent: letters.sent.clone(),
+        };
+        letters.for_each(|letter| {
+            let copy = match planner.plan(letter) {
+                Ok(copy) => copy,
+                Err(fate) => {
+                    outcome.count(letter, fate);
                     visit(letter, fate, None);
-                } else {
-                    outcome.report.count(letter, fate);
-                    visit(letter, fate, None);
-                }
-                return Ok(());
-            };
-            let (risk, headers) = letters.check.check(letter, self.bypass);
-            visit(letter, fate, risk.as_ref());
-            if let Some(risk) = risk {
-                if !self.force && risk != RedriveRisk::Unknown {
-                    held.insert(&place_in_generation(letter), letter.offset);
-                    *outcome.held_back.entry(risk).or_default() += 1;
                     return Ok(());
                 }
+            };
+            let partition = letter.place.partition;
+            let (fate, risk) = (RedriveDecision::Send { partition }, letters.check.check(letter));
+            outcome.count(letter, fate);
+            visit(letter, fate, risk.as_ref());
+            if let Some(risk) = risk {
                 *outcome.sent_at_risk.entry(risk).or_default() += 1;
             }
-            outcome.report.count(letter, fate);
-            sender
-                .as_mut()
-                .map_or(Ok(()), |sender| sender.add(letter, &headers, partition))
+            sender.as_mut().map_or(Ok(()), |sender| sender.add(letter, &copy))
         })?;
         Ok(outcome)
     }
@@ -217,9 +187,27 @@ struct DeadLetterLog {
     clients: Clients,
     topic: String,
     starts: Vec<(TopicPartition, i64)>,
-    sent: Redriven,
-    topics: BTreeMap<String, i32>,
+    sent: RedriveNotes,
+    /// Those of the dead letters' topics that exist.
+    topics: BTreeSet<String>,
+    committed: BTreeMap<TopicPartition, CommittedInput>,
     check: RedriveCheck,
+}
+
+/// Returns the application's offsets. A listing needs no permission to read them.
+fn committed_inputs(clients: &Clients) -> BTreeMap<TopicPartition, CommittedInput> {
+    let offsets = offsets_so_far(&clients.target);
+    let offsets = offsets.inspect_err(|error| tracing::warn!(%error, "cannot read the application's offsets"));
+    let mut inputs = BTreeMap::new();
+    for offset in offsets.unwrap_or_default() {
+        let input = CommittedInput {
+            offset: offset.offset,
+            metadata: CommitMetadata::decode(&offset.metadata).unwrap_or_default(),
+            is_at_end: false,
+        };
+        inputs.insert(TopicPartition::new(offset.topic, offset.partition), input);
+    }
+    inputs
 }
 
 impl DeadLetterLog {
@@ -232,15 +220,14 @@ impl DeadLetterLog {
             return Err(RedriveError::MissingTopic(topic));
         }
         let starts = clients.offsets(&partitions, OffsetSpec::Earliest)?;
-        let committed = offsets_so_far(&clients.target).ok().map(|offsets| {
-            let decoded = offsets.into_iter().filter_map(|offset| {
-                let metadata = CommitMetadata::decode(&offset.metadata).ok()?;
-                Some((TopicPartition::new(offset.topic, offset.partition), metadata))
-            });
-            decoded.collect()
-        });
-        let mut check = RedriveCheck::new(&redrive.config.application_id, committed, redrive.topology.as_ref());
-        let (mut sent, mut names) = (Redriven::default(), BTreeSet::new());
+        let mut committed = committed_inputs(&clients);
+        let metadata = committed.iter().map(|(at, input)| (at.clone(), input.metadata.clone()));
+        let check = RedriveCheck::new(
+            &redrive.config.application_id,
+            metadata.collect(),
+            redrive.topology.as_ref(),
+        );
+        let (mut sent, mut names) = (RedriveNotes::default(), BTreeSet::new());
         clients.read(&starts, |_, record| {
             let headers: Headers = record.headers.clone().collect();
             if !Note::of(&record).is_some_and(|note| check.is_undone(&note, record.timestamp_ms))
@@ -248,41 +235,39 @@ impl DeadLetterLog {
                 && let Some(letter) = letter(&record, &headers)
             {
                 names.insert(letter.place.topic.to_string());
-                check.add(&letter);
             }
             Ok(())
         })?;
         // The names come from headers. A broker rejects the request for an invalid one, which no topic can have.
         names.retain(|name| check_name(name).is_ok());
-        let mut topics: BTreeMap<String, i32> = BTreeMap::new();
-        for partition in clients.partitions_of(names.iter().map(String::as_str))? {
-            *topics.entry(partition.topic.to_string()).or_default() += 1;
+        let inputs = clients.partitions_of(names.iter().map(String::as_str))?;
+        if !inputs.is_empty() {
+            for (at, end) in clients.offsets(&inputs, OffsetSpec::Latest)? {
+                committed
+                    .entry(at)
+                    .and_modify(|input| input.is_at_end = input.offset >= end);
+            }
         }
         Ok(DeadLetterLog {
             clients,
             topic,
             starts,
             sent,
-            topics,
+            topics: inputs.iter().map(|at| at.topic.to_string()).collect(),
+            committed,
             check,
         })
     }
 
-    /// Reads the topic again and reports the decision for each dead-letter record.
-    fn sort(
-        &self,
-        filter: &LetterFilter,
-        mut visit: impl FnMut(&FailedRecord, RedriveDecision) -> Result<(), RedriveError>,
-    ) -> Result<(), RedriveError> {
-        let mut sorter = RedrivePlanner::new(filter, self.sent.clone(), self.topics.clone());
+    /// Reads the topic again, and calls `visit` for each dead-letter record.
+    fn for_each(&self, mut visit: impl FnMut(&FailedRecord) -> Result<(), RedriveError>) -> Result<(), RedriveError> {
         let mut stopped = None;
         let read = self.clients.read(&self.starts, |_, record| {
             let headers: Headers = record.headers.clone().collect();
             let Some(letter) = letter(&record, &headers) else {
                 return Ok(());
             };
-            let fate = sorter.sort(&letter);
-            visit(&letter, fate).map_err(|error| {
+            visit(&letter).map_err(|error| {
                 let reason = error.to_string();
                 stopped = Some(error);
                 UpgradeError::Config(reason)
@@ -304,7 +289,7 @@ fn letter(record: &FetchedRecord<'_>, headers: &Headers) -> Option<FailedRecord>
 /// A sender that uses transactions of bounded size, each including the notes about the records that it sends.
 struct Sender {
     appender: Appender,
-    sent: Redriven,
+    sent: RedriveNotes,
     topic: String,
 }
 
@@ -313,19 +298,22 @@ impl Sender {
         let clients = Clients::new(&redrive.config, "redrive")?;
         Ok(Sender {
             appender: Appender::new(&clients, &format!("redrive-{topic}")).map_err(sending)?,
-            sent: Redriven::default(),
+            sent: RedriveNotes::default(),
             topic: topic.to_owned(),
         })
     }
 
-    fn add(&mut self, letter: &FailedRecord, headers: &Headers, partition: i32) -> Result<(), RedriveError> {
-        let to = TopicPartition::new(&*letter.place.topic, partition);
-        let headers = headers.iter().map(|header| (&*header.key, header.value.as_deref()));
-        let content = [&letter.key, &letter.value].map(Option::as_deref);
+    fn add(&mut self, letter: &FailedRecord, copy: &RedrivenCopy) -> Result<(), RedriveError> {
+        let headers = copy
+            .headers
+            .iter()
+            .map(|header| (&*header.key, header.value.as_deref()));
+        let content = [&copy.key, &copy.value].map(Option::as_deref);
         self.appender
-            .push((&to, letter.timestamp_ms), content, headers)
+            .push((&letter.place, letter.timestamp_ms), content, headers)
             .map_err(sending)?;
-        self.sent.insert(&place_in_generation(letter), letter.offset);
+        self.sent
+            .insert(&copy.scope, &place_in_generation(letter), letter.offset);
         match self.appender.bytes() > TRANSACTION_BYTES {
             true => self.commit(),
             false => Ok(()),
@@ -338,10 +326,10 @@ impl Sender {
         }
         // A note must outlive the dead-letter records that it covers, whose timestamps are event time.
         let (notes, now_ms) = (TopicPartition::new(&*self.topic, 0), Clock::new().now_ms());
-        for note in std::mem::take(&mut self.sent).notes() {
-            let header = [(REDRIVEN_HEADER, Some(note.as_bytes()))];
+        for note in std::mem::take(&mut self.sent).records() {
+            let headers = note.iter().map(|header| (&*header.key, header.value.as_deref()));
             self.appender
-                .push((&notes, now_ms), [None; 2], header)
+                .push((&notes, now_ms), [None; 2], headers)
                 .map_err(sending)?;
         }
         self.appender

@@ -1,4 +1,4 @@
-//! Finds the redriven records that a reset or a reprocessing run would process twice.
+//! Finds the records that a release before 0.2.0 has redriven. A reset or a reprocessing run would process them twice.
 
 use crate::TopicPartition;
 use crate::codec::RestoreMarks;
@@ -10,7 +10,7 @@ use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::redrive_notes::{ALL_OFFSETS, Note, Originals};
 use crate::runtime::Ranges;
 
-/// Names the records in these ranges of an application's inputs that were redriven, if there are any.
+/// Names the records in these ranges of an application's inputs that such a release has redriven, if there are any.
 #[must_use]
 pub fn redriven_in(config: &StreamsConfig, ranges: &Ranges) -> Option<String> {
     let topic = config.effective_dead_letter_topic();
@@ -18,7 +18,7 @@ pub fn redriven_in(config: &StreamsConfig, ranges: &Ranges) -> Option<String> {
         Ok(found) => (!found.is_empty()).then(|| found.to_string()),
         // A replay needs no permission on the dead-letter topic.
         Err(error) => {
-            tracing::warn!(topic, %error, "cannot check for redriven records, which a replay processes twice");
+            tracing::warn!(topic, %error, "cannot check for records that a release before 0.2.0 has redriven, which a replay processes twice");
             None
         }
     }
@@ -40,7 +40,9 @@ fn find(config: &StreamsConfig, topic: &str, ranges: &Ranges) -> Result<Original
     let (mut starts, mut found) = (clients.behind(&[topic], &[])?, Originals::default());
     starts.retain(|(at, _)| at.partition == 0);
     clients.read(&starts, |_, record| {
-        if let Some(note) = Note::of(&record)
+        if Note::hides_copies(&record) {
+            found.add_unknown(record.offset);
+        } else if let Some(note) = Note::of(&record).filter(|note| !note.is_routed)
             && let Some(range) = ranges.get(&note.at)
         {
             let own = offsets

@@ -5,7 +5,6 @@ use std::fmt;
 
 use streams_core_record::text::Printable;
 
-use crate::dead_letters::{FailedRecord, RedriveDecision};
 use crate::kafka::upgrade::UpgradeError;
 
 /// The actual or predicted outcome of a redrive.
@@ -33,17 +32,6 @@ impl RedriveReport {
             topic: topic.to_owned(),
             is_done,
             ..RedriveReport::default()
-        }
-    }
-
-    pub(super) fn count(&mut self, letter: &FailedRecord, fate: RedriveDecision) {
-        let of = |topics: &mut BTreeMap<String, u64>| *topics.entry(letter.place.topic.to_string()).or_default() += 1;
-        match fate {
-            RedriveDecision::Send { .. } => of(&mut self.sent),
-            RedriveDecision::Sent => self.sent_before += 1,
-            RedriveDecision::LeftOut => self.left_out += 1,
-            RedriveDecision::NoRecord => self.without_record += 1,
-            RedriveDecision::NoTopic => of(&mut self.without_topic),
         }
     }
 }
@@ -95,7 +83,7 @@ pub enum RedriveError {
     /// A broker request failed, or a topic cannot be read.
     #[error(transparent)]
     Reading(#[from] UpgradeError),
-    /// Some records are not sent, because the application would discard them.
+    /// Some records are not sent, because they would count twice or have no effect.
     #[error("{0}")]
     HeldBack(Box<super::RedriveOutcome>),
     /// A transaction failed.

@@ -3,6 +3,7 @@
 use super::{Reshard, ReshardBlocker, ReshardError};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::dead_letters::RedriveDecision;
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::redrive::Redrive;
@@ -126,7 +127,14 @@ impl<'a> ClusterState<'a> {
         if self.asked.leave_dead_letters || !self.facts.partitions.contains_key(&topic) {
             return Ok(None);
         }
-        let waiting = Redrive::new(self.asked.config.clone()).preview()?.sent.values().sum();
+        let mut waiting = 0;
+        Redrive::new(self.asked.config.clone()).list(|letter, fate| {
+            let is_owed = match fate {
+                RedriveDecision::HeldBack(obstacle) => obstacle.is_problem(),
+                _ => matches!(fate, RedriveDecision::Send { .. }),
+            };
+            waiting += u64::from(is_owed && !letter.is_drop());
+        })?;
         Ok((waiting > 0).then_some(ReshardBlocker::DeadLetters(waiting)))
     }
 

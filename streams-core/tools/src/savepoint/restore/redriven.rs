@@ -1,4 +1,4 @@
-//! Finds the records that failed after the savepoint and were redriven to an input. The replay would process them twice.
+//! Finds the redriven records that a restore would skip, or would process twice because their copies have no route.
 
 use std::cmp::Ordering;
 use std::ops::Range;
@@ -50,6 +50,9 @@ impl RestorePlan<'_> {
             redrives.incomplete = Some("has lost records");
         }
         cluster.read(&Ranges::from([(at, log)]), Reach::Stable, &mut |_, record| {
+            if Note::hides_copies(record) {
+                redrives.doubled.add_unknown(record.offset);
+            }
             let Some(mut note) = Note::of(record) else {
                 return Ok(());
             };
@@ -57,7 +60,8 @@ impl RestorePlan<'_> {
                 note.at.topic = new.as_str().into();
             }
             if self.options.inputs.get(&*note.at.topic) != Some(&InputStart::Own) {
-                redrives.doubled.add(&note, &self.replayed(&note).unwrap_or_default());
+                let replayed = self.replayed(&note).filter(|_| !note.is_routed);
+                redrives.doubled.add(&note, &replayed.unwrap_or_default());
             } else if record.timestamp_ms >= self.index.time_ms {
                 redrives
                     .skipped

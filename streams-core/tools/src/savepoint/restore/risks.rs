@@ -190,7 +190,7 @@ impl List<'_> {
         for (originals, problem) in [
             (
                 &redrives.doubled,
-                "after the savepoint and were redriven, so the replay would process both them and",
+                "after the savepoint and were redriven before release 0.2.0, so the replay would process both them and",
             ),
             (
                 &redrives.skipped,
@@ -205,7 +205,9 @@ impl List<'_> {
             }
         }
         if let Some(cause) = redrives.incomplete {
-            let text = format!("the dead-letter topic {topic} {cause}, so a redrive can go unnoticed and count twice");
+            let text = format!(
+                "the dead-letter topic {topic} {cause}, so a redrive can go unnoticed, and count twice if a release before 0.2.0 made it"
+            );
             self.possible(RiskKind::Redriven, text);
         }
     }

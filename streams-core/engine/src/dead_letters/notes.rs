@@ -1,0 +1,63 @@
+//! The notes of a dead-letter topic, by the loss that they cover. One record can be lost in several places, and again in a replay.
+
+use std::collections::BTreeMap;
+
+use super::{REDRIVEN_HEADER, Redriven};
+use crate::{Headers, TopicPartition};
+
+/// The header that limits a note to one loss of each record: `<pass>/<index>`. Releases before 0.2.0 do not write it.
+pub const SCOPE_HEADER: &str = "__streams.redriven.loss";
+
+/// The losses that were redriven.
+#[derive(Clone, Debug, Default)]
+pub struct RedriveNotes {
+    /// The scope of a note without one is empty.
+    by_scope: BTreeMap<String, Redriven>,
+}
+
+impl RedriveNotes {
+    /// Adds a record of a dead-letter topic, and returns whether it is a note.
+    pub fn read(&mut self, headers: &Headers) -> bool {
+        if headers.last(REDRIVEN_HEADER).is_none() {
+            return false;
+        }
+        let scope = headers.last(SCOPE_HEADER).and_then(|header| header.value.as_deref());
+        let scope = String::from_utf8_lossy(scope.unwrap_or_default()).into_owned();
+        self.by_scope.entry(scope).or_default().read(headers)
+    }
+
+    /// Adds one loss. `place` is the [name of its partition](super::place_in_generation).
+    pub fn insert(&mut self, scope: &str, place: &TopicPartition, offset: i64) {
+        self.by_scope.entry(scope.to_owned()).or_default().insert(place, offset);
+    }
+
+    /// Returns the headers of the records that list these losses.
+    #[must_use]
+    pub fn records(&self) -> Vec<Headers> {
+        let mut records = Vec::new();
+        for (scope, sent) in &self.by_scope {
+            for note in sent.notes() {
+                let headers = [(REDRIVEN_HEADER, &note), (SCOPE_HEADER, scope)];
+                records.push(Headers::from_iter(
+                    headers.map(|(name, text)| (name, Some(text.as_bytes()))),
+                ));
+            }
+        }
+        records
+    }
+
+    pub(super) fn holds(&self, scope: &str, place: &TopicPartition, offset: i64) -> bool {
+        self.by_scope.get(scope).is_some_and(|sent| sent.holds(place, offset))
+    }
+
+    /// Returns whether the record was redriven after another pass had lost it.
+    pub(super) fn holds_in_other_pass(&self, pass: i64, place: &TopicPartition, offset: i64) -> bool {
+        let own = format!("{pass}/");
+        let mut scopes = self.by_scope.iter();
+        scopes.any(|(scope, sent)| !scope.starts_with(&own) && sent.holds(place, offset))
+    }
+
+    pub(super) fn has_malformed(&self) -> bool {
+        self.by_scope.values().any(Redriven::has_malformed)
+    }
+}

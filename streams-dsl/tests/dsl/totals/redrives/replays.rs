@@ -1,0 +1,146 @@
+//! A replay reads both a record and its copy.
+
+use streams_core::dead_letters::COPY_HEADER;
+
+use super::*;
+
+/// Prices usage by a table that has no row at first.
+fn priced(b: &StreamsBuilder, s: &Stream) {
+    s.to("sibling");
+    let prices = b.table::<String, i64>("prices");
+    let price = |_: &String, units: &i64, price: Option<&i64>| {
+        price.map(|price| units * price).ok_or(BoxError::from("no price"))
+    };
+    s.try_left_join_table(&prices, price).to("out");
+}
+
+fn redriven() -> Service {
+    let mut service = Service::start(priced);
+    service.send(100, time(10, 0));
+    pipe(&mut service.driver, "prices", "acme", 3, time(10, 5));
+    assert_eq!(service.redrive(), [SENT]);
+    assert_eq!(service.values("out"), [300]);
+    service
+}
+
+#[test]
+fn the_copy_makes_up_for_an_original_that_is_lost_again() {
+    let [original, copy] = &redriven().driver.read_all("in")[..] else {
+        panic!("not two records")
+    };
+    for restarts in [false, true] {
+        let mut replay = Service::start(|_, _| ()).replay(priced);
+        let send = |replay: &mut Service, record: &streams_core::test_driver::LogRecord| {
+            let (key, value) = (record.key.as_deref(), record.value.as_deref());
+            replay
+                .driver
+                .pipe("in", key, value, record.timestamp_ms, &record.headers)
+                .unwrap();
+        };
+        send(&mut replay, original);
+        pipe(&mut replay.driver, "prices", "acme", 3, time(10, 5));
+        if restarts {
+            replay.driver.restart().unwrap();
+        }
+        send(&mut replay, copy);
+        // A restart forgets the loss, which then needs a redrive of its own.
+        assert_eq!(replay.redrive().len(), usize::from(restarts));
+        assert_eq!([replay.values("out"), replay.values("sibling")], [[300], [100]]);
+    }
+}
+
+#[test]
+fn a_dead_letter_from_before_a_reset_is_not_sent() {
+    let mut service = Service::start(|_, s| Code::Broken.price(s).to("out"));
+    service.send(100, time(10, 0));
+    let replay = service.replay(|_, s| s.to("out"));
+    let decision = plan(&replay.driver, &mut RedriveNotes::default(), &service.letters()[0]).err();
+    assert_eq!(decision, Some(RedriveDecision::HeldBack(RedriveObstacle::Replayed)));
+}
+
+#[test]
+fn a_copy_is_delivered_after_a_restart() {
+    let mut service = Service::start(|_, s| Code::Broken.price(s).to("out"));
+    service.send(100, time(10, 0));
+    wait_until(&mut service.driver, time(80, 0));
+    service.deploy(|_, s| s.to("out"));
+    assert_eq!(service.redrive(), [SENT]);
+    assert_eq!(service.values("out"), [100]);
+}
+
+#[test]
+fn an_unreadable_record_and_its_copy_are_one_dead_letter_in_a_replay() {
+    let build = |b: &StreamsBuilder, _: &Stream| {
+        let consumed = Consumed::default().timestamps_by(|_: &String, _: &i64, _| time(10, 0));
+        b.stream_with("other", consumed).to("out");
+    };
+    let mut service = Service::start(build);
+    let garbage = Some(&b"x"[..]);
+    service
+        .driver
+        .pipe("other", garbage, garbage, time(10, 0), Headers::empty())
+        .unwrap();
+    assert_eq!(service.redrive(), [SENT]);
+    let mut replay = service.replay(build);
+    for record in service.driver.read_all("other") {
+        replay
+            .driver
+            .pipe("other", garbage, garbage, time(10, 0), &record.headers)
+            .unwrap();
+    }
+    assert_eq!(replay.redrive(), [SENT]);
+}
+
+#[test]
+fn a_table_gets_the_copy_of_a_row_that_compaction_has_removed() {
+    let mut service = Service::start(|_, s| Code::Broken.price(s).to("out"));
+    service.send(100, time(10, 0));
+    service.redrive();
+    let copy = service.driver.read_all("in").pop().unwrap();
+    let mut replay = Service::start(|_, _| ()).replay(|_, s| {
+        s.to("sibling");
+        s.map(|key, units| (key.to_uppercase(), Some(*units)))
+            .to_table::<i64>("rows")
+            .to_stream()
+            .to("out");
+    });
+    let (key, value) = (copy.key.as_deref(), copy.value.as_deref());
+    replay
+        .driver
+        .pipe("in", key, value, copy.timestamp_ms, &copy.headers)
+        .unwrap();
+    assert_eq!((replay.values("out"), replay.values("sibling")), (vec![100], vec![]));
+}
+
+#[test]
+fn a_copy_with_a_malformed_header_is_kept_and_not_processed() {
+    let mut service = Service::start(|_, s| s.to("out"));
+    let headers = Headers::from_iter([(COPY_HEADER, Some(&b"{}"[..]))]);
+    let value = 100_i64.to_be_bytes();
+    service
+        .driver
+        .pipe("in", Some(b"acme"), Some(&value), time(10, 0), &headers)
+        .unwrap();
+    assert_eq!(service.values("out"), [0; 0]);
+    assert_eq!(
+        service.redrive(),
+        [RedriveDecision::HeldBack(RedriveObstacle::UnreadableRoute)]
+    );
+}
+
+/// This is the fixture of the header of a copy.
+#[test]
+fn a_copy_keeps_its_format() {
+    let mut service = Service::start(|_, s| {
+        let parts = s.flat_map_values(|_, units| [1, *units]).named("parts");
+        Code::Broken.price(&parts).to("out");
+    });
+    service.send(100, time(10, 0));
+    let letter = service.letters().remove(0);
+    let copy = plan(&service.driver, &mut service.sent, &letter).unwrap();
+    let header = copy.headers.last(COPY_HEADER).unwrap().value.as_deref().unwrap();
+    // The checksum of the types depends on the compiler's names for them.
+    let mut header: serde_json::Value = serde_json::from_slice(header).unwrap();
+    header["route"]["resume"]["types"] = 0.into();
+    expect_test::expect![[r#"{"application":"app","number":0,"offset":0,"pass":163692094741173,"route":{"ends":[{"at":{"label":"topic out","nth":0,"of":1},"path":0,"via":1263058891}],"resume":{"after":{"label":"parts","nth":0,"of":1},"rows":[{"key":"YWNtZQ==","timestamp_ms":1800093600000,"value":"AAAAAAAAAGQ="}],"types":0},"shape":3679379721}} 163692094741173/0"#]].assert_eq(&format!("{header} {}", copy.scope));
+}
