@@ -56,7 +56,7 @@ fn compare(state: &mut TaskState, at: &StorePosition, log: &Log, world: &World<'
     let complete = log.is_whole();
     let dead = dead_buckets(state, &at.store, at.topic_partition.partition, world);
     let lives = |key: &str| bucket_of(key).is_none_or(|bucket| bucket >= dead);
-    let is_over = rows_over(state, &at.store, log);
+    let is_over = rows_over(state, &at.store, log, world);
     let differs = |key: &&String| {
         let (found, expected) = (found.get(*key), expected.get(*key));
         let later = !complete && whole.get(*key) != expected;

@@ -77,7 +77,7 @@ fn compare_store(
         &mut replayed(state, store, topic_partition, &log.with_history(), world)?,
         store,
     )?;
-    let is_over = rows_over(state, store, log);
+    let is_over = rows_over(state, store, log, world);
     expected.retain(|key, _| !is_over(key));
     let mut known = found;
     known.retain(|key, _| !is_over(key) && (expected.contains_key(key) || !whole.contains_key(key)));
@@ -86,7 +86,7 @@ fn compare_store(
 
 /// Returns a predicate for the rows of windows and sessions that have expired according to their changelog's event
 /// times. If retention deleted such a row's last record, a store may have an earlier value or a deleted row.
-pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log) -> impl Fn(&str) -> bool + use<> {
+pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log, world: &World<'_>) -> impl Fn(&str) -> bool + use<> {
     let spec = state.specs().find(|(_, spec)| spec.name == store);
     // After the key, a window has its start and a 4-byte number, and a session its end and its start.
     let (retention_ms, time_and_more) = match spec.map(|(_, spec)| spec.kind) {
@@ -95,7 +95,11 @@ pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log) -> impl Fn(&s
         _ => (i64::MAX, 0),
     };
     let records = log.with_history().read_committed(0, usize::MAX).0;
-    let newest_ms = records.iter().map(|record| record.timestamp_ms).max().unwrap_or(0);
+    let mut newest_ms = records.iter().map(|record| record.timestamp_ms).max().unwrap_or(0);
+    // Only late records reach this store, but all input advances the clock by which it expires.
+    if store.ends_with("-revisions") {
+        newest_ms = newest_ms.max(world.newest_ms().unwrap_or(0));
+    }
     move |key| {
         let at = key.len().saturating_sub(time_and_more);
         let time_ms = key.get(at..at + 16).and_then(|time| i64::from_str_radix(time, 16).ok());
