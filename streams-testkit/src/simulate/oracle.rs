@@ -24,7 +24,7 @@ mod windows;
 
 use difference::{first_difference, first_in_lists};
 pub(super) use offset_copy::copy_differs;
-pub(super) use standby::standby_differs;
+pub(super) use standby::{Passed, standby_differs};
 pub(super) use stores::stores_differ;
 use windows::LoggedWindows;
 

@@ -11,7 +11,7 @@ use streams_core::test_driver::MemoryConsumer;
 use streams_core::{TaskId, TopicPartition};
 
 use super::calls::failure;
-use super::oracle::standby_differs;
+use super::oracle::{Passed, standby_differs};
 use super::process::Key;
 use super::world::{Event, World};
 
@@ -26,6 +26,7 @@ pub(super) struct Restorer {
     partitions: BTreeMap<PartitionId, (TopicPartition, i64)>,
     /// Whose results are waited for, by task and lease.
     wanted: BTreeSet<(TaskId, u64)>,
+    passed: Passed,
     /// A round is planned.
     pub(super) awake: bool,
 }
@@ -204,7 +205,7 @@ impl World<'_> {
                 if self.lacks_torn_rows(&at.topic_partition, at.position) {
                     continue;
                 }
-                let difference = standby_differs(state, &at, self);
+                let difference = standby_differs(state, &at, &mut restorer.passed, self);
                 wrong = wrong.or(difference.map(|what| format!("{key}: the standby of {task} at {at:?}: {what}")));
             }
         }

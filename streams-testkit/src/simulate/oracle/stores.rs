@@ -160,7 +160,8 @@ pub(super) fn replayed(
     log: &Log,
     world: &World<'_>,
 ) -> ProcessResult<TaskState> {
-    let specs: Vec<StoreSpec> = state.specs().map(|(_, spec)| spec.clone()).collect();
+    let own = state.specs().filter(|(_, spec)| spec.name == store);
+    let specs: Vec<StoreSpec> = own.map(|(_, spec)| spec.clone()).collect();
     let factory = find_store(&world.scenario.topology, store).map(|store| &store.factory);
     let timestamped = factory.is_none_or(|factory| factory.is_timestamped());
     let buffers = factory.is_some_and(|factory| factory.is_suppress_buffer());
@@ -203,24 +204,35 @@ pub(super) fn of_store(source: StateError) -> Box<Error> {
     })
 }
 
+/// A store's keys and values. A later row replaces an earlier one with the same key.
+pub(super) type RawRows = Vec<(Vec<u8>, Vec<u8>)>;
+
 pub(super) fn rows(state: &mut TaskState, store: &str) -> ProcessResult<BTreeMap<String, String>> {
+    Ok(shown_rows(&raw_rows(state, store)?))
+}
+
+pub(super) fn shown_rows(rows: &RawRows) -> BTreeMap<String, String> {
+    let shown = rows.iter().map(|(key, value)| (text(Some(key)), text(Some(value))));
+    shown.collect()
+}
+
+pub(super) fn raw_rows(state: &mut TaskState, store: &str) -> ProcessResult<RawRows> {
+    let mut rows = Vec::new();
     let Some(id) = state.store_id(store) else {
-        return Ok(BTreeMap::new());
+        return Ok(rows);
     };
-    let mut rows = BTreeMap::new();
     let mut view = state.view(id).map_err(of_store)?;
     let all = view.range(Bound::Unbounded, Bound::Unbounded, Direction::Forward);
     let mut all = all.map_err(of_store)?;
     while let Some((key, value)) = all.next().transpose().map_err(of_store)? {
-        rows.insert(text(Some(&key)), text(Some(&value)));
+        rows.push((key.to_vec(), value.to_vec()));
     }
     // An expiring row has two formats, so compare its content. Its stored key starts with the byte 1.
     if let Ok(mut expiring) = state.expiring(id) {
         for row in expiring.range(None, None, Direction::Forward).map_err(of_store)? {
             let (key, value, expiry_ms) = row.map_err(of_store)?;
             let stored_key = [[1_u8].as_slice(), &*key].concat();
-            let content = [expiry_ms.to_be_bytes().as_slice(), &*value].concat();
-            rows.insert(text(Some(&stored_key)), text(Some(&content)));
+            rows.push((stored_key, [expiry_ms.to_be_bytes().as_slice(), &*value].concat()));
         }
     }
     Ok(rows)
