@@ -59,7 +59,7 @@ use crate::topology::{IntoTopology, Program};
 pub struct App {
     name: String,
     version: Option<&'static str>,
-    program: Result<Program, BoxError>,
+    pub(crate) program: Result<Program, BoxError>,
     defaults: StreamsConfig,
     args: Option<AppArgs>,
     pub(crate) extensions: Vec<Registered>,
@@ -167,8 +167,7 @@ impl App {
     /// # Errors
     /// As [`test_driver`](Self::test_driver).
     pub fn test_driver_with(self, change: impl FnOnce(&mut DriverOptions)) -> Result<TopologyTestDriver, AppError> {
-        let properties = self.args.as_ref().map(AppArgs::properties).transpose()?;
-        let config = self.config_with(&properties.unwrap_or_default())?;
+        let config = self.test_config()?;
         let mut options = DriverOptions::of(&config);
         change(&mut options);
         memory::driver(self.program.map_err(AppError::invalid)?.topology(), &config, options)
@@ -210,6 +209,12 @@ impl App {
             .fold(command, |command, it| (it.augment)(command));
         let (args, matches) = args::parse_as(command.version(self.version));
         (args, Some(matches))
+    }
+
+    /// Returns the settings for a test, whose own command line has no meaning here.
+    pub(crate) fn test_config(&self) -> Result<StreamsConfig, AppError> {
+        let properties = self.args.as_ref().map(AppArgs::properties).transpose()?;
+        self.config_with(&properties.unwrap_or_default())
     }
 
     fn config_with(&self, properties: &Properties) -> Result<StreamsConfig, AppError> {

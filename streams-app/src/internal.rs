@@ -1,4 +1,4 @@
-//! The hooks that `streams-billing` needs.
+//! The hooks that `streams-billing` and `streams-testkit` need.
 //!
 //! **This module is internal, and may change in any release.**
 
@@ -7,6 +7,7 @@ use streams_dsl::{BoxError, StreamsConfig};
 use crate::App;
 pub use crate::memory::lines::read_text;
 pub use crate::memory::{EventsRun, FileReader, Files, after_events};
+pub use crate::under_test::AppUnderTest;
 
 /// Calls `hook` when the events of a run in memory are read, and before any is processed.
 pub fn arrange_events(

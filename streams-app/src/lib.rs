@@ -41,6 +41,7 @@ mod memory;
 #[cfg(feature = "kafka")]
 mod service;
 mod topology;
+mod under_test;
 
 pub use app::App;
 pub use args::{AppArgs, parse};

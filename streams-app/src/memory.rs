@@ -167,6 +167,35 @@ impl InMemory {
         }
     }
 
+    /// Returns the events of files as a run would process them, one topic after another.
+    pub(crate) fn events(
+        &mut self,
+        (topology, config): (&Topology, &StreamsConfig),
+        paths: &[PathBuf],
+        fields: [Option<&str>; 2],
+        now_ms: i64,
+    ) -> Events {
+        let mut input = Files {
+            now_ms,
+            ..Files::default()
+        };
+        self.read.read((topology, config), paths, fields, &mut input)?;
+        for hook in std::mem::take(&mut self.arrange) {
+            hook(&mut input, config)?;
+        }
+        let mut events = Vec::new();
+        for topic in input.partitions.keys() {
+            if formats::of_input(topology, topic).is_none() {
+                return Err(formats::not_an_input(topology, topic).into());
+            }
+            input.visit(topic, |_, event| {
+                events.push(event);
+                Ok(())
+            })?;
+        }
+        Ok(events)
+    }
+
     pub(crate) fn run(self, topology: &Topology, config: &StreamsConfig, args: &AppArgs) -> Result<(), AppError> {
         let (mut input, mut config) = (Files::now(), config.clone());
         (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time);

@@ -94,6 +94,12 @@ impl Backlog {
         Ok(if records { remaining } else { 0 })
     }
 
+    /// Returns the sum of the committed offsets, which grows with the group's progress.
+    #[cfg(feature = "simulate")]
+    pub(crate) fn progress(&self) -> Result<i64> {
+        Ok(self.committed()?.values().sum())
+    }
+
     fn committed(&self) -> Result<BTreeMap<(String, i32), i64>> {
         let mut asked = TopicPartitionList::new();
         for (topic, partition) in &self.partitions {

@@ -1,6 +1,11 @@
-//! A real Kafka broker for tests and examples, with topic helpers, a read-committed collector and a crash harness.
+//! Crash tests for an application, and a real Kafka broker for other tests.
 //!
-//! # Test your topology on a real broker in ten lines
+//! # Crash tests
+//!
+//! `CrashTest` (feature `simulate`) runs an application on a file of events while it injects faults, and compares the
+//! outputs with those of an undisturbed run. It uses the simulator, or a real broker with `kill -9` and lost disks.
+//!
+//! # Other tests on a real broker
 //!
 //! ```no_run
 //! use std::time::Duration;
@@ -23,24 +28,6 @@
 //!
 //! The first start also creates a JVM class-data archive, which halves later startup times. Dropping the [`Kafka`]
 //! stops the broker and deletes its temporary directory. The broker also exits if the test process is killed.
-//!
-//! # Survive `kill -9`
-//!
-//! ```no_run
-//! # use std::time::Duration;
-//! # use streams_testkit::{ChildApp, Kafka, KafkaOptions, KillLoop};
-//! # let kafka = Kafka::start(KafkaOptions::default())?;
-//! let app = ChildApp::built("billing")?.env("KAFKA_BOOTSTRAP", kafka.bootstrap());
-//! let inputs = kafka.topics().end_offsets("usage")?;
-//! KillLoop::from_env(20)?                                                     // prints the seed of its random moments
-//!     .delay(Duration::from_millis(100)..=Duration::from_secs(2))
-//!     .run(&app, Duration::from_secs(300), || {
-//!         Ok(kafka.topics().committed_offsets("billing", "usage")? == inputs)
-//!     })?;
-//! let invoices = kafka.collect("invoices")?;                                  // compare with what they must be
-//! # let _ = invoices;
-//! # Ok::<(), streams_testkit::Error>(())
-//! ```
 //!
 //! # Overview
 //!
@@ -72,6 +59,8 @@ mod backlog;
 mod child;
 #[cfg(feature = "kafka")]
 mod collector;
+#[cfg(feature = "simulate")]
+mod crash_test;
 mod error;
 #[cfg(feature = "kafka")]
 mod freeze;
@@ -99,6 +88,8 @@ pub use backlog::Backlog;
 pub use child::{ChildApp, KillLoop, KillReport, RunningApp, is_child_of_test};
 #[cfg(feature = "kafka")]
 pub use collector::{Collector, Following, Isolation, Record, latest_by_key};
+#[cfg(feature = "simulate")]
+pub use crash_test::{CrashTest, CrashTestError};
 pub use error::{Error, Result};
 #[cfg(feature = "kafka")]
 pub use freeze::{freeze, thaw};

@@ -22,9 +22,20 @@ pub(crate) struct Hooks {
     pub(super) companions: Vec<StartCompanion>,
 }
 
+impl Hooks {
+    /// Keeps only the hooks that can affect what the topology writes.
+    pub(crate) fn of_topology(self) -> Self {
+        Hooks {
+            config_changes: self.config_changes,
+            before_start: self.before_start,
+            ..Hooks::default()
+        }
+    }
+}
+
 #[derive(Default)]
 pub(crate) struct Options {
-    pub(super) address: Option<SocketAddr>,
+    pub(crate) address: Option<SocketAddr>,
     pub(super) until: Option<RunUntil>,
     /// Further hidden flags for `streams` commands.
     pub(crate) command_flags: Vec<String>,

@@ -136,7 +136,7 @@ impl World<'_> {
         true
     }
 
-    fn befalls_process(&mut self, disruption: Disruption, instance: usize) -> bool {
+    pub(super) fn befalls_process(&mut self, disruption: Disruption, instance: usize) -> bool {
         let disk = self.instances.get(instance).map(|machine| machine.disk.clone());
         match disruption {
             Disruption::Crash => self.crash(instance),

@@ -8,6 +8,7 @@ use streams_core::runtime::{
     Effect, Restored, StreamThreadCore, SuspendReason, SuspendedStandby, ThreadIo, ThreadLoop,
 };
 
+use super::paced::Idle;
 use super::process::{Key, Thread};
 use super::world::{Event, World};
 
@@ -210,6 +211,7 @@ impl ThreadIo for SimulatedIo<'_, '_> {
         // A fetch that does not wait takes time too.
         self.suspended = Some(Next::Wait(match wait_ms == 0 || !fetched.is_empty() {
             true => 1 + world.random_ms(5),
+            false if world.scenario.pace.is_some() => thread.idle.next_ms().max(wait_ms.cast_signed()),
             false => wait_ms.cast_signed(),
         }));
         Ok(())
@@ -241,6 +243,8 @@ impl ThreadIo for SimulatedIo<'_, '_> {
         })?;
         if done > 0 {
             thread.vain_rounds = 0;
+            thread.idle = Idle::default();
+            world.paced.note_processed(thread.key.instance, done);
             world.note(|| format!("{} processed {done}", thread.key));
         }
         let took_ms = record_ms.saturating_mul(i64::try_from(done).unwrap_or(0));

@@ -33,6 +33,7 @@ impl World<'_> {
     }
 
     fn settings(&self) -> RuntimeSettings {
+        let defaults = RuntimeSettings::default();
         RuntimeSettings {
             commit_interval_ms: self.profile.commit_interval_ms,
             commit_pipelined: self.profile.pipelined,
@@ -44,7 +45,11 @@ impl World<'_> {
             reset: self.reset(),
             guarantee: self.scenario.guarantee,
             ends: self.log_time.ends.clone(),
-            ..RuntimeSettings::default()
+            max_task_idle_ms: self
+                .scenario
+                .pace
+                .map_or(defaults.max_task_idle_ms, |pace| pace.max_task_idle_ms),
+            ..defaults
         }
     }
 
@@ -192,6 +197,7 @@ impl World<'_> {
         let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
         core.set_offset_copy(Some(MemoryTransactions::TOPIC_ID), &Default::default());
         core.set_end_time(self.log_time.end_ms);
+        core.control(self.paced.controls.clone());
         // The third instance has yet to get the setting.
         if let Some(max_bytes) = self.pack_bytes.filter(|_| instance != 2) {
             core.pack_all(max_bytes);
@@ -222,6 +228,7 @@ impl World<'_> {
             round_token: 0,
             wakes_at_ms: self.now_ms,
             vain_rounds: 0,
+            idle: Default::default(),
             call: None,
             called_at_ms: 0,
             blocked: false,

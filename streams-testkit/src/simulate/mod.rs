@@ -1,5 +1,7 @@
 //! A simulator: the shipped core, several instances with threads and tasks, in a seeded world where things go wrong.
 //!
+//! [`CrashTest`](crate::CrashTest) runs it with an application's settings and a file of events.
+//!
 //! Brokers (with transactions, markers and fencing), the group coordinator, disks, clocks and the network are
 //! simulated. The decisions are made by the production core ([`streams_core::runtime`], [`streams_core::membership`]).
 //! Time is virtual and every choice derives from the seed, so a seed reproduces its run.
@@ -70,7 +72,8 @@ mod log_time;
 mod machines;
 mod markers;
 mod moves;
-mod oracle;
+pub(crate) mod oracle;
+mod paced;
 mod process;
 mod reads;
 mod repair;
@@ -98,6 +101,8 @@ use streams_core::processor::{ErrorHandlers, LogAndContinue};
 use streams_core::topology::Topology;
 
 use self::laws::Law;
+pub(crate) use self::paced::LOST_DISK;
+use self::paced::Pace;
 
 pub use self::failure::SimulationFailure;
 pub use self::fault_profile::FaultCounts;
@@ -132,6 +137,7 @@ pub struct Simulation {
     expected: Vec<InputRecord>,
     /// The invariants that must hold at the end of each run.
     laws: Vec<Law>,
+    pace: Option<Pace>,
 }
 
 /// Runs a topology with injected faults, once per seed, and compares the output with a fault-free run.
@@ -187,6 +193,7 @@ impl Simulation {
             harmless: Vec::new(),
             expected: Vec::new(),
             laws: Vec::new(),
+            pace: None,
         }
     }
 

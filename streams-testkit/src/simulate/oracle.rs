@@ -12,7 +12,7 @@ use streams_core::test_driver::{LogRecord, batch_of};
 use streams_core::topology::{find_store, store_spec};
 use streams_state::{Cleanup, StoreKind, StoreSpec};
 
-use super::scenario::{APPLICATION_ID, Compare, InputRecord, Scenario};
+use super::scenario::{Compare, InputRecord, Scenario};
 use super::world::World;
 
 mod difference;
@@ -32,7 +32,7 @@ type Bytes = Option<Vec<u8>>;
 
 /// The records that a run has written, by topic.
 #[derive(Debug, Default)]
-pub(super) struct Written {
+pub(crate) struct Written {
     outputs: BTreeMap<String, Vec<(i32, LogRecord)>>,
     /// The last value of each key.
     changelogs: BTreeMap<String, BTreeMap<Bytes, Bytes>>,
@@ -92,6 +92,15 @@ impl Written {
         }
     }
 
+    /// Creates the result of a run of which only the outputs are known.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn of_outputs(outputs: BTreeMap<String, Vec<(i32, LogRecord)>>) -> Self {
+        Written {
+            outputs,
+            ..Written::default()
+        }
+    }
+
     /// Returns the number of output records.
     pub(super) fn records(&self) -> usize {
         self.outputs.values().map(Vec::len).sum()
@@ -125,7 +134,7 @@ impl Written {
     }
 
     /// Returns the first difference from the expected records. `compare` returns each topic's comparison mode.
-    pub(super) fn difference(&self, expected: &Written, compare: impl Fn(&str) -> Compare) -> Option<String> {
+    pub(crate) fn difference(&self, expected: &Written, compare: impl Fn(&str) -> Compare) -> Option<String> {
         for (topic, records) in &expected.outputs {
             let (found, compare) = (self.of_topic(topic), compare(topic));
             if let Some(what) = differ(found, records, compare) {
@@ -187,7 +196,7 @@ fn changelogs(scenario: &Scenario) -> impl Iterator<Item = (u32, String, String)
 
 /// Reduces a dropped record to its content and reason. The time of the drop, and the offsets that aborted transactions have
 /// shifted, differ between runs.
-fn without_circumstances(record: &mut LogRecord) {
+pub(crate) fn without_circumstances(record: &mut LogRecord) {
     let mut headers = streams_core::Headers::default();
     if let Some(reason) = record.headers.last("__streams.errors.reason") {
         headers.add("__streams.errors.reason", reason.value.as_deref());
@@ -198,7 +207,7 @@ fn without_circumstances(record: &mut LogRecord) {
 
 /// Returns all committed records of a topic, including those that retention deleted.
 pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
-    let dropped_records = streams_core::dead_letters::dropped_records_topic(APPLICATION_ID);
+    let is_dead_letters = world.scenario.handlers.dead_letter_topic.as_deref() == Some(topic);
     let partitions = 0..world.broker.partitions(topic).unwrap_or(0);
     let each = partitions.filter_map(|partition| {
         let at = TopicPartition::new(topic, partition);
@@ -208,7 +217,7 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
             world.repairs.restore_order(&at, &mut records);
             for record in &mut records {
                 record.headers.remove(streams_core::dead_letters::RESTORE_HEADER);
-                if topic == dropped_records {
+                if is_dead_letters {
                     without_circumstances(record);
                 }
             }

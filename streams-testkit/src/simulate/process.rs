@@ -146,6 +146,7 @@ pub(super) struct Thread {
     pub(super) wakes_at_ms: i64,
     /// The number of consecutive rounds in which the thread neither worked nor slept.
     pub(super) vain_rounds: u32,
+    pub(super) idle: super::paced::Idle,
     pub(super) call: Option<u64>,
     pub(super) called_at_ms: i64,
     /// Whether the thread is blocked waiting for a response.

@@ -1,7 +1,7 @@
 //! Executes the fault-free run and the run of each seed, and compares them.
 
 use streams_core::Error;
-use streams_core::config::ProcessingGuarantee;
+use streams_core::config::{ProcessingGuarantee, ProcessingOrder};
 use streams_core::dead_letters::dropped_records_topic;
 
 use super::Simulation;
@@ -11,6 +11,7 @@ use super::fault_profile::{FaultCounts, FaultProfile};
 use super::fault_sequences::FaultSequence;
 use super::laws::Logs;
 use super::oracle::{self, Written};
+use super::paced::Pace;
 use super::scenario::{APPLICATION_ID, Compare, Phases, Scenario};
 use super::world::{START_MS, World};
 use crate::Seeded;
@@ -21,13 +22,20 @@ impl Simulation {
         let mut topology = self.topology.clone();
         topology.time = topology.time.or_production_defaults(self.guarantee);
         topology.time.check_guarantee(self.guarantee).map_err(Error::from)?;
-        let scenario = Scenario::new(&topology, &self.partitions, self.settle_ms, handlers, self.guarantee)?;
+        let mut scenario = Scenario::new(&topology, &self.partitions, self.settle_ms, handlers, self.guarantee)?;
+        if self.pace.is_some() {
+            // A crash test also compares the outputs that the application reads again.
+            let written = scenario.plan.subtopologies.iter().flat_map(|sub| &sub.sink_topics);
+            let external = written.filter(|topic| !scenario.plan.reads_repartition(topic));
+            scenario.outputs.extend(external.cloned());
+        }
         let checks_future = topology.time.max_time_ahead_ms < i64::MAX;
         let inputs = self.phases.iter().flatten().filter(|_| checks_future);
         let latest_ms = inputs.map(|input| input.timestamp_ms).fold(START_MS, i64::max);
         Ok(Scenario {
             is_classic: self.is_classic,
             live_within_ms: self.live_within_ms,
+            pace: self.pace,
             start_ms: self.start_ms.unwrap_or(latest_ms),
             ..scenario
         })
@@ -128,16 +136,22 @@ impl Simulation {
         }
         // Drawn separately, so that the other seeds are unaffected.
         let mut rng = Seeded::new(seed ^ 0x30FE);
-        if scenario.is_classic && profile.plot.is_none() && profile.calamity.is_none() && rng.below(5) == 0 {
+        let may_move = scenario.is_classic && scenario.pace.is_none();
+        if may_move && profile.plot.is_none() && profile.calamity.is_none() && rng.below(5) == 0 {
             profile.plot = Some(FaultSequence::Moves);
             FaultSequence::Moves.set(&mut profile, &mut rng);
+        }
+        if scenario.pace.is_some() {
+            Pace::shorten(&mut profile);
         }
         if self.at_once {
             profile.preload_inputs();
         }
         let phases = self.mixed_phases(seed);
         let mut world = World::new(scenario, &phases, seed, profile, traced);
-        if scenario.is_transactional() {
+        if let Some(pace) = scenario.pace {
+            world.plan_paced_run(pace);
+        } else if scenario.is_transactional() {
             world.draw_marker_faults(seed);
         }
         if scenario.is_log_time() {
@@ -202,7 +216,9 @@ impl Simulation {
                 false => wrong,
             };
             let wrong = wrong.or_else(|| self.broken_law(&world));
-            let note = (!is_replayed).then(|| lateness(written.late, expected.late));
+            // In an ordered backlog, the same records are late in every run.
+            let is_ordered_backlog = self.pace.is_some() && self.topology.time.order != ProcessingOrder::Arrival;
+            let note = (!is_replayed && !is_ordered_backlog).then(|| lateness(written.late, expected.late));
             let wrong = wrong.map(|what| what + &note.unwrap_or_default());
             let wrong = wrong.or_else(|| oracle::copy_differs(&world));
             if let Some(what) = wrong.or_else(|| oracle::stores_differ(&mut world)) {

@@ -12,6 +12,8 @@ use streams_core::topology::{InternalTopicDefaults, Topology, TopologyPlan, plan
 use streams_core::{Error, Headers, TaskId};
 use streams_state::{Cleanup, StoreKind};
 
+use super::paced::Pace;
+
 /// One record of the input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InputRecord {
@@ -88,7 +90,7 @@ pub(super) struct Scenario {
     pub(super) layout: TaskLayout,
     /// Topics that are read by tasks.
     pub(super) sources: BTreeSet<Arc<str>>,
-    /// Topics that the application writes but does not read.
+    /// Topics that the application writes. Only a paced simulation includes those that it also reads.
     pub(super) outputs: BTreeSet<Arc<str>>,
     /// Changelogs of our own.
     pub(super) changelogs: Vec<ChangelogTopic>,
@@ -100,6 +102,8 @@ pub(super) struct Scenario {
     pub(super) is_classic: bool,
     /// The bound of the liveness oracle, if it is on.
     pub(super) live_within_ms: Option<i64>,
+    /// Set if the input is a backlog that is processed slowly.
+    pub(super) pace: Option<Pace>,
     /// The wall clock at the start.
     pub(super) start_ms: i64,
     /// How long nothing may change before a phase counts as done, in ms. Longer than any wall-clock punctuation
@@ -187,6 +191,7 @@ impl Scenario {
             guarantee,
             is_classic: false,
             live_within_ms: None,
+            pace: None,
             start_ms: super::START_MS,
             settle_ms,
         })
@@ -197,8 +202,9 @@ impl Scenario {
         self.guarantee == ProcessingGuarantee::AtMostOnce
     }
 
+    /// Returns whether the input is written as the clock advances, and stamped by the brokers. A paced backlog is history.
     pub(super) fn is_log_time(&self) -> bool {
-        self.topology.time.order == ProcessingOrder::LogTime
+        self.topology.time.order == ProcessingOrder::LogTime && self.pace.is_none()
     }
 
     /// Returns whether the application reads a topic that only others write.

@@ -148,15 +148,12 @@ impl World<'_> {
         {
             return false;
         }
-        let has_records = |at: TopicPartition| {
-            let committed = self.broker.committed(&at).map_or(0, |(offset, _)| *offset);
-            self.broker
-                .log(&at)
-                .is_some_and(|log| !log.read_committed(committed, 1).0.is_empty())
-        };
         // Without idleness, the last records wait for input that never comes.
         let may_wait = scenario.live_within_ms.is_some() && scenario.topology.time.max_input_delay_ms == i64::MAX;
-        if self.source_partitions().into_iter().any(has_records) && (!may_wait || self.allowed_work().is_some()) {
+        if self.has_unprocessed_records() && (!may_wait || self.allowed_work().is_some()) {
+            return false;
+        }
+        if scenario.pace.is_some() && self.has_due_timers() {
             return false;
         }
         self.instances.iter().filter(|instance| instance.up).all(|instance| {
@@ -166,6 +163,14 @@ impl World<'_> {
                     position >= end
                 })
             })
+        })
+    }
+
+    pub(super) fn has_unprocessed_records(&self) -> bool {
+        self.source_partitions().iter().any(|at| {
+            let committed = self.broker.committed(at).map_or(0, |(offset, _)| *offset);
+            let log = self.broker.log(at);
+            log.is_some_and(|log| !log.read_committed(committed, 1).0.is_empty())
         })
     }
 

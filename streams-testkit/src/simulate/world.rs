@@ -102,6 +102,7 @@ pub(super) struct World<'s> {
     pub(super) liveness: super::liveness::Liveness,
     pub(super) moves: super::moves::Moves,
     pub(super) log_time: super::log_time::LogTime,
+    pub(super) paced: super::paced::PacedRun,
     pub(super) foreign: Foreign,
     pub(super) markers: super::markers::MarkerFaults,
     pub(super) repairs: super::repair::Repairs,
@@ -186,6 +187,7 @@ impl<'s> World<'s> {
             liveness: Default::default(),
             moves: Default::default(),
             log_time: Default::default(),
+            paced: Default::default(),
             foreign: Foreign::default(),
             markers: Default::default(),
             repairs: Default::default(),
@@ -415,5 +417,6 @@ impl<'s> World<'s> {
         self.watch_markers();
         self.note_ages();
         self.check_offsets();
+        self.kill_if_due();
     }
 }

@@ -35,7 +35,7 @@ impl Written {
 
     /// Returns the first violation in a run without transactions. `gave_up` is whether the run discarded uncommitted
     /// work.
-    pub(in crate::simulate) fn breaks(
+    pub(crate) fn breaks(
         &self,
         expected: &Written,
         compare: impl Fn(&str) -> Compare,
