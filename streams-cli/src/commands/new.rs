@@ -20,7 +20,7 @@ pub(crate) struct Args {
     /// The directory to create [default: NAME]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// Generate a billing service, as in the tutorial, instead of one that keeps running totals
+    /// Generate a billing service, as in the tutorial, instead of one that keeps running and hourly totals
     #[arg(long)]
     metering: bool,
     /// Depend on this checkout of the library [default: a link to the one that this command was built from]
@@ -85,14 +85,14 @@ const TOTALS: Kind = Kind {
     values: [
         (
             "ABOUT",
-            "Reads events from the topic `usage` and writes each customer's running total to `totals`, exactly once.",
+            "Sums the events in the topic `usage` by customer, exactly once, and writes `totals`, hourly `invoices` and `corrections`.",
         ),
         ("EVENTS", "--events usage=usage.jsonl --key-field customer"),
         ("PAGES", "the status page (`/status`) and queries"),
         ("SENDING", ""),
         (
             "TOPICS",
-            "create --topic usage --config retention.ms=-1 --config message.timestamp.type=LogAppendTime;\n        create --topic totals",
+            "create --topic usage --config retention.ms=-1 --config message.timestamp.type=LogAppendTime;\n        for topic in totals invoices corrections; do create --topic $$topic; done",
         ),
     ],
 };
@@ -194,9 +194,13 @@ type Values = Vec<(&'static str, String)>;
 /// Returns the lines of Cargo.toml, given where each package is.
 fn dependencies(kind: &Kind, source: impl Fn(&str) -> String) -> Values {
     let line = |package: &&str| format!("{package} = {{ {} }}\n", source(package));
+    let testkit = source("streams-testkit");
     vec![
         ("LIBRARIES", kind.libraries.iter().map(line).collect()),
-        ("TESTKIT", line(&"streams-testkit")),
+        (
+            "TESTKIT",
+            format!("streams-testkit = {{ {testkit}, features = [\"simulate\"] }}\n"),
+        ),
     ]
 }
 

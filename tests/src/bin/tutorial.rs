@@ -19,9 +19,12 @@ fn topology() -> Result<Topology, BoxError> {
     Ok(builder.build()?)
 }
 
-fn main() -> ExitCode {
+fn app() -> App {
     App::new("billing", topology())
         .defaults(|config| config.processing_order(ProcessingOrder::LogTime))
         .extend::<Billing>()
-        .run()
+}
+
+fn main() -> ExitCode {
+    app().run()
 }

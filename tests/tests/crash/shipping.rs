@@ -6,6 +6,9 @@
 #[path = "../../../streams-cli/templates/metering/lib.rs.in"]
 #[allow(unreachable_pub, reason = "it is the library of a generated service")]
 mod metering_template;
+#[path = "../../../streams-cli/templates/lib.rs.in"]
+#[allow(unreachable_pub, reason = "it is the library of a generated service")]
+mod totals_template;
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -15,7 +18,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use serde_json::Value;
 use streams_core::config::{Properties, StreamsConfig};
-use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, NewRecord};
+use streams_testkit::{ChildApp, CrashTest, Exit, Kafka, KafkaOptions, NewRecord};
 use tempfile::TempDir;
 
 use crate::application::LIMIT;
@@ -205,10 +208,70 @@ fn a_generated_service_is_compact_and_switches_at_half() {
 }
 
 #[test]
+fn the_default_template_matches_its_lockfile_and_corrects_its_sample() {
+    use streams_app::prelude::*;
+    use totals_template::{CORRECTIONS, Total, USAGE, Usage};
+
+    let templates = checkout().join("streams-cli/templates");
+    let checked = streams_dsl::lock::check(
+        &totals_template::topology().unwrap(),
+        templates.join("topology.lock.in"),
+    );
+    checked.unwrap_or_else(|error| panic!("{error}"));
+
+    let (mut driver, mut written_ms) = (totals_template::app().defaults(named).test_driver().unwrap(), 0);
+    for line in fs::read_to_string(templates.join("usage.jsonl.in")).unwrap().lines() {
+        let usage: Usage = serde_json::from_str(line).unwrap();
+        written_ms = usage.at_ms.unwrap().max(written_ms);
+        let customer = if line.contains("acme") { "acme" } else { "zeta" };
+        let input = TestInput::<String, Usage>::of(USAGE);
+        input.pipe(&mut driver, customer, usage, written_ms).unwrap();
+    }
+    let corrections = TestOutput::<Windowed<String>, Revision<Total>>::of(CORRECTIONS);
+    let corrections = corrections.read_values_to_list(&mut driver).unwrap();
+    let units = corrections.iter().map(|it| it.difference(|total| total.units));
+    assert_eq!(Vec::from_iter(units), [100]);
+}
+
+#[test]
 fn the_metering_template_matches_its_lockfile() {
     let lockfile = checkout().join("streams-cli/templates/metering/topology.lock.in");
     let checked = streams_dsl::lock::check(metering_template::app().topology().unwrap(), lockfile);
     checked.unwrap_or_else(|error| panic!("{error}"));
+}
+
+/// Replaces the placeholder of a template's name, which is not valid in a topic.
+fn named(config: StreamsConfig) -> StreamsConfig {
+    config.application_id("a").errors_dead_letter_queue_topic_name("dead")
+}
+
+/// Returns the crash tests of the generated services, without building those.
+fn crash_tests_of_templates() -> [CrashTest; 2] {
+    let sample = |topic: &str, file: &str| format!("{topic}={}/streams-cli/templates/{file}", checkout().display());
+    let (totals, metering) = (totals_template::app(), metering_template::app());
+    [
+        CrashTest::new(totals.defaults(named), sample("usage", "usage.jsonl.in")).key_field("customer"),
+        CrashTest::new(
+            metering.defaults(named),
+            sample("accounts", "metering/accounts.jsonl.in"),
+        )
+        .events(sample("usage", "metering/usage.jsonl.in")),
+    ]
+}
+
+#[test]
+fn the_templates_pass_their_simulated_crash_tests() {
+    for test in crash_tests_of_templates() {
+        test.simulate(0..6).unwrap();
+    }
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_the_templates_pass_their_crash_tests_on_kafka() {
+    for test in crash_tests_of_templates() {
+        test.on_kafka().unwrap();
+    }
 }
 
 #[test]
@@ -217,7 +280,7 @@ fn slow_a_generated_billing_service_passes_its_tests() {
     let (scratch, _target) = scratch();
     let project = generate_with(scratch.path(), &["--metering"]);
     let printed = run("cargo", &project, &["test"]);
-    assert_eq!(printed.matches("... ok\n").count(), 3, "{printed}");
+    assert_eq!(printed.matches("... ok\n").count(), 4, "{printed}");
     run("cargo", &project, &["fmt", "--check"]);
 }
 
@@ -229,7 +292,7 @@ fn slow_a_generated_service_passes_its_tests() {
     let printed = run("cargo", &project, &["test"]);
     assert_eq!(
         printed.lines().filter(|line| line.ends_with("... ok")).count(),
-        3,
+        4,
         "{printed}"
     );
     run("cargo", &project, &["fmt", "--check"]);
@@ -251,7 +314,7 @@ fn the_static_binary_runs_in_an_empty_root_as_a_user() {
     let set_mode = |path: &Path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     set_mode(&root.join("app"), 0o555);
 
-    let kafka = broker_with(["usage", "totals"]);
+    let kafka = broker_with(["usage", "totals", "invoices", "corrections"]);
     let start = |state: &str, bootstrap: &str| {
         set_mode(&root, 0o555);
         // In this user namespace the process has no capabilities, so the directory's mode applies to it.
@@ -420,7 +483,7 @@ fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBu
     project
 }
 
-fn broker_with(topics: [&str; 2]) -> Kafka {
+fn broker_with<const N: usize>(topics: [&str; N]) -> Kafka {
     let kafka = Kafka::start(KafkaOptions::own_broker()).unwrap();
     for topic in topics {
         kafka.create_topic(topic, 2, &[]).unwrap();

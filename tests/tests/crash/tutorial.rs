@@ -52,7 +52,7 @@ fn bill_the_files(folder: &Path, run: impl FnOnce(&str) -> Command) {
     std::fs::write(folder.join("usage.jsonl"), usage).unwrap();
     let output = run(&command).current_dir(folder).output().unwrap();
     let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-    assert!(output.status.success() && err.contains("simulated a crash"), "{err}");
+    assert!(output.status.success(), "{err}");
     assert!(err.ends_with(&summary), "{err}");
     let lines: Vec<&str> = out.lines().collect();
     assert!(lines.len() == 2 && is_shown(lines[1], &shown), "{out}");
@@ -152,8 +152,11 @@ fn slow_the_project_builds_from_an_empty_directory_without_cpp() {
     let (folder, _target) = shipping::scratch();
     let ([create], [program], project) = (blocks(1), blocks(2), folder.path().join("billing"));
     create_project(folder.path(), &create);
-    std::fs::write(project.join("src/main.rs"), program).unwrap();
+    let [test, commands] = blocks(4);
+    std::fs::write(project.join("src/main.rs"), program + &test).unwrap();
     bill_the_files(&project, shell_without_cpp);
+    let printed = run(shell_without_cpp(&commands).current_dir(&project));
+    assert!(printed.contains("ok. 1 passed"), "{printed}");
 }
 
 #[test]
@@ -191,7 +194,7 @@ fn start(command: &str, folder: &Path) -> RunningApp {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn slow_the_service_survives_a_kill_and_a_broker_outage() {
+fn slow_the_service_survives_a_broker_outage() {
     let (mut kafka, folder) = (
         Kafka::start(KafkaOptions::own_broker()).unwrap(),
         tempfile::tempdir().unwrap(),
@@ -212,8 +215,8 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
     let [accounts, usage, ..] = blocks::<5>(3);
     std::fs::write(folder.join("accounts.jsonl"), accounts).unwrap();
     std::fs::write(folder.join("usage.jsonl"), usage).unwrap();
-    let ([_broker, service, first], [second], [refused, third], [live, february]) =
-        (blocks(4).map(local), blocks(5), blocks(6), blocks(7).map(local));
+    let ([_broker, service, first], [refused, second], [live, february]) =
+        (blocks(5).map(local), blocks(6), blocks(7).map(local));
     let [_build, topics, service] = Vec::from_iter(service.lines()).try_into().unwrap();
     let functions = Vec::from_iter(first.lines().take(2)).join("\n");
     let shell = |line: &str| {
@@ -236,13 +239,10 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
     shell(topics);
     let mut running = start(service, folder);
     check(&first);
-    assert_eq!(running.kill().unwrap(), Exit::Signal(9));
-    let mut running = start(service, folder);
-    check(&second);
     kafka.stop().unwrap();
     check(&refused);
     kafka.restart().unwrap();
-    check(&third);
+    check(&second);
     for command in ["explain acme/2025-01-01T00:00:00.000Z/final", "verify"] {
         shell(&format!("{PROGRAM} --bootstrap {bootstrap} {command}"));
     }
