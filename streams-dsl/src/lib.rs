@@ -106,7 +106,7 @@ pub use config::{
     TableJoined,
 };
 pub use grouped::{
-    CogroupWindows, CogroupedKStream, CountWindowedKStream, EmitStrategy, KGroupedStream, KGroupedTable,
+    CogroupWindows, CogroupedKStream, CountWindowedKStream, EmitStrategy, KGroupedStream, KGroupedTable, Revision,
     SessionWindowedCogroupedKStream, SessionWindowedKStream, SpreadKGroupedStream, TimeWindowedCogroupedKStream,
     TimeWindowedKStream, Top, TopSerde, WindowValues, WindowsOf,
 };
@@ -200,7 +200,7 @@ pub use streams_derive::DefaultSerde;
 
 /// Parsed dead-letter records. [`StreamsBuilder::dead_letters`](crate::StreamsBuilder::dead_letters) returns them as a stream.
 pub mod dead_letters {
-    pub use streams_core::dead_letters::{DropDetails, FailedRecord, LetterFilter, RedriveDecision};
+    pub use streams_core::dead_letters::{DropDetails, FailedRecord, LetterFilter, RedriveDecision, RedriveObstacle};
 }
 
 /// Interactive queries: the read-only stores that `KafkaStreams::store` and `TopologyTestDriver::store` return.

@@ -38,7 +38,7 @@ pub use crate::{QueryRangeByFormat as _, RangeByFormat as _};
 pub use crate::queries::{
     QueryDecision, QueryError, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore,
 };
-pub use crate::{AsOf, Attempt, Calendar, CalendarWindows, DuplicatesWithin, EventId, FailedRecord, Retries};
+pub use crate::{AsOf, Attempt, Calendar, CalendarWindows, DuplicatesWithin, EventId, FailedRecord, Retries, Revision};
 pub use crate::{AsyncCalls, Lookups, PauseInput, ProcessingOrder, SideOutput, Timer, Zone, Zoned, ZonedWindows};
 #[cfg(feature = "kafka")]
 pub use crate::{AsyncMapper, KafkaStreams, State};

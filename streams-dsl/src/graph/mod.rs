@@ -6,12 +6,14 @@ mod finals;
 mod joins;
 mod node;
 mod optimize;
+mod revisions;
 mod role;
 mod store_roles;
 mod traps;
 mod windows;
 mod write;
 
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -25,6 +27,7 @@ pub(crate) use node::{
     Companion, FilterFactory, GlobalTable, GraphNode, Kind, LateOutlet, NodeFlags, NodeId, OneStoreJoin, Processor,
     Repartition, RetryTier, Source, TableSource, WindowSizes,
 };
+pub(crate) use revisions::LateLimit;
 pub(crate) use role::{Role, Suppression};
 pub(crate) use streams_core::topology::timing::{Delay, Lookups, Timing};
 pub(crate) use traps::TableLookup;
@@ -70,6 +73,8 @@ pub(crate) struct Graph {
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
     /// Where `late` can attach a stream.
     pub(crate) late_outlets: Vec<LateOutlet>,
+    /// The aggregations for which `revisions` can be called, each with what that needs to know.
+    pub(crate) revisable: BTreeMap<NodeId, Arc<dyn Any + Send + Sync>>,
     /// Why the topology must not start, although it can be built and described.
     pub(crate) refusals: Vec<String>,
     /// The problems found so far.

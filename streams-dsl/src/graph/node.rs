@@ -106,6 +106,12 @@ pub(crate) struct NodeFlags {
     pub(crate) takes_null_keys: bool,
     /// The key and value types of a windowed aggregation, which forwards its late records to separate children.
     pub(crate) hands_late_on: Option<TypeId>,
+    /// Set for a step that cannot handle records of any age.
+    pub(crate) late_limit: Option<super::LateLimit>,
+    /// How far behind a record can be to revise a window of this aggregation.
+    pub(crate) accepted_age_ms: Option<i64>,
+    /// Set for the node of `revisions`: how far behind a revision can be when it is emitted.
+    pub(crate) revision_age_ms: Option<i64>,
 }
 
 /// The windows in the keys of an aggregation's results.
@@ -137,6 +143,11 @@ impl GraphNode {
 
     pub(crate) fn delay(&self) -> Delay {
         self.processor().map_or(Delay::None, |processor| processor.timing.delay)
+    }
+
+    /// Returns whether it handles the records that its parent would drop, instead of its parent's results.
+    pub(super) fn takes_late_records(&self) -> bool {
+        self.delay() == Delay::DroppedRecords || self.flags.revision_age_ms.is_some()
     }
 }
 

@@ -128,11 +128,7 @@ impl Graph {
 
     /// Returns the child that receives a node's results, if there is exactly one.
     fn only_reader(&self, id: NodeId) -> Option<NodeId> {
-        let is_reader = |child: &NodeId| {
-            !self
-                .node(*child)
-                .is_some_and(|node| node.delay() == Delay::DroppedRecords)
-        };
+        let is_reader = |child: &NodeId| !self.node(*child).is_some_and(GraphNode::takes_late_records);
         let mut readers = self.children(id).filter(is_reader);
         readers.next().filter(|_| readers.next().is_none())
     }

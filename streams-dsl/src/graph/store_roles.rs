@@ -55,7 +55,9 @@ impl Graph {
             if flags.regroups_table {
                 return self.children(id).next();
             }
-            let ends_updates = flags.streams_table || flags.suppression == Some(Suppression::WindowClose);
+            let ends_updates = flags.streams_table
+                || flags.revision_age_ms.is_some()
+                || flags.suppression == Some(Suppression::WindowClose);
             if !ends_updates && let Some(found) = self.grouped_table_after(id) {
                 return Some(found);
             }
@@ -67,7 +69,7 @@ impl Graph {
     fn only_feeds_suppress(&self, table: NodeId) -> bool {
         let mut has_readers = false;
         for id in self.children(table) {
-            let Some(node) = self.node(id).filter(|node| node.delay() != Delay::DroppedRecords) else {
+            let Some(node) = self.node(id).filter(|node| !node.takes_late_records()) else {
                 continue;
             };
             has_readers = node.flags.suppression == Some(Suppression::WindowClose)

@@ -46,14 +46,25 @@ impl Graph {
         if self.windowed_aggregation(lookup.table).is_some() {
             return;
         }
-        let mut delay_ms = None;
+        let (mut final_ms, mut revision_ms) = (None, None);
         for table in self.streamed_tables(lookup.stream, |_| false) {
-            delay_ms = delay_ms.max(self.final_delay_ms(table));
+            final_ms = final_ms.max(self.final_delay_ms(table));
+            revision_ms = revision_ms.max(self.node(table).and_then(|node| node.flags.revision_age_ms));
         }
-        let Some(delay_ms) = delay_ms else { return };
+        let Some(delay_ms) = final_ms.max(revision_ms) else {
+            return;
+        };
+        let (results, moment, span) = match revision_ms > final_ms {
+            true => (
+                "revisions",
+                "it is emitted",
+                "the window, its grace period and the time for revisions",
+            ),
+            false => ("final results", "its window closes", "the window and its grace period"),
+        };
         let (join, table) = (lookup.join, self.known_name(lookup.table));
         let problem = match lookup.history_ms {
-            None => "is not versioned, so each would get the row of the time at which its window closes".to_owned(),
+            None => format!("is not versioned, so each would get the row of the time at which {moment}"),
             // The end of a session or a sliding window is inclusive, which adds a millisecond.
             Some(history_ms) if history_ms < delay_ms - 1 => {
                 format!("has a history of only {history_ms} ms, so they can miss their rows")
@@ -61,13 +72,14 @@ impl Graph {
             Some(_) => return,
         };
         self.refusals.push(format!(
-            "{join} joins final results with the table {table}, which {problem}. Give the table a history of at least \
-             {delay_ms} ms, the window and its grace period, with `Materialized::versioned`. Or join `table.latest()` if \
+            "{join} joins {results} with the table {table}, which {problem}. Give the table a history of at least \
+             {delay_ms} ms, {span}, with `Materialized::versioned`. Or join `table.latest()` if \
              the current row is right, as for names"
         ));
     }
 
     /// Returns the tables whose changes reach a stream without passing a user's processor, or a step for which `stops` is true.
+    /// The node of `revisions` counts as a table.
     fn streamed_tables(&self, stream: NodeId, stops: impl Fn(&GraphNode) -> bool) -> Vec<NodeId> {
         let (mut tables, mut seen, mut pending) = (Vec::new(), Vec::new(), vec![stream]);
         while let Some(id) = pending.pop() {
@@ -78,7 +90,9 @@ impl Graph {
             if node.flags.is_processor || node.delay() == Delay::DroppedRecords || stops(node) {
                 continue;
             }
-            if node.flags.streams_table {
+            if node.flags.revision_age_ms.is_some() {
+                tables.push(id);
+            } else if node.flags.streams_table {
                 tables.extend(&node.parents);
             } else {
                 pending.extend(&node.parents);
@@ -110,7 +124,7 @@ impl Graph {
     }
 
     /// Returns the name by which the user knows a table: that of its store, if it has one.
-    fn known_name(&self, table: NodeId) -> String {
+    pub(super) fn known_name(&self, table: NodeId) -> String {
         match self.node(table).map(|node| &node.kind) {
             Some(Kind::TableSource(source)) => format!("of `{}`", source.topic),
             _ => format!(

@@ -1,6 +1,6 @@
 //! When a windowed aggregation emits: its strategy, its stream time, and closing by the wall clock.
 
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -93,6 +93,7 @@ impl Clocks {
             closing,
             open_from_ms: keep_closed(cx, observed, open_from),
             finals,
+            revisions: None,
         };
         // An earlier deploy emitted updates, or had a `suppress`. Either way, its closed windows have their results.
         if let Some(emitted) = clocks.emitted
@@ -117,6 +118,8 @@ pub(super) struct OpenClocks {
     /// Windows that end earlier were closed before the task started, possibly with a shorter grace period.
     pub(super) open_from_ms: i64,
     pub(super) finals: Rc<Finals>,
+    /// Emits the revisions that are due.
+    pub(super) revisions: Option<Weak<dyn EventTimer>>,
 }
 
 /// An operator that emits windows when they close.
@@ -149,6 +152,20 @@ impl EventTimer for CloseTimer {
     }
 }
 
+/// The timers of an aggregation that has revisions too.
+struct BothTimers([Rc<dyn EventTimer>; 2]);
+
+impl EventTimer for BothTimers {
+    fn due_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>> {
+        let [results, revisions] = &self.0;
+        Ok(results.due_ms(cx)?.into_iter().chain(revisions.due_ms(cx)?).min())
+    }
+
+    fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
+        self.0.iter().try_for_each(|timer| timer.fire(cx))
+    }
+}
+
 /// Schedules the closing of a node's windows by the watermark, and by the wall clock if there is one. A node that emits
 /// updates has no such timer, but can have that of a [handover](super::handover).
 pub(super) fn schedule_closing(
@@ -177,8 +194,12 @@ pub(super) fn schedule_closing(
             Ok(())
         });
     }
+    let timer = match (timer.or(handover), clocks.revisions.as_ref().and_then(Weak::upgrade)) {
+        (Some(results), Some(revisions)) => Some(Rc::new(BothTimers([results, revisions])) as Rc<dyn EventTimer>),
+        (results, revisions) => results.or(revisions),
+    };
     let name = builder.name();
-    operator::follow_watermark(builder.context(), &name, clocks.observed, timer.or(handover));
+    operator::follow_watermark(builder.context(), &name, clocks.observed, timer);
     if let Some(wall) = wall {
         wall.watch(builder, node, clocks);
     }
@@ -208,8 +229,22 @@ impl OpenClocks {
         operator::observe(cx, self.observed, timestamp_ms)
     }
 
-    /// Emits the windows that have closed since the last call, or lets a `suppress` downstream do so.
+    /// Emits the windows that have closed since the last call, and then the revisions that are due.
     pub(super) fn emit_closed(
+        &self,
+        cx: &mut TaskContext,
+        node: &(impl EmitsClosed + ?Sized),
+        headers: &Headers,
+    ) -> ProcessResult {
+        self.emit_results(cx, node, headers)?;
+        match self.revisions.as_ref().and_then(Weak::upgrade) {
+            Some(revisions) => revisions.fire(cx),
+            None => Ok(()),
+        }
+    }
+
+    /// Emits the final results of the closed windows, or lets a `suppress` downstream do so.
+    fn emit_results(
         &self,
         cx: &mut TaskContext,
         node: &(impl EmitsClosed + ?Sized),

@@ -24,7 +24,8 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Records dropped for other reasons, such as a null key, are not included. If the returned stream reaches no topic,
     /// store, processor or `for_each`, its records are dropped records as before.
     ///
-    /// `table` must be the direct result of an aggregation of this stream.
+    /// `table` must be the direct result of an aggregation of this stream. To add late records to their windows instead, call
+    /// [`KTable::revisions`].
     ///
     /// This adds no state. Count windows and `suppress` never drop records as late.
     ///

@@ -13,6 +13,7 @@ mod handover;
 mod late;
 pub(crate) mod pair;
 mod reduce;
+mod revisions;
 mod session;
 mod session_aggregate;
 mod sliding_aggregate;
@@ -41,6 +42,7 @@ pub use cogroup::{CogroupWindows, CogroupedKStream, SessionWindowedCogroupedKStr
 pub use collect::WindowValues;
 pub use count_windows::CountWindowedKStream;
 pub use emission::EmitStrategy;
+pub use revisions::Revision;
 pub use session::SessionWindowedKStream;
 pub use spread::SpreadKGroupedStream;
 pub(crate) use suppress_link::SuppressLink;

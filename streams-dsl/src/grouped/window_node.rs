@@ -20,6 +20,7 @@ use super::adder::{Adder, TryAdd};
 use super::aggregate::before_and_time;
 use super::emission::{EmitsClosed, OpenClocks, WallClock, schedule_closing};
 use super::handover::{AfterHandover, Handover, emitted_earlier};
+use super::revisions::{Revisable, Revisions};
 use super::store::Seed;
 use super::suppress_link;
 use crate::graph::{Kind, Processor, Timing};
@@ -73,6 +74,7 @@ pub(super) struct WindowNode<K: 'static, V, A, F, L: InWindows<K>> {
     add_item: Option<AddItem<K, V>>,
     /// Whether the store defers its updates for a `suppress`.
     pub(super) is_deferring: bool,
+    pub(super) revisions: Option<Revisions<K, A>>,
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<K, V, A, F, L> {
@@ -89,7 +91,11 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         let (children, late) = builder.children_of_two::<Windowed<K>, Change<A>, Missed<K>, V>()?;
         let children = Rc::new(children);
         let store = builder.store::<TypedStore<L, A>>(&seed.store)?;
-        let clocks = Rc::new(seed.clocks.open(builder, closing));
+        let mut clocks = seed.clocks.open(builder, closing);
+        let revisions = Revisions::open(builder, &seed.store, &clocks);
+        let revisable = revisions.as_ref().map(|revisions| revisions.windows);
+        clocks.revisions = revisions.as_ref().map(Revisions::timer);
+        let clocks = Rc::new(clocks);
         let mut is_deferring = false;
         if clocks.emits_on_close() {
             // No flush forwards anything, so the cache changes no result in any order.
@@ -110,6 +116,9 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
                 && end_ms <= closed_ms
             {
                 from_ms = from_ms.min(end_ms.saturating_sub(span_ms));
+            }
+            if let Some(revisable) = revisable {
+                from_ms = from_ms.min(revisable.first_end_ms(time_ms).saturating_sub(span_ms));
             }
             // An input of a cogroup that has had no record still accepts every window, so it too sets a limit.
             Some(from_ms)
@@ -133,14 +142,23 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             parts: Arc::clone(parts),
             add_item,
             is_deferring,
+            revisions,
         })
+    }
+
+    /// Returns the closed windows that still accept records, if the aggregation has revisions.
+    pub(super) fn revisable(&self) -> Option<Revisable> {
+        self.revisions.as_ref().map(|revisions| revisions.windows)
     }
 
     /// Prepares for windows whose ends depend on the records (sessions and sliding windows): declares their late cutoff and
     /// returns the index of the windows that await emission.
     pub(super) fn track_pending(&self, builder: &mut NodeBuilder<'_>) -> Rc<PendingWindows<L, A>> {
-        let clocks = Rc::clone(&self.clocks);
-        let cutoff = move |time_ms| clocks.last_closed_end_ms(time_ms).saturating_add(1);
+        let (clocks, revisable) = (Rc::clone(&self.clocks), self.revisable());
+        let cutoff = move |time_ms| match revisable {
+            Some(revisable) => revisable.first_end_ms(time_ms),
+            None => clocks.last_closed_end_ms(time_ms).saturating_add(1),
+        };
         operator::add_late_cutoff(builder.context(), self.clocks.observed, cutoff);
         let pending = Rc::new(PendingWindows::new(Rc::clone(&self.store)));
         if self.clocks.emits_on_close() {

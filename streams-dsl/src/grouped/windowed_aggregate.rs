@@ -13,6 +13,7 @@ use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
 use super::adder::{Adder, TryAdd};
 use super::aggregate::AGGREGATE;
 use super::emission::{EmitsClosed, Windowing};
+use super::revisions::Offer;
 use super::store::{Names, Seed, some_unless_null};
 use super::window_node::{Parts, WindowItems, WindowNode};
 use super::windowed::{TimeWindowedKStream, WindowKind};
@@ -89,6 +90,17 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
         let added = self
             .grouped
             .add(names, &materialized, Arc::clone(&serde), shape, Some(windowing), make);
+        if !matches!(self.windows, WindowKind::Sliding(_) | WindowKind::Unlimited(_)) {
+            let offer = Arc::new(Offer {
+                store: added.store.as_str().into(),
+                key: self.grouped.store_key(&materialized),
+                shape,
+                settings: materialized.store.clone(),
+                windowing,
+            });
+            let builder = &self.grouped.stream.builder;
+            builder.with(|graph| graph.revisable.insert(added.node, offer));
+        }
         self.grouped.windowed_table(added, &materialized, serde, ends, closing)
     }
 }
@@ -135,7 +147,13 @@ where
         }
         // The stream time at which these windows would have closed what earlier runs have.
         let earlier_ms = windows.closing().due_ms(node.clocks.open_from_ms - 1);
-        let cutoff = move |time_ms: i64| last_closed_end_ms(windows, time_ms.max(earlier_ms));
+        let revisable = node.revisable();
+        let cutoff = move |time_ms: i64| match revisable {
+            Some(revisable) => {
+                last_closed_end_ms(windows, windows.closing().due_ms(revisable.first_end_ms(time_ms) - 1))
+            }
+            None => last_closed_end_ms(windows, time_ms.max(earlier_ms)),
+        };
         operator::add_late_cutoff(builder.context(), node.clocks.observed, cutoff);
         Ok(
             node.finish(builder, windows.latest_ms(), |node| WindowedAggregate::<K, V, A, F> {
@@ -188,12 +206,22 @@ where
         let (mut has_window, mut closed) = (false, Vec::new());
         self.windows.try_each(record.timestamp_ms, |window| {
             has_window = true;
+            if !operator::is_owed(cx, window) {
+                return Ok(());
+            }
             if self.node.clocks.is_closed(window.end_ms, observed) {
+                if self.node.can_revise(window, observed) {
+                    self.node.revise(cx, window, record)?;
+                    operator::name_lost_window(cx, window);
+                    return Ok(());
+                }
                 closed.push(window);
                 return Ok(());
             }
             self.note_open(window);
-            self.node.add_to(cx, window, record, None)
+            self.node.add_to(cx, window, record, None)?;
+            operator::name_lost_window(cx, window);
+            ProcessResult::Ok(())
         })?;
         self.node.miss(cx, &closed, record)?;
         if !has_window {
@@ -231,15 +259,17 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowedAggr
         stream_time_ms: i64,
         add: &TryAdd<K, V, A>,
     ) -> ProcessResult {
-        let (mut closed, mut open) = (Vec::new(), Vec::new());
+        let (mut closed, mut revisable, mut open) = (Vec::new(), Vec::new(), Vec::new());
         self.windows.try_each(record.timestamp_ms, |window| -> ProcessResult {
             match self.node.clocks.is_closed(window.end_ms, stream_time_ms) {
+                _ if !operator::is_owed(cx, window) => {}
+                true if self.node.can_revise(window, stream_time_ms) => revisable.push(window),
                 true => closed.push(window),
                 false => open.push(window),
             }
             Ok(())
         })?;
-        if closed.is_empty() && open.is_empty() {
+        if closed.is_empty() && revisable.is_empty() && open.is_empty() {
             self.drop_early(cx, record)?;
         }
         let mut rows = Vec::with_capacity(open.len());
@@ -249,7 +279,17 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowedAggr
             };
             rows.push(row);
         }
+        let mut revised_rows = Vec::new();
+        for window in &revisable {
+            let Some(row) = self.node.next_revised_row(cx, *window, record)? else {
+                return Ok(());
+            };
+            revised_rows.push(row);
+        }
         self.node.miss(cx, &closed, record)?;
+        for (window, row) in revisable.into_iter().zip(revised_rows) {
+            self.node.replace_revised(cx, window, record, row)?;
+        }
         for (window, row) in open.into_iter().zip(rows) {
             self.note_open(window);
             self.node.replace(cx, window, record, None, row)?;

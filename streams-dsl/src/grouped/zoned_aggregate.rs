@@ -56,10 +56,12 @@ where
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let window = self.windows.window_of((self.zone_of)(record.key), record.timestamp_ms);
-        if self.node.clocks.is_closed(window.end_ms, observed) {
-            self.node.miss(cx, &[window], record)?;
-        } else {
+        if !self.node.clocks.is_closed(window.end_ms, observed) {
             self.node.add_to(cx, window, record, Some(&self.pending))?;
+        } else if self.node.can_revise(window, observed) {
+            self.node.revise(cx, window, record)?;
+        } else {
+            self.node.miss(cx, &[window], record)?;
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
     }

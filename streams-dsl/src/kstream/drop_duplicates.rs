@@ -17,7 +17,7 @@ use self::node::Ids;
 use super::repartition::RepartitionParts;
 use super::{KStream, Keys};
 use crate::config::Materialized;
-use crate::graph::{Lookups, Processor, Timing};
+use crate::graph::{LateLimit, Lookups, Processor, Timing};
 use crate::grouped::pair::PairSerde;
 use crate::names::NameKind;
 use crate::stores::{StateStore, WindowShape};
@@ -318,6 +318,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             );
             let node = graph.add(name, &[stream.node], kind);
             self.offer_late(graph, (node, node), &stream.sources);
+            graph.set_late_limit(node, LateLimit::Grace(within.grace_ms));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.takes_null_keys = within.scope == Some(IdScope::AcrossKeys);
                 added.flags.open_choice = within.scope.is_none().then_some(

@@ -11,7 +11,7 @@ use super::join_node::{Combine, CombineBytes, JoinType, Side, Storing, Waiting};
 use super::self_join::SelfJoin;
 use super::{KStream, Keys};
 use crate::config::StreamJoined;
-use crate::graph::{Graph, Lookups, NodeId, OneStoreJoin, Processor, Timing};
+use crate::graph::{Graph, LateLimit, Lookups, NodeId, OneStoreJoin, Processor, Timing};
 use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 use crate::stores::{join_window_store, unmatched_store};
@@ -213,6 +213,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let [stores_left, stores_right, node] = parts.add(graph, (left.node, right_node), &joined);
             self.offer_late(graph, (stores_left, node), &left.sources);
             other.offer_late(graph, (stores_right, node), &right.sources);
+            for side in [stores_left, stores_right] {
+                graph.set_late_limit(side, LateLimit::Grace(windows.grace_ms()));
+            }
             let store = graph.store_of(stores_left);
             graph.join_by_key(
                 node,

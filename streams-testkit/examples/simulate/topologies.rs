@@ -22,6 +22,8 @@ mod own_inputs;
 mod plain;
 #[path = "topologies/ranked.rs"]
 mod ranked;
+#[path = "topologies/revised.rs"]
+mod revised;
 #[path = "topologies/senders.rs"]
 mod senders;
 #[path = "topologies/tables.rs"]
@@ -54,7 +56,7 @@ pub(crate) struct Entry {
 
 /// Returns all topologies.
 pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
-    let lists: [&'static [Entry]; 13] = [
+    let lists: [&'static [Entry]; 14] = [
         &SIMPLE,
         &joins::ALL,
         &windowed::ALL,
@@ -68,6 +70,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
         &ordered::ALL,
         &ranked::ALL,
         &logged::ALL,
+        &revised::ALL,
     ];
     lists.into_iter().flatten()
 }

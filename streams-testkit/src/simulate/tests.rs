@@ -350,6 +350,7 @@ fn restored_runs_equal_uninterrupted_ones() {
         ("reused-table", 0..2),
         ("global-join", 0..6),
         ("count", 0..6),
+        ("revised-bills", 0..3),
     ] {
         for seed in seeds {
             let simulation = topologies::in_group_of(seed, entry(name, seed));

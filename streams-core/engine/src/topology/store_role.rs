@@ -84,16 +84,19 @@ pub enum Holds {
     IncompleteWindows,
     /// A processor's timers.
     Timers,
+    /// The closed windows that have received late records. Those with a due time owe a revision.
+    Revisions,
 }
 
 impl Holds {
-    pub(crate) const ALL: [Holds; 6] = [
+    pub(crate) const ALL: [Holds; 7] = [
         Holds::UnmatchedRecords,
         Holds::DelayedRecords,
         Holds::Updates,
         Holds::FinalResults,
         Holds::IncompleteWindows,
         Holds::Timers,
+        Holds::Revisions,
     ];
 
     /// Returns the lockfile's word.
@@ -105,6 +108,7 @@ impl Holds {
             Holds::FinalResults => "final results",
             Holds::IncompleteWindows => "incomplete windows",
             Holds::Timers => "timers",
+            Holds::Revisions => "revisions",
         }
     }
 }

@@ -81,6 +81,23 @@ pub fn keep_closed(cx: &mut TaskContext, clock: OperatorTime, open_from: impl Fn
     earlier_ms
 }
 
+/// Like [`keep_closed`] for the windows that can no longer be revised. Returns the first end that earlier runs left revisable,
+/// or `open_from_ms` if the last one had no revisions.
+pub fn keep_revisable(
+    cx: &mut TaskContext,
+    clock: OperatorTime,
+    open_from_ms: i64,
+    revisable_from: impl Fn(i64) -> i64 + 'static,
+) -> i64 {
+    let key = cx.entry_of(clock, MetadataKey::Revisable.text());
+    let committed_ms = cx.clocks.known.get(&key).copied().unwrap_or(open_from_ms);
+    // A tool may have reset the clock. An entry of 0 would not be committed, and no window ends there.
+    let earlier_ms = committed_ms.min(observed(cx, clock).saturating_add(1)).max(1);
+    let at = Box::new(move |time_ms| revisable_from(time_ms).max(earlier_ms));
+    cx.clocks.closed.push(Cutoff { key, clock, at });
+    earlier_ms
+}
+
 /// Returns whether a crash can keep some of the writes since the last commit, and repeat their input (at-least-once).
 pub(crate) fn may_repeat(cx: &TaskContext) -> bool {
     cx.clocks.repeats

@@ -355,6 +355,17 @@ impl OwedRecords {
             // Each timer also has a row by key, which starts with 0.
             Kind::Buffer(Holds::Timers) if key.first() == Some(&0) => {}
             Kind::Buffer(Holds::Timers) => records.push(record(stored.timestamp_ms, timer_record_key(key)?, None)),
+            Kind::Buffer(Holds::Revisions) => {
+                // The due time follows the format's version, and is negative once the revision has been emitted.
+                let ([_, due @ ..], _) = value.split_first_chunk::<9>()?;
+                if i64::from_be_bytes(*due) >= 0 {
+                    records.push(record(
+                        stored.timestamp_ms,
+                        key.get(..key.len().checked_sub(4)?)?,
+                        Some(value),
+                    ));
+                }
+            }
             Kind::Values { is_in_panes, .. } => {
                 // The pair of the record's key, after its length, and its time and number.
                 let pair = if *is_in_panes {

@@ -1,0 +1,63 @@
+//! How an aggregation adds a record to a closed window.
+
+use streams_core::processor::TaskContext;
+use streams_core::stores::WindowLayout;
+use streams_core::{ProcessResult, Record, Window, Windowed};
+
+use crate::grouped::adder::Adder;
+use crate::grouped::window_node::{NewRow, WindowNode};
+
+impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowNode<K, V, A, F, WindowLayout<K>> {
+    /// Returns whether a closed window can be revised at a stream time.
+    pub(in crate::grouped) fn can_revise(&self, window: Window, stream_time_ms: i64) -> bool {
+        self.revisable()
+            .is_some_and(|windows| window.end_ms >= windows.first_end_ms(stream_time_ms))
+    }
+
+    /// Adds a record to a closed window that can be revised.
+    #[cold]
+    pub(in crate::grouped) fn revise(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+    ) -> ProcessResult {
+        if self.add_item(cx, window, record)?
+            && let Some(row) = self.next_revised_row(cx, window, record)?
+        {
+            self.replace_revised(cx, window, record, row)?;
+        }
+        Ok(())
+    }
+
+    /// Like [`next_row`](Self::next_row) for the result of a closed window, which stays as it is.
+    pub(in crate::grouped) fn next_revised_row(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+    ) -> ProcessResult<Option<NewRow<A>>> {
+        let Some(revisions) = &self.revisions else {
+            return Ok(None);
+        };
+        let key = Windowed::new(record.key.clone(), window);
+        let before = revisions.node.current(cx, &self.store, &key)?;
+        self.next_row(cx, record, before)
+    }
+
+    /// Replaces the result of a closed window.
+    pub(in crate::grouped) fn replace_revised(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+        row: NewRow<A>,
+    ) -> ProcessResult {
+        let Some(revisions) = &self.revisions else {
+            return Ok(());
+        };
+        let key = Windowed::new(record.key.clone(), window);
+        let update = Record::new(&key, &(), row.timestamp_ms);
+        revisions.node.replace(cx, &self.store, update, row.value)
+    }
+}
