@@ -26,19 +26,21 @@ pub struct Invoice {
 }
 
 fn bill(calls: &KStream<String, Call>, prices: &KTable<String, Price>) {
-    calls
+    let hours = calls
         .filter(|_customer, call| call.status == 200)
         .map_values(|_customer, call| u128::from(call.units))
         .group_by_key()
         .windowed_by(TimeWindows::of(HOUR).grace(5 * MINUTE))
         .emit_strategy(EmitStrategy::OnWindowClose)
-        .aggregate(|| 0_u128, |_customer, units, sum| sum + units, "hourly-units")
-        .values()
-        .left_join_table(prices, |_hour, &units, price| Invoice {
-            units,
-            cents: price.map(|price| units * u128::from(price.cents)),
-        })
-        .to("invoices");
+        .aggregate(|| 0_u128, |_customer, units, sum| sum + units, "hourly-units");
+    hours.values().left_join_table(prices, invoice).to("invoices");
+    let revisions = hours.revisions(30 * DAY);
+    revisions.left_join_results(prices, invoice).to("corrections");
+}
+
+fn invoice(_hour: &Windowed<String>, &units: &u128, price: Option<&Price>) -> Invoice {
+    let cents = price.map(|price| units * u128::from(price.cents));
+    Invoice { units, cents }
 }
 
 fn millis(time: &str) -> Result<i64, jiff::Error> {

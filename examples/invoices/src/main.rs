@@ -27,10 +27,21 @@ fn sample() -> Result<Vec<Event>, BoxError> {
 
 fn report(driver: &mut TopologyTestDriver) -> Result<(), BoxError> {
     let invoices = TestOutput::<Windowed<String>, Invoice>::of("invoices");
-    for (hour, Invoice { units, cents }) in invoices.read_key_values_to_list(driver)? {
-        let start = jiff::Timestamp::from_millisecond(hour.window.start_ms)?.strftime("%F %R");
-        let amount = cents.map_or("no price".to_owned(), |cents| format!("{cents} cents"));
-        println!("{start}  {}  {units:>2} units  {amount}", hour.key.escape_debug());
+    for (hour, invoice) in invoices.read_key_values_to_list(driver)? {
+        println!("{}", line(&hour, &invoice)?);
+    }
+    let corrections = TestOutput::<Windowed<String>, Revision<Invoice>>::of("corrections");
+    for (hour, correction) in corrections.read_key_values_to_list(driver)? {
+        if let Some(corrected) = correction.new {
+            println!("{}  (corrected)", line(&hour, &corrected.value)?);
+        }
     }
     Ok(())
+}
+
+fn line(hour: &Windowed<String>, Invoice { units, cents }: &Invoice) -> Result<String, BoxError> {
+    let start = jiff::Timestamp::from_millisecond(hour.window.start_ms)?.strftime("%F %R");
+    let customer = hour.key.escape_debug();
+    let amount = cents.map_or("no price".to_owned(), |cents| format!("{cents} cents"));
+    Ok(format!("{start}  {customer}  {units:>2} units  {amount}"))
 }

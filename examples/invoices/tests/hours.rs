@@ -54,7 +54,7 @@ fn the_end_of_a_file_closes_the_last_hour() -> Result<(), BoxError> {
 }
 
 #[test]
-fn an_unsorted_file_gives_the_same_invoices_with_the_flag_that_the_error_names() -> Result<(), BoxError> {
+fn an_unsorted_file_gives_corrections_unless_it_is_sorted_first() -> Result<(), BoxError> {
     use std::io::Write as _;
     use std::process::Stdio;
 
@@ -74,9 +74,13 @@ fn an_unsorted_file_gives_the_same_invoices_with_the_flag_that_the_error_names()
     let (mut by_customer, mut newest_first) = (sorted.clone(), sorted.clone());
     by_customer.sort_by_key(|line| line.contains("zeta"));
     newest_first.reverse();
+    by_customer.sort_by_key(|line| line.contains("calls"));
+    let printed = String::from_utf8(run(&by_customer, &[])?.stdout)?;
+    assert!(
+        printed.ends_with("10:00  zeta  10 units  40 cents  (corrected)\n"),
+        "{printed}"
+    );
     for lines in [by_customer, newest_first] {
-        let error = String::from_utf8(run(&lines, &[])?.stderr)?;
-        assert!(error.contains(", line ") && error.contains("--sort"), "{error}");
         assert_eq!(run(&lines, &["--sort"])?, run(&sorted, &[])?);
     }
     Ok(())

@@ -40,19 +40,20 @@ fn bill_the_file(directory: &Path, process: impl FnOnce(&str) -> Command) {
 
 #[test]
 fn the_files_are_those_of_the_example() {
-    let ([library, main], [events, _, _], [test, _]) = (blocks(2), blocks(3), blocks(4));
+    let ([library, main], [events, _, _], [test, crashes, _]) = (blocks(2), blocks(3), blocks(4));
     assert_eq!(library, include_str!("../../../../examples/invoices/src/lib.rs"));
     assert_eq!(main, include_str!("../../../src/bin/dsl-tutorial.rs"));
     assert_eq!(events, include_str!("../../../../examples/invoices/events.jsonl"));
     assert!(include_str!("../../../../examples/invoices/tests/hours.rs").starts_with(&test));
+    assert_eq!(crashes, include_str!("../../../../examples/invoices/tests/crashes.rs"));
 }
 
 #[test]
 fn the_typed_records_are_those_of_the_file() {
-    let ([events, _, _], [_, _, before, _], [_, after, _]) = (blocks(3), blocks(5), blocks(6));
+    let ([events, _, _], [_, _, lines, _, _]) = (blocks(3), blocks(5));
     let parse = |text: &str| serde_json::from_str::<Value>(text).unwrap();
     let mut records = Vec::new();
-    for [topic, key, value] in before.lines().chain(after.lines()).map(typed) {
+    for [topic, key, value] in lines.lines().map(typed) {
         records.push(json!({"topic": topic, "key": key, "value": parse(value)}));
     }
     assert_eq!(records, Vec::from_iter(events.lines().map(parse)));
@@ -68,18 +69,33 @@ fn the_program_bills_the_file() {
 }
 
 #[test]
+fn a_late_call_corrects_its_invoice() {
+    let ([events, _, _], [late, command, shown]) = (blocks(3), blocks(7));
+    let directory = tempfile::tempdir().unwrap();
+    fs::write(directory.path().join("events.jsonl"), events + &late).unwrap();
+    let mut program = Command::new(PROGRAM);
+    let printed = run(program
+        .args(flags(&command))
+        .arg("--leave-open")
+        .current_dir(&directory));
+    let corrections = Vec::from_iter(printed.lines().filter(|line| line.contains("corrections")));
+    assert_shown(&corrections.join("\n"), &shown);
+}
+
+#[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_the_project_builds_and_passes_its_test_without_cpp() {
     let (parent, _target) = shipping::scratch();
-    let ([create], [library, main], [test, command]) = (blocks(1), blocks(2), blocks(4));
+    let ([create], [library, main], [test, crashes, command]) = (blocks(1), blocks(2), blocks(4));
     create_project(parent.path(), &create);
     let project = parent.path().join("invoices");
     fs::write(project.join("src/lib.rs"), library).unwrap();
     fs::write(project.join("src/main.rs"), main).unwrap();
     bill_the_file(&project, shell_without_cpp);
     fs::write(project.join("tests/hours.rs"), test).unwrap();
+    fs::write(project.join("tests/crashes.rs"), crashes).unwrap();
     let printed = run(shell_without_cpp(&command).current_dir(&project));
-    assert!(printed.contains("ok. 1 passed"), "{printed}");
+    assert_eq!(printed.matches("ok. 1 passed").count(), 2, "{printed}");
 }
 
 #[test]
@@ -100,18 +116,27 @@ fn slow_the_totals_survive_a_kill_and_a_lost_disk() {
             .wait_until("invoices", LIMIT, |all| all.len() >= invoices)
             .unwrap();
     };
-    let ([_broker, service, before, read], [crash, after, shown]) = (blocks(5).map(local), blocks(6));
+    let [_broker, service, lines, read, shown] = blocks(5).map(local);
     let [_build, topics, service] = Vec::from_iter(service.lines()).try_into().unwrap();
-    let [_kill, delete] = Vec::from_iter(crash.lines()).try_into().unwrap();
+    // The kill is here too, because step 6 cannot run the program for another processor.
+    let (before, after) = lines.split_at(lines.find(r#"calls acme {"at": "2025-01-06T11:30Z""#).unwrap());
 
     shell(topics);
     let mut running = start(service, directory.path());
-    send(&before, 2);
+    send(before, 2);
     assert_shown(&shell(&read), shown.trim_end().rsplit_once('\n').unwrap().0);
     assert_eq!(running.kill().unwrap(), Exit::Signal(9));
-    shell(delete);
+    shell("rm -r invoices-state");
     let mut running = start(service, directory.path());
-    send(&after, 3);
+    send(after, 3);
     assert!(running.terminate(LIMIT).unwrap().is_success(), "{:#?}", running.lines());
     assert_shown(&shell(&read), &shown);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_the_crash_test_passes_on_kafka() {
+    let events = streams_tests::project_file("examples/invoices/events.jsonl");
+    let test = streams_testkit::CrashTest::new(invoices::app(), events);
+    test.on_kafka().unwrap();
 }
