@@ -217,6 +217,7 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
             world.repairs.restore_order(&at, &mut records);
             for record in &mut records {
                 record.headers.remove(streams_core::dead_letters::RESTORE_HEADER);
+                record.headers.remove(streams_core::dead_letters::ROUTE_HEADER);
                 if is_dead_letters {
                     without_circumstances(record);
                 }
