@@ -552,6 +552,7 @@ tests:
       - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="pending"}', values: '0 3x70' }
       - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="unpriced"}', values: '0 3x70' }
       - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="overdue"}', values: '0 3x70' }
+      - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="late-versions"}', values: '0 3x70' }
       - { series: 'metering_export_failing{job="ill", instance="a"}', values: '0 1x70' }
       - { series: 'metering_export_failing{job="well", instance="b"}', values: '0x59 1x3 0x6' }
       # A subscription follows its first events, and a restart delays a statement.
@@ -561,6 +562,7 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 65m
         exp_samples:
+          - { labels: '{alertname="KafkaStreamsLateTableRows", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsUsageRejected", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsUsageConflicting", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsUsagePending", job="ill"}', value: 1 }

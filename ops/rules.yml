@@ -424,6 +424,15 @@ groups:
           description: "The newest savepoint is {{ $value | humanizeDuration }} old. A restore needs all input since then."
           runbook_url: docs/guide/src/runbooks.md#old-savepoint
 
+      - alert: KafkaStreamsLateTableRows
+        expr: sum by (job) (kafka_streams_task_problems{problem="late-versions"}) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} table rows of {{ $labels.job }} arrived after a join had looked up their time"
+          description: "Results may have an outdated price or account. The alert ends 24 hours after the last such row."
+          runbook_url: docs/guide/src/runbooks.md#late-table-rows
+
       # Metering
       - alert: KafkaStreamsUsageRejected
         expr: sum by (job) (kafka_streams_task_problems{problem="rejected"}) > 0
