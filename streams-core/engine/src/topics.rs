@@ -135,6 +135,11 @@ impl Topics {
         self.limit_source().map(LimitSource::producer).unwrap_or_default()
     }
 
+    /// Returns whether an input topic is known not to be compacted. This may wait for a broker.
+    pub(crate) fn is_uncompacted(&self, topic: &str) -> bool {
+        self.limits.as_ref().is_some_and(|source| source.is_uncompacted(topic))
+    }
+
     /// Returns the limits of a topic. With `current`, this may wait for a broker.
     pub(crate) fn limits(&self, topic: &str, current: bool) -> Arc<TopicLimits> {
         match &self.limits {

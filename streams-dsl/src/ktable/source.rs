@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, lose,
-    without_value,
+    operator, without_value,
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{TableStore, Update};
@@ -89,8 +89,20 @@ struct StoredTable<K: 'static, V> {
     children: Rc<Children<K, Change<V>>>,
 }
 
+impl<K: 'static, V: Clone + 'static> StoredTable<K, V> {
+    /// Returns whether a row of this time would repeat the key's row, or replace a newer one.
+    #[cold]
+    fn has_row_since(&self, cx: &mut TaskContext, key: &K, time_ms: i64) -> ProcessResult<bool> {
+        let is_as_new = |row: Option<(&V, i64)>| row.is_some_and(|(_, row_ms)| row_ms >= time_ms);
+        self.store.read_as_of(cx, key, time_ms, is_as_new)
+    }
+}
+
 impl<K: 'static, V: Clone + 'static> Downstream<K, Option<V>> for StoredTable<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Option<V>>) -> ProcessResult {
+        if operator::replaces_original(cx) && self.has_row_since(cx, record.key, record.timestamp_ms)? {
+            return Ok(());
+        }
         match self.store.put(cx, record.key, record.value.clone(), record)? {
             Update::NullKey => lose(cx, Loss::new(&self.name, DropReason::NullKey)),
             Update::Skipped | Update::Deferred => Ok(()),

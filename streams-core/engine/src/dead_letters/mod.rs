@@ -21,6 +21,7 @@ pub use generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use letter::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
 pub use notes::{RedriveNotes, SCOPE_HEADER};
 pub use obstacle::RedriveObstacle;
+pub use passes::keep_released_losses;
 pub use reason::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage, null_or_outdated, null_reason};
 pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
 pub use route::{COPY_HEADER, ROUTE_HEADER, has_passed, reencoded_route};

@@ -2,11 +2,31 @@
 
 use std::collections::BTreeMap;
 
+use super::route::Ticket;
 use super::{REDRIVEN_HEADER, Redriven};
 use crate::{Headers, TopicPartition};
 
-/// The header that limits a note to one loss of each record: `<pass>/<index>`. Releases before 0.2.0 do not write it.
+/// The header that limits a note to one loss of each record: `<pass>/<index>/<application id>`.
+/// Releases before 0.2.0 do not write it.
 pub const SCOPE_HEADER: &str = "__streams.redriven.loss";
+
+/// The value of a [`SCOPE_HEADER`].
+struct Scope<'a> {
+    pass: i64,
+    index: u32,
+    application: &'a str,
+}
+
+impl<'a> Scope<'a> {
+    fn parse(text: &'a str) -> Option<Self> {
+        let mut parts = text.splitn(3, '/');
+        Some(Scope {
+            pass: parts.next()?.parse().ok()?,
+            index: parts.next()?.parse().ok()?,
+            application: parts.next()?,
+        })
+    }
+}
 
 /// The losses that were redriven.
 #[derive(Clone, Debug, Default)]
@@ -55,6 +75,22 @@ impl RedriveNotes {
         let own = format!("{pass}/");
         let mut scopes = self.by_scope.iter();
         scopes.any(|(scope, sent)| !scope.starts_with(&own) && sent.holds(place, offset))
+    }
+
+    /// Returns whether the record was redriven after another pass of the same application had lost it.
+    pub(super) fn holds_in_other_own_pass(&self, ticket: &Ticket, place: &TopicPartition) -> bool {
+        (self.scopes_of(place, ticket.offset)).any(|it| it.application == ticket.application && it.pass != ticket.pass)
+    }
+
+    /// Returns whether the same dead letter without a route was redriven for another application.
+    pub(super) fn holds_for_other_application(&self, ticket: &Ticket, place: &TopicPartition) -> bool {
+        let mut scopes = self.scopes_of(place, ticket.offset);
+        scopes.any(|it| it.application != ticket.application && it.pass < 0 && it.index == ticket.index)
+    }
+
+    fn scopes_of(&self, place: &TopicPartition, offset: i64) -> impl Iterator<Item = Scope<'_>> {
+        let holding = self.by_scope.iter().filter(move |(_, sent)| sent.holds(place, offset));
+        holding.filter_map(|(scope, _)| Scope::parse(scope))
     }
 
     pub(super) fn has_malformed(&self) -> bool {

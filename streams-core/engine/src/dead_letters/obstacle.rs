@@ -12,6 +12,11 @@ pub enum RedriveObstacle {
     Replayed,
     /// Another application wrote the dead letter.
     OtherApplication,
+    /// The dead letter has no route, and the offsets do not show that the state lacks its record. A `bad_records` stream wrote
+    /// it, or a release before 0.2.0 did before a reset or a restore.
+    NoRoute,
+    /// The dead letter has no route, and was already redriven for another application that shares its topic.
+    SentToOtherApplication,
     /// The application has not committed the record's topic with a release that can route a redriven record.
     NotUpgraded,
     /// A replay has lost the record again, and has yet to reach the copy from an earlier redrive.
@@ -45,6 +50,9 @@ impl RedriveObstacle {
             Self::NotUpgraded => {
                 "Run all instances on this release, check that the command may read the group's offsets, and redrive again"
             }
+            Self::NoRoute | Self::SentToOtherApplication => {
+                "If the results lack them, reprocess the period. Use `--since` or `--error` to leave them out"
+            }
             Self::CopyPending => "Redrive again when the application has caught up",
             Self::PartlyProcessed | Self::NoSerde | Self::TooLarge => {
                 "Reprocess the period, or read the dead-letter topic as a stream"
@@ -63,6 +71,13 @@ impl fmt::Display for RedriveObstacle {
             Self::Late => "late for a step whose `late` stream the application does not read",
             Self::Replayed => "lost before a reset or a restore, after which the input was processed again",
             Self::OtherApplication => "lost by another application",
+            Self::NoRoute => {
+                "the dead letter has no route, because a `bad_records` stream wrote it, or a release before 0.2.0 did \
+                 before a reset or a restore"
+            }
+            Self::SentToOtherApplication => {
+                "the dead letter does not name its application, and was already redriven for another one"
+            }
             Self::NotUpgraded => "no offsets of release 0.2.0 or later were found for the topic",
             Self::CopyPending => "a replay has yet to reach the copy from an earlier redrive",
             Self::PartlyProcessed => "the step that failed had already produced results from the record",

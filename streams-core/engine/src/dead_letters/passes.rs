@@ -3,6 +3,8 @@
 //! A first start, a reset and a restore each start a pass. A dead letter names its pass and has a number in it, and every commit
 //! has the count. So the offset metadata, including that of a savepoint, tells which losses its state has. The copy of any other
 //! record is skipped, because its original was processed again.
+//!
+//! The dead letters of a release before 0.2.0 have no numbers. Their offsets serve as those, and their passes have negative ids.
 
 use std::collections::BTreeMap;
 
@@ -34,6 +36,28 @@ pub(crate) fn pass_id(application_id: &str, time_ms: i64) -> i64 {
     i64::try_from(u128::from_be_bytes(hash) >> 80).unwrap_or(0)
 }
 
+/// Returns the id of the pass in which a release before 0.2.0 wrote dead letters, after the restore at this time or 0.
+pub(super) fn released_pass(application_id: &str, restored_ms: i64) -> i64 {
+    -pass_id(application_id, restored_ms)
+}
+
+/// Returns the pass of a commit that [predates passes](predates_passes), and its count.
+fn released_losses(metadata: &CommitMetadata, application_id: &str, offset: i64) -> (i64, i64) {
+    let restored_ms = RestoreMarks::of(metadata).map_or(0, |marks| marks.restored_ms);
+    let read_to = metadata.cursor(offset).map_or(offset, |cursor| cursor.read_to);
+    (released_pass(application_id, restored_ms), read_to)
+}
+
+/// Adds to the metadata of a saved `offset` which dead letters its state lacks, if a release before 0.2.0 has committed it.
+///
+/// A restore must call this before it replaces the time of the last restore, or the application id. Both identify those letters.
+pub fn keep_released_losses(saved: &mut CommitMetadata, application_id: &str, offset: i64) {
+    if predates_passes(saved) {
+        let (pass, count) = released_losses(saved, application_id, offset);
+        saved.set_if_they_fit(&[(&MetadataKey::Pass.with(&pass.to_string()), count)]);
+    }
+}
+
 fn entry(metadata: &CommitMetadata, suffix: &str) -> Option<i64> {
     metadata.entries.get(&*MetadataKey::Pass.with(suffix)).copied()
 }
@@ -59,24 +83,23 @@ impl Passes {
         let marks = RestoreMarks::of(metadata);
         let restored_ms = marks.map_or(0, |marks| marks.restored_ms);
         let mut passes = Passes {
-            // Dead letters without a route have the time of the restore too, so their pass has this id.
             current: pass_id(application_id, restored_ms),
             losses: BTreeMap::new(),
             restored_ms,
             first_offset: 0,
         };
+        for (key, count) in &metadata.entries {
+            let id = MetadataKey::Pass.suffix_of(key).and_then(|id| id.parse::<i64>().ok());
+            passes.losses.extend(id.map(|id| (id, *count)));
+        }
         if let Some(current) = entry(metadata, CURRENT) {
-            for (key, count) in &metadata.entries {
-                let id = MetadataKey::Pass.suffix_of(key).and_then(|id| id.parse::<i64>().ok());
-                passes.losses.extend(id.map(|id| (id, *count)));
-            }
             if entry(metadata, RESTORE).unwrap_or(0) == restored_ms {
                 passes.current = current;
             }
             passes.first_offset = entry(metadata, FIRST_OFFSET).unwrap_or(0);
         } else if predates_passes(metadata) {
-            // All dead letters without a route have the number 0.
-            passes.losses.insert(passes.current, 1);
+            let (pass, count) = released_losses(metadata, application_id, offset);
+            passes.losses.insert(pass, count);
         } else {
             // No restore has a negative time.
             (passes.current, passes.first_offset) = (pass_id(application_id, -1 - now_ms.max(0)), offset);
@@ -112,7 +135,12 @@ impl Passes {
 
     /// Returns whether this application lost a record of an input topic, and its offset was then moved past that record.
     pub(crate) fn has_skipped(&self, ticket: &Ticket, application_id: &str) -> bool {
-        ticket.application == application_id && ticket.generation == 0 && ticket.offset < self.first_offset
+        ticket.application == application_id && ticket.generation == 0 && self.starts_after(ticket.offset)
+    }
+
+    /// Returns whether the record at this offset precedes all that the passes have read.
+    pub(crate) fn starts_after(&self, offset: i64) -> bool {
+        offset < self.first_offset
     }
 
     /// Adds the entries, unless they do not fit. A redrive then holds the partition's records back.
@@ -199,10 +227,10 @@ mod tests {
             partition_time_ms: Some(5),
             ..CommitMetadata::default()
         };
-        let mut passes = restore(&commit(&Passes::open(&earlier, "app", 0, 1)), 10);
+        let mut passes = restore(&commit(&Passes::open(&earlier, "app", 3, 1)), 10);
         passes.first_offset = 4;
         let mut metadata = CommitMetadata::default();
         passes.save(true, &mut metadata);
-        expect_test::expect![[r#"{"pass:155941722770332": 1, "pass:from": 4, "pass:now": 145753014810892, "pass:pending": 1, "pass:restore": 10}"#]].assert_eq(&format!("{:?}", metadata.entries));
+        expect_test::expect![[r#"{"pass:-155941722770332": 3, "pass:from": 4, "pass:now": 145753014810892, "pass:pending": 1, "pass:restore": 10}"#]].assert_eq(&format!("{:?}", metadata.entries));
     }
 }

@@ -28,7 +28,7 @@ pub(crate) struct Ticket {
     pub(crate) application: String,
     /// The [pass](super::passes) that lost the record.
     pub(crate) pass: i64,
-    /// How many dead letters that pass had written before.
+    /// How many dead letters that pass had written before, or the offset for a dead letter without a route.
     pub(crate) number: i64,
     /// The offset of the lost record.
     pub(crate) offset: i64,
@@ -71,6 +71,9 @@ pub(crate) struct Route {
     /// The step for which the record was late.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) late: Option<String>,
+    /// Set by a task whose tables get a copy only because its original may be gone.
+    #[serde(skip)]
+    pub(crate) replaces_original: bool,
 }
 
 /// One path from a source to a store, a sink or a step without children.
@@ -180,7 +183,12 @@ impl Ticket {
 
     /// Returns the value of [`SCOPE_HEADER`](super::notes::SCOPE_HEADER) in a note that covers this loss.
     pub(crate) fn scope(&self) -> String {
-        format!("{}/{}", self.pass, self.index)
+        format!("{}/{}/{}", self.pass, self.index, self.application)
+    }
+
+    /// Returns whether the dead letter has no route, and so does not name its application or its pass.
+    pub(super) fn is_guessed(&self) -> bool {
+        self.pass < 0
     }
 }
 

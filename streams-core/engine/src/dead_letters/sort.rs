@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::generation::{generation_of, place_in_generation};
-use super::passes::{Passes, awaits_copies, has_passes, pass_id, predates_passes};
+use super::passes::{Passes, awaits_copies, has_passes, pass_id, predates_passes, released_pass};
 use super::route::{COPY_HEADER, ROUTE_HEADER, Route, Ticket, Unrouted, window_span};
 use super::{
     DETAIL_HEADERS, DropReason, ErrorStage, FailedRecord, GENERATION_HEADER, LetterFilter, RESTORE_HEADER,
@@ -100,34 +100,55 @@ impl RedrivePlanner<'_> {
             return Err(RedriveDecision::NoTopic);
         }
         let ticket = ticket.map_err(RedriveDecision::HeldBack)?;
-        self.check(&ticket, letter, &place).map_err(RedriveDecision::HeldBack)?;
+        self.check(&ticket, letter, &place)?;
         self.sent.insert(&ticket.scope(), &place, letter.offset);
         Ok(copy_of(ticket, letter))
     }
 
     fn was_sent(&self, ticket: &Ticket, letter: &FailedRecord, place: &TopicPartition) -> bool {
         // An earlier release has sent the record to all branches. After a reset, a repartition topic reuses its offset.
-        let is_same_record = !self.is_repartition(letter) || ticket.pass == self.pass_without_route(letter);
+        let is_same_record = !self.is_repartition(letter)
+            || ticket.is_guessed()
+            || ticket.pass == pass_id(self.application_id, restored_ms_of(letter));
         self.sent.holds(&ticket.scope(), place, letter.offset)
             || (is_same_record && self.sent.holds("", place, letter.offset))
     }
 
-    fn check(&self, ticket: &Ticket, letter: &FailedRecord, place: &TopicPartition) -> Result<(), RedriveObstacle> {
-        let is_own = ticket.application == self.application_id;
-        let or_foreign = |obstacle| {
-            if is_own {
-                obstacle
-            } else {
-                RedriveObstacle::OtherApplication
-            }
+    fn check(&self, ticket: &Ticket, letter: &FailedRecord, place: &TopicPartition) -> Result<(), RedriveDecision> {
+        let hold_back = |obstacle| match ticket.application == self.application_id {
+            true => Err(RedriveDecision::HeldBack(obstacle)),
+            false => Err(RedriveDecision::HeldBack(RedriveObstacle::OtherApplication)),
         };
-        let input = self.committed.get(&letter.place);
-        let input = input.ok_or(or_foreign(RedriveObstacle::NotUpgraded))?;
+        let Some(input) = self.committed.get(&letter.place) else {
+            return hold_back(RedriveObstacle::NotUpgraded);
+        };
         let passes = Passes::open(&input.metadata, self.application_id, input.offset, 0);
         let is_skipped = !self.is_repartition(letter) && passes.has_skipped(ticket, self.application_id);
         if !passes.has_lost(ticket) && !is_skipped {
-            return Err(or_foreign(RedriveObstacle::Replayed));
+            return hold_back(match ticket.is_guessed() {
+                true => RedriveObstacle::NoRoute,
+                false => RedriveObstacle::Replayed,
+            });
         }
+        // The state lacks a skipped record once, however many passes have lost it.
+        if is_skipped && self.sent.holds_in_other_own_pass(ticket, place) {
+            return Err(RedriveDecision::Sent);
+        }
+        if ticket.is_guessed() && self.sent.holds_for_other_application(ticket, place) {
+            return hold_back(RedriveObstacle::SentToOtherApplication);
+        }
+        self.check_delivery(ticket, letter, input, &passes)
+            .map_err(RedriveDecision::HeldBack)
+    }
+
+    /// Checks that a copy of a record that the state lacks would arrive, and only once.
+    fn check_delivery(
+        &self,
+        ticket: &Ticket,
+        letter: &FailedRecord,
+        input: &CommittedInput,
+        passes: &Passes,
+    ) -> Result<(), RedriveObstacle> {
         if let Some(step) = &ticket.route.late
             && !reads_late(&input.metadata, step)
         {
@@ -141,7 +162,7 @@ impl RedrivePlanner<'_> {
         let is_settled = input.is_at_end || (passes.has_counted(ticket) && !awaits_copies(&input.metadata));
         if !is_settled
             && !self.is_repartition(letter)
-            && self.sent.holds_in_other_pass(ticket.pass, place, letter.offset)
+            && (self.sent).holds_in_other_pass(ticket.pass, &place_in_generation(letter), letter.offset)
         {
             return Err(RedriveObstacle::CopyPending);
         }
@@ -153,11 +174,6 @@ impl RedrivePlanner<'_> {
 
     fn is_repartition(&self, letter: &FailedRecord) -> bool {
         is_repartition_name(self.application_id, &letter.place.topic)
-    }
-
-    fn pass_without_route(&self, letter: &FailedRecord) -> i64 {
-        let restored_ms = text_of(letter, RESTORE_HEADER).and_then(|text| text.parse().ok());
-        pass_id(self.application_id, restored_ms.unwrap_or(0))
     }
 
     /// Describes the loss of a dead letter without a route. The application finds the way, if the operator's name shows it.
@@ -178,8 +194,8 @@ impl RedrivePlanner<'_> {
         }
         Ticket {
             application: self.application_id.to_owned(),
-            pass: self.pass_without_route(letter),
-            number: 0,
+            pass: released_pass(self.application_id, restored_ms_of(letter)),
+            number: letter.offset,
             offset: letter.offset,
             generation: generation_of(letter).unwrap_or(0),
             index: crc32fast::hash(&serde_json::to_vec(&route).unwrap_or_default()),
@@ -187,6 +203,11 @@ impl RedrivePlanner<'_> {
             input: None,
         }
     }
+}
+
+fn restored_ms_of(letter: &FailedRecord) -> i64 {
+    let restored_ms = text_of(letter, RESTORE_HEADER).and_then(|text| text.parse().ok());
+    restored_ms.unwrap_or(0)
 }
 
 fn text_of<'l>(letter: &'l FailedRecord, header: &str) -> Option<&'l str> {

@@ -62,7 +62,10 @@ impl Task {
         } = self;
         let queue = queues.get_mut(at).ok_or_else(no_source)?;
         let (batch, index) = queue.head().ok_or_else(no_record)?;
-        if !queue.is_repartition && is_copy(batch, index) && cx.skips_copy(&queue.topic_partition.topic, batch, index) {
+        if !queue.is_repartition
+            && is_copy(batch, index)
+            && cx.skips_copy(&queue.topic_partition.topic, (batch, index), queue.gapless.clone())
+        {
             queue.pop();
             self.touched = true;
             return Ok(());

@@ -32,6 +32,8 @@ pub(crate) struct PartitionQueue {
     buffered: usize,
     buffered_bytes: usize,
     next_offset: i64,
+    /// The offsets that were processed since the last gap, which compaction or a transaction has left.
+    pub(super) gapless: std::ops::Range<i64>,
     leader_epoch: i32,
     drained: bool,
     /// The offset at which the task first reached the end of the partition.
@@ -106,6 +108,7 @@ impl PartitionQueue {
             buffered: 0,
             buffered_bytes: 0,
             next_offset: start_offset,
+            gapless: start_offset..start_offset,
             leader_epoch: -1,
             drained: false,
             first_end: None,
@@ -375,7 +378,11 @@ impl PartitionQueue {
     /// Removes the next record, which from now on counts as processed.
     pub(crate) fn pop(&mut self) {
         if let Some(Element::Records(batch, index)) = self.elements.front_mut() {
-            self.next_offset = batch.offset(*index) + 1;
+            let offset = batch.offset(*index);
+            if offset != self.gapless.end {
+                self.gapless.start = offset;
+            }
+            (self.next_offset, self.gapless.end) = (offset + 1, offset + 1);
             self.leader_epoch = batch.leader_epoch(*index);
             *index += 1;
             self.buffered -= 1;

@@ -38,6 +38,11 @@ pub trait LimitSource: std::fmt::Debug + Send + Sync {
         Retention::Known(self.cached(topic).settings.retention_ms)
     }
 
+    /// Returns whether an input topic is known not to be compacted. The first call may wait for a broker, and later ones agree.
+    fn is_uncompacted(&self, _topic: &str) -> bool {
+        false
+    }
+
     /// Reports a record that is older than its topic's retention, and returns whether it is written anyway.
     fn allows_expired(&self, _topic: &str, _description: &str) -> bool {
         true

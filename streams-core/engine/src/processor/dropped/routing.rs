@@ -313,6 +313,14 @@ pub fn is_owed(cx: &TaskContext, window: Window) -> bool {
     owed_windows(cx).is_none_or(|[first, last]| (first..=last).contains(&window))
 }
 
+/// Returns whether the current record is a copy that a table gets only because its original may be gone. The table must ignore
+/// it if it has that row, or a newer one.
+#[inline]
+#[must_use]
+pub fn replaces_original(cx: &TaskContext) -> bool {
+    (cx.drops.routing.delivery.as_ref()).is_some_and(|it| it.route.replaces_original)
+}
+
 /// Must follow the update of each of a record's windows. If that failed, a redrive sends the record only to this window.
 #[inline]
 pub fn name_lost_window(cx: &mut TaskContext, window: Window) {

@@ -37,6 +37,8 @@ pub(crate) struct LimitCache {
     producer: Mutex<ProducerLimits>,
     /// Changelogs and timestamps that tasks have noted since the last rejection.
     invalid_rows: Mutex<BTreeSet<(String, i64)>>,
+    /// Whether each input is known not to be compacted. Inputs are not in `topics`, which limits the size of batches.
+    uncompacted: Mutex<BTreeMap<String, bool>>,
     /// `stop.on.expired.output`, for a stream thread.
     stops_on_expired: OnceLock<bool>,
     pub(super) conditions: Arc<Conditions>,
@@ -62,6 +64,7 @@ impl LimitCache {
             topics: Mutex::default(),
             producer: Mutex::default(),
             invalid_rows: Mutex::default(),
+            uncompacted: Mutex::default(),
             stops_on_expired: OnceLock::new(),
             conditions,
         }
@@ -239,6 +242,27 @@ impl LimitSource for LimitCache {
             entry.requested_ms = self.clock.now_ms();
         }
         cached().0
+    }
+
+    fn is_uncompacted(&self, topic: &str) -> bool {
+        if let Some(known) = lock(&self.uncompacted).get(topic) {
+            return *known;
+        }
+        let mut is_uncompacted = false;
+        match self.admin.describe_configs_of(&[topic], REQUEST_TIMEOUT_MS) {
+            Ok(described) => {
+                for configs in described.into_iter().filter_map(|(_, configs)| configs.ok()) {
+                    let policy = configs.get("cleanup.policy").and_then(|it| it.value.as_deref());
+                    is_uncompacted = policy.is_some_and(|policy| !policy.contains("compact"));
+                }
+            }
+            Err(error) => {
+                tracing::debug!(%error, topic, "failed to fetch a topic's cleanup policy; assuming compaction");
+            }
+        }
+        *lock(&self.uncompacted)
+            .entry(topic.to_owned())
+            .or_insert(is_uncompacted)
     }
 
     fn allows_expired(&self, topic: &str, description: &str) -> bool {

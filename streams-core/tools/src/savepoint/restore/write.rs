@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use super::{RestorePlan, RestoreReport};
 use crate::codec::{CommitMetadata, MOVED, MetadataKey, Processed, RestoreMarks, UNFINISHED_RESTORE};
+use crate::dead_letters::keep_released_losses;
 use crate::savepoint::cluster::{ClusterTopic, Edge, Offsets, RestoreCluster, offset_in, partitions_of};
 use crate::savepoint::index::{Position, SavedTopic};
 use crate::savepoint::save::{Purpose, save};
@@ -297,6 +298,9 @@ impl RestorePlan<'_> {
             for (at, offset) in self.first_offsets(topic) {
                 let saved = metadata_of(topic.position(at.partition).map_or("", |position| &position.metadata));
                 let mut metadata = saved.clone().without_marks();
+                if let Some(position) = topic.position(at.partition) {
+                    keep_released_losses(&mut metadata, &self.index.application_id, position.offset);
+                }
                 // The task has yet to read its pending records again.
                 metadata
                     .entries

@@ -1,6 +1,7 @@
 //! The dead letters of releases before 0.2.0 name at most the step that lost their record.
 
-use streams_core::dead_letters::{COPY_HEADER, ROUTE_HEADER};
+use streams_core::codec::RestoreMarks;
+use streams_core::dead_letters::{COPY_HEADER, ROUTE_HEADER, keep_released_losses};
 
 use super::*;
 
@@ -19,7 +20,7 @@ fn redrive_released(service: &mut Service, has_operator: bool) {
     // The driver cannot be upgraded, so the planner gets the offsets of an upgrade, and the copy the driver's pass.
     let (offset, text) = broker_of(&service.driver).committed(&letter.place).unwrap();
     let mut metadata = CommitMetadata::decode(text).unwrap();
-    metadata.entries.insert(format!("pass:{RELEASED_PASS}").into(), 1);
+    metadata.entries.insert(format!("pass:{RELEASED_PASS}").into(), *offset);
     let input = CommittedInput {
         offset: *offset,
         metadata,
@@ -49,7 +50,7 @@ fn redrive_released(service: &mut Service, has_operator: bool) {
 }
 
 /// The id of the pass of `app` that an earlier release has started.
-const RELEASED_PASS: &str = "155941722770332";
+const RELEASED_PASS: &str = "-155941722770332";
 
 #[test]
 fn a_record_is_delivered_if_only_one_branch_can_have_lost_it() {
@@ -111,4 +112,101 @@ fn a_late_record_reaches_only_its_windows_late_stream() {
     redrive_released(&mut service, true);
     service.send(0, time(20, 0));
     assert_eq!([service.values("late"), service.values("sibling")], [[100], [100]]);
+}
+
+/// Returns the dead letters of the offsets 0 and 1, without routes.
+fn released_letters() -> Vec<FailedRecord> {
+    let mut service = Service::start(|_, s| Code::Broken.price(s).to("out"));
+    service.send(100, time(10, 0));
+    service.send(200, time(10, 1));
+    let mut letters = service.letters();
+    for letter in &mut letters {
+        letter.headers.remove(ROUTE_HEADER);
+    }
+    letters
+}
+
+/// Returns the metadata of a release before 0.2.0.
+fn released_metadata() -> CommitMetadata {
+    CommitMetadata {
+        partition_time_ms: Some(5),
+        ..CommitMetadata::default()
+    }
+}
+
+/// Returns the decision on a dead letter after an upgrade that has started from this metadata, and notes what is sent.
+fn decide(id: &str, mut metadata: CommitMetadata, sent: &mut RedriveNotes, letter: &FailedRecord) -> RedriveDecision {
+    metadata.entries.insert("pass:now".into(), 1);
+    let input = CommittedInput {
+        offset: 2,
+        metadata,
+        is_at_end: true,
+    };
+    let mut planner = RedrivePlanner {
+        application_id: id,
+        filter: &LetterFilter::default(),
+        committed: &[(letter.place.clone(), input)].into(),
+        topics: &["in".to_owned()].into(),
+        sent: sent.clone(),
+    };
+    let decision = planner.plan(letter).err().unwrap_or(SENT);
+    *sent = planner.sent;
+    decision
+}
+
+#[test]
+fn a_savepoint_from_before_the_upgrade_lacks_the_records_that_were_lost_before_it() {
+    let mut metadata = released_metadata();
+    keep_released_losses(&mut metadata, "app", 1);
+    let marks = RestoreMarks {
+        restored_ms: 20,
+        saved_ms: 10,
+        generation: 0,
+    };
+    marks.add_to(&mut metadata);
+    let mut sent = RedriveNotes::default();
+    let letters = released_letters();
+    let decisions = letters.iter().map(|it| decide("app", metadata.clone(), &mut sent, it));
+    let held_back = RedriveDecision::HeldBack(RedriveObstacle::NoRoute);
+    assert_eq!(Vec::from_iter(decisions), [SENT, held_back]);
+}
+
+#[test]
+fn a_dead_letter_in_a_shared_topic_is_sent_for_one_application() {
+    let (letter, mut sent) = (released_letters().remove(0), RedriveNotes::default());
+    let decisions = ["app", "other", "app"].map(|id| {
+        let mut metadata = released_metadata();
+        keep_released_losses(&mut metadata, id, 2);
+        decide(id, metadata, &mut sent, &letter)
+    });
+    let obstacle = RedriveObstacle::SentToOtherApplication;
+    let expected = [SENT, RedriveDecision::HeldBack(obstacle), RedriveDecision::Sent];
+    assert_eq!(decisions, expected);
+    assert!(obstacle.is_problem());
+}
+
+#[test]
+fn a_record_from_a_bad_records_stream_is_held_back_as_a_problem() {
+    let mut service = Service::start(|_, s| {
+        Code::Broken.price(s).to("out");
+        s.bad_records().to("dead");
+    });
+    service.send(100, time(10, 0));
+    assert_eq!(service.redrive(), [RedriveDecision::HeldBack(RedriveObstacle::NoRoute)]);
+    assert!(RedriveObstacle::NoRoute.is_problem());
+}
+
+#[test]
+fn a_record_below_a_moved_offset_is_sent_once_however_many_passes_have_lost_it() {
+    let build = |_: &StreamsBuilder, s: &Stream| Code::Broken.price(s).to("out");
+    let mut first = Service::start(build);
+    first.send(100, time(10, 0));
+    let letters = [first.letters().remove(0), first.replay(build).letters().remove(0)];
+    let mut moved = CommitMetadata::default();
+    moved.entries.insert("pass:from".into(), 1);
+    let mut sent = RedriveNotes::default();
+    // Another application has lost the record too.
+    sent.insert("7/0/other", &letters[0].place, 0);
+    let decisions = letters.map(|letter| decide("app", moved.clone(), &mut sent, &letter));
+    assert_eq!(decisions, [SENT, RedriveDecision::Sent]);
 }

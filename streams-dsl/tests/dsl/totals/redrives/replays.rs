@@ -1,6 +1,7 @@
 //! A replay reads both a record and its copy.
 
 use streams_core::dead_letters::COPY_HEADER;
+use streams_core::test_driver::pipe_to;
 
 use super::*;
 
@@ -112,6 +113,40 @@ fn a_table_gets_the_copy_of_a_row_that_compaction_has_removed() {
     assert_eq!((replay.values("out"), replay.values("sibling")), (vec![100], vec![]));
 }
 
+/// Stores the price 100, which a sibling loses, and then the price 5. The redrive follows both.
+fn repriced<R>(build: impl Fn(&Stream) -> R) -> Service {
+    let mut service = Service::start(|_, s| (build(s), Code::Broken.price(s).to("sibling")));
+    service.send(100, time(10, 0));
+    service.send(5, time(10, 1));
+    service.deploy(|_, s| (build(s), Code::Fixed.price(s).to("sibling")));
+    assert_eq!(service.redrive(), [SENT]);
+    assert_eq!(service.values("out"), [5, 100]);
+    service
+}
+
+#[test]
+fn a_table_that_has_had_the_original_skips_the_copy() {
+    // The table is in another task, which cannot recognize a copy.
+    let build = |s: &Stream| {
+        let rows = s.map(|key, units| (key.to_uppercase(), Some(*units)));
+        rows.to_table::<i64>("rows").to_stream().to("out");
+    };
+    assert_eq!(repriced(build).replay(|_, s| build(s)).values("out"), [5, 100]);
+}
+
+#[test]
+fn the_copy_of_a_compacted_row_does_not_replace_a_newer_one() {
+    let build = |s: &Stream| {
+        let rows = s.map_values(|_, units| Some(*units));
+        rows.to_table::<i64>("rows").to_stream().to("out");
+    };
+    let mut replay = Service::start(|_, _| ()).replay(|_, s| build(s));
+    for record in &repriced(build).driver.read_all("in")[1..] {
+        pipe_to(&mut replay.driver, &TopicPartition::new("in", 0), record).unwrap();
+    }
+    assert_eq!(replay.values("out"), [5]);
+}
+
 #[test]
 fn a_copy_with_a_malformed_header_is_kept_and_not_processed() {
     let mut service = Service::start(|_, s| s.to("out"));
@@ -142,5 +177,5 @@ fn a_copy_keeps_its_format() {
     // The checksum of the types depends on the compiler's names for them.
     let mut header: serde_json::Value = serde_json::from_slice(header).unwrap();
     header["route"]["resume"]["types"] = 0.into();
-    expect_test::expect![[r#"{"application":"app","number":0,"offset":0,"pass":163692094741173,"route":{"ends":[{"at":{"label":"topic out","nth":0,"of":1},"path":0,"via":1263058891}],"resume":{"after":{"label":"parts","nth":0,"of":1},"rows":[{"key":"YWNtZQ==","timestamp_ms":1800093600000,"value":"AAAAAAAAAGQ="}],"types":0},"shape":3679379721}} 163692094741173/0"#]].assert_eq(&format!("{header} {}", copy.scope));
+    expect_test::expect![[r#"{"application":"app","number":0,"offset":0,"pass":163692094741173,"route":{"ends":[{"at":{"label":"topic out","nth":0,"of":1},"path":0,"via":1263058891}],"resume":{"after":{"label":"parts","nth":0,"of":1},"rows":[{"key":"YWNtZQ==","timestamp_ms":1800093600000,"value":"AAAAAAAAAGQ="}],"types":0},"shape":3679379721}} 163692094741173/0/app"#]].assert_eq(&format!("{header} {}", copy.scope));
 }

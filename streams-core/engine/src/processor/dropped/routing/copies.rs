@@ -1,9 +1,10 @@
 //! Decides whether a redriven copy is processed, and starts it on its route.
 //!
 //! A replay reads the original too, so it skips the copy. There are two exceptions. If it has lost the original again, the copy
-//! makes up for that. And tables receive the copy, because compaction may have removed the original.
+//! makes up for that. And tables receive the copy if the task may not have read the original.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::super::loss::{Loss, lose};
@@ -35,6 +36,8 @@ pub(super) struct Input {
     is_repartition: bool,
     /// `None` once the task has caught up.
     memory: Option<Memory>,
+    /// The offsets that the task had processed without a gap when it reached the last copy.
+    gapless: Range<i64>,
 }
 
 /// The losses since the task's start, by offset.
@@ -106,6 +109,7 @@ impl TaskContext {
             passes,
             is_repartition,
             memory,
+            gapless: 0..0,
         };
         self.drops.routing.inputs.insert(Arc::clone(topic), input);
     }
@@ -157,12 +161,32 @@ impl TaskContext {
         }
         let paths = self.paths_of(topic);
         let route = paths.and_then(|paths| paths.route_to_tables(&self.drops.routing.graph));
-        route.map(Box::new).map_or(Admission::Skip, Admission::Deliver)
+        match route {
+            Some(route) if !self.has_read(topic, ticket.offset) => Admission::Deliver(Box::new(route)),
+            _ => Admission::Skip,
+        }
     }
 
-    /// Returns whether a [copy](is_copy) is skipped without being read.
+    /// Returns whether the record at an earlier offset has certainly been processed.
+    fn has_read(&self, topic: &str, offset: i64) -> bool {
+        let Some(input) = self.drops.routing.inputs.get(topic) else {
+            return false;
+        };
+        input.gapless.contains(&offset)
+            || (!input.passes.starts_after(offset) && operator::topics(self).is_uncompacted(topic))
+    }
+
+    /// Returns whether a [copy](is_copy) is skipped without being read. The task has processed all offsets in `gapless`.
     #[cold]
-    pub(crate) fn skips_copy(&mut self, topic: &str, batch: &PartitionBatch, index: usize) -> bool {
+    pub(crate) fn skips_copy(
+        &mut self,
+        topic: &str,
+        (batch, index): (&PartitionBatch, usize),
+        gapless: Range<i64>,
+    ) -> bool {
+        if let Some(input) = self.drops.routing.inputs.get_mut(topic) {
+            input.gapless = gapless;
+        }
         matches!(self.admit(topic, batch, index), Admission::Skip)
     }
 

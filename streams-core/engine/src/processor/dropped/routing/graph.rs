@@ -265,6 +265,7 @@ impl Paths {
         (!ends.is_empty()).then(|| Route {
             ends,
             shape: graph.shape,
+            replaces_original: true,
             ..Route::default()
         })
     }
