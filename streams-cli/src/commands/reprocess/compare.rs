@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use streams_core::inspect::ResultKind;
 use streams_core::kafka::inspect::Inspector;
-use streams_dsl::{BoxError, ReprocessPreview, ReprocessWarning, RunUntil, TopicPartition};
+use streams_dsl::{BoxError, ReprocessPreview, ReprocessWarning, RunUntil};
 
 use super::differences::{Counts, Difference, Selection};
+use super::doubts::{Doubt, Doubts};
 use super::outputs::{Output, Reader, Timestamps, offsets_of};
 use super::temporary::Temporary;
-use super::{Args, Layout, refuse_lost_history, wait_for};
+use super::{Args, Layout, live, refuse_lost_history, wait_for};
 use crate::application::{Application, Target};
 use crate::commands::savepoint::progress_bars;
 use crate::decode::{Columns, text_of};
@@ -24,9 +26,13 @@ const DEFAULT_ROWS: usize = 100;
 struct Findings {
     /// The first differences, each with its topic.
     listed: Vec<(String, Difference)>,
+    /// The same for those that are not verified.
+    unverified: Vec<(String, Difference)>,
+    /// The number of unverified differences for each reason.
+    doubts: BTreeMap<Doubt, u64>,
     counts: Vec<(String, Counts)>,
     warnings: Vec<String>,
-    /// Whether a result may be wrong without being listed, or be listed without being wrong.
+    /// Whether a result may be wrong without being listed.
     is_incomplete: bool,
 }
 
@@ -47,7 +53,11 @@ pub(super) fn run(
     })?;
     found.is_incomplete |= removed.is_err();
     found.warnings.extend(removed.err());
-    Ok(found.report(args, console))
+    let mut report = found.report(args);
+    if args.format == Layout::Jsonl {
+        console.err(std::mem::take(&mut report.text));
+    }
+    Ok(report)
 }
 
 fn compare(
@@ -87,7 +97,7 @@ fn compare(
     let planned = run.preview()?;
     refuse_lost_history(args, application.topology(), &planned)?;
     let mut found = Findings::default();
-    found.add_warnings(args, &planned);
+    let has_other_input = found.add_warnings(args, &planned);
     let offsets: i64 = planned.inputs.values().map(|part| part.end - part.begin).sum();
     console.err(format_args!(
         "Recomputing {offsets} offsets as the temporary application {}.",
@@ -106,7 +116,6 @@ fn compare(
             .warnings
             .push(format!("The run dropped records as {reason}: {records}."));
     }
-    found.warnings.extend(unprocessed(inspector, &done.ends));
 
     let reader = Reader {
         application,
@@ -115,46 +124,50 @@ fn compare(
         temporary,
         before: &before,
     };
+    let mut ends = done.ends;
+    ends.retain(|partition, _| planned.inputs.contains_key(partition));
+    let has_caught_up = live::catches_up(&reader, &ends).unwrap_or_else(|error| {
+        found
+            .warnings
+            .push(format!("The live application's progress is unknown: {error}."));
+        false
+    });
+    temporary.check_signals()?;
+    let doubts = Doubts {
+        has_other_input,
+        is_lagging: !has_caught_up,
+        dropped_ms: live::dropped_ms(&reader)?,
+        ..Doubts::default()
+    };
     for output in &outputs {
         let selection = Selection {
             kind: output.results.kind,
             times: args.from.or(saved_ms).unwrap_or(i64::MIN)..args.until.unwrap_or(i64::MAX),
             saved_ms,
+            doubts,
         };
-        found.add_output(args, &reader, output, &selection, console)?;
+        found.add_output(args, &reader, output, selection, console)?;
     }
     Ok(found)
 }
 
-/// Describes the recomputed input that the live application has not processed.
-fn unprocessed(inspector: &Inspector, ends: &BTreeMap<TopicPartition, i64>) -> Option<String> {
-    let partitions = match inspector.lag() {
-        Ok(lag) => lag.partitions,
-        Err(error) => return Some(format!("The live application's progress is unknown: {error}.")),
-    };
-    let mut left = 0;
-    for partition in partitions {
-        if let Some(end) = ends.get(&TopicPartition::new(&*partition.topic, partition.partition)) {
-            left += (end - partition.committed.unwrap_or(partition.ends.start)).max(0);
-        }
-    }
-    (left > 0).then(|| {
-        format!("The live application has yet to process {left} of the offsets, so it can lack their results.")
-    })
-}
-
 impl Findings {
-    fn add_warnings(&mut self, args: &Args, planned: &ReprocessPreview) {
+    /// Returns whether the run reads other input than the live application did.
+    fn add_warnings(&mut self, args: &Args, planned: &ReprocessPreview) -> bool {
+        let mut has_other_input = false;
         for warning in &planned.warnings {
             let is_lost = matches!(
                 warning,
                 ReprocessWarning::InputGone { .. } | ReprocessWarning::InputReplaced { .. }
             );
-            self.is_incomplete |= is_lost && !args.accept_missing_history;
+            has_other_input |= is_lost && !args.accept_missing_history;
+            has_other_input |= matches!(warning, ReprocessWarning::InputRedriven { .. });
             if *warning != ReprocessWarning::OneProcess {
                 self.warnings.push(format!("Warning: {warning}."));
             }
         }
+        self.is_incomplete |= has_other_input;
+        has_other_input
     }
 
     fn add_output(
@@ -162,7 +175,7 @@ impl Findings {
         args: &Args,
         reader: &Reader<'_>,
         output: &Output,
-        selection: &Selection,
+        mut selection: Selection,
         console: &mut Console,
     ) -> Result<(), BoxError> {
         let topic = &output.topic;
@@ -189,37 +202,51 @@ impl Findings {
         }
         let spool = output.read(
             reader,
-            selection,
+            &selection,
             timestamps,
             console.progress(&format!("comparing {topic}")),
         )?;
+        // This follows the reading, during which retention can have removed more.
+        let is_updated = selection.kind == ResultKind::Updates;
+        let has_key_per_result = has_windows || (is_updated && output.results.windows.is_none());
+        selection.doubts.is_replaceable = is_updated || output.revisions.is_some();
+        selection.doubts.removed_ms = live::removed_ms(reader, topic, has_key_per_result)?;
+        if let Some(revisions) = &output.revisions {
+            selection.doubts.revisions_removed_ms = live::removed_ms(reader, revisions, has_key_per_result)?;
+        }
         let mut counts = Counts::default();
         for slots in spool.parts() {
             reader.temporary.check_signals()?;
-            for difference in slots?.compare(selection, &mut counts) {
-                if args.format == Layout::Jsonl {
-                    console.out(json_of(topic, &difference));
-                } else if self.listed.len() < args.limit.unwrap_or(DEFAULT_ROWS) {
-                    self.listed.push((topic.clone(), difference));
+            for difference in slots?.compare(&selection, &mut counts) {
+                if let Some(line) = self.add_difference(args, topic, difference) {
+                    console.out(line);
                 }
             }
-        }
-        let is_cut = reader
-            .before
-            .get(topic)
-            .is_some_and(|all| all.values().any(|offsets| offsets.start > 0));
-        if counts.only_recomputed > 0 && (is_cut || setting("cleanup.policy").contains("compact")) {
-            self.warnings.push(format!(
-                "Retention or compaction may have removed records of {topic}, so a result that only the run has can have been written."
-            ));
         }
         self.counts.push((output.name(), counts));
         Ok(())
     }
 
-    fn report(mut self, args: &Args, console: &mut Console) -> Report {
+    /// Returns the JSON line to print. Scripts book those, so an unverified difference has none.
+    fn add_difference(&mut self, args: &Args, topic: &str, difference: Difference) -> Option<Value> {
+        let list = match difference.doubt {
+            Some(doubt) => {
+                self.is_incomplete = true;
+                *self.doubts.entry(doubt).or_default() += 1;
+                &mut self.unverified
+            }
+            None if args.format == Layout::Jsonl => return Some(json_of(topic, &difference)),
+            None => &mut self.listed,
+        };
+        if list.len() < args.limit.unwrap_or(DEFAULT_ROWS) {
+            list.push((topic.to_owned(), difference));
+        }
+        None
+    }
+
+    fn report(mut self, args: &Args) -> Report {
         let different: u64 = self.counts.iter().map(|(_, counts)| counts.different()).sum();
-        if different == 0 && self.counts.iter().all(|(_, counts)| counts.equal == 0) {
+        if different == 0 && self.doubts.is_empty() && self.counts.iter().all(|(_, counts)| counts.equal == 0) {
             self.is_incomplete = true;
             let remedy = "Check --from and --until. A window has no final result until later input has closed it";
             self.warnings.push(format!("No results were compared. {remedy}."));
@@ -237,33 +264,43 @@ impl Findings {
                 changed,
                 only_live,
                 only_recomputed,
-                unsettled,
+                unverified,
             } = counts;
             lines.push(format!(
                 "{name}: {equal} equal, {changed} changed, {only_live} only live, {only_recomputed} only recomputed"
             ));
-            if *unsettled > 0 {
-                lines.push(format!(
-                    "  {unsettled} not compared, because the application changed them during the run"
-                ));
+            if *unverified > 0 {
+                lines.push(format!("  {unverified} unverified"));
             }
+        }
+        for (doubt, count) in &self.doubts {
+            self.warnings.push(format!(
+                "Incomplete: {count} unverified, because {}.",
+                doubt.explanation()
+            ));
         }
         lines.extend(self.warnings.iter().cloned());
         let mut text = crate::table::lines(&lines);
-        if args.format == Layout::Jsonl {
-            console.err(std::mem::take(&mut text));
-        } else if !self.listed.is_empty() {
-            let rows = Vec::from_iter(self.listed.iter().map(|(topic, difference)| row_of(topic, difference)));
-            text = format!(
-                "{}\n{text}",
-                table(["TOPIC", "KEY", "WINDOW OR TIME", "LIVE", "RECOMPUTED"], &rows)
+        if !self.listed.is_empty() {
+            text = format!("{}\n{text}", table_of(&self.listed));
+        }
+        if !self.unverified.is_empty() {
+            text += &format!(
+                "\nThe first unverified results, which are not corrections:\n{}",
+                table_of(&self.unverified)
             );
         }
         let differences = Vec::from_iter(self.listed.iter().map(|(topic, difference)| json_of(topic, difference)));
+        let unverified = Vec::from_iter(
+            self.unverified
+                .iter()
+                .map(|(topic, difference)| json_of(topic, difference)),
+        );
         Report {
             text,
             json: json!({
                 "differences": differences,
+                "unverified": unverified,
                 "more": unlisted > 0,
                 "outputs": BTreeMap::from_iter(self.counts),
                 "warnings": self.warnings,
@@ -278,12 +315,18 @@ fn parsed(json: &str) -> Value {
     serde_json::from_str(json).unwrap_or_else(|_| json.into())
 }
 
+fn table_of(differences: &[(String, Difference)]) -> String {
+    let rows = Vec::from_iter(differences.iter().map(|(topic, difference)| row_of(topic, difference)));
+    table(["TOPIC", "KEY", "WINDOW OR TIME", "LIVE", "RECOMPUTED"], &rows)
+}
+
 fn row_of(topic: &str, difference: &Difference) -> [String; 5] {
     let Difference {
         slot,
         time_ms,
         live,
         recomputed,
+        ..
     } = difference;
     let cell = |json: &Option<String>| {
         json.as_deref()
@@ -305,6 +348,7 @@ fn json_of(topic: &str, difference: &Difference) -> Value {
         time_ms,
         live,
         recomputed,
+        doubt,
     } = difference;
     json!({
         "topic": topic,
@@ -312,6 +356,7 @@ fn json_of(topic: &str, difference: &Difference) -> Value {
         "window": slot.window.map(|window| json!({ "start": moment(window.start_ms), "end": window.end_ms.map(moment) })),
         "timestamp": moment(*time_ms),
         "difference": match (live, recomputed) {
+            _ if doubt.is_some() => "unverified",
             (Some(_), Some(_)) => "changed",
             (Some(_), None) => "only_live",
             (None, _) => "only_recomputed",
@@ -320,3 +365,6 @@ fn json_of(topic: &str, difference: &Difference) -> Value {
         "recomputed": recomputed.as_deref().map(parsed),
     })
 }
+
+#[cfg(test)]
+mod tests;

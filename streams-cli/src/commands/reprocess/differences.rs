@@ -6,6 +6,8 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 use streams_core::inspect::ResultKind;
 
+use super::doubts::{Doubt, Doubts, Evidence};
+
 /// What identifies a result.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) struct Slot {
@@ -49,6 +51,8 @@ pub(super) struct Difference {
     pub(super) time_ms: i64,
     pub(super) live: Option<String>,
     pub(super) recomputed: Option<String>,
+    /// Why it is not a correction.
+    pub(super) doubt: Option<Doubt>,
 }
 
 /// The numbers of results.
@@ -58,8 +62,8 @@ pub(super) struct Counts {
     pub(super) changed: u64,
     pub(super) only_live: u64,
     pub(super) only_recomputed: u64,
-    /// They differ, but the application changed them during the comparison.
-    pub(super) unsettled: u64,
+    /// They differ, but the live result need not be wrong.
+    pub(super) unverified: u64,
 }
 
 impl Counts {
@@ -76,6 +80,7 @@ pub(super) struct Selection {
     pub(super) times: Range<i64>,
     /// The time of the savepoint from which the run starts.
     pub(super) saved_ms: Option<i64>,
+    pub(super) doubts: Doubts,
 }
 
 impl Selection {
@@ -204,171 +209,54 @@ fn compare_slot(
     if selection.kind == ResultKind::Updates && sides.recomputed.is_empty() && sides.live.iter().all(is_saved) {
         return;
     }
-    counts.equal += sides.remove_equal();
+    // A total that is too low passes the right value when later input is added.
+    let is_later = |live: &Outcome| live.is_new && sides.recomputed.iter().all(|it| it.time_ms < live.time_ms);
+    if selection.kind == ResultKind::Events || !sides.live.iter().any(is_later) {
+        counts.equal += sides.remove_equal();
+    }
+    let (first_ms, last_ms) = match slot.window {
+        Some(Span { start_ms, end_ms }) => {
+            let last_ms = end_ms.map_or(i64::MAX, |end_ms| start_ms.max(end_ms.saturating_sub(1)));
+            (
+                start_ms,
+                last_ms.max(sides.times.map_or(last_ms, |(_, latest_ms)| latest_ms)),
+            )
+        }
+        // A lost record can be later than the last update, and timestamps of 0 stand for unknown ones.
+        None => match sides.times {
+            Some((first_ms, _)) if slot.time_ms.is_none() || first_ms == 0 => (first_ms, i64::MAX),
+            times => times.unwrap_or((i64::MIN, i64::MAX)),
+        },
+    };
+    let doubt = selection.doubts.about(Evidence {
+        first_ms,
+        last_ms,
+        lacks_live: sides.live.len() < sides.recomputed.len(),
+        is_new: sides.live.iter().any(|live| live.is_new),
+    });
     let (mut lives, mut recomputeds) = (sides.live.into_iter(), sides.recomputed.into_iter());
     loop {
         let (live, recomputed) = (lives.next(), recomputeds.next());
         let Some(time_ms) = recomputed.as_ref().or(live.as_ref()).map(|outcome| outcome.time_ms) else {
             return;
         };
-        let is_new = live.as_ref().is_some_and(|live| live.is_new);
         let (live, recomputed) = (live.and_then(|it| it.value), recomputed.and_then(|it| it.value));
         *match (&live, &recomputed) {
             (None, None) => continue,
-            _ if is_new => &mut counts.unsettled,
+            _ if doubt.is_some() => &mut counts.unverified,
             (Some(_), Some(_)) => &mut counts.changed,
             (Some(_), None) => &mut counts.only_live,
             (None, Some(_)) => &mut counts.only_recomputed,
         } += 1;
-        if !is_new {
-            found.push(Difference {
-                slot: slot.clone(),
-                time_ms,
-                live,
-                recomputed,
-            });
-        }
+        found.push(Difference {
+            slot: slot.clone(),
+            time_ms,
+            live,
+            recomputed,
+            doubt,
+        });
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::Origin::{Live, LiveAndNew, Recomputed};
-    use super::*;
-
-    /// Compares records of one key between the times 10 and 20. Each has a time and a value, which is empty for a delete.
-    fn compare(kind: ResultKind, window: Option<Span>, records: &[(Origin, i64, &str)]) -> (Vec<String>, Counts) {
-        let selection = Selection {
-            kind,
-            times: 10..20,
-            saved_ms: None,
-        };
-        let (mut slots, mut counts) = (Slots::default(), Counts::default());
-        let slot = Slot {
-            window,
-            key: "ann".to_owned(),
-            time_ms: None,
-        };
-        for (origin, time_ms, value) in records.iter().copied().filter(|_| selection.may_include(&slot)) {
-            let value = (!value.is_empty()).then(|| value.to_owned());
-            let is_update = kind == ResultKind::Updates;
-            slots.add(Entry {
-                slot: slot.clone(),
-                origin,
-                time_ms,
-                value,
-                is_update,
-            });
-        }
-        let text = |it: Difference| format!("{}>{}", it.live.unwrap_or_default(), it.recomputed.unwrap_or_default());
-        let differences = slots.compare(&selection, &mut counts).into_iter().map(text).collect();
-        (differences, counts)
-    }
-
-    fn window(start_ms: i64, end_ms: i64) -> Option<Span> {
-        Some(Span {
-            start_ms,
-            end_ms: Some(end_ms),
-        })
-    }
-
-    #[test]
-    fn only_the_last_update_counts_and_a_delete_leaves_no_result() {
-        let updates = |records| compare(ResultKind::Updates, None, records);
-        let same = updates(&[(Live, 1, "1"), (Live, 11, "2"), (Live, 25, "3"), (Recomputed, 25, "3")]);
-        assert_eq!(
-            same,
-            (
-                Vec::new(),
-                Counts {
-                    equal: 1,
-                    ..Counts::default()
-                }
-            )
-        );
-        assert_eq!(
-            updates(&[(Live, 11, "2"), (Live, 12, "3"), (Recomputed, 12, "2")]).0,
-            ["3>2"]
-        );
-        assert_eq!(
-            updates(&[(Live, 11, "2"), (Live, 12, "")]),
-            (Vec::new(), Counts::default())
-        );
-        assert_eq!(
-            updates(&[(Live, 11, "2"), (Recomputed, 11, "2"), (Recomputed, 12, "")]).0,
-            ["2>"]
-        );
-    }
-
-    #[test]
-    fn every_final_result_counts_so_a_duplicate_is_a_difference() {
-        let finals = |records| compare(ResultKind::Events, window(10, 20), records).0;
-        assert_eq!(
-            finals(&[(Live, 11, "7"), (Live, 11, "7"), (Recomputed, 12, "7")]),
-            ["7>"]
-        );
-        assert_eq!(
-            finals(&[
-                (Live, 11, "a"),
-                (Live, 11, "b"),
-                (Recomputed, 11, "c"),
-                (Recomputed, 11, "a")
-            ]),
-            ["b>c"]
-        );
-        assert_eq!(finals(&[(Recomputed, 11, "7")]), [">7"]);
-    }
-
-    #[test]
-    fn a_window_is_compared_if_it_overlaps_the_range() {
-        let found = |start_ms, end_ms| {
-            let records = [(Live, start_ms, "1"), (Recomputed, start_ms, "2")];
-            compare(ResultKind::Events, window(start_ms, end_ms), &records).0.len()
-        };
-        assert_eq!(
-            [found(0, 10), found(0, 11), found(10, 10), found(19, 30), found(20, 30)],
-            [0, 1, 1, 1, 0]
-        );
-    }
-
-    #[test]
-    fn results_of_unknown_windows_do_not_cancel_each_other() {
-        let finals = |records| compare(ResultKind::Events, None, records).0;
-        assert_eq!(
-            finals(&[(Live, 5, "7"), (Live, 15, "9"), (Recomputed, 15, "7")]),
-            ["9>7"]
-        );
-        assert_eq!(finals(&[(Live, 9, "7"), (Recomputed, 15, "8")]), ["7>8"]);
-    }
-
-    #[test]
-    fn a_result_that_the_application_changes_during_the_comparison_is_not_a_difference() {
-        let updates = |last| {
-            compare(
-                ResultKind::Updates,
-                None,
-                &[(LiveAndNew, 12, last), (Recomputed, 11, "2")],
-            )
-        };
-        assert_eq!(
-            updates("3"),
-            (
-                Vec::new(),
-                Counts {
-                    unsettled: 1,
-                    ..Counts::default()
-                }
-            )
-        );
-        assert_eq!(
-            updates("2"),
-            (
-                Vec::new(),
-                Counts {
-                    equal: 1,
-                    ..Counts::default()
-                }
-            )
-        );
-    }
-}
+mod tests;

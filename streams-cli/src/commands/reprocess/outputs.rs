@@ -22,7 +22,7 @@ const OFFSETS_PER_SCAN: i64 = 100_000;
 pub(super) struct Output {
     pub(super) topic: String,
     /// The topic whose records are the revisions of these results.
-    revisions: Option<String>,
+    pub(super) revisions: Option<String>,
     pub(super) results: Results,
 }
 

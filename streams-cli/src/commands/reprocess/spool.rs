@@ -54,6 +54,7 @@ mod tests {
     use streams_core::inspect::ResultKind;
 
     use super::super::differences::{Counts, Origin, Selection, Slot};
+    use super::super::doubts::Doubts;
     use super::*;
 
     #[test]
@@ -88,6 +89,7 @@ mod tests {
             kind: ResultKind::Updates,
             times: 0..1,
             saved_ms: None,
+            doubts: Doubts::default(),
         };
         let mut counts = Counts::default();
         let parts = Vec::from_iter(spool.parts().map(|part| part.unwrap().compare(&selection, &mut counts)));

@@ -185,8 +185,14 @@ fn revised_results_and_last_updates_equal_those_of_a_replay_in_which_nothing_is_
     let behind = service
         .shell(Release::Hourly, "billing streams reprocess --compare", 1)
         .out;
-    assert_has(&behind, "invoices acme 2026-11-05T14:00:00Z - 1");
-    assert_has(&behind, "has yet to process 1 of the offsets");
+    assert_has(
+        &behind,
+        "invoices with corrections: 2 equal, 0 changed, 0 only live, 0 only recomputed\n1 unverified",
+    );
+    assert_has(
+        &behind,
+        "2 unverified, because the live application has not processed all of the input",
+    );
 }
 
 #[test]
