@@ -56,6 +56,8 @@ pub struct ChangelogRestore {
     /// The maximum age of state that can resume from this changelog
     /// ([`ChangelogFacts::oldest_state_ms`](streams_state::ChangelogFacts::oldest_state_ms)).
     pub oldest_state_ms: Option<i64>,
+    /// For a standby: how far the clock of the store's operator can be behind its newest row, because it waits for steps upstream.
+    pub hold_ms: i64,
 }
 
 /// The restore of one task. The state moves to the restorer and is returned with the result.

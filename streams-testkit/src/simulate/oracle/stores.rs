@@ -189,6 +189,7 @@ pub(super) fn replayed(
         },
         meanwhile_ms: 0,
         oldest_state_ms: None,
+        hold_ms: 0,
     };
     replay_all(&mut fresh, &changelog, |from| {
         let (records, next) = log.read_committed(from, 1_000);

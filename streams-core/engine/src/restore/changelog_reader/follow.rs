@@ -346,7 +346,8 @@ impl Running {
             if part.following.settled && now_ms - part.following.expired_ms >= EXPIRE_EVERY_MS {
                 part.following.expired_ms = now_ms;
                 let metadata = mid_replay(changelog, part.position);
-                let expired = state.expire_copied(changelog.store, KEPT_LONGER_MS, metadata);
+                let more_ms = KEPT_LONGER_MS.saturating_add(changelog.hold_ms);
+                let expired = state.expire_copied(changelog.store, more_ms, metadata);
                 expired.map_err(|error| failed(state, error))?;
             }
             let at_limit = part.position == limit && part.following.is_fetched(now_ms);

@@ -30,6 +30,7 @@ pub(super) fn job(partition: i32, to: i64) -> RestoreJob {
         },
         meanwhile_ms: 0,
         oldest_state_ms: None,
+        hold_ms: 0,
     };
     RestoreJob {
         task,

@@ -11,7 +11,7 @@ use crate::restore::BufferedRows;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{ChangelogRestore, Effect, Outcome, RestoreJob};
 use crate::runtime::step::Step;
-use crate::topology::{ChangelogPlan, find_store};
+use crate::topology::{ChangelogPlan, find_store, nodes_of};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -193,6 +193,18 @@ impl StreamThreadCore {
             metadata,
             meanwhile_ms: now_ms,
             oldest_state_ms: facts.oldest_state_ms(),
+            hold_ms: self.hold_of_store_ms(store),
         })
+    }
+
+    fn hold_of_store_ms(&self, store: &str) -> i64 {
+        let Some(order) = &self.order else { return 0 };
+        let mut hold_ms = 0;
+        for node in nodes_of(&self.topology) {
+            if node.stores.iter().any(|used| **used == *store) {
+                hold_ms = hold_ms.max(order.declared_hold_ms(&node.name));
+            }
+        }
+        hold_ms
     }
 }

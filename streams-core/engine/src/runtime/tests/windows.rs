@@ -8,7 +8,7 @@ use streams_state::{Direction, MemoryDisk, StoreSpec};
 
 use super::World;
 use super::nodes::{base, sink};
-use crate::config::ProcessingGuarantee;
+use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::error::ProcessResult;
 use crate::processor::{AnyNode, Children, Downstream, NodeBuilder, OperatorTime, TaskContext, operator};
 use crate::serde::DefaultSerde;
@@ -131,15 +131,15 @@ fn rule_2_7_rows_expire_only_after_offset_commit() {
     }
 }
 
-/// Only the active task's operator knows which windows have expired, and it does not write that to the changelog.
-#[test]
-fn a_standby_does_not_keep_windows_for_ever() {
-    const DAY_MS: i64 = 86_400_000;
+const DAY_MS: i64 = 86_400_000;
+
+/// Returns the starts of the windows that a standby of this topology keeps, of four a day for 7.5 days.
+fn kept_by_standby(topology: Topology) -> Vec<i64> {
     let mut active = World::new(by_minute(), 0);
     active.feed((0..30).map(|at| ("b", at * DAY_MS / 4)));
     active.start();
     active.run_to_end();
-    let mut warm = World::new(by_minute(), 0);
+    let mut warm = World::new(topology, 0);
     std::mem::swap(&mut active.broker, &mut warm.broker);
     (warm.tasks, warm.standbys) = (Vec::new(), active.tasks.clone());
     warm.start();
@@ -155,7 +155,23 @@ fn a_standby_does_not_keep_windows_for_ever() {
             .unwrap();
         std::iter::from_fn(|| rows.next_row().unwrap().map(|(row, _)| row.start_ms)).collect::<Vec<_>>()
     });
-    let starts: Vec<i64> = rows.flatten().collect();
+    rows.flatten().collect()
+}
+
+/// A window after a step that emits late, such as `revisions`, is open for that much longer.
+#[test]
+fn a_standby_keeps_the_windows_that_wait_for_a_step_upstream() {
+    let mut topology = by_minute();
+    topology.declare_delay("source", 4 * DAY_MS);
+    let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
+    let first_ms = kept_by_standby(topology.with_time_settings(&config)).into_iter().min();
+    assert_eq!(first_ms, Some(29 * DAY_MS / 4 - 5 * DAY_MS));
+}
+
+/// Only the active task's operator knows which windows have expired, and it does not write that to the changelog.
+#[test]
+fn a_standby_does_not_keep_windows_for_ever() {
+    let starts = kept_by_standby(by_minute());
     assert!((2..7).contains(&starts.len()), "{starts:?}");
     assert!(
         starts
