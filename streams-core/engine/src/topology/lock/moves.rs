@@ -48,6 +48,17 @@ pub(super) fn pair_stores<'a>(new: &'a TopologyLock, old: &'a TopologyLock) -> P
             pairs.renamed.push((was, is));
         }
     }
+    // Revised rows continue those of their aggregation, so they are new if it is.
+    let renamed = std::mem::take(&mut pairs.renamed);
+    for (was, is) in renamed.iter().copied() {
+        match was.strip_suffix("-revisions").zip(is.strip_suffix("-revisions")) {
+            Some(revised) if new_stores.contains_key(revised.1) && !renamed.contains(&revised) => {
+                pairs.removed.push(was);
+                pairs.added.push(is);
+            }
+            _ => pairs.renamed.push((was, is)),
+        }
+    }
     pairs
 }
 

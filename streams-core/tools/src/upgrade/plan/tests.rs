@@ -222,8 +222,8 @@ fn group_acceptance_does_not_imply_compatible_state() {
 
 #[test]
 fn every_clock_of_a_renamed_store_gets_its_new_name() {
-    let offsets = |store: &str| {
-        let keys = "S ~S ~S-0 closed~S-12 held~S delay~S ~late/S ~dedupe/S ~counts-x ~problem/0_0/counts @time log:";
+    let clocks = "S ~S ~S-0 closed~S-12 held~S delay~S ~late/S ~dedupe/S ~counts-x ~problem/0_0/counts @time log:";
+    let offsets = |keys: &str, store: &str| {
         let mut metadata = crate::codec::CommitMetadata::default();
         for (value, key) in (0..).zip(keys.replace('S', store).split(' ')) {
             metadata.raise(key, value);
@@ -242,8 +242,10 @@ fn every_clock_of_a_renamed_store_gets_its_new_name() {
         old: None,
         new: None,
     };
+    // The new table must look for rows without a timer.
+    let before = offsets(&format!("{clocks} ttl~S"), "counts");
     assert_eq!(
-        renamed.offsets_for_new_version(versions, |_| false, &offsets("counts")),
-        offsets("totals")
+        renamed.offsets_for_new_version(versions, |_| false, &before),
+        offsets(clocks, "totals")
     );
 }

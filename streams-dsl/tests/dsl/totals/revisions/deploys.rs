@@ -36,6 +36,18 @@ fn adding_or_changing_the_call_is_compatible() {
 }
 
 #[test]
+fn a_new_aggregation_does_not_inherit_the_revisions_of_the_old_one() {
+    let lock = |aggregate: fn(&Stream) -> Sums| {
+        let topology = built(|b| send(&aggregate(&b.stream("in")), HOUR));
+        TopologyLock::of(&topology).unwrap()
+    };
+    let old = lock(|usage| hours(usage, 0).count("calls"));
+    let new = lock(|usage| hours(usage, 0).count_distinct(|_, units| *units, "sizes"));
+    let changes = new.compare(&old);
+    assert_eq!(changes.verdict(), Some(LockVerdict::Compatible), "{changes}");
+}
+
+#[test]
 fn only_windows_that_are_open_when_the_call_is_added_are_revised() {
     for config in [defaults(), arrival()] {
         let mut driver = start(&config, version(None));
