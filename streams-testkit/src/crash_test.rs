@@ -111,7 +111,7 @@ impl CrashTest {
 
     /// Runs the test in the [simulator](crate::simulate), once for each seed. It needs no broker or C++.
     ///
-    /// Each run has a crash and a lost disk in the middle of the input, and other faults that depend on its seed. The changelogs
+    /// Each run plans a crash and a lost disk in the middle of the input, and other faults that depend on its seed. The changelogs
     /// are compared too. If `STREAMS_TEST_SEED` is set, only that seed runs. The application's hooks and companions do not run.
     ///
     /// # Errors
@@ -121,6 +121,16 @@ impl CrashTest {
         let rehearsal = Rehearsal::of(&subject)?;
         rehearsal.check_windows()?;
         subject.check_output(&rehearsal.counts)?;
+        // All runs share the topology's closures. Once such state is filled, they could agree on a wrong output.
+        let repeated = Rehearsal::of(&subject)?;
+        if repeated.counts != rehearsal.counts {
+            return Err(CrashTestError::new(format!(
+                "two undisturbed runs differ: the first has {}, and the second {}. A closure or a static variable probably keeps \
+                 state, which a crash loses; keep it in a store",
+                subject.summary(&rehearsal.counts),
+                subject.summary(&repeated.counts)
+            )));
+        }
         if std::env::var_os(SEED_VARIABLE).is_some() {
             let seed = Seeded::from_env()?.seed();
             seeds = seed..seed.saturating_add(1);

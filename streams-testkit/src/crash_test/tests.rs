@@ -195,6 +195,18 @@ fn every_seed_finds_state_outside_the_stores_and_names_the_output() {
 }
 
 #[test]
+fn state_in_a_closure_is_found() {
+    let seen = std::sync::Mutex::new(std::collections::BTreeSet::new());
+    let first_only = app(|_, usage| {
+        usage
+            .filter(move |_, time_ms| seen.lock().unwrap().insert(*time_ms))
+            .to("first")
+    });
+    let error = failure(first_only, &usage(40, 1_000));
+    assert!(error.contains("two undisturbed runs differ"), "{error}");
+}
+
+#[test]
 fn an_output_that_the_application_reads_again_is_compared() {
     let app = app(|builder, usage| {
         usage.process(Numbering::default).to("numbers");
