@@ -39,7 +39,7 @@ impl World<'_> {
             commit_pipelined: self.profile.pipelined,
             buffered_records_per_partition: self.profile.buffered_records,
             transaction_timeout_ms: TRANSACTION_TIMEOUT_MS,
-            purge_interval_ms: 3_000,
+            purge_interval_ms: super::markers::PURGE_INTERVAL_MS,
             cache_bytes: self.profile.cache_bytes,
             send_bytes: self.profile.send_bytes,
             reset: self.reset(),

@@ -20,6 +20,9 @@ const FOUND_WITHIN_MS: i64 = 240_000;
 /// For how long the outputs may not be read at the start of some runs, in ms.
 const DENIED_MS: i64 = 5_000;
 
+/// `repartition.purge.interval.ms`, a tenth of its default.
+pub(super) const PURGE_INTERVAL_MS: i64 = 3_000;
+
 /// The marker faults of a run.
 #[derive(Debug, Default)]
 pub(super) struct MarkerFaults {
@@ -85,6 +88,12 @@ impl World<'_> {
     /// Returns whether the brokers may clean up records. On a real cluster they are older than any torn commit that is not repaired yet.
     pub(super) fn may_clean(&mut self) -> bool {
         self.markers.rng.is_none() || !(self.has_marker_fault() || self.broker.waiting_markers() > 0)
+    }
+
+    /// Returns whether a purge takes effect. Readers keep the records of a torn commit for ten intervals, and the manual requires a
+    /// crashed writer to start again within that time. The simulator's intervals are too short for that.
+    pub(super) fn may_purge(&mut self) -> bool {
+        self.now_ms - self.markers.last_ms < 10 * PURGE_INTERVAL_MS || !self.has_marker_fault()
     }
 
     /// Returns whether a marker was lost or is wrong, and nobody has repaired that yet.

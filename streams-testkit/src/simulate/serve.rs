@@ -163,6 +163,7 @@ impl World<'_> {
                 let result = self.mutate_ended(result);
                 ended(result)
             }
+            Request::Purge(_) if !self.may_purge() => Served::Outcome(Outcome::Done),
             Request::Purge(before) => {
                 for (topic_partition, offset) in before {
                     if let Some(log) = self.broker.log_mut(topic_partition) {
