@@ -244,7 +244,7 @@ impl Service {
 }
 
 #[test]
-#[ignore = "run by the_manual_leads_from_a_wrong_month_to_its_corrections"]
+#[ignore = "run by shell"]
 fn binary() -> ExitCode {
     if !is_child_of_test(CHILD) {
         return ExitCode::SUCCESS;

@@ -10,8 +10,9 @@ const LONG: usize = 400;
 const TOO_LONG: usize = 700;
 
 /// A file with tests must contain one of these.
-const ASSERTIONS: [&str; 7] = [
+const ASSERTIONS: [&str; 8] = [
     "assert",
+    "CrashTest::new",
     "panic!",
     ".gives",
     "expect!",
