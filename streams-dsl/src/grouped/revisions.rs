@@ -73,7 +73,8 @@ impl<K: Clone + 'static, A: Clone + 'static> KTable<Windowed<K>, A> {
     /// | deduplication or a stream join before the window | its grace period covers that time, or its `late` stream is read |
     /// | another window before this one | its own revisions or `late` stream are read |
     ///
-    /// A window downstream of the returned stream waits for the revisions, so it closes `within` later.
+    /// A window downstream of the returned stream waits for the revisions, so it closes `within` later. In arrival order it does not
+    /// wait, and needs a grace period of that length.
     ///
     /// # Deploys
     ///

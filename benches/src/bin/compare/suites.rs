@@ -326,7 +326,12 @@ pub(crate) fn tables(bench: &Bench) -> Vec<Row> {
     let timely = rust(bench, "versions", USAGE);
     let late = timely.clone().variable("AGE_MS", 1_000);
     vec![
-        row("ttl", Table, 1_000_000, vec![lasting.named("TTL"), plain.named("no TTL")]),
+        row(
+            "ttl",
+            Table,
+            1_000_000,
+            vec![lasting.named("TTL"), plain.named("no TTL")],
+        ),
         row("ttl-expiring", Table, 300_000, vec![expiring.variable("TTL_MS", 5_000)]),
         row("timely-versions", Stream, 200_000, vec![timely]),
         row("late-versions", Stream, 200_000, vec![late]),

@@ -81,6 +81,7 @@ impl<K: DefaultSerde, A: Clone + Serialize + DeserializeOwned + 'static> KStream
     /// ```
     ///
     /// The old result is looked up again, so a row that was [backdated](KTable::late_versions) in between changes its amount too.
+    /// So does any update of a table that is read through [`latest`](KTable::latest), which therefore must not hold prices.
     ///
     /// Not in Java.
     #[must_use]
