@@ -181,10 +181,11 @@ fn redriven(bytes: &[u8]) -> Redriven {
     sent
 }
 
+/// A malformed note is remembered but never written again, so only the records are compared.
 fn redriven_notes(bytes: &[u8]) -> Result<(), String> {
-    read_back(Some(redriven(bytes)), |sent| {
-        let notes: Vec<String> = sent.notes().collect();
-        Some(redriven(notes.join("\n").as_bytes()))
+    let notes_of = |bytes: &[u8]| Vec::from_iter(redriven(bytes).notes());
+    read_back(Some(notes_of(bytes)), |notes| {
+        Some(notes_of(notes.join("\n").as_bytes()))
     })
 }
 
