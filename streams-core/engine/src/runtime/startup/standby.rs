@@ -143,10 +143,12 @@ impl StreamThreadCore {
                 facts.source_topic_committed = Some(committed.unwrap_or(facts.log_start));
             }
             let judged = self.compare_changelog(id, state, changelog, &facts, now_ms, Use::Standby)?;
-            changelogs.push(match judged {
+            let mut restore = match judged {
                 Some(restore) => restore,
                 None => self.follow_on(id, state, changelog, &facts, at, now_ms)?,
-            });
+            };
+            restore.hold_ms = self.hold_of_store_ms(&changelog.store);
+            changelogs.push(restore);
         }
         Ok(changelogs)
     }
@@ -193,7 +195,7 @@ impl StreamThreadCore {
             metadata,
             meanwhile_ms: now_ms,
             oldest_state_ms: facts.oldest_state_ms(),
-            hold_ms: self.hold_of_store_ms(store),
+            hold_ms: 0,
         })
     }
 
