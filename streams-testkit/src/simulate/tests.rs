@@ -385,8 +385,14 @@ fn every_kind_of_fault_is_injected_by_some_seed() {
         let report = entry("failing", seed).run(seed..seed + 1);
         faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
     }
-    // Few seeds tear a changelog of metering, or of a versioned store.
-    for (name, seed) in [("logged-metering", 29), ("timed-rows", 1)] {
+    // Few seeds tear a changelog of metering, a versioned store or a repartition topic, or end with a hanging transaction.
+    for (name, seed) in [
+        ("logged-metering", 29),
+        ("timed-rows", 1),
+        ("count", 125),
+        ("optimized", 79),
+        ("sessions", 284),
+    ] {
         let report = topologies::in_group_of(seed, entry(name, seed)).run(seed..seed + 1);
         faults.extend(report.unwrap_or_else(|failure| panic!("{failure}")).faults);
     }
