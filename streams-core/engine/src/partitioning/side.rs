@@ -5,7 +5,9 @@ use std::sync::Arc;
 use super::Placed;
 use crate::error::catch_user;
 use crate::processor::{NodeFactory, SourceFactory};
-use crate::topology::{KeyedJoin, NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan, nodes_of};
+use crate::topology::{
+    KeyedJoin, NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan, makes_table, nodes_of,
+};
 
 pub(super) struct Side {
     /// The full name.
@@ -128,5 +130,5 @@ fn is_read_as_table(topology: &Topology, source: &NodeDefinition) -> bool {
     let mut children = nodes_of(topology)
         .iter()
         .filter(|node| node.parents.contains(&source.name));
-    children.any(|child| matches!(&child.kind, NodeKind::Processor { factory } if factory.makes_table()))
+    children.any(makes_table)
 }

@@ -8,9 +8,9 @@ use crate::dead_letters::details::dropped_records_topic;
 use crate::processor::dropped::loss::DropRules;
 use crate::processor::dropped::routing::graph::{Graph, Rerun, Step, kind_of};
 use crate::record::GLOBAL_TASK;
-use crate::topics::{SourceTopic, Topics};
+use crate::topics::Topics;
 use crate::topology::timing::{Buffer, Delay, Lookups};
-use crate::topology::{NodeDefinition, NodeKind, SinkTopic, Topology, is_generated, nodes_of};
+use crate::topology::{NodeDefinition, NodeKind, Topology, is_generated, makes_table, nodes_of, written_topic};
 
 pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> DropRules {
     let mut rules = DropRules::default();
@@ -87,20 +87,6 @@ fn step_of(topology: &Topology, node: &NodeDefinition) -> Step {
         takes_late: timing.delay == Delay::DroppedRecords,
         fills_tables: makes_table(node) || (written_topic(node).is_some() && only_fills_tables(topology, node)),
     }
-}
-
-fn written_topic(node: &NodeDefinition) -> Option<&SourceTopic> {
-    match &node.kind {
-        NodeKind::Sink {
-            topic: SinkTopic::Static(topic),
-            ..
-        } => Some(topic),
-        _ => None,
-    }
-}
-
-fn makes_table(node: &NodeDefinition) -> bool {
-    matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
 }
 
 /// Returns whether all records of a sink become rows of tables, through repartition topics and steps without stores.

@@ -1,7 +1,7 @@
 //! Which inputs accept a record that is more than `max.time.ahead.ms` in the future, as a versioned table's next row.
 
 use super::timing::Delay;
-use super::{NodeDefinition, NodeKind, SinkTopic, Topology};
+use super::{NodeDefinition, NodeKind, SinkTopic, Topology, makes_table};
 use crate::order::FutureRows;
 
 /// What the nodes downstream of a source do with a record.
@@ -69,8 +69,7 @@ impl Topology {
     }
 
     fn is_versioned_table(&self, node: &NodeDefinition) -> bool {
-        matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
-            && self.timing(node).versions.is_some()
+        makes_table(node) && self.timing(node).versions.is_some()
     }
 
     /// Returns the nodes that receive a node's output, directly or through a repartition topic.

@@ -66,7 +66,7 @@ pub use matching::{
 };
 pub use model::{
     AutoOffsetReset, ChangelogDefinition, ChangelogKind, GlobalStoreDefinition, NodeDefinition, NodeKind, SinkTopic,
-    StoreDefinition, Topology,
+    StoreDefinition, Topology, makes_table, written_topic,
 };
 pub use old_records::{
     cumulative_input, cumulative_inputs, inputs_feeding_stores, inputs_of_state, load_history_first, required_history,

@@ -76,6 +76,24 @@ pub struct NodeDefinition {
     pub kind: NodeKind,
 }
 
+/// Returns the topic of a sink that always writes to the same one.
+#[must_use]
+pub fn written_topic(node: &NodeDefinition) -> Option<&SourceTopic> {
+    match &node.kind {
+        NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            ..
+        } => Some(topic),
+        _ => None,
+    }
+}
+
+/// Returns whether a node treats its records as table rows.
+#[must_use]
+pub fn makes_table(node: &NodeDefinition) -> bool {
+    matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
+}
+
 /// The retention needs of a changelog topic, which determine its topic configs.
 ///
 /// Java counterparts: `UnwindowedChangelogTopicConfig`, `WindowedChangelogTopicConfig`,

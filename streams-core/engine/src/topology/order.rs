@@ -14,7 +14,7 @@ use std::sync::Arc;
 use super::timing::Results;
 use super::timing::delays::{Delays, Reference};
 use super::{
-    InternalTopicDefaults, NodeDefinition, NodeKind, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyError,
+    InternalTopicDefaults, NodeDefinition, NodeKind, SourceTopic, SubtopologyPlan, Topology, TopologyError,
     TopologyPlan,
 };
 use crate::codec::MetadataKey;
@@ -305,13 +305,7 @@ fn read_topics(node: &NodeDefinition, plan: &TopologyPlan) -> impl Iterator<Item
 }
 
 fn written_topic(node: &NodeDefinition, plan: &TopologyPlan) -> Option<Arc<str>> {
-    match &node.kind {
-        NodeKind::Sink {
-            topic: SinkTopic::Static(topic),
-            ..
-        } => Some(topic.full_name(&plan.application_id)),
-        _ => None,
-    }
+    Some(super::written_topic(node)?.full_name(&plan.application_id))
 }
 
 fn cyclic_topics(plan: &TopologyPlan) -> BTreeSet<Arc<str>> {

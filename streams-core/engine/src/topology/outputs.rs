@@ -3,19 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyError};
+use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, written_topic};
 
 /// Returns the statically known external topics that the sinks write to.
 #[must_use]
 pub fn outputs_of(topology: &Topology) -> BTreeSet<Arc<str>> {
-    let sinks = topology.nodes.iter().filter_map(|node| match &node.kind {
-        NodeKind::Sink {
-            topic: SinkTopic::Static(topic),
-            ..
-        } if !topic.internal => Some(Arc::clone(&topic.name)),
-        _ => None,
-    });
-    sinks.collect()
+    let written = topology.nodes.iter().filter_map(written_topic);
+    let external = written.filter(|topic| !topic.internal);
+    external.map(|topic| Arc::clone(&topic.name)).collect()
 }
 
 /// Returns the names of the sinks that choose a topic for each record.

@@ -9,8 +9,8 @@ use crate::Window;
 use crate::stores::WindowEnds;
 use crate::topology::timing::{Delay, Lookups, timing_of};
 use crate::topology::{
-    Emits, Holds, NodeDefinition, NodeKind, SinkTopic, SourceTopic, StoreDefinition, StoreRole, Topology,
-    WindowAdvance, cumulative_inputs, nodes_of, required_history,
+    Emits, Holds, NodeDefinition, NodeKind, SourceTopic, StoreDefinition, StoreRole, Topology, WindowAdvance,
+    cumulative_inputs, makes_table, nodes_of, required_history, written_topic,
 };
 
 /// The time of a replay that needs all records.
@@ -113,7 +113,8 @@ impl<'t> Lineage<'t> {
         let mut parents = Vec::new();
         for node in nodes {
             let is_parent = |other: &NodeDefinition| {
-                node.parents.contains(&other.name) || written(other).is_some_and(|topic| read(node).contains(topic))
+                node.parents.contains(&other.name)
+                    || written_topic(other).is_some_and(|topic| read(node).contains(topic))
             };
             parents.push(positions(nodes, is_parent));
         }
@@ -218,7 +219,7 @@ impl<'t> Lineage<'t> {
     /// Returns the meaning of the records in an output topic.
     #[must_use]
     pub fn results_in(&self, topic: &str) -> Results {
-        let is_sink = |node: &NodeDefinition| written(node).is_some_and(|it| !it.internal && *it.name == *topic);
+        let is_sink = |node: &NodeDefinition| written_topic(node).is_some_and(|it| !it.internal && *it.name == *topic);
         self.results_of_all(&positions(self.nodes, is_sink), &mut Vec::new())
     }
 
@@ -269,7 +270,7 @@ impl<'t> Lineage<'t> {
                         holds: Holds::FinalResults,
                         ..
                     }
-                    | StoreRole::Buffer(Holds::Revisions),
+                    | StoreRole::RevisionsOf(_),
                     _,
                 ) => {
                     kind = Some(ResultKind::Events);
@@ -336,7 +337,10 @@ fn earliest_input_ms(store: &StoreDefinition, output_ms: i64) -> i64 {
     }
     match (&store.role, store.spec.kind) {
         (StoreRole::Buffer(Holds::Timers | Holds::IncompleteWindows), _) => BEGINNING,
-        (StoreRole::Buffer(_) | StoreRole::Suppressed { .. } | StoreRole::ItemsOf(_), _) => output_ms,
+        (
+            StoreRole::Buffer(_) | StoreRole::Suppressed { .. } | StoreRole::ItemsOf(_) | StoreRole::RevisionsOf(_),
+            _,
+        ) => output_ms,
         (_, StoreKind::Window { retention_ms, .. }) => output_ms.saturating_sub(retention_ms),
         _ => BEGINNING,
     }
@@ -355,10 +359,6 @@ fn positions(nodes: &[NodeDefinition], is_wanted: impl Fn(&NodeDefinition) -> bo
     wanted.map(|(at, _)| at).collect()
 }
 
-fn makes_table(node: &NodeDefinition) -> bool {
-    matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
-}
-
 fn read(node: &NodeDefinition) -> &[SourceTopic] {
     match &node.kind {
         NodeKind::Source { topics, .. } => topics,
@@ -369,14 +369,4 @@ fn read(node: &NodeDefinition) -> &[SourceTopic] {
 fn external(node: &NodeDefinition) -> impl Iterator<Item = Arc<str>> {
     let topics = read(node).iter().filter(|topic| !topic.internal);
     topics.map(|topic| Arc::clone(&topic.name))
-}
-
-fn written(node: &NodeDefinition) -> Option<&SourceTopic> {
-    match &node.kind {
-        NodeKind::Sink {
-            topic: SinkTopic::Static(topic),
-            ..
-        } => Some(topic),
-        _ => None,
-    }
 }

@@ -8,7 +8,7 @@ use crate::TopicPartition;
 use crate::codec::reports::{DEDUPLICATES_FROM, LATE_BEFORE};
 use crate::codec::{CommitMetadata, MetadataKey};
 use crate::dead_letters::{FailedRecord, has_passed};
-use crate::topology::{NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, nodes_of};
+use crate::topology::{NodeDefinition, NodeKind, SourceTopic, Topology, nodes_of, written_topic};
 
 /// Why the application may drop a redriven record. It then writes a new dead letter. A step is identified by its store's name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -117,12 +117,9 @@ fn downstream_stores(application_id: &str, topology: &Topology) -> BTreeMap<Stri
             _ => &[],
         }
     }
-    let feeds = |parent: &NodeDefinition, child: &NodeDefinition| match &parent.kind {
-        NodeKind::Sink {
-            topic: SinkTopic::Static(topic),
-            ..
-        } => topics(child).contains(topic),
-        _ => child.parents.contains(&parent.name),
+    let feeds = |parent: &NodeDefinition, child: &NodeDefinition| match written_topic(parent) {
+        Some(topic) => topics(child).contains(topic),
+        None => child.parents.contains(&parent.name),
     };
     let mut by_topic = BTreeMap::new();
     for source in nodes_of(topology).iter().filter(|node| !topics(node).is_empty()) {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::{own_name, read_topics, written_topic};
 use crate::topology::{
-    ChangelogKind, NodeDefinition, NodeKind, StoreDefinition, SubtopologyPlan, Topology, TopologyPlan,
+    ChangelogKind, NodeDefinition, StoreDefinition, SubtopologyPlan, Topology, TopologyPlan, makes_table,
 };
 
 impl Topology {
@@ -117,8 +117,4 @@ impl Topology {
 /// then merge them in any order of processing. `topic` lacks the application id.
 pub fn declare_partial_results(topology: &mut Topology, topic: &str) {
     topology.partial_results.insert(topic.to_owned());
-}
-
-fn makes_table(node: &NodeDefinition) -> bool {
-    matches!(&node.kind, NodeKind::Processor { factory } if factory.makes_table())
 }
