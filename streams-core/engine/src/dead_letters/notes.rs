@@ -72,9 +72,7 @@ impl RedriveNotes {
 
     /// Returns whether the record was redriven after another pass had lost it.
     pub(super) fn holds_in_other_pass(&self, pass: i64, place: &TopicPartition, offset: i64) -> bool {
-        let own = format!("{pass}/");
-        let mut scopes = self.by_scope.iter();
-        scopes.any(|(scope, sent)| !scope.starts_with(&own) && sent.holds(place, offset))
+        self.scopes_of(place, offset).any(|it| it.pass != pass) || self.holds("", place, offset)
     }
 
     /// Returns whether the record was redriven after another pass of the same application had lost it.

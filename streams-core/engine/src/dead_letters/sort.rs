@@ -360,7 +360,7 @@ mod tests {
                 topics: &["in".to_owned()].into(),
                 sent: RedriveNotes::default(),
             };
-            planner.sent.insert("3/0", &again.place, 1);
+            planner.sent.insert("3/0/app", &again.place, 1);
             assert_eq!(planner.plan(&again).err(), expected);
         }
     }
