@@ -343,5 +343,6 @@ fn global_plan(plan: &TopologyPlan) -> SubtopologyPlan {
         stores: plan.global.iter().map(|global| Arc::clone(&global.store)).collect(),
         copartition_groups: Vec::new(),
         operator_clocks: Vec::new(),
+        routes: Default::default(),
     }
 }

@@ -43,7 +43,7 @@ pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> 
     rules
 }
 
-pub(super) fn route_graph(topology: &Topology) -> Graph {
+pub(crate) fn route_graph(topology: &Topology) -> Graph {
     let nodes = nodes_of(topology);
     let numbers = BTreeMap::from_iter(nodes.iter().enumerate().map(|(number, node)| (&node.name, number)));
     let mut steps = Vec::from_iter(nodes.iter().map(|node| step_of(topology, node)));

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use streams_state::{StoreId, StoreKind, TaskState};
 
 use super::choice::{IdleClock, Ties};
-use super::drop_rules::{drop_rules, route_graph};
+use super::drop_rules::drop_rules;
 use super::fences::{Fences, LOAD_FIRST_POLL_MS};
 use super::lineage::{KnownRestores, Lineage};
 use super::order::Order;
@@ -137,10 +137,13 @@ impl Task {
         let restores = lineages.iter().filter_map(|lineage| lineage.restore);
         cx.restore = restores.max_by_key(|marks| (marks.restored_ms, marks.generation));
         let (mut partition_times, mut operator_times) = committed_times(&inputs, &cx.state)?;
-        if repeats || claims {
-            // Without a transaction, a crash can keep a row and lose the timer of its TTL.
-            operator_times.retain(|key, _| MetadataKey::RowsHaveTimers.suffix_of(key).is_none());
-        }
+        // Only the last transaction proves that every row has the timer of its TTL. Without one, a crash can keep a row and lose
+        // its timer. And a version without the TTL may have written rows since the state's copy of the entries was made.
+        let is_proven = |key: &str| {
+            let mut committed = inputs.iter().filter_map(TaskInput::metadata);
+            !repeats && !claims && committed.any(|metadata| metadata.entries.contains_key(key))
+        };
+        operator_times.retain(|key, _| MetadataKey::RowsHaveTimers.suffix_of(key).is_none() || is_proven(key));
         Order::forget_future_times(&cx, &inputs, &mut partition_times);
         let stream_time_ms = partition_times.iter().copied().max().unwrap_or(-1);
         cx.set_committed_times(operator_times, stream_time_ms, repeats);
@@ -279,10 +282,6 @@ pub(super) fn committed_times(
     }
     let is_committed = std::collections::BTreeSet::from_iter(operator_times.keys().cloned());
     for (key, time) in state.operator_times() {
-        // A version without the TTL may have written rows since the copy was made.
-        if MetadataKey::RowsHaveTimers.suffix_of(key).is_some() {
-            continue;
-        }
         // A store's name is the key of what it has emitted on close. If the commit has only its clock, it now emits updates.
         // Likewise, it has stopped keeping rows for revisions.
         let store = MetadataKey::Revisable.suffix_of(key).unwrap_or(key);
@@ -393,7 +392,7 @@ pub(super) fn make_nodes(
     let mut made: BTreeMap<Arc<str>, AnyNode> = BTreeMap::new();
     let mut sources: Vec<Rc<dyn SourceNode>> = Vec::new();
     cx.drops.rules = drop_rules(topology, operator::topics(cx), cx.task());
-    cx.drops.routing.graph = route_graph(topology);
+    cx.drops.routing.graph = plan.routes.clone();
     cx.progress.holders.waits = topology.wall_clock_waits();
     for (number, node) in plan.nodes.iter().zip(&definitions).rev() {
         let children = definitions.iter().filter(|child| child.parents.contains(&node.name));

@@ -38,6 +38,7 @@ use crate::stores::{CacheBudget, TaskStores};
 use choice::{IdleClock, Readiness, Ties, smallest_head};
 use queue::PartitionQueue;
 
+pub(crate) use drop_rules::route_graph;
 pub(crate) use epoch::{Applied, TaskEpoch};
 pub(crate) use fences::{Awaited, Fence, Snapshot};
 pub(crate) use horizon::Horizon;
@@ -229,7 +230,7 @@ impl Task {
             if !self.queues.get(at).is_some_and(|queue| self.horizon.admits(queue)) {
                 break;
             }
-            if !self.cx.punctuations.is_empty() && self.expire_before_head(at)? {
+            if self.cx.punctuations.has_early_alarms && self.expire_before_head(at)? {
                 done += 1;
                 if goes_on() {
                     continue;

@@ -8,6 +8,8 @@ use super::copartition::CopartitionGroup;
 use super::groups::NodeGroup;
 use super::validate::{check_name, topics_of};
 use super::{ChangelogDefinition, InternalTopicDefaults, NodeKind, SourceTopic, Topology, TopologyError, find_store};
+use crate::processor::dropped::routing::graph::Graph;
+use crate::task::route_graph;
 
 /// An internal topic to create for the application.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,6 +58,8 @@ pub struct SubtopologyPlan {
     pub copartition_groups: Vec<Vec<Arc<str>>>,
     /// The keys of its operator clocks in the offset-commit metadata, sorted.
     pub operator_clocks: Vec<Arc<str>>,
+    /// The paths on which its tasks route dead letters and their copies.
+    pub(crate) routes: Graph,
 }
 
 impl SubtopologyPlan {
@@ -182,6 +186,7 @@ pub fn plan_of(
         topology,
         application_id,
         defaults,
+        routes: route_graph(topology),
     };
     let mut plan = planner.plan();
     if topology.time.is_configured {
@@ -202,6 +207,7 @@ struct Planner<'a> {
     topology: &'a Topology,
     application_id: &'a str,
     defaults: &'a InternalTopicDefaults,
+    routes: Graph,
 }
 
 impl Planner<'_> {
@@ -259,6 +265,7 @@ impl Planner<'_> {
             source_topics,
             sink_topics,
             stores,
+            routes: self.routes.clone(),
         }
     }
 

@@ -9,7 +9,6 @@ pub(in crate::processor) mod hop;
 mod trace;
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
 use std::sync::Arc;
 
 use self::copies::Input;
@@ -166,7 +165,7 @@ impl TaskContext {
         processed
     }
 
-    fn paths_of(&mut self, topic: &str) -> Option<Rc<Paths>> {
+    fn paths_of(&mut self, topic: &str) -> Option<Arc<Paths>> {
         let source = self.drops.rules.sources.get(topic)?;
         let graph = &mut self.drops.routing.graph;
         Some(graph.paths_from(graph.number_of(source)?))

@@ -4,7 +4,6 @@
 //! topics at which its paths end.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
 use std::sync::Arc;
 
 use crate::dead_letters::route::{End, Nth, Route, Unrouted};
@@ -28,7 +27,7 @@ pub(crate) enum Rerun {
 }
 
 /// A node of the topology.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Step {
     pub(crate) name: Arc<str>,
     /// Its first store, its topic, its own name, or else its [kind](kind_of).
@@ -47,16 +46,17 @@ pub(crate) struct Step {
     pub(crate) fills_tables: bool,
 }
 
-/// All nodes of the topology.
-#[derive(Debug, Default)]
+/// All nodes of the topology. Each task has a clone, which shares the steps.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Graph {
-    steps: Vec<Step>,
+    steps: Arc<[Step]>,
     shape: u32,
-    paths: BTreeMap<usize, Rc<Paths>>,
+    deduplications: BTreeSet<usize>,
+    paths: BTreeMap<usize, Arc<Paths>>,
 }
 
 /// Every path from one source to a node with a store or without children, depth first. It is empty if there are too many.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 pub(super) struct Paths(Vec<Path>);
 
 /// Returns a generated name without its number, and any other name unchanged.
@@ -74,9 +74,9 @@ impl Graph {
             shape.update(format!("{} {:?}\n", step.name, step.parents).as_bytes());
         }
         Graph {
-            steps,
+            steps: steps.into(),
             shape: shape.finalize(),
-            paths: BTreeMap::new(),
+            ..Graph::default()
         }
     }
 
@@ -93,13 +93,14 @@ impl Graph {
     }
 
     pub(super) fn rerun(&self, node: usize) -> Rerun {
-        self.step(node).map_or(Rerun::Counts, |step| step.rerun)
+        match self.deduplications.contains(&node) {
+            true => Rerun::Deduplicates,
+            false => self.step(node).map_or(Rerun::Counts, |step| step.rerun),
+        }
     }
 
     pub(in crate::processor) fn declare_deduplication(&mut self, name: &str) {
-        for step in self.steps.iter_mut().filter(|step| &*step.name == name) {
-            step.rerun = Rerun::Deduplicates;
-        }
+        self.deduplications.extend(self.number_of(name));
     }
 
     fn label(&self, node: usize) -> &str {
@@ -117,21 +118,21 @@ impl Graph {
         while let Some(step) = pending.pop().and_then(|node| self.step(node)) {
             pending.extend(step.parents.iter().filter(|parent| seen.insert(**parent)));
         }
-        let mut ancestors = seen.into_iter().filter_map(|node| self.step(node));
-        ancestors.any(|step| step.is_processor || step.rerun == Rerun::Counts)
+        let is_processor = |node| self.step(node).is_some_and(|step| step.is_processor);
+        (seen.into_iter()).any(|node| is_processor(node) || self.rerun(node) == Rerun::Counts)
     }
 
-    pub(super) fn paths_from(&mut self, source: usize) -> Rc<Paths> {
+    pub(super) fn paths_from(&mut self, source: usize) -> Arc<Paths> {
         if let Some(paths) = self.paths.get(&source) {
-            return Rc::clone(paths);
+            return Arc::clone(paths);
         }
         let mut paths = Vec::new();
         self.walk(source, &mut Vec::new(), &mut paths);
         if paths.len() > MAX_PATHS {
             paths.clear();
         }
-        let paths = Rc::new(Paths(paths));
-        self.paths.insert(source, Rc::clone(&paths));
+        let paths = Arc::new(Paths(paths));
+        self.paths.insert(source, Arc::clone(&paths));
         paths
     }
 
