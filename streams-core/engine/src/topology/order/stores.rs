@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{own_name, read_topics, written_topic};
-use crate::topology::{
-    ChangelogKind, NodeDefinition, StoreDefinition, SubtopologyPlan, Topology, TopologyPlan, makes_table,
-};
+use crate::topology::{ChangelogKind, StoreDefinition, SubtopologyPlan, Topology, TopologyPlan, makes_table};
 
 impl Topology {
     /// Returns the stage of each input topic: 0 if it is read as a table, and otherwise a number above the stages of all
