@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use streams_core::Headers;
-use streams_core::dead_letters::{FailedRecord, Redriven, dropped_records_topic};
+use streams_core::dead_letters::{FailedRecord, RedriveNotes, dropped_records_topic};
 use streams_core::kafka::inspect::{InspectError, Inspector, PartitionPart, ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::{BoxError, TopicPartition};
 
@@ -162,14 +162,14 @@ fn earliest_loss_ms(
 ) -> Result<Option<i64>, BoxError> {
     let each_loss = |topic: &str, visit: &mut dyn FnMut(FailedRecord)| {
         // A redriven record was counted after all. Its note follows it, in any partition.
-        let mut redriven = Redriven::default();
+        let mut redriven = RedriveNotes::default();
         scan(topic, &mut |record| {
             redriven.read(&headers_of(&record));
         })?;
         scan(topic, &mut |record| {
             let headers = headers_of(&record);
             let letter = FailedRecord::of(record.key, None, record.timestamp_ms, &headers);
-            if let Some(letter) = letter.filter(|letter| !redriven.holds_letter(letter)) {
+            if let Some(letter) = letter.filter(|letter| !redriven.covers(letter)) {
                 visit(letter);
             }
         })
@@ -189,7 +189,7 @@ fn headers_of(record: &ReadRecord) -> Headers {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use streams_core::dead_letters::{DEAD_LETTER_HEADERS, REDRIVEN_HEADER};
+    use streams_core::dead_letters::{DEAD_LETTER_HEADERS, REDRIVEN_HEADER, ROUTE_HEADER, SCOPE_HEADER};
     use streams_core::kafka::inspect::RecordState;
 
     use super::*;
@@ -217,16 +217,32 @@ pub(super) mod tests {
         record(None, 99, &[(REDRIVEN_HEADER, sent)])
     }
 
+    fn earliest(live: &[ReadRecord], own: &[ReadRecord]) -> Option<i64> {
+        let found = earliest_loss_ms("live", "own", |topic, visit| {
+            let records = if topic == "live" { live } else { own };
+            records.iter().cloned().for_each(visit);
+            Ok(())
+        });
+        found.unwrap()
+    }
+
+    #[test]
+    fn a_note_covers_only_its_own_loss_of_a_record() {
+        let loss = |index: u32| {
+            let route =
+                format!(r#"{{"application":"a","pass":1,"number":{index},"offset":7,"index":{index},"route":{{}}}}"#);
+            let mut letter = letter("in", "7", 15);
+            letter.headers.push((ROUTE_HEADER.to_owned(), Some(route.into())));
+            letter
+        };
+        let sent = |scope| record(None, 99, &[(REDRIVEN_HEADER, "in-0@7"), (SCOPE_HEADER, scope)]);
+        assert_eq!(earliest(&[], &[loss(0), loss(1), sent("1/0/a")]), Some(15));
+        assert_eq!(earliest(&[], &[loss(0), loss(1), sent("1/0/a"), sent("1/1/a")]), None);
+        assert_eq!(earliest(&[loss(0), loss(1), sent("1/0/a")], &[loss(1)]), None);
+    }
+
     #[test]
     fn a_loss_of_the_run_counts_unless_the_live_results_lack_the_record_too() {
-        let earliest = |live: &[ReadRecord], own: &[ReadRecord]| {
-            let found = earliest_loss_ms("live", "own", |topic, visit| {
-                let records = if topic == "live" { live } else { own };
-                records.iter().cloned().for_each(visit);
-                Ok(())
-            });
-            found.unwrap()
-        };
         let (live, own) = (|| letter("live-by", "4", 15), || letter("own-by", "7", 15));
         assert_eq!(earliest(&[], &[own()]), Some(15));
         assert_eq!(earliest(&[live()], &[own()]), None);

@@ -2,13 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use super::route::Ticket;
-use super::{REDRIVEN_HEADER, Redriven};
+use super::route::{ROUTE_HEADER, Ticket};
+use super::{FailedRecord, REDRIVEN_HEADER, Redriven, place_in_generation};
 use crate::{Headers, TopicPartition};
 
 /// The header that limits a note to one loss of each record: `<pass>/<index>/<application id>`.
 /// Releases before 0.2.0 do not write it.
 pub const SCOPE_HEADER: &str = "__streams.redriven.loss";
+
+/// Returns whether a record of a dead-letter topic is a note, which may be malformed.
+#[must_use]
+pub fn is_note(headers: &Headers) -> bool {
+    headers.last(REDRIVEN_HEADER).is_some()
+}
 
 /// The value of a [`SCOPE_HEADER`].
 struct Scope<'a> {
@@ -38,7 +44,7 @@ pub struct RedriveNotes {
 impl RedriveNotes {
     /// Adds a record of a dead-letter topic, and returns whether it is a note.
     pub fn read(&mut self, headers: &Headers) -> bool {
-        if headers.last(REDRIVEN_HEADER).is_none() {
+        if !is_note(headers) {
             return false;
         }
         let scope = headers.last(SCOPE_HEADER).and_then(|header| header.value.as_deref());
@@ -64,6 +70,17 @@ impl RedriveNotes {
             }
         }
         records
+    }
+
+    /// Returns whether the loss of this dead letter was redriven. Another loss of its record does not count.
+    #[must_use]
+    pub fn covers(&self, letter: &FailedRecord) -> bool {
+        let place = place_in_generation(letter);
+        let is_sent = match Ticket::of(&letter.headers, ROUTE_HEADER) {
+            Some(ticket) => ticket.is_ok_and(|ticket| self.holds(&ticket.scope(), &place, letter.offset)),
+            None => self.scopes_of(&place, letter.offset).any(|scope| scope.pass < 0),
+        };
+        is_sent || self.holds("", &place, letter.offset)
     }
 
     pub(super) fn holds(&self, scope: &str, place: &TopicPartition, offset: i64) -> bool {
