@@ -166,11 +166,10 @@ fn read(
 }
 
 fn log_record(record: ReadRecord) -> LogRecord {
-    let headers = record.headers.iter().map(|(name, value)| (&**name, value.as_deref()));
     LogRecord {
         offset: record.offset,
         timestamp_ms: record.timestamp_ms,
-        headers: headers.collect(),
+        headers: record.to_headers(),
         key: record.key,
         value: record.value,
     }

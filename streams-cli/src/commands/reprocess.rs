@@ -11,9 +11,9 @@ mod temporary;
 use std::time::Duration;
 
 use serde_json::{Map, Value, json};
-use streams_core::dead_letters::REDRIVEN_HEADER;
+use streams_core::dead_letters::is_note;
 use streams_core::inspect::Lineage;
-use streams_core::kafka::inspect::{Inspector, ReadRecord};
+use streams_core::kafka::inspect::Inspector;
 use streams_core::topology::{cumulative_inputs, required_history};
 use streams_dsl::savepoint::Savepoints;
 use streams_dsl::{
@@ -275,7 +275,11 @@ fn add_outputs(report: &mut Report, planned: &ReprocessPreview, inspector: &Insp
             true => Err("the live application writes to it too".to_owned()),
             false => {
                 let mut records = 0_u64;
-                let read = inspector.scan(topic, |_, all| all, |_, record| records += u64::from(!is_note(&record)));
+                let read = inspector.scan(
+                    topic,
+                    |_, all| all,
+                    |_, record| records += u64::from(!is_note(&record.to_headers())),
+                );
                 read.map(|()| records).map_err(|error| error.to_string())
             }
         };
@@ -288,11 +292,6 @@ fn add_outputs(report: &mut Report, planned: &ReprocessPreview, inspector: &Insp
     if let Some(json) = report.json.as_object_mut() {
         json.insert("outputs".to_owned(), counts.into());
     }
-}
-
-/// Returns whether a record of a dead-letter topic only lists redriven records.
-fn is_note(record: &ReadRecord) -> bool {
-    record.key.is_none() && record.value.is_none() && record.headers.iter().any(|(name, _)| name == REDRIVEN_HEADER)
 }
 
 /// Late records are unintentionally missing from the results, so a calling script must be able to detect them.
@@ -339,12 +338,6 @@ fn preview(preview: &ReprocessPreview) -> Report {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_note_of_a_redrive_is_not_counted_as_a_record() {
-        assert!(is_note(&live::tests::note("usage-0@4")));
-        assert!(!is_note(&live::tests::letter("usage", "4", 15)));
-    }
 
     #[test]
     fn dropped_records_are_told_and_late_ones_fail_the_command() {

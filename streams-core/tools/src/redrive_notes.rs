@@ -5,9 +5,9 @@
 use std::fmt;
 use std::ops::{Range, RangeInclusive};
 
-use crate::TopicPartition;
-use crate::dead_letters::{REDRIVEN_HEADER, RedrivenRuns, SCOPE_HEADER};
+use crate::dead_letters::{REDRIVEN_HEADER, RedrivenRuns, SCOPE_HEADER, is_note};
 use crate::fetch::FetchedRecord;
+use crate::{Headers, TopicPartition};
 
 /// How many runs of offsets a message names.
 const NAMED_RUNS: usize = 10;
@@ -39,8 +39,8 @@ impl Note {
 
     /// Returns whether a record is the malformed note of copies that a replay would not recognize.
     pub(crate) fn hides_copies(record: &FetchedRecord<'_>) -> bool {
-        let has = |header: &str| record.headers.clone().any(|(name, _)| name == header);
-        has(REDRIVEN_HEADER) && !has(SCOPE_HEADER) && Self::of(record).is_none()
+        let headers: Headers = record.headers.clone().collect();
+        is_note(&headers) && headers.last(SCOPE_HEADER).is_none() && Self::of(record).is_none()
     }
 }
 

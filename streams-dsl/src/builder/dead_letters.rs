@@ -1,6 +1,6 @@
 //! `dead_letters`: the dead-letter topic as a stream.
 
-use streams_core::dead_letters::{FailedRecord, Redriven};
+use streams_core::dead_letters::{FailedRecord, is_note};
 use streams_core::processor::{Downstream, RawBytes, TaskContext, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
@@ -53,7 +53,7 @@ struct ReadDeadLetters(Parts<RawBytes, FailedRecord>);
 
 impl Downstream<RawBytes, RawBytes> for ReadDeadLetters {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, RawBytes, RawBytes>) -> ProcessResult {
-        if Redriven::default().read(record.headers) {
+        if is_note(record.headers) {
             return Ok(());
         }
         let letter = operator::try_user(cx, &self.0.name, || {

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use streams_core::Headers;
 use streams_core::dead_letters::{FailedRecord, RedriveNotes, dropped_records_topic};
 use streams_core::kafka::inspect::{InspectError, Inspector, PartitionPart, ReadFrom, ReadPart, ReadRecord};
 use streams_dsl::{BoxError, TopicPartition};
@@ -164,10 +163,10 @@ fn earliest_loss_ms(
         // A redriven record was counted after all. Its note follows it, in any partition.
         let mut redriven = RedriveNotes::default();
         scan(topic, &mut |record| {
-            redriven.read(&headers_of(&record));
+            redriven.read(&record.to_headers());
         })?;
         scan(topic, &mut |record| {
-            let headers = headers_of(&record);
+            let headers = record.to_headers();
             let letter = FailedRecord::of(record.key, None, record.timestamp_ms, &headers);
             if let Some(letter) = letter.filter(|letter| !redriven.covers(letter)) {
                 visit(letter);
@@ -182,13 +181,8 @@ fn earliest_loss_ms(
     Ok(losses.earliest_ms())
 }
 
-fn headers_of(record: &ReadRecord) -> Headers {
-    let headers = record.headers.iter();
-    headers.map(|(name, value)| (&**name, value.as_deref())).collect()
-}
-
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use streams_core::dead_letters::{DEAD_LETTER_HEADERS, REDRIVEN_HEADER, ROUTE_HEADER, SCOPE_HEADER};
     use streams_core::kafka::inspect::RecordState;
 
@@ -207,13 +201,13 @@ pub(super) mod tests {
         }
     }
 
-    pub(in super::super) fn letter(topic: &str, offset: &str, time_ms: i64) -> ReadRecord {
+    fn letter(topic: &str, offset: &str, time_ms: i64) -> ReadRecord {
         let values = ["ProcessingException", "failed", "", topic, "0", offset];
         let headers = Vec::from_iter(DEAD_LETTER_HEADERS.into_iter().zip(values));
         record(Some("ann"), time_ms, &headers)
     }
 
-    pub(in super::super) fn note(sent: &str) -> ReadRecord {
+    fn note(sent: &str) -> ReadRecord {
         record(None, 99, &[(REDRIVEN_HEADER, sent)])
     }
 

@@ -73,6 +73,13 @@ pub struct ReadRecord {
 }
 
 impl ReadRecord {
+    /// Returns a copy of its headers.
+    #[must_use]
+    pub fn to_headers(&self) -> crate::Headers {
+        let headers = self.headers.iter();
+        headers.map(|(name, value)| (&**name, value.as_deref())).collect()
+    }
+
     /// Returns the records or rows of a pack, or the record itself if it is none or a malformed one.
     fn unpacked(record: &FetchedRecord<'_>) -> Vec<Self> {
         let mut batch = PartitionBatch::new(PartitionId(0), 0);
