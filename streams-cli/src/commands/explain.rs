@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use streams_core::StoredRow;
 use streams_core::inspect::{Effect, Explainer, InputPartition, Lineage};
 use streams_core::kafka::inspect::{InspectError, Inspector, LogRecord, ReadPart, ReadRecord, ReplayInput};
+use streams_core::kafka::redrive::with_live_redrives;
 use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig, TopicPartition, Topology};
 
 use crate::application::{Application, Target, own};
@@ -72,6 +73,7 @@ pub(crate) fn run(
         config.log_time_cutover = inspector.stored_cutover().map_err(Failure::of)?;
     }
     let topology = inspector.with_matched_topics(known.topology()).map_err(Failure::of)?;
+    let topology = with_live_redrives(topology, &config);
     let inputs = inspector.replay_inputs(&topology, args.from).map_err(Failure::of)?;
     let counts = inputs
         .iter()

@@ -5,8 +5,8 @@ use crate::Headers;
 use crate::codec::drain_request::Request;
 use crate::codec::end_offset;
 use crate::dead_letters::{
-    DETAIL_HEADERS, DropDetails, FailedRecord, GENERATION_HEADER, REDRIVEN_HEADER, Redriven, place_in_generation,
-    reencoded_route,
+    DELIVERY_HEADER, DETAIL_HEADERS, DropDetails, FailedRecord, GENERATION_HEADER, REDRIVEN_HEADER, RedriveNotes,
+    Redriven, SCOPE_HEADER, place_in_generation, reencoded_route,
 };
 use crate::inspect::IdField;
 use crate::membership::classic::ShareClaim;
@@ -183,6 +183,8 @@ fn redriven(bytes: &[u8]) -> Redriven {
 
 /// A malformed note is remembered but never written again, so only the records are compared.
 fn redriven_notes(bytes: &[u8]) -> Result<(), String> {
+    let names = [REDRIVEN_HEADER, SCOPE_HEADER, DELIVERY_HEADER];
+    RedriveNotes::default().read(&Headers::from_iter(names.map(|name| (name, Some(bytes)))));
     let notes_of = |bytes: &[u8]| Vec::from_iter(redriven(bytes).notes());
     read_back(Some(notes_of(bytes)), |notes| {
         Some(notes_of(notes.join("\n").as_bytes()))

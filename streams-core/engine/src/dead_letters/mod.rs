@@ -19,7 +19,7 @@ pub use details::{DETAIL_HEADERS, DropDetails, dropped_records_topic};
 pub use filter::{LetterFilter, filter_takes};
 pub use generation::{GENERATION_HEADER, RESTORE_HEADER, place_in_generation};
 pub use letter::{DEAD_LETTER_HEADERS, DeadLetter, EVENT_ID_HEADER};
-pub use notes::{RedriveNotes, SCOPE_HEADER, is_note};
+pub use notes::{DELIVERY_HEADER, RedriveNotes, SCOPE_HEADER, is_note};
 pub use obstacle::RedriveObstacle;
 pub use passes::keep_released_losses;
 pub use reason::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage, null_or_outdated, null_reason};

@@ -1,6 +1,6 @@
 //! The notes of a dead-letter topic, by the loss that they cover. One record can be lost in several places, and again in a replay.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::route::{ROUTE_HEADER, Ticket};
 use super::{FailedRecord, REDRIVEN_HEADER, Redriven, place_in_generation};
@@ -9,6 +9,9 @@ use crate::{Headers, TopicPartition};
 /// The header that limits a note to one loss of each record: `<pass>/<index>/<application id>`.
 /// Releases before 0.2.0 do not write it.
 pub const SCOPE_HEADER: &str = "__streams.redriven.loss";
+
+/// The header of a note that a task writes when it processes a copy from a repartition topic: `<record id>/<task's time>`.
+pub const DELIVERY_HEADER: &str = "__streams.redriven.at";
 
 /// Returns whether a record of a dead-letter topic is a note, which may be malformed.
 #[must_use]
@@ -39,6 +42,8 @@ impl<'a> Scope<'a> {
 pub struct RedriveNotes {
     /// The scope of a note without one is empty.
     by_scope: BTreeMap<String, Redriven>,
+    /// The record id and the time of each [`DELIVERY_HEADER`].
+    deliveries: BTreeSet<(u64, i64)>,
 }
 
 impl RedriveNotes {
@@ -47,6 +52,8 @@ impl RedriveNotes {
         if !is_note(headers) {
             return false;
         }
+        let delivery = headers.last(DELIVERY_HEADER).and_then(|header| header.value.as_deref());
+        self.deliveries.extend(delivery.and_then(parse_delivery));
         let scope = headers.last(SCOPE_HEADER).and_then(|header| header.value.as_deref());
         let scope = String::from_utf8_lossy(scope.unwrap_or_default()).into_owned();
         self.by_scope.entry(scope).or_default().read(headers)
@@ -83,6 +90,12 @@ impl RedriveNotes {
         is_sent || self.holds("", &place, letter.offset)
     }
 
+    /// Returns the first time after `after_ms` at which a task has processed a copy of a repartitioned record.
+    pub(crate) fn next_delivery_ms(&self, record_id: u64, after_ms: i64) -> Option<i64> {
+        let later = (record_id, after_ms.checked_add(1)?)..=(record_id, i64::MAX);
+        self.deliveries.range(later).next().map(|(_, time_ms)| *time_ms)
+    }
+
     pub(super) fn holds(&self, scope: &str, place: &TopicPartition, offset: i64) -> bool {
         self.by_scope.get(scope).is_some_and(|sent| sent.holds(place, offset))
     }
@@ -111,4 +124,9 @@ impl RedriveNotes {
     pub(super) fn has_malformed(&self) -> bool {
         self.by_scope.values().any(Redriven::has_malformed)
     }
+}
+
+fn parse_delivery(value: &[u8]) -> Option<(u64, i64)> {
+    let (record_id, time_ms) = str::from_utf8(value).ok()?.split_once('/')?;
+    Some((record_id.parse().ok()?, time_ms.parse().ok()?))
 }

@@ -19,6 +19,7 @@ pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> 
         return rules;
     }
     rules.own_topic = Some(dropped_records_topic(topics.application_id()).into());
+    rules.replay.clone_from(&topology.replay);
     rules.unskippable.clone_from(&topology.unskippable);
     for node in nodes_of(topology) {
         if let Some(topic) = written_topic(node) {

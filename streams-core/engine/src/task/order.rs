@@ -286,6 +286,9 @@ impl Order {
     pub(super) fn refresh_timer(&mut self, cx: &mut TaskContext) -> ProcessResult {
         for state in &mut self.timelines {
             state.timer_ms = cx.next_timer_ms(state.id)?;
+            if let Some(due_ms) = cx.repeat_due_ms().filter(|_| state.id == Timeline::Task) {
+                state.timer_ms = state.timer_ms.min(due_ms.max(cx.source.time_ms));
+            }
         }
         Ok(())
     }

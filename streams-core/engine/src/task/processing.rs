@@ -46,6 +46,16 @@ impl Task {
         } else {
             self.process_in_arrival_order(budget, is_traced, goes_on)?
         };
+        // No later input may follow.
+        while self
+            .cx
+            .repeat_due_ms()
+            .is_some_and(|due_ms| due_ms - 1 <= self.cx.input_time_ms())
+            && self.queues.iter().all(|queue| queue.is_drained() || queue.has_ended())
+            && !self.has_remainder()
+        {
+            self.repeat_redrive()?;
+        }
         self.release_held_records();
         self.release_read_ahead();
         // Records that were processed, or dropped by their source, have made room for more calls.
@@ -98,6 +108,31 @@ impl Task {
             }
         }
         Ok(done)
+    }
+
+    /// Processes the first copy that the task has created to repeat a live redrive.
+    #[cold]
+    pub(super) fn repeat_redrive(&mut self) -> ProcessResult {
+        self.touched = true;
+        self.cx.with_next_repeat(|cx, repeat| {
+            let mut queues = self.queues.iter();
+            let queue = queues.find(|queue| queue.topic_partition.topic == repeat.topic);
+            // Calls are made only for queued records, so such a loss keeps its dead letter.
+            let Some(queue) = queue.filter(|_| self.calls.is_empty()) else {
+                return Ok(());
+            };
+            let source = self.sources.get(queue.source).ok_or_else(no_source)?;
+            let raw = RawRecord {
+                record: &repeat.batch.get(0).ok_or_else(no_record)?,
+                topic_partition: &queue.topic_partition,
+            };
+            let (generation, time_ms) = (queue.lineage.generation(), raw.record.timestamp_ms);
+            cx.current
+                .move_to_record(raw.topic_partition, generation, &repeat.batch, 0, time_ms);
+            let processed = cx.route_input(|cx| source.process(cx, raw));
+            let processed = processed.and_then(|()| cx.forward_bad_records());
+            cx.unlogged().and(processed)
+        })
     }
 
     #[inline]

@@ -75,7 +75,7 @@ pub use options::check_config;
 pub use order::outputs::{declare_key_change, unordered_output_warning};
 pub use order::stores::declare_partial_results;
 pub use order::{TimeSettings, describe_order, order_warning};
-pub use outputs::{dynamic_sinks, outputs_of, with_outputs};
+pub use outputs::{ReplayOptions, dynamic_sinks, outputs_of, replay_options, with_outputs};
 pub use pattern::{TopicPattern, check_for_streams_group, source_patterns};
 pub use placement::{KeyPart, Placement};
 pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, TopologyPlan, plan_of};

@@ -268,6 +268,7 @@ pub struct Topology {
     pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
     /// The nodes that must not skip an update, because a grouped table would later subtract what it never added.
     pub(crate) unskippable: std::collections::BTreeSet<Arc<str>>,
+    pub(crate) replay: super::outputs::ReplayOptions,
     pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,

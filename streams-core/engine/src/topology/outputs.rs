@@ -1,9 +1,22 @@
-//! Redirects a topology's outputs, so that a second run can work alongside the first.
+//! Adapts a topology to a second run, which works alongside the first.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, written_topic};
+use crate::dead_letters::RedriveNotes;
+
+/// How a run differs from the live application whose input it reads.
+#[derive(Clone, Debug, Default)]
+pub struct ReplayOptions {
+    /// The live application's redrives. The run repeats those whose copies went to repartition topics.
+    pub redrives: Arc<RedriveNotes>,
+}
+
+/// Returns the options of a run with this topology.
+pub fn replay_options(topology: &mut Topology) -> &mut ReplayOptions {
+    &mut topology.replay
+}
 
 /// Returns the statically known external topics that the sinks write to.
 #[must_use]

@@ -15,6 +15,7 @@ use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConf
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::inspect::Inspector;
+use crate::kafka::redrive::with_live_redrives;
 use crate::kafka::savepoint::{Progress, Savepoints};
 use crate::kafka::shell::{KafkaStreams, RunReport, RunUntil, admin, ranges};
 use crate::runtime::{EndingInputs, feeding_windows};
@@ -192,7 +193,7 @@ impl Reprocess {
     /// As [`KafkaStreams::new`]; also if the `application.id` is the live one or an output cannot be redirected.
     pub fn streams(&self) -> ProcessResult<KafkaStreams> {
         self.restore(|_| {})?;
-        KafkaStreams::new(self.checked()?, self.run_config()?)
+        KafkaStreams::new(with_live_redrives(self.checked()?, &self.live()), self.run_config()?)
     }
 
     /// Returns the input range.
@@ -222,7 +223,7 @@ impl Reprocess {
         for warning in self.preview_of(&topology, &admin)?.warnings {
             tracing::warn!("{warning}");
         }
-        KafkaStreams::new(topology, self.run_config()?)
+        KafkaStreams::new(with_live_redrives(topology, &self.live()), self.run_config()?)
     }
 
     /// Returns the redirected outputs, as a map from old name to new name.
@@ -243,6 +244,11 @@ impl Reprocess {
     fn dead_letters(&self) -> Option<String> {
         let old = self.config.errors_dead_letter_queue_topic_name.clone()?;
         Some(self.renamed().remove(&old).unwrap_or(old))
+    }
+
+    /// Returns the live application's settings.
+    fn live(&self) -> StreamsConfig {
+        self.config.clone().application_id(&self.running)
     }
 
     fn admin(&self) -> ProcessResult<AdminClient> {
@@ -297,8 +303,7 @@ impl Reprocess {
         if unmatched_patterns(&self.topology).is_empty() {
             return Ok(self.topology.clone());
         }
-        let mut live = self.config.clone();
-        live.application_id.clone_from(&self.running);
+        let live = self.live();
         let id = &self.config.application_id;
         let plan = plan_of(&self.topology, id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
@@ -326,9 +331,7 @@ impl Reprocess {
     /// Returns the cut-over that the live application has stored, or `None` if it does not run in log-time order.
     #[allow(clippy::result_large_err, reason = "one call at the start")]
     fn live_cutover(&self) -> ProcessResult<Option<SystemTime>> {
-        let mut live = self.config.clone();
-        live.application_id.clone_from(&self.running);
-        let cutover = Inspector::new(&live).and_then(|inspector| inspector.stored_cutover());
+        let cutover = Inspector::new(&self.live()).and_then(|inspector| inspector.stored_cutover());
         Ok(cutover.map_err(|error| Error::Topics {
             message: format!(
                 "failed to read the cut-over of {} from its offsets: {error}",

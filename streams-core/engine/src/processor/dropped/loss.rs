@@ -13,6 +13,7 @@ use crate::dead_letters::{DropDetails, FailedRecord};
 use crate::error::{Error, ProcessResult};
 use crate::processor::{DeadLetter, Decision, HandlerResponse, TaskContext, operator};
 use crate::record::GLOBAL_TASK;
+use crate::topology::ReplayOptions;
 
 /// A record that an operator does not pass on.
 #[derive(Clone, Copy)]
@@ -154,6 +155,7 @@ pub(crate) struct DropRules {
     pub(crate) unskippable: BTreeSet<Arc<str>>,
     /// The named store of each node that has a generated name.
     pub(crate) named_stores: BTreeMap<Arc<str>, Arc<str>>,
+    pub(crate) replay: ReplayOptions,
 }
 
 impl DropRules {

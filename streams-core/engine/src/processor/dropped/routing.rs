@@ -6,6 +6,7 @@ pub(crate) mod copies;
 mod delivery;
 pub(crate) mod graph;
 pub(in crate::processor) mod hop;
+mod repeats;
 mod trace;
 
 use std::collections::BTreeMap;
@@ -14,6 +15,7 @@ use std::sync::Arc;
 use self::copies::Input;
 use self::delivery::Delivery;
 use self::graph::{Graph, Paths};
+use self::repeats::Repeats;
 use self::trace::{Start, Trace};
 use super::released::Origin;
 use crate::Window;
@@ -37,6 +39,7 @@ pub(crate) struct Routing {
     /// The metadata keys of the steps whose late records are read.
     late_keys: Vec<String>,
     delivery: Option<Delivery>,
+    repeats: Repeats,
     traces: Vec<Trace>,
     /// The first trace that was started while the running node ran.
     first_trace: usize,
@@ -278,7 +281,7 @@ impl TaskContext {
             number: input.passes.count_loss(),
             offset: self.current.offset,
             generation: self.current.generation(),
-            index: u32::try_from(index).unwrap_or(u32::MAX),
+            index: (self.drops.routing.repeats).index_of(u32::try_from(index).unwrap_or(u32::MAX)),
             route,
             input: (author == Author::Library && !is_input).then(|| Row {
                 key: key.map(|bytes| Bytes(bytes.to_vec())),
@@ -291,7 +294,10 @@ impl TaskContext {
         letter.headers.remove(ROUTE_HEADER);
         letter.headers.add(ROUTE_HEADER, Some(&header));
         ticket.input = None;
-        input.remember(ticket, letter, (&**batch, *at), header.len());
+        match input.is_repartition {
+            true => self.plan_repeat(&ticket),
+            false => input.remember(ticket, letter, (&**batch, *at), header.len()),
+        }
         Ok(())
     }
 }

@@ -109,6 +109,9 @@ impl Task {
                     self.advance_to_head(at);
                     self.process_placed(at, is_traced)?;
                 }
+                Some(Next::Timers(_, time_ms)) if self.cx.repeat_due_ms().is_some_and(|due_ms| due_ms <= time_ms) => {
+                    self.repeat_redrive()?;
+                }
                 Some(Next::Timers(timeline, time_ms)) => {
                     if time_ms > self.cx.source.time_ms {
                         order.rank = 0;

@@ -26,7 +26,7 @@ use crate::{BoxError, Headers, TopicPartition};
 pub use crate::dead_letters::RedriveObstacle;
 pub use crate::inspect::RedriveRisk;
 pub use outcome::RedriveOutcome;
-pub use replay::{redriven_after_reset, redriven_in};
+pub use replay::{redriven_after_reset, redriven_in, with_live_redrives};
 pub use report::{RedriveError, RedriveReport};
 
 /// The maximum size of one transaction, in bytes.

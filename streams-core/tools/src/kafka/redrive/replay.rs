@@ -1,16 +1,40 @@
-//! Finds the records that a release before 0.2.0 has redriven. A reset or a reprocessing run would process them twice.
+//! Finds the redriven records that a replay does not handle by itself: those in repartition topics, and those that a release
+//! before 0.2.0 has sent.
 
 use crate::TopicPartition;
 use crate::codec::RestoreMarks;
 use crate::config::StreamsConfig;
+use crate::dead_letters::RedriveNotes;
 use crate::inspect::ResetPlan;
 use crate::kafka::group::offsets_so_far;
 use crate::kafka::mirrored::metadata_of;
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::redrive_notes::{ALL_OFFSETS, Note, Originals};
 use crate::runtime::Ranges;
+use crate::topology::{Topology, repartition_topic_names, replay_options};
 
-/// Names the records in these ranges of an application's inputs that such a release has redriven, if there are any.
+/// Makes a replay of the live application's input repeat the redrives of repartitioned records.
+#[must_use]
+pub fn with_live_redrives(mut topology: Topology, live: &StreamsConfig) -> Topology {
+    if repartition_topic_names(&topology).next().is_none() {
+        return topology;
+    }
+    let (topic, mut notes) = (live.effective_dead_letter_topic(), RedriveNotes::default());
+    let read = Clients::new(live, "redrive").and_then(|clients| {
+        clients.read(&clients.behind(&[&topic], &[])?, |_, record| {
+            notes.read(&record.headers.collect());
+            Ok(())
+        })
+    });
+    // A replay needs no permission on the dead-letter topic.
+    if let Err(error) = read {
+        tracing::warn!(topic, %error, "cannot check for records that were redriven to a repartition topic, which the replay can drop again");
+    }
+    replay_options(&mut topology).redrives = notes.into();
+    topology
+}
+
+/// Names the records in these ranges of an application's inputs that a release before 0.2.0 has redriven, if there are any.
 #[must_use]
 pub fn redriven_in(config: &StreamsConfig, ranges: &Ranges) -> Option<String> {
     let topic = config.effective_dead_letter_topic();

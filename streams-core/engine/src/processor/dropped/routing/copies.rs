@@ -33,7 +33,7 @@ const OPERATOR: &str = "redrive";
 pub(super) struct Input {
     pub(super) passes: Passes,
     /// Its copies are never read together with their originals, because a replay writes the topic again.
-    is_repartition: bool,
+    pub(super) is_repartition: bool,
     /// `None` once the task has caught up.
     memory: Option<Memory>,
     /// The offsets that the task had processed without a gap when it reached the last copy.
@@ -57,6 +57,8 @@ struct Remembered {
 /// What a task does with a copy.
 enum Admission {
     Deliver(Box<Route>),
+    /// It is in a repartition topic, where a replay does not find it.
+    DeliverAndNote(Box<Ticket>),
     /// It makes up for the remembered loss with this offset and index.
     Replace(i64, usize),
     Skip,
@@ -145,7 +147,10 @@ impl TaskContext {
             return Admission::Malformed;
         };
         let application_id = operator::topics(self).application_id();
-        if input.is_repartition || input.passes.has_lost(&ticket) || input.passes.has_skipped(&ticket, application_id) {
+        if input.is_repartition {
+            return Admission::DeliverAndNote(Box::new(ticket));
+        }
+        if input.passes.has_lost(&ticket) || input.passes.has_skipped(&ticket, application_id) {
             return Admission::Deliver(Box::new(ticket.route));
         }
         if let Some(losses) = input
@@ -198,11 +203,13 @@ impl TaskContext {
         (batch, index): (&PartitionBatch, usize),
         child: &str,
     ) -> bool {
-        let (Admission::Deliver(route), Some(paths)) = (self.admit(topic, batch, index), self.paths_of(topic)) else {
-            return false;
+        let (route, paths) = match (self.admit(topic, batch, index), self.paths_of(topic)) {
+            (Admission::Deliver(route), Some(paths)) => (*route, paths),
+            (Admission::DeliverAndNote(ticket), Some(paths)) => (ticket.route, paths),
+            _ => return false,
         };
         let graph = &self.drops.routing.graph;
-        let delivery = Delivery::new(*route, graph, &paths);
+        let delivery = Delivery::new(route, graph, &paths);
         let is_next = |node| delivery.path.is_empty() && delivery.next_nodes().contains(&node);
         delivery.route.is_everywhere() || graph.number_of(child).is_some_and(is_next)
     }
@@ -216,6 +223,9 @@ impl TaskContext {
         };
         match self.admit(&topic, &batch, index) {
             Admission::Deliver(route) => Ok(Some(*route)),
+            Admission::DeliverAndNote(ticket) => {
+                self.note_delivery(&ticket, &batch, index).map(|()| Some(ticket.route))
+            }
             Admission::Replace(offset, at) => self.replace_loss(offset, at),
             // A skipped copy has left its queue before.
             Admission::Skip | Admission::Malformed => Ok(None),
@@ -233,23 +243,25 @@ impl TaskContext {
         if !losses.is_empty() {
             memory.losses.insert(offset, losses);
         }
-        let topic = with_generation(&self.current.topic, lost.ticket.generation);
-        let mut notes = RedriveNotes::default();
-        notes.insert(
-            &lost.ticket.scope(),
-            &TopicPartition::new(topic, self.current.partition),
-            offset,
-        );
-        for headers in notes.records() {
-            self.emit_dead_letter(&DeadLetter {
-                topic: Arc::clone(&lost.letter_topic),
-                key: None,
-                value: None,
-                timestamp_ms: self.now_ms,
-                headers,
-            })?;
-        }
+        self.emit_dead_letter(&self.note_of(&lost.ticket, lost.letter_topic))?;
         Ok(Some(lost.ticket.route))
+    }
+
+    /// Returns the note that a loss in the current record's partition is redriven.
+    pub(super) fn note_of(&self, ticket: &Ticket, topic: Arc<str>) -> DeadLetter {
+        let place = TopicPartition::new(
+            with_generation(&self.current.topic, ticket.generation),
+            self.current.partition,
+        );
+        let mut notes = RedriveNotes::default();
+        notes.insert(&ticket.scope(), &place, ticket.offset);
+        DeadLetter {
+            topic,
+            key: None,
+            value: None,
+            timestamp_ms: self.now_ms,
+            headers: notes.records().pop().unwrap_or_default(),
+        }
     }
 
     /// Processes the current record, which is a copy. `process` runs its source.
