@@ -89,19 +89,17 @@ struct StoredTable<K: 'static, V> {
     children: Rc<Children<K, Change<V>>>,
 }
 
-impl<K: 'static, V: Clone + 'static> StoredTable<K, V> {
-    /// Returns whether a row of this time would repeat the key's row, or replace a newer one.
-    #[cold]
-    fn has_row_since(&self, cx: &mut TaskContext, key: &K, time_ms: i64) -> ProcessResult<bool> {
-        let is_as_new = |row: Option<(&V, i64)>| row.is_some_and(|(_, row_ms)| row_ms >= time_ms);
-        self.store.read_as_of(cx, key, time_ms, is_as_new)
-    }
-}
-
 impl<K: 'static, V: Clone + 'static> Downstream<K, Option<V>> for StoredTable<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Option<V>>) -> ProcessResult {
-        if operator::replaces_original(cx) && self.has_row_since(cx, record.key, record.timestamp_ms)? {
-            return Ok(());
+        if let Some(obsolete_ms) = operator::obsolete_from_ms(cx, record.timestamp_ms) {
+            let time_of = |row: Option<(&V, i64)>| row.map(|(_, row_ms)| row_ms);
+            match self.store.read_as_of(cx, record.key, record.timestamp_ms, time_of)? {
+                Some(row_ms) if row_ms > record.timestamp_ms => {
+                    return lose(cx, Loss::new(&self.name, DropReason::Outdated));
+                }
+                Some(row_ms) if row_ms >= obsolete_ms => return Ok(()),
+                _ => {}
+            }
         }
         match self.store.put(cx, record.key, record.value.clone(), record)? {
             Update::NullKey => lose(cx, Loss::new(&self.name, DropReason::NullKey)),

@@ -21,6 +21,10 @@ pub enum RedriveObstacle {
     NotUpgraded,
     /// A replay has lost the record again, and has yet to reach the copy from an earlier redrive.
     CopyPending,
+    /// Only tables lack the record, and its topic has a later row for its key.
+    Outdated,
+    /// The record's topic is compacted and has a later record with its key, which the copy would remove.
+    NewerRow,
     /// The step that lost the record had already produced results from it.
     PartlyProcessed,
     /// The record was lost after a step that must not run again, and that step's result has no serde.
@@ -37,7 +41,10 @@ impl RedriveObstacle {
     /// Returns `false` for records that are normally in a dead-letter topic, and that no redrive is expected to send.
     #[must_use]
     pub fn is_problem(self) -> bool {
-        !matches!(self, Self::Late | Self::Replayed | Self::OtherApplication)
+        !matches!(
+            self,
+            Self::Late | Self::Replayed | Self::OtherApplication | Self::Outdated
+        )
     }
 
     /// Returns what to do instead.
@@ -52,6 +59,10 @@ impl RedriveObstacle {
             }
             Self::NoRoute | Self::SentToOtherApplication => {
                 "If the results lack them, reprocess the period. Use `--since` or `--error` to leave them out"
+            }
+            Self::Outdated => "The tables do not need them",
+            Self::NewerRow => {
+                "Reprocess the period before compaction removes them, or read the dead-letter topic as a stream"
             }
             Self::CopyPending => "Redrive again when the application has caught up",
             Self::PartlyProcessed | Self::NoSerde | Self::TooLarge => {
@@ -80,6 +91,8 @@ impl fmt::Display for RedriveObstacle {
             }
             Self::NotUpgraded => "no offsets of release 0.2.0 or later were found for the topic",
             Self::CopyPending => "a replay has yet to reach the copy from an earlier redrive",
+            Self::Outdated => "a later row has replaced it",
+            Self::NewerRow => "its topic is compacted, and the copy would replace a later record with the same key",
             Self::PartlyProcessed => "the step that failed had already produced results from the record",
             Self::NoSerde => "lost after a step that must not run again, and whose result has no serde",
             Self::TooLarge => "the route did not fit into the dead letter",

@@ -41,6 +41,9 @@ pub(crate) struct Ticket {
     /// The input record, if the dead letter has only a part of it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) input: Option<Row>,
+    /// Whether only tables lack the record, so that a later one with its key makes it obsolete.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_row: bool,
 }
 
 /// Where a record is missing. The default is everywhere, for a record that its source could not read.
@@ -72,7 +75,7 @@ pub(crate) struct Route {
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) late: Option<String>,
     /// Set by a task whose tables get a copy only because its original may be gone.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "is_default")]
     pub(crate) replaces_original: bool,
 }
 

@@ -58,6 +58,8 @@ pub struct RedrivenCopy {
     pub headers: Headers,
     /// The scope of the [note](RedriveNotes::insert) that must be written in the same transaction.
     pub scope: String,
+    /// Whether only tables lack the record, so that a later one with its key makes it obsolete.
+    pub is_row: bool,
 }
 
 /// A planner that decides on each dead-letter record and tracks those that are sent.
@@ -201,6 +203,7 @@ impl RedrivePlanner<'_> {
             index: crc32fast::hash(&serde_json::to_vec(&route).unwrap_or_default()),
             route,
             input: None,
+            is_row: false,
         }
     }
 }
@@ -245,6 +248,7 @@ fn copy_of(mut ticket: Ticket, letter: &FailedRecord) -> RedrivenCopy {
         value,
         headers,
         scope: ticket.scope(),
+        is_row: ticket.is_row,
     }
 }
 

@@ -12,7 +12,7 @@ pub use super::context::source_time::limit_stream_time;
 pub use super::context::{at_place, counts_unmatched, exchange_record_context, for_released, handlers, topics};
 pub use super::dropped::deduplication::{RedrivenId, add_deduplication, forward_deduplicated, redriven_id};
 pub use super::dropped::history_start::is_before_history;
-pub use super::dropped::routing::{forbid_redrive, is_owed, name_lost_window, owed_windows, replaces_original};
+pub use super::dropped::routing::{forbid_redrive, is_owed, name_lost_window, obsolete_from_ms, owed_windows};
 pub use super::user::{
     call_user, count_retried, failed_for_good, init_user, try_user, try_user_with_stores, user_code_failed,
 };

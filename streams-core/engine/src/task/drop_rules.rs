@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::TaskId;
 use crate::dead_letters::details::dropped_records_topic;
 use crate::processor::dropped::loss::DropRules;
-use crate::processor::dropped::routing::graph::{Graph, Rerun, Step, kind_of};
+use crate::processor::dropped::routing::graph::{Fills, Graph, Rerun, Step, kind_of};
 use crate::record::GLOBAL_TASK;
 use crate::topics::Topics;
 use crate::topology::timing::{Buffer, Delay, Lookups};
@@ -86,7 +86,11 @@ fn step_of(topology: &Topology, node: &NodeDefinition) -> Step {
         has_store: !node.stores.is_empty(),
         is_processor: is_operator && timing.lookups == Lookups::Unknown,
         takes_late: timing.delay == Delay::DroppedRecords,
-        fills_tables: makes_table(node) || (written_topic(node).is_some() && only_fills_tables(topology, node)),
+        fills: match makes_table(node) {
+            true if timing.versions.is_some() => Some(Fills::Versions),
+            true => Some(Fills::Rows),
+            false => (written_topic(node).is_some() && only_fills_tables(topology, node)).then_some(Fills::Repartition),
+        },
     }
 }
 

@@ -266,6 +266,8 @@ impl TaskContext {
         route: Route,
     ) -> Result<(), RedriveObstacle> {
         let application = operator::topics(self).application_id().to_owned();
+        let source = self.drops.rules.sources.get(&self.current.topic);
+        let is_row = route.is_everywhere() && source.is_some_and(|it| self.drops.routing.graph.reads_only_rows(it));
         let input = self.drops.routing.inputs.get_mut(&self.current.topic);
         let (Some(input), Some((batch, at))) = (input, &self.current.raw) else {
             return Err(RedriveObstacle::PartlyProcessed);
@@ -283,6 +285,7 @@ impl TaskContext {
             generation: self.current.generation(),
             index: (self.drops.routing.repeats).index_of(u32::try_from(index).unwrap_or(u32::MAX)),
             route,
+            is_row,
             input: (author == Author::Library && !is_input).then(|| Row {
                 key: key.map(|bytes| Bytes(bytes.to_vec())),
                 value: value.map(|bytes| Bytes(bytes.to_vec())),
@@ -318,12 +321,13 @@ pub fn is_owed(cx: &TaskContext, window: Window) -> bool {
     owed_windows(cx).is_none_or(|[first, last]| (first..=last).contains(&window))
 }
 
-/// Returns whether the current record is a copy that a table gets only because its original may be gone. The table must ignore
-/// it if it has that row, or a newer one.
+/// Returns the time from which a table's row makes the current record obsolete, if that is a copy with this timestamp.
 #[inline]
 #[must_use]
-pub fn replaces_original(cx: &TaskContext) -> bool {
-    (cx.drops.routing.delivery.as_ref()).is_some_and(|it| it.route.replaces_original)
+pub fn obsolete_from_ms(cx: &TaskContext, timestamp_ms: i64) -> Option<i64> {
+    let route = &cx.drops.routing.delivery.as_ref()?.route;
+    // A row of the same time can be the original.
+    Some(timestamp_ms.saturating_add(i64::from(!route.replaces_original)))
 }
 
 /// Must follow the update of each of a record's windows. If that failed, a redrive sends the record only to this window.

@@ -3,9 +3,11 @@
 mod outcome;
 pub(super) mod replay;
 mod report;
+mod rows;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use self::rows::LastRows;
 use super::admin::OffsetSpec;
 use super::appender::Appender;
 use super::clock::Clock;
@@ -160,8 +162,13 @@ impl Redrive {
             topics: &letters.topics,
             sent: letters.sent.clone(),
         };
+        let rows = letters.last_rows(planner.clone())?;
         letters.for_each(|letter| {
-            let copy = match planner.plan(letter) {
+            let check = |copy| match rows.check(letter, &copy) {
+                Some(obstacle) => Err(RedriveDecision::HeldBack(obstacle)),
+                None => Ok(copy),
+            };
+            let copy = match planner.plan(letter).and_then(check) {
                 Ok(copy) => copy,
                 Err(fate) => {
                     outcome.count(letter, fate);
@@ -257,6 +264,19 @@ impl DeadLetterLog {
             committed,
             check,
         })
+    }
+
+    /// Returns the last records of the keys whose rows the planner's copies could replace.
+    fn last_rows(&self, mut planner: RedrivePlanner<'_>) -> Result<LastRows, RedriveError> {
+        let mut rows = LastRows::of(&self.clients, &self.topics)?;
+        self.for_each(|letter| {
+            if let Ok(copy) = planner.plan(letter) {
+                rows.add(letter, copy);
+            }
+            Ok(())
+        })?;
+        rows.read(&self.clients)?;
+        Ok(rows)
     }
 
     /// Reads the topic again, and calls `visit` for each dead-letter record.

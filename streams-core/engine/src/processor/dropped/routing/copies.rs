@@ -1,7 +1,7 @@
 //! Decides whether a redriven copy is processed, and starts it on its route.
 //!
 //! A replay reads the original too, so it skips the copy. There are two exceptions. If it has lost the original again, the copy
-//! makes up for that. And tables receive the copy if the task may not have read the original.
+//! makes up for that. And tables receive the copy if compaction may have removed the original for it.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -147,6 +147,10 @@ impl TaskContext {
             return Admission::Malformed;
         };
         let application_id = operator::topics(self).application_id();
+        // A task upstream has marked a row for the tables, and names no loss.
+        if ticket.application.is_empty() {
+            return Admission::Deliver(Box::new(ticket.route));
+        }
         if input.is_repartition {
             return Admission::DeliverAndNote(Box::new(ticket));
         }
@@ -167,18 +171,15 @@ impl TaskContext {
         let paths = self.paths_of(topic);
         let route = paths.and_then(|paths| paths.route_to_tables(&self.drops.routing.graph));
         match route {
-            Some(route) if !self.has_read(topic, ticket.offset) => Admission::Deliver(Box::new(route)),
+            Some(route) if self.may_have_replaced(topic, ticket.offset) => Admission::Deliver(Box::new(route)),
             _ => Admission::Skip,
         }
     }
 
-    /// Returns whether the record at an earlier offset has certainly been processed.
-    fn has_read(&self, topic: &str, offset: i64) -> bool {
-        let Some(input) = self.drops.routing.inputs.get(topic) else {
-            return false;
-        };
-        input.gapless.contains(&offset)
-            || (!input.passes.starts_after(offset) && operator::topics(self).is_uncompacted(topic))
+    /// Returns whether compaction may have removed the record at an earlier offset before the task read it.
+    fn may_have_replaced(&self, topic: &str, offset: i64) -> bool {
+        let input = self.drops.routing.inputs.get(topic);
+        !input.is_some_and(|input| input.gapless.contains(&offset)) && !operator::topics(self).is_uncompacted(topic)
     }
 
     /// Returns whether a [copy](is_copy) is skipped without being read. The task has processed all offsets in `gapless`.

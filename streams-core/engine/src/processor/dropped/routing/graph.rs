@@ -42,8 +42,18 @@ pub(crate) struct Step {
     pub(crate) is_processor: bool,
     /// Whether it receives its parent's late records.
     pub(crate) takes_late: bool,
-    /// Whether its records only become the rows of tables.
-    pub(crate) fills_tables: bool,
+    /// Set if its records only become the rows of tables.
+    pub(crate) fills: Option<Fills>,
+}
+
+/// How a step fills tables.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fills {
+    /// It keeps the last row of each key.
+    Rows,
+    Versions,
+    /// It writes them to a repartition topic.
+    Repartition,
 }
 
 /// All nodes of the topology. Each task has a clone, which shares the steps.
@@ -110,6 +120,17 @@ impl Graph {
     fn is_end(&self, node: usize) -> bool {
         self.step(node)
             .is_none_or(|step| step.has_store || step.children.is_empty())
+    }
+
+    /// Returns whether a later record of a source makes an earlier one with its key obsolete.
+    pub(super) fn reads_only_rows(&self, source: &str) -> bool {
+        let source = self.number_of(source).and_then(|node| self.step(node));
+        let children = source.into_iter().flat_map(|step| &step.children);
+        let mut children = children
+            .filter_map(|node| self.step(*node))
+            .filter(|step| !step.takes_late)
+            .peekable();
+        children.peek().is_some() && children.all(|step| step.fills == Some(Fills::Rows))
     }
 
     /// Returns whether a node upstream may be one that must not run again.
@@ -258,7 +279,7 @@ impl Paths {
         for path in self.first_ends(&[]) {
             if path
                 .iter()
-                .any(|node| graph.step(*node).is_some_and(|step| step.fills_tables))
+                .any(|node| graph.step(*node).is_some_and(|step| step.fills.is_some()))
             {
                 ends.push(self.name(graph, path)?);
             }

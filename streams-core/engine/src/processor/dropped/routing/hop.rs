@@ -5,11 +5,12 @@ use std::cell::Cell;
 use super::super::released::{Origin, RowBytes};
 use super::super::serdes::{bytes_by_type, read_by_type};
 use super::delivery::Visits;
+use super::graph::Fills;
 use super::trace::{Capture, Start};
-use crate::Record;
-use crate::dead_letters::route::{Bytes, Row};
+use crate::dead_letters::route::{Bytes, COPY_HEADER, Row, Ticket};
 use crate::error::ProcessResult;
 use crate::processor::{AnyNode, Downstream, TaskContext};
+use crate::{Headers, Record};
 
 /// Passes a serialized record to a node. Returns `None` if it cannot be read.
 pub(in crate::processor) type Inject = fn(&AnyNode, &mut TaskContext, &Row) -> Option<ProcessResult>;
@@ -49,6 +50,8 @@ impl<K, V> Hop<K, V> {
         node: &dyn Downstream<K, V>,
         reached: &Cell<u64>,
     ) -> ProcessResult {
+        let marked = cx.mark_for_tables(self.node, record.headers);
+        let record = record.with_headers(marked.as_ref().unwrap_or(record.headers));
         let typed = Typed {
             timestamp_ms: record.timestamp_ms,
             process: &|cx| {
@@ -97,6 +100,19 @@ pub(super) fn types_of(node: &AnyNode) -> u32 {
 }
 
 impl TaskContext {
+    /// Returns the headers by which the tables after a repartition topic recognize a copy, if `node` writes one for them.
+    fn mark_for_tables(&self, node: usize, headers: &Headers) -> Option<Headers> {
+        let routing = &self.drops.routing;
+        let delivery = routing.delivery.as_ref()?;
+        if routing.graph.step(node)?.fills != Some(Fills::Repartition) {
+            return None;
+        }
+        let (mut ticket, mut headers) = (Ticket::default(), headers.clone());
+        ticket.route.replaces_original = delivery.route.replaces_original;
+        headers.add(COPY_HEADER, Some(&ticket.encode()));
+        Some(headers)
+    }
+
     fn enter_node(&mut self, node: usize, typed: &Typed<'_>) -> ProcessResult {
         let is_part = matches!(self.drops.origin, Origin::Part { .. });
         let routing = &mut self.drops.routing;
