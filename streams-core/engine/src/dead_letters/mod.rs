@@ -14,6 +14,7 @@ mod reason;
 pub(crate) mod redriven;
 pub(crate) mod route;
 mod sort;
+mod tally;
 
 pub use details::{DETAIL_HEADERS, DropDetails, dropped_records_topic};
 pub use filter::{LetterFilter, filter_takes};
@@ -26,6 +27,7 @@ pub use reason::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage, null_or_out
 pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
 pub use route::{COPY_HEADER, ROUTE_HEADER, has_passed, reencoded_route};
 pub use sort::{CommittedInput, RedriveDecision, RedrivePlanner, RedrivenCopy};
+pub use tally::LossTally;
 
 use crate::processor::in_generation;
 use crate::{EventId, Headers, TopicPartition};

@@ -17,6 +17,9 @@ pub enum RedriveObstacle {
     NoRoute,
     /// The dead letter has no route, and was already redriven for another application that shares its topic.
     SentToOtherApplication,
+    /// The dead letter has no route, and its partition has more of those than the application has dropped records. Some are from
+    /// another application, or from before a reset.
+    Unattributed,
     /// The application has not committed the record's topic with a release that can route a redriven record.
     NotUpgraded,
     /// A replay has lost the record again, and has yet to reach the copy from an earlier redrive.
@@ -55,9 +58,10 @@ impl RedriveObstacle {
             Self::Replayed => "Those that the replay has lost again have new dead letters",
             Self::OtherApplication => "Redrive them with that application's id",
             Self::NotUpgraded => {
-                "Run all instances on this release, check that the command may read the group's offsets, and redrive again"
+                "Run all instances on this release, check that the command may read the group's offsets, and redrive again. \
+                 A Java application cannot route a record, so use `streams` 0.1.5 for it, which sends it to all branches"
             }
-            Self::NoRoute | Self::SentToOtherApplication => {
+            Self::NoRoute | Self::SentToOtherApplication | Self::Unattributed => {
                 "If the results lack them, reprocess the period. Use `--since` or `--error` to leave them out"
             }
             Self::Outdated => "The tables do not need them",
@@ -88,6 +92,10 @@ impl fmt::Display for RedriveObstacle {
             }
             Self::SentToOtherApplication => {
                 "the dead letter does not name its application, and was already redriven for another one"
+            }
+            Self::Unattributed => {
+                "the dead letter does not name its application, and this one has dropped fewer records than the topic has. \
+                 Another application may have written it, or a reset may have processed the record"
             }
             Self::NotUpgraded => "no offsets of release 0.2.0 or later were found for the topic",
             Self::CopyPending => "a replay has yet to reach the copy from an earlier redrive",

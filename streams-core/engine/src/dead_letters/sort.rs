@@ -6,7 +6,7 @@ use super::generation::{generation_of, place_in_generation};
 use super::passes::{Passes, awaits_copies, has_passes, pass_id, predates_passes, released_pass};
 use super::route::{COPY_HEADER, ROUTE_HEADER, Route, Ticket, Unrouted, window_span};
 use super::{
-    DETAIL_HEADERS, DropReason, ErrorStage, FailedRecord, GENERATION_HEADER, LetterFilter, RESTORE_HEADER,
+    DETAIL_HEADERS, DropReason, ErrorStage, FailedRecord, GENERATION_HEADER, LetterFilter, LossTally, RESTORE_HEADER,
     RedriveNotes, RedriveObstacle, filter_takes,
 };
 use crate::codec::{CommitMetadata, MetadataKey};
@@ -75,6 +75,8 @@ pub struct RedrivePlanner<'a> {
     pub topics: &'a BTreeSet<String>,
     /// The losses that were already redriven.
     pub sent: RedriveNotes,
+    /// All dead letters of the topic, including those that the filter excludes.
+    pub tally: &'a LossTally,
 }
 
 impl RedrivePlanner<'_> {
@@ -140,7 +142,11 @@ impl RedrivePlanner<'_> {
             return hold_back(RedriveObstacle::SentToOtherApplication);
         }
         self.check_delivery(ticket, letter, input, &passes)
-            .map_err(RedriveDecision::HeldBack)
+            .map_err(RedriveDecision::HeldBack)?;
+        if ticket.is_guessed() && !is_skipped && !self.tally.is_accounted_for(letter, &input.metadata, &passes) {
+            return hold_back(RedriveObstacle::Unattributed);
+        }
+        Ok(())
     }
 
     /// Checks that a copy of a record that the state lacks would arrive, and only once.
@@ -291,6 +297,7 @@ mod tests {
             committed: &places.into_iter().zip(metadata.map(input)).collect(),
             topics: &["in".to_owned()].into(),
             sent: RedriveNotes::default(),
+            tally: &LossTally::default(),
         };
         planner
             .sent
@@ -363,6 +370,7 @@ mod tests {
                 committed: &[(again.place.clone(), input)].into(),
                 topics: &["in".to_owned()].into(),
                 sent: RedriveNotes::default(),
+                tally: &LossTally::default(),
             };
             planner.sent.insert("3/0/app", &again.place, 1);
             assert_eq!(planner.plan(&again).err(), expected);

@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use streams_core::TopicPartition;
 use streams_core::codec::CommitMetadata;
 use streams_core::dead_letters::{
-    CommittedInput, LetterFilter, RedriveDecision, RedriveNotes, RedriveObstacle, RedrivePlanner, RedrivenCopy,
-    place_in_generation,
+    CommittedInput, LetterFilter, LossTally, RedriveDecision, RedriveNotes, RedriveObstacle, RedrivePlanner,
+    RedrivenCopy, place_in_generation,
 };
 use streams_core::test_driver::{Deploy, OnOwed, broker_of, deploy};
 
@@ -65,6 +65,7 @@ pub(super) fn plan(
         committed: &committed,
         topics: &BTreeSet::from_iter(broker.topic_names().map(ToString::to_string)),
         sent: sent.clone(),
+        tally: &LossTally::default(),
     };
     let copy = planner.plan(letter)?;
     sent.insert(&copy.scope, &place_in_generation(letter), letter.offset);

@@ -126,9 +126,13 @@ fn the_dead_letter_of_an_earlier_release_is_redriven_after_the_upgrade() {
 
     // The new release commits without any input.
     let streams = app.start();
-    let is_sent = || Ok(app.own("dlq redrive --apply").1.contains("1 records redriven"));
-    streams_testkit::wait_until("the redrive", streams_tests::local::LIMIT, is_sent).unwrap();
-    finish(&app, &streams, 2);
+    let is_foreign = || Ok(app.own("dlq redrive --apply").1.contains("has dropped fewer records"));
+    streams_testkit::wait_until("the upgrade", streams_tests::local::LIMIT, is_foreign).unwrap();
+    finish(&app, &streams, 1);
+
+    app.edit_metadata(|_, metadata| metadata.entries.extend([("~drop/0_0/failed".into(), 1)]));
+    assert_warns(app.own("dlq redrive --apply"), "1 records redriven");
+    finish(&app, &app.start(), 2);
     assert_eq!(totals(&app), "failed=1 good=1");
     assert_warns(app.own("dlq redrive"), "no records would be redriven");
 }

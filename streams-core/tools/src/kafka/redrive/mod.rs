@@ -16,7 +16,7 @@ use super::upgrade::{Clients, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
 use crate::dead_letters::{
-    CommittedInput, FailedRecord, LetterFilter, RedriveDecision, RedriveNotes, RedrivePlanner, RedrivenCopy,
+    CommittedInput, FailedRecord, LetterFilter, LossTally, RedriveDecision, RedriveNotes, RedrivePlanner, RedrivenCopy,
     place_in_generation,
 };
 use crate::fetch::FetchedRecord;
@@ -161,6 +161,7 @@ impl Redrive {
             committed: &letters.committed,
             topics: &letters.topics,
             sent: letters.sent.clone(),
+            tally: &letters.tally,
         };
         let rows = letters.last_rows(planner.clone())?;
         letters.for_each(|letter| {
@@ -195,6 +196,7 @@ struct DeadLetterLog {
     topic: String,
     starts: Vec<(TopicPartition, i64)>,
     sent: RedriveNotes,
+    tally: LossTally,
     /// Those of the dead letters' topics that exist.
     topics: BTreeSet<String>,
     committed: BTreeMap<TopicPartition, CommittedInput>,
@@ -234,13 +236,14 @@ impl DeadLetterLog {
             metadata.collect(),
             redrive.topology.as_ref(),
         );
-        let (mut sent, mut names) = (RedriveNotes::default(), BTreeSet::new());
+        let (mut sent, mut tally, mut names) = (RedriveNotes::default(), LossTally::default(), BTreeSet::new());
         clients.read(&starts, |_, record| {
             let headers: Headers = record.headers.clone().collect();
             if !Note::of(&record).is_some_and(|note| check.is_undone(&note, record.timestamp_ms))
                 && !sent.read(&headers)
                 && let Some(letter) = letter(&record, &headers)
             {
+                tally.add(&letter);
                 names.insert(letter.place.topic.to_string());
             }
             Ok(())
@@ -260,6 +263,7 @@ impl DeadLetterLog {
             topic,
             starts,
             sent,
+            tally,
             topics: inputs.iter().map(|at| at.topic.to_string()).collect(),
             committed,
             check,

@@ -32,6 +32,7 @@ fn redrive_released(service: &mut Service, has_operator: bool) {
         committed: &[(letter.place.clone(), input)].into(),
         topics: &["in".to_owned()].into(),
         sent: RedriveNotes::default(),
+        tally: &LossTally::default(),
     };
     let mut copy = planner.plan(&letter).unwrap();
     let header = String::from_utf8(
@@ -135,7 +136,19 @@ fn released_metadata() -> CommitMetadata {
 }
 
 /// Returns the decision on a dead letter after an upgrade that has started from this metadata, and notes what is sent.
-fn decide(id: &str, mut metadata: CommitMetadata, sent: &mut RedriveNotes, letter: &FailedRecord) -> RedriveDecision {
+fn decide(id: &str, metadata: CommitMetadata, sent: &mut RedriveNotes, letter: &FailedRecord) -> RedriveDecision {
+    decide_among(&[], id, metadata, sent, letter)
+}
+
+fn decide_among(
+    all: &[FailedRecord],
+    id: &str,
+    mut metadata: CommitMetadata,
+    sent: &mut RedriveNotes,
+    letter: &FailedRecord,
+) -> RedriveDecision {
+    let mut tally = LossTally::default();
+    all.iter().for_each(|letter| tally.add(letter));
     metadata.entries.insert("pass:now".into(), 1);
     let input = CommittedInput {
         offset: 2,
@@ -148,6 +161,7 @@ fn decide(id: &str, mut metadata: CommitMetadata, sent: &mut RedriveNotes, lette
         committed: &[(letter.place.clone(), input)].into(),
         topics: &["in".to_owned()].into(),
         sent: sent.clone(),
+        tally: &tally,
     };
     let decision = planner.plan(letter).err().unwrap_or(SENT);
     *sent = planner.sent;
@@ -169,6 +183,20 @@ fn a_savepoint_from_before_the_upgrade_lacks_the_records_that_were_lost_before_i
     let decisions = letters.iter().map(|it| decide("app", metadata.clone(), &mut sent, it));
     let held_back = RedriveDecision::HeldBack(RedriveObstacle::NoRoute);
     assert_eq!(Vec::from_iter(decisions), [SENT, held_back]);
+}
+
+#[test]
+fn dead_letters_are_sent_only_if_the_application_has_dropped_as_many_records() {
+    let letters = released_letters();
+    let held_back = RedriveDecision::HeldBack(RedriveObstacle::Unattributed);
+    // A reset has cleared the count, or another application has lost some or all of the records.
+    for (reason, dropped, expected) in [("failed", 2, SENT), ("failed", 1, held_back), ("late", 2, held_back)] {
+        let mut metadata = released_metadata();
+        metadata.entries.insert(format!("~drop/0_0/{reason}").into(), dropped);
+        keep_released_losses(&mut metadata, "app", 2);
+        let decision = decide_among(&letters, "app", metadata, &mut RedriveNotes::default(), &letters[0]);
+        assert_eq!(decision, expected, "{dropped} {reason}");
+    }
 }
 
 #[test]
