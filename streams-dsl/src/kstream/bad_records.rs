@@ -23,7 +23,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ///
     /// Each record has the key bytes, value bytes, event time and headers of the source record. The dead-letter headers
     /// of KIP-1034 describe the failure: `__streams.errors.exception`, `.message`, `.stacktrace` (the location),
-    /// `.topic`, `.partition` and `.offset`. Written to a topic, the records match Java's dead-letter queue.
+    /// `.topic`, `.partition` and `.offset`. Written to a topic, the records match Java's dead-letter queue. A
+    /// further header has the route by which `streams dlq redrive` sends them back.
     ///
     /// These records bypass the deserialization and processing handlers. The failing step drops them, they count in
     /// `dropped-records-total`, and they are emitted here after the current record, in the same transaction. Effects

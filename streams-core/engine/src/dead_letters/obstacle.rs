@@ -12,8 +12,8 @@ pub enum RedriveObstacle {
     Replayed,
     /// Another application wrote the dead letter.
     OtherApplication,
-    /// The dead letter has no route, and the offsets do not show that the state lacks its record. A `bad_records` stream wrote
-    /// it, or a release before 0.2.0 did before a reset or a restore.
+    /// The dead letter has no route, and the offsets do not show that the state lacks its record. A release before 0.2.0
+    /// wrote it before a reset or a restore, or a `bad_records` stream got it from a step that must not run again.
     NoRoute,
     /// The dead letter has no route, and was already redriven for another application that shares its topic.
     SentToOtherApplication,
@@ -87,8 +87,8 @@ impl fmt::Display for RedriveObstacle {
             Self::Replayed => "lost before a reset or a restore, after which the input was processed again",
             Self::OtherApplication => "lost by another application",
             Self::NoRoute => {
-                "the dead letter has no route, because a `bad_records` stream wrote it, or a release before 0.2.0 did \
-                 before a reset or a restore"
+                "the dead letter has no route, because a release before 0.2.0 wrote it before a reset or a restore, or a \
+                 `bad_records` stream got it from a step that must not run again"
             }
             Self::SentToOtherApplication => {
                 "the dead letter does not name its application, and was already redriven for another one"

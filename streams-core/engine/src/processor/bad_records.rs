@@ -68,6 +68,11 @@ impl TaskContext {
         outlets.any(|outlet| outlet.topics.contains(&self.current.topic) && outlet.children.are_read())
     }
 
+    /// Returns whether the topology reports its bad records itself, so that they need no routes.
+    pub(super) fn reports_bad_records(&self) -> bool {
+        self.bad_records.are_reported
+    }
+
     pub(super) fn queue_bad_record(&mut self, outlet: usize, place: RecordContext, letter: DeadLetter) {
         self.bad_records.waiting.push((outlet, place, letter));
     }

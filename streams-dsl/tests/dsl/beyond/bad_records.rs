@@ -71,7 +71,15 @@ fn a_bad_record_is_written_as_the_dead_letter_of_java() {
         (Some(&b"a"[..]), Some(&b"no number"[..]), 7)
     );
     let names: Vec<String> = dead.headers.iter().map(|header| header.key.to_string()).collect();
-    let written = ["exception", "message", "stacktrace", "topic", "partition", "offset"];
+    let written = [
+        "exception",
+        "message",
+        "stacktrace",
+        "topic",
+        "partition",
+        "offset",
+        "route",
+    ];
     let written: Vec<String> = written.map(|name| format!("__streams.errors.{name}")).into();
     assert_eq!(names, [&["trace".to_owned()][..], &written].concat());
 }

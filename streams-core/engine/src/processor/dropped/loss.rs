@@ -358,8 +358,8 @@ impl TaskContext {
             ..Route::default()
         };
         let trace = match target {
-            Target::Dropped | Target::Failed => self.start_trace(loss.node, route)?,
-            Target::BadRecords(_) => None,
+            Target::BadRecords(_) if self.reports_bad_records() => None,
+            _ => self.start_trace(loss.node, route)?,
         };
         let mut unwritten = Unwritten {
             trace,
@@ -456,6 +456,9 @@ impl TaskContext {
             details.write(&mut letter.headers);
         }
         if let Target::BadRecords(outlet) = target {
+            if trace.is_some() && details.released_by.is_none() {
+                return self.emit_routed([(letter, trace)], Author::BadRecords(outlet));
+            }
             self.queue_bad_record(outlet, place, letter);
             return Ok(());
         }

@@ -59,6 +59,8 @@ pub(super) enum Author {
     Library,
     /// It may have removed confidential data, which the route must not bring back.
     Handler,
+    /// The steps after the `bad_records` stream with this number, which may remove such data too.
+    BadRecords(usize),
 }
 
 impl Routing {
@@ -211,7 +213,7 @@ impl TaskContext {
         author: Author,
     ) -> ProcessResult {
         for (letter, trace) in letters {
-            self.counters.produced_records += 1;
+            self.counters.produced_records += u64::from(!matches!(author, Author::BadRecords(_)));
             self.drops.routing.waiting.push(Waiting { letter, trace, author });
         }
         match self.is_routing() {
@@ -250,6 +252,10 @@ impl TaskContext {
                 }
                 self.add_ticket(&mut letter, author, index, route)
             });
+            if let Author::BadRecords(outlet) = author {
+                self.queue_bad_record(outlet, self.current.without_raw(), letter);
+                continue;
+            }
             if let Err(obstacle) = added {
                 write_obstacle(&mut letter.headers, obstacle);
             }
@@ -274,8 +280,10 @@ impl TaskContext {
         };
         let (key, value) = (batch.key(*at), batch.value(*at));
         let is_input = (letter.key.as_deref(), letter.value.as_deref()) == (key, value);
-        if author == Author::Handler && !is_input && route.resume.is_some() {
-            return Err(RedriveObstacle::NoSerde);
+        match author {
+            Author::Handler if !is_input && route.resume.is_some() => return Err(RedriveObstacle::NoSerde),
+            Author::BadRecords(_) if !is_input || route.resume.is_some() => return Err(RedriveObstacle::NoSerde),
+            _ => {}
         }
         let mut ticket = Ticket {
             application,
@@ -297,9 +305,11 @@ impl TaskContext {
         letter.headers.remove(ROUTE_HEADER);
         letter.headers.add(ROUTE_HEADER, Some(&header));
         ticket.input = None;
-        match input.is_repartition {
-            true => self.plan_repeat(&ticket),
-            false => input.remember(ticket, letter, (&**batch, *at), header.len()),
+        match author {
+            // The task does not know the topic in which a note would have to follow the record.
+            Author::BadRecords(_) => {}
+            _ if input.is_repartition => self.plan_repeat(&ticket),
+            _ => input.remember(ticket, letter, (&**batch, *at), header.len()),
         }
         Ok(())
     }

@@ -276,3 +276,32 @@ fn the_call_of_a_sibling_is_not_made_again() {
         "the replay calls for the original only"
     );
 }
+
+#[test]
+fn a_record_that_a_bad_records_stream_has_written_is_redriven_to_its_branch() {
+    let build = |s: &Stream, code: Code| {
+        s.to("sibling");
+        code.price(s).to("out");
+        s.bad_records().to("dead");
+    };
+    let mut service = Service::start(|_, s| build(s, Code::Broken));
+    service.send(100, time(10, 0));
+    service.deploy(|_, s| build(s, Code::Fixed));
+    assert_eq!(service.redrive(), [SENT]);
+    let replay = service.replay(|_, s| build(s, Code::Fixed));
+    for service in [service, replay] {
+        assert_eq!([service.values("out"), service.values("sibling")], [[100], [100]]);
+    }
+}
+
+#[test]
+fn a_bad_record_has_no_route_with_data_that_its_stream_cannot_remove() {
+    let mut service = Service::start(|_, s| {
+        let parts = s.flat_map_values(|_, units| [1, *units]);
+        Code::Broken.price(&parts).to("out");
+        s.bad_records().to("dead");
+    });
+    service.send(100, time(10, 0));
+    assert!(service.letters()[0].headers.last("__streams.errors.route").is_none());
+    assert!(!service.redrive().contains(&SENT));
+}

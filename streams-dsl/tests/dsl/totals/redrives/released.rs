@@ -214,17 +214,6 @@ fn a_dead_letter_in_a_shared_topic_is_sent_for_one_application() {
 }
 
 #[test]
-fn a_record_from_a_bad_records_stream_is_held_back_as_a_problem() {
-    let mut service = Service::start(|_, s| {
-        Code::Broken.price(s).to("out");
-        s.bad_records().to("dead");
-    });
-    service.send(100, time(10, 0));
-    assert_eq!(service.redrive(), [RedriveDecision::HeldBack(RedriveObstacle::NoRoute)]);
-    assert!(RedriveObstacle::NoRoute.is_problem());
-}
-
-#[test]
 fn a_record_below_a_moved_offset_is_sent_once_however_many_passes_have_lost_it() {
     let build = |_: &StreamsBuilder, s: &Stream| Code::Broken.price(s).to("out");
     let mut first = Service::start(build);
