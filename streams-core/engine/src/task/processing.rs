@@ -88,6 +88,12 @@ impl Task {
             if !self.queues.get(at).is_some_and(|queue| self.horizon.admits(queue)) {
                 break;
             }
+            if let Some(due_ms) = self.cx.repeat_due_ms()
+                && self.queues.get(at).and_then(|queue| queue.head_timestamp_ms) >= Some(due_ms)
+            {
+                self.repeat_redrive()?;
+                continue;
+            }
             if self.cx.punctuations.has_early_alarms && self.expire_before_head(at)? {
                 done += 1;
                 if goes_on() {
