@@ -5,7 +5,7 @@
 use std::fmt;
 use std::ops::{Range, RangeInclusive};
 
-use crate::dead_letters::{REDRIVEN_HEADER, RedrivenRuns, SCOPE_HEADER, is_note};
+use crate::dead_letters::{DELIVERY_HEADER, REDRIVEN_HEADER, RedrivenRuns, SCOPE_HEADER, is_note};
 use crate::fetch::FetchedRecord;
 use crate::{Headers, TopicPartition};
 
@@ -20,6 +20,8 @@ pub(crate) struct Note {
     pub(crate) generation: i64,
     /// Whether the copies have routes, by which a replay recognizes them.
     pub(crate) is_routed: bool,
+    /// Whether a task has written it for a copy, which the redrive's own note lists too.
+    is_delivery: bool,
     runs: Vec<RangeInclusive<i64>>,
 }
 
@@ -33,6 +35,7 @@ impl Note {
             at: TopicPartition::new(topic, place.partition),
             generation: generation.parse().ok()?,
             is_routed: record.headers.clone().any(|(name, _)| name == SCOPE_HEADER),
+            is_delivery: record.headers.clone().any(|(name, _)| name == DELIVERY_HEADER),
             runs,
         })
     }
@@ -54,7 +57,7 @@ pub(crate) struct Originals {
 impl Originals {
     /// Adds those records of a note that have these offsets.
     pub(crate) fn add(&mut self, note: &Note, offsets: &Range<i64>) {
-        for run in &note.runs {
+        for run in note.runs.iter().filter(|_| !note.is_delivery) {
             let (at, first, end) = (
                 &note.at,
                 offsets.start.max(*run.start()),

@@ -161,7 +161,10 @@ impl Findings {
                 ReprocessWarning::InputGone { .. } | ReprocessWarning::InputReplaced { .. }
             );
             has_other_input |= is_lost && !args.accept_missing_history;
-            has_other_input |= matches!(warning, ReprocessWarning::InputRedriven { .. });
+            has_other_input |= matches!(
+                warning,
+                ReprocessWarning::InputRedriven { .. } | ReprocessWarning::RedriveUndone { .. }
+            );
             if *warning != ReprocessWarning::OneProcess {
                 self.warnings.push(format!("Warning: {warning}."));
             }

@@ -155,9 +155,13 @@ impl Reprocess {
         let plan = plan_of(topology, &self.config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let ranges = ranges(admin, topology, &EndingInputs::of(&plan), &self.until)?;
-        let saved = match &self.start {
-            Some(start) => start.offsets(&self.topology, &self.config)?,
-            None => BTreeMap::new(),
+        let live_letters = self.live().effective_dead_letter_topic();
+        let (saved, undone) = match &self.start {
+            Some(start) => start.plan(
+                &self.topology,
+                &self.config.clone().errors_dead_letter_queue_topic_name(live_letters),
+            )?,
+            None => (BTreeMap::new(), None),
         };
         let parts: BTreeMap<TopicPartition, InputPart> = ranges
             .iter()
@@ -177,7 +181,8 @@ impl Reprocess {
             .collect();
         let mut outputs: BTreeSet<String> = outputs_of(topology).iter().map(ToString::to_string).collect();
         outputs.extend(self.dead_letters());
-        let warnings = warnings::of(self, admin, &parts, &outputs)?;
+        let mut warnings = warnings::of(self, admin, &parts, &outputs)?;
+        warnings.extend(undone);
         Ok(ReprocessPreview {
             application_id: self.config.application_id.clone(),
             inputs: parts,

@@ -78,6 +78,12 @@ pub enum ReprocessWarning {
         /// Their partitions and offsets.
         records: String,
     },
+    /// The savepoint lacks records whose redriven copies the run does not read.
+    #[non_exhaustive]
+    RedriveUndone {
+        /// The records, and the remedy.
+        problem: String,
+    },
 }
 
 impl fmt::Display for ReprocessWarning {
@@ -96,6 +102,7 @@ impl fmt::Display for ReprocessWarning {
                 f,
                 "these records were redriven by a release before 0.2.0, so the run can process both them and their copies: {records}"
             ),
+            Self::RedriveUndone { problem } => f.write_str(problem),
             Self::InputCompacted { topic } => write!(
                 f,
                 "{topic} is compacted and is read from the beginning; it holds the latest value of each key, not the \

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use streams_core_client::target::group_target;
 
+use super::ReprocessWarning;
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, RestoreMarks};
 use crate::config::{ClientIds, StreamsConfig};
@@ -35,17 +36,31 @@ fn failed(error: impl ToString) -> Error {
 }
 
 impl Start {
-    /// Returns the offsets from which the run would continue.
-    pub(super) fn offsets(&self, topology: &Topology, config: &StreamsConfig) -> ProcessResult<Offsets> {
+    /// Returns the offsets from which the run would continue, and a warning if its state would lack redriven records.
+    pub(super) fn plan(
+        &self,
+        topology: &Topology,
+        config: &StreamsConfig,
+    ) -> ProcessResult<(Offsets, Option<ReprocessWarning>)> {
         if let Some(offsets) = self.restored(config)? {
-            return Ok(offsets);
+            return Ok((offsets, None));
         }
         let planned = self.restore(topology, config).plan(|_| {});
-        let offsets = planned.map_err(|error| self.refused(&error, config))?.offsets;
-        Ok(offsets
+        let planned = planned.map_err(|error| self.refused(&error, config))?;
+        let offsets = planned
+            .offsets
             .into_iter()
-            .map(|it| (TopicPartition::new(it.topic, it.partition), it.to))
-            .collect())
+            .map(|it| (TopicPartition::new(it.topic, it.partition), it.to));
+        let undone = planned
+            .risks
+            .into_iter()
+            .find(|risk| risk.kind == RiskKind::UndoneRedrive);
+        Ok((
+            offsets.collect(),
+            undone.map(|risk| ReprocessWarning::RedriveUndone {
+                problem: risk.description,
+            }),
+        ))
     }
 
     /// Restores the savepoint, unless an earlier attempt has.
@@ -82,7 +97,7 @@ impl Start {
         // A bounded run reads what the inputs have now, and warns of redriven records itself.
         Restore::new(&self.savepoints, &self.name, topology, config)
             .copy_complete()
-            .accept_redriven()
+            .accept(RiskKind::Redriven)
             .accept(RiskKind::CompactedInput)
             .accept(RiskKind::ChangedGlobalTable)
     }

@@ -19,6 +19,8 @@ pub enum RiskKind {
     PartitionCount,
     /// An input has both a failed record and its redriven copy.
     Redriven,
+    /// The state lacks records whose redriven copies the restore discards.
+    UndoneRedrive,
     /// The saved state was already damaged.
     DamagedState,
     /// Retention, a mirror or a chosen offset leaves out input.
@@ -51,6 +53,7 @@ impl RiskKind {
             Self::ChangedGlobalTable => "changed-global-table",
             Self::PartitionCount => "partition-count",
             Self::Redriven => "redriven",
+            Self::UndoneRedrive => "undone-redrive",
             Self::DamagedState => "damaged-state",
             Self::MissingInput => "missing-input",
             Self::ChangedCode => "changed-code",

@@ -12,6 +12,7 @@ use crate::runtime::Ranges;
 use crate::runtime::commit_check::Reach;
 use crate::savepoint::Result;
 use crate::savepoint::cluster::{Edge, SaveCluster, list_one};
+use crate::savepoint::index::Role;
 
 /// What the dead-letter topic shows.
 #[derive(Default)]
@@ -19,6 +20,8 @@ pub(super) struct Redrives {
     pub(super) doubled: Originals,
     /// Those whose copies are in a topic that only the application writes.
     pub(super) skipped: Originals,
+    /// Those whose copies are in a repartition topic.
+    pub(super) undone: Originals,
     /// Why the topic may lack some redrives.
     pub(super) incomplete: Option<&'static str>,
     /// Why it cannot be read.
@@ -59,13 +62,18 @@ impl RestorePlan<'_> {
             if let Some(new) = self.options.renames.get(&*note.at.topic) {
                 note.at.topic = new.as_str().into();
             }
-            if self.options.inputs.get(&*note.at.topic) != Some(&InputStart::Own) {
+            let mut topics = self.index.topics.iter();
+            let lacking = if topics.any(|it| *it.name == *note.at.topic && matches!(it.role, Role::Repartition)) {
+                &mut redrives.undone
+            } else if self.options.inputs.get(&*note.at.topic) == Some(&InputStart::Own) {
+                &mut redrives.skipped
+            } else {
                 let replayed = self.replayed(&note).filter(|_| !note.is_routed);
                 redrives.doubled.add(&note, &replayed.unwrap_or_default());
-            } else if record.timestamp_ms >= self.index.time_ms {
-                redrives
-                    .skipped
-                    .add(&note, &(0..self.unprocessed_from(&note).unwrap_or(i64::MAX)));
+                return Ok(());
+            };
+            if record.timestamp_ms >= self.index.time_ms {
+                lacking.add(&note, &(0..self.unprocessed_from(&note).unwrap_or(i64::MAX)));
             }
             Ok(())
         })

@@ -204,6 +204,14 @@ impl List<'_> {
                 self.evident(RiskKind::Redriven, text);
             }
         }
+        if !redrives.undone.is_empty() {
+            let text = format!(
+                "these records failed before the savepoint and were redriven to a repartition topic after it, so the results \
+                 lack them: {}. Use a savepoint from after the redrive, or redrive again after a restore",
+                redrives.undone
+            );
+            self.possible(RiskKind::UndoneRedrive, text);
+        }
         if let Some(cause) = redrives.incomplete {
             let text = format!(
                 "the dead-letter topic {topic} {cause}, so a redrive can go unnoticed, and count twice if a release before 0.2.0 made it"
