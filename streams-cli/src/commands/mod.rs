@@ -19,6 +19,7 @@ mod restore_offsets;
 mod savepoint;
 mod state;
 mod tasks;
+mod temporary;
 mod topics;
 mod trial;
 mod txn;

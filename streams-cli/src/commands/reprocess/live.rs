@@ -9,10 +9,10 @@ use streams_dsl::{BoxError, TopicPartition};
 
 use super::doubts::{Losses, deleted_until_ms};
 use super::outputs::{Reader, offsets_of};
+use crate::commands::temporary::poll;
 
 /// How long the live application gets for each step of its topology, in addition to two commit intervals.
 const CATCH_UP_MS: i64 = 20_000;
-const POLL_MS: u16 = 250;
 /// A lag of up to this many offsets is read, because it can consist of transaction markers and aborted records.
 const SMALL_LAG: i64 = 1_000;
 
@@ -55,17 +55,10 @@ pub(super) fn catches_up(reader: &Reader<'_>, ends: &Ends) -> Result<bool, BoxEr
     Ok(true)
 }
 
-#[allow(clippy::disallowed_methods, reason = "polls the brokers")]
 fn wait_until(reader: &Reader<'_>, is_done: impl Fn() -> Result<bool, BoxError>) -> Result<bool, BoxError> {
     let commits_ms = reader.config.effective_commit_interval_ms().saturating_mul(2);
-    for _ in 0..CATCH_UP_MS.saturating_add(commits_ms) / i64::from(POLL_MS) {
-        if is_done()? {
-            return Ok(true);
-        }
-        reader.temporary.check_signals()?;
-        std::thread::sleep(Duration::from_millis(POLL_MS.into()));
-    }
-    Ok(false)
+    let limit = Duration::from_millis(CATCH_UP_MS.saturating_add(commits_ms).unsigned_abs());
+    poll(limit, || reader.temporary.check_signals().and_then(|()| is_done()))
 }
 
 fn has_processed(inspector: &Inspector, ends: &Ends) -> Result<bool, BoxError> {

@@ -2,12 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use streams_core::config::ClientIds;
-use streams_core::kafka::StopSignals;
 use streams_core::kafka::admin::{AdminClient, TopicConfig, TopicSpec};
 use streams_core::kafka::errors::ClientErrorKind;
 use streams_core::kafka::reset::Reset;
@@ -15,6 +12,8 @@ use streams_core::kafka::target::with_tokens;
 use streams_core::topology::outputs_of;
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::{BoxError, KafkaStreams, Reprocess, RunUntil, StreamsConfig, Topology};
+
+use crate::commands::temporary::{Interrupt, config_like};
 
 const REQUEST_MS: u64 = 30_000;
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -32,8 +31,7 @@ pub(super) struct Temporary {
     admin: AdminClient,
     streams: Option<KafkaStreams>,
     is_removed: bool,
-    is_interrupted: Arc<AtomicBool>,
-    _signals: StopSignals,
+    interrupt: Interrupt,
 }
 
 impl Temporary {
@@ -49,18 +47,13 @@ impl Temporary {
             outputs.insert(topic, format!("{id}-output-{number}"));
         }
         let directory = std::env::temp_dir().join(&id);
-        // A static member would stay in the group after its close.
-        let config = live.clone().property("main.consumer.group.instance.id", "")?;
-        let mut config = config.state_dir(directory.join("state")).num_standby_replicas(0);
-        (config.process_id, config.application_server) = (None, None);
+        let config = config_like(live, &directory)?.num_standby_replicas(0);
         let admin = AdminClient::new(with_tokens(
             live,
             live.admin_properties(&ClientIds::new(live, "compare")),
         ))?;
 
-        let is_interrupted = Arc::new(AtomicBool::new(false));
-        let flag = Arc::clone(&is_interrupted);
-        let signals = StopSignals::for_command(move || flag.store(true, Ordering::SeqCst))?;
+        let interrupt = Interrupt::catch()?;
         let mut builder = std::fs::DirBuilder::new();
         #[cfg(unix)]
         std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
@@ -75,14 +68,13 @@ impl Temporary {
             admin,
             streams: None,
             is_removed: false,
-            is_interrupted,
-            _signals: signals,
+            interrupt,
         })
     }
 
     /// Fails once the process has received Ctrl-C or SIGTERM.
     pub(super) fn check_signals(&self) -> Result<(), BoxError> {
-        match self.is_interrupted.load(Ordering::SeqCst) {
+        match self.interrupt.is_set() {
             true => Err("the comparison was interrupted".into()),
             false => Ok(()),
         }

@@ -3,13 +3,10 @@
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use streams_core::config::ClientIds;
 use streams_core::inspect::{Permission, Resource};
-use streams_core::kafka::StopSignals;
 use streams_core::kafka::admin::AdminClient;
 use streams_core::kafka::group::{EmptyGroupOutcome, delete_group};
 use streams_core::kafka::properties::ClientProperties;
@@ -18,11 +15,12 @@ use streams_core::topology::{is_reserved, matches_pattern};
 use streams_dsl::ProcessingGuarantee;
 use streams_dsl::prelude::*;
 
+use crate::commands::temporary::{Interrupt, config_like, poll};
+
 pub(super) const REQUEST_MS: u64 = 15_000;
 pub(super) const STORE: &str = "counts";
-const POLL: Duration = Duration::from_millis(100);
 /// A killed member stays in its group for up to 45 s.
-const MAX_POLLS: u32 = 500;
+const WAIT: Duration = Duration::from_secs(50);
 /// An id ends with two numbers of this many hexadecimal digits: its start in Unix seconds, and a random one.
 const DIGITS: usize = 8;
 /// No trial runs this long, even if each of its waits times out.
@@ -47,8 +45,7 @@ pub(super) struct Temporary {
     pub(super) input: String,
     /// The start of the ids of all trials with this prefix.
     stem: String,
-    is_interrupted: Arc<AtomicBool>,
-    _signals: StopSignals,
+    interrupt: Interrupt,
     _lock: File,
 }
 
@@ -75,26 +72,17 @@ impl Temporary {
         std::fs::create_dir_all(directory_of(&id))?;
         let lock = File::create(directory_of(&id).join(LOCK_FILE))?;
         lock.lock()?;
-        // A static member would stay in the group after each stop.
-        let config = real.clone().property("main.consumer.group.instance.id", "")?;
-        let mut config = config.state_dir(directory_of(&id).join("state"));
+        let mut config = config_like(real, &directory_of(&id))?;
         config.application_id = id;
         config.num_stream_threads = 1;
-        config.client_id = None;
-        config.process_id = None;
-        config.application_server = None;
         config.errors_dead_letter_queue_topic_name = None;
 
-        let is_interrupted = Arc::new(AtomicBool::new(false));
-        let flag = Arc::clone(&is_interrupted);
-        let signals = StopSignals::for_command(move || flag.store(true, Ordering::SeqCst))?;
         Ok(Temporary {
             config,
             topology: builder.build()?,
             input,
             stem,
-            is_interrupted,
-            _signals: signals,
+            interrupt: Interrupt::catch()?,
             _lock: lock,
         })
     }
@@ -108,7 +96,7 @@ impl Temporary {
     }
 
     pub(super) fn is_interrupted(&self) -> bool {
-        self.is_interrupted.load(Ordering::SeqCst)
+        self.interrupt.is_set()
     }
 
     pub(super) fn client(&self, properties: Vec<(String, String)>) -> ClientProperties {
@@ -195,13 +183,9 @@ fn directory_of(id: &str) -> PathBuf {
     std::env::temp_dir().join(id)
 }
 
-#[allow(clippy::disallowed_methods, reason = "polls the brokers")]
-pub(super) fn wait_for(what: &str, mut is_done: impl FnMut() -> Result<bool, BoxError>) -> Result<(), BoxError> {
-    for _ in 0..MAX_POLLS {
-        if is_done()? {
-            return Ok(());
-        }
-        std::thread::sleep(POLL);
+pub(super) fn wait_for(what: &str, is_done: impl FnMut() -> Result<bool, BoxError>) -> Result<(), BoxError> {
+    match poll(WAIT, is_done)? {
+        true => Ok(()),
+        false => Err(format!("waited {} s for {what}", WAIT.as_secs()).into()),
     }
-    Err(format!("waited {} s for {what}", (POLL * MAX_POLLS).as_secs()).into())
 }
