@@ -89,7 +89,7 @@ impl Target {
         self.inspector_for(&self.config_or(application, Some(NO_APPLICATION))?)
     }
 
-    fn inspector_for(&self, config: &StreamsConfig) -> Result<Inspector, Failure> {
+    pub(crate) fn inspector_for(&self, config: &StreamsConfig) -> Result<Inspector, Failure> {
         let inspector = Inspector::new(config).map_err(Failure::of)?;
         Ok(inspector.within_ms(self.timeout.saturating_mul(1_000)))
     }

@@ -7,7 +7,7 @@ use streams_core::StoredRow;
 use streams_core::inspect::{Effect, Explainer, InputPartition, Lineage};
 use streams_core::kafka::inspect::{InspectError, Inspector, LogRecord, ReadPart, ReadRecord, ReplayInput};
 use streams_core::kafka::redrive::with_live_redrives;
-use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig, TopicPartition, Topology};
+use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig, TopicPartition};
 
 use crate::application::{Application, Target, own};
 use crate::decode::{Columns, WantedKey};
@@ -74,12 +74,13 @@ pub(crate) fn run(
     }
     let topology = inspector.with_matched_topics(known.topology()).map_err(Failure::of)?;
     let topology = with_live_redrives(topology, &config);
-    let inputs = inspector.replay_inputs(&topology, args.from).map_err(Failure::of)?;
+    let lineage = Lineage::of(&topology);
+    let inputs = inspector.replay_inputs(&lineage, args.from).map_err(Failure::of)?;
     let counts = inputs
         .iter()
         .map(|input| (input.topic.clone(), input.begins.len() as i32));
     let mut explainer = Explainer::new(&topology, &config, &args.store, counts.collect()).map_err(Failure::of)?;
-    let merged = explainer.merge(read(args, &inspector, &topology, &inputs).map_err(Failure::of)?);
+    let merged = explainer.merge(read(args, &inspector, &lineage, &inputs).map_err(Failure::of)?);
     let mut found = Explanation {
         args,
         application: known,
@@ -138,10 +139,9 @@ pub(crate) fn run(
 fn read(
     args: &Args,
     inspector: &Inspector,
-    topology: &Topology,
+    lineage: &Lineage<'_>,
     inputs: &[ReplayInput],
 ) -> Result<Vec<InputPartition>, BoxError> {
-    let lineage = Lineage::of(topology);
     let (tables, own_inputs) = (lineage.table_inputs(), lineage.inputs_of_store(&args.store));
     let mut partitions = Vec::new();
     for input in inputs {

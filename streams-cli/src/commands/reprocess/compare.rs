@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use streams_core::inspect::ResultKind;
+use streams_core::inspect::{Lineage, ResultKind};
 use streams_core::kafka::inspect::Inspector;
-use streams_dsl::{BoxError, ReprocessPreview, ReprocessWarning, RunUntil};
+use streams_dsl::{BoxError, ReprocessPreview, ReprocessWarning, RunUntil, StreamsConfig};
 
 use super::differences::{Counts, Difference, Selection};
 use super::doubts::{Doubt, Doubts};
@@ -42,10 +42,11 @@ pub(super) fn run(
     application: &Application,
     console: &mut Console,
 ) -> Result<Report, Failure> {
-    let (config, inspector) = (target.config(Some(application))?, target.inspector(Some(application))?);
+    let config = target.config(Some(application))?;
+    let inspector = target.inspector_for(&config)?;
     let prefix = args.id.as_deref().unwrap_or(&config.application_id);
     let mut temporary = Temporary::new(prefix, &config, application.topology()).map_err(Failure::of)?;
-    let found = compare(args, target, application, &inspector, &mut temporary, console);
+    let found = compare(args, &config, application, &inspector, &mut temporary, console);
     let removed = temporary.remove();
     let mut found = found.map_err(|error| match &removed {
         Ok(()) => Failure::of(format!("{error}\nThe temporary application was deleted.")),
@@ -62,14 +63,15 @@ pub(super) fn run(
 
 fn compare(
     args: &Args,
-    target: &Target,
+    config: &StreamsConfig,
     application: &Application,
     inspector: &Inspector,
     temporary: &mut Temporary,
     console: &mut Console,
 ) -> Result<Findings, BoxError> {
-    let config = target.config(Some(application))?;
-    let outputs = Output::all(application, &config);
+    let topology = inspector.with_matched_topics(application.topology())?;
+    let lineage = Lineage::of(&topology);
+    let outputs = Output::all(&lineage, config);
     if outputs.is_empty() {
         return Err("the topology writes to no output topic, so there is nothing to compare".into());
     }
@@ -79,10 +81,9 @@ fn compare(
         before.insert(topic.clone(), offsets_of(inspector, topic)?);
     }
     // The run reads to the end, because only later input closes a window and brings its late records.
-    let (mut until, savepoint, mut saved_ms) = (RunUntil::now(), args.savepoint(&config)?, None);
+    let (mut until, savepoint, mut saved_ms) = (RunUntil::now(), args.savepoint(config)?, None);
     if savepoint.is_none() {
-        let topology = inspector.with_matched_topics(application.topology())?;
-        let inputs = inspector.replay_inputs(&topology, args.from)?.into_iter();
+        let inputs = inspector.replay_inputs(&lineage, args.from)?.into_iter();
         until = until.from_offsets(inputs.filter(|input| !input.is_global).flat_map(|input| input.begins));
     }
     let mut run = temporary.reprocess(until);
@@ -119,7 +120,7 @@ fn compare(
 
     let reader = Reader {
         application,
-        config: &config,
+        config,
         inspector,
         temporary,
         before: &before,
@@ -182,15 +183,8 @@ impl Findings {
         console: &mut Console,
     ) -> Result<(), BoxError> {
         let topic = &output.topic;
-        let settings = reader.temporary.settings_of(topic)?.unwrap_or_default();
-        let setting = |name: &str| {
-            settings
-                .get(name)
-                .and_then(|it| it.value.as_deref())
-                .unwrap_or_default()
-        };
-        let timestamps = match setting("message.timestamp.type") {
-            "LogAppendTime" => Timestamps::LogTime,
+        let timestamps = match reader.temporary.setting(topic, "message.timestamp.type") {
+            Some("LogAppendTime") => Timestamps::LogTime,
             _ => Timestamps::EventTime,
         };
         let has_windows = Columns::of_topic(Some(reader.application), reader.config, topic)

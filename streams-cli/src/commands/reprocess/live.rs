@@ -109,11 +109,10 @@ fn first_records(inspector: &Inspector, topic: &str, limit: usize) -> Result<Vec
 /// Returns the time up to which the results of a live output may have been removed. Compaction removes none if
 /// `has_key_per_result`.
 pub(super) fn removed_ms(reader: &Reader<'_>, topic: &str, has_key_per_result: bool) -> Result<Option<i64>, BoxError> {
-    let Some(settings) = reader.temporary.settings_of(topic)? else {
+    let setting = |name| reader.temporary.setting(topic, name);
+    let Some(policy) = setting("cleanup.policy") else {
         return Ok(Some(i64::MAX));
     };
-    let setting = |name: &str| settings.get(name).and_then(|it| it.value.as_deref());
-    let policy = setting("cleanup.policy").unwrap_or_default();
     if policy.contains("compact") && !has_key_per_result {
         return Ok(Some(i64::MAX));
     }

@@ -62,9 +62,8 @@ pub(super) enum Timestamps {
 impl Output {
     /// Returns the outputs. A topic of revisions is part of the output that it revises: a record that was late for the live
     /// application need not be late in a replay, so only the revised results can be compared.
-    pub(super) fn all(application: &Application, config: &StreamsConfig) -> Vec<Output> {
-        let (topology, id) = (application.topology(), &config.application_id);
-        let lineage = Lineage::of(topology);
+    pub(super) fn all(lineage: &Lineage<'_>, config: &StreamsConfig) -> Vec<Output> {
+        let (topology, id) = (lineage.topology, &config.application_id);
         let mut outputs = Vec::from_iter(outputs_of(topology).iter().map(|topic| Output {
             topic: topic.to_string(),
             revisions: None,

@@ -24,6 +24,8 @@ pub(super) struct Temporary {
     pub(super) id: String,
     /// The temporary topic for each of the live application's outputs, and for its dead-letter topic.
     pub(super) outputs: BTreeMap<String, String>,
+    /// The settings of those live topics that exist.
+    settings: BTreeMap<String, BTreeMap<String, TopicConfig>>,
     pub(super) directory: PathBuf,
     /// The live application's settings, without those that identify an instance.
     config: StreamsConfig,
@@ -52,6 +54,15 @@ impl Temporary {
             live,
             live.admin_properties(&ClientIds::new(live, "compare")),
         ))?;
+        let mut settings = BTreeMap::new();
+        for (topic, described) in
+            admin.describe_configs_of(&Vec::from_iter(outputs.keys().map(|it| &**it)), REQUEST_MS)?
+        {
+            match described {
+                Err(error) if error.kind == ClientErrorKind::UnknownTopic => {}
+                described => settings.extend([(topic, described?)]),
+            }
+        }
 
         let interrupt = Interrupt::catch()?;
         let mut builder = std::fs::DirBuilder::new();
@@ -62,6 +73,7 @@ impl Temporary {
         Ok(Temporary {
             id,
             outputs,
+            settings,
             directory,
             config,
             topology: topology.clone(),
@@ -88,13 +100,9 @@ impl Temporary {
         run
     }
 
-    /// Returns a topic's settings, or `None` if it does not exist.
-    pub(super) fn settings_of(&self, topic: &str) -> Result<Option<BTreeMap<String, TopicConfig>>, BoxError> {
-        match self.admin.describe_configs_of(&[topic], REQUEST_MS)?.pop() {
-            Some((_, Ok(settings))) => Ok(Some(settings)),
-            Some((_, Err(error))) if error.kind != ClientErrorKind::UnknownTopic => Err(error.into()),
-            _ => Ok(None),
-        }
+    /// Returns a setting of a live output, or `None` if that topic does not exist.
+    pub(super) fn setting(&self, topic: &str, name: &str) -> Option<&str> {
+        self.settings.get(topic)?.get(name)?.value.as_deref()
     }
 
     /// Creates outputs that keep every record with its timestamp, whatever the live ones do.
@@ -110,7 +118,7 @@ impl Temporary {
                 ("message.timestamp.type", "CreateTime"),
             ];
             let mut configs = Vec::from_iter(fixed.map(|(name, value)| (name.to_owned(), value.to_owned())));
-            for (name, setting) in self.settings_of(live)?.unwrap_or_default() {
+            for (name, setting) in self.settings.get(live).cloned().unwrap_or_default() {
                 let Some(value) = setting.value else { continue };
                 match &*name {
                     "max.message.bytes" if !setting.is_default => configs.push((name, value)),

@@ -18,7 +18,8 @@ const BEGINNING: i64 = i64::MIN;
 
 /// The paths of records through a topology, including those through its own topics.
 pub struct Lineage<'t> {
-    topology: &'t Topology,
+    /// The analyzed topology.
+    pub topology: &'t Topology,
     nodes: &'t [NodeDefinition],
     /// The nodes from which each node receives records. A source receives those of the sinks that write its topics.
     parents: Vec<Vec<usize>>,

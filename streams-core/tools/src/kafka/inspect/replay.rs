@@ -45,11 +45,11 @@ impl Inspector {
     ///
     /// # Errors
     /// [`InspectError::NoTopic`]; also if the topology is invalid or a broker request fails.
-    pub fn replay_inputs(&self, topology: &Topology, from_ms: Option<i64>) -> Result<Vec<ReplayInput>, InspectError> {
-        let config = &self.clients.config;
+    pub fn replay_inputs(&self, lineage: &Lineage<'_>, from_ms: Option<i64>) -> Result<Vec<ReplayInput>, InspectError> {
+        let (config, topology) = (&self.clients.config, lineage.topology);
         let plan = plan_of(topology, &config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(|error| InspectError::Topology(error.to_string()))?;
-        let since = from_ms.map(|from_ms| Lineage::of(topology).needed_since(from_ms));
+        let since = from_ms.map(|from_ms| lineage.needed_since(from_ms));
         let global = BTreeSet::from_iter(plan.global.iter().map(|global| global.topic.clone()));
         let mut inputs = Vec::new();
         for topic in EndingInputs::of(&plan).given.iter().chain(&global) {
