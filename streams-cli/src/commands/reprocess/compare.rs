@@ -137,7 +137,7 @@ fn compare(
     let doubts = Doubts {
         has_other_input,
         is_lagging: !has_caught_up,
-        dropped_ms: live::dropped_ms(&reader)?,
+        dropped_ms: live::dropped_ms(&reader, &outputs)?,
         ..Doubts::default()
     };
     for output in &outputs {

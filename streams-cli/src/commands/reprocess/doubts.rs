@@ -22,8 +22,8 @@ impl Doubt {
                 "the input lacks records or has them twice; see the warnings, and start after those records"
             }
             Doubt::Dropped => {
-                "the run dropped or failed records that the live application may have counted; find them with a run \
-                 without --compare, in its dead-letter topic"
+                "records were late, dropped or failed in the run that the live application may have counted; find them \
+                 with a run without --compare, in its dead-letter topic or its `late` streams"
             }
             Doubt::Unsettled => {
                 "the application changed them during the run; pass an earlier --until, or stop the application once it \
@@ -96,10 +96,13 @@ impl Losses {
         *self.0.entry((letter.timestamp_ms, letter.key)).or_default() += 1;
     }
 
-    /// Call it after all losses of the run were added.
-    pub(super) fn remove_live(&mut self, letter: FailedRecord) {
-        if let Some(count) = self.0.get_mut(&(letter.timestamp_ms, letter.key)) {
-            *count = count.saturating_sub(1);
+    /// Call it after all losses of the run were added. A late record that a `late` stream has taken has no key.
+    pub(super) fn remove_live(&mut self, time_ms: i64, key: Option<Vec<u8>>) {
+        for key in [key, None] {
+            if let Some(count) = self.0.get_mut(&(time_ms, key)).filter(|count| **count > 0) {
+                *count -= 1;
+                return;
+            }
         }
     }
 

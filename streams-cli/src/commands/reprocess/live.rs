@@ -8,7 +8,7 @@ use streams_core::kafka::inspect::{InspectError, Inspector, PartitionPart, ReadF
 use streams_dsl::{BoxError, TopicPartition};
 
 use super::doubts::{Losses, deleted_until_ms};
-use super::outputs::{Reader, offsets_of};
+use super::outputs::{Output, Reader, offsets_of};
 use crate::commands::temporary::poll;
 
 /// How long the live application gets for each step of its topology, in addition to two commit intervals.
@@ -131,12 +131,14 @@ pub(super) fn removed_ms(reader: &Reader<'_>, topic: &str, has_key_per_result: b
     Ok(deleted_until_ms(&oldest, expired_ms))
 }
 
-/// Returns the earliest event time of a record that the run has dropped or failed, unless the live results lack it too.
-pub(super) fn dropped_ms(reader: &Reader<'_>) -> Result<Option<i64>, BoxError> {
+/// Returns the earliest event time of a record that was late, dropped or failed in the run, unless the live results lack it too.
+pub(super) fn dropped_ms(reader: &Reader<'_>, outputs: &[Output]) -> Result<Option<i64>, BoxError> {
     let live = reader.config.effective_dead_letter_topic();
     let own = reader.temporary.outputs.get(&live).cloned();
     let own = own.unwrap_or_else(|| dropped_records_topic(&reader.temporary.id));
-    earliest_loss_ms(&live, &own, |topic, visit| {
+    let late = outputs.iter().filter(|output| output.results.are_dropped);
+    let late = Vec::from_iter(late.map(|output| &*output.topic));
+    earliest_loss_ms(&live, &own, &late, |topic, visit| {
         reader.temporary.check_signals()?;
         if !offsets_of(reader.inspector, topic)?.is_empty() {
             reader.inspector.scan(topic, |_, all| all, |_, record| visit(record))?;
@@ -145,10 +147,11 @@ pub(super) fn dropped_ms(reader: &Reader<'_>) -> Result<Option<i64>, BoxError> {
     })
 }
 
-/// Compares two dead-letter topics. `scan` visits the records of a topic.
+/// Compares two dead-letter topics. `late` has the live outputs of `late` streams, and `scan` visits the records of a topic.
 fn earliest_loss_ms(
     live: &str,
     own: &str,
+    late: &[&str],
     scan: impl Fn(&str, &mut dyn FnMut(ReadRecord)) -> Result<(), BoxError>,
 ) -> Result<Option<i64>, BoxError> {
     let each_loss = |topic: &str, visit: &mut dyn FnMut(FailedRecord)| {
@@ -168,7 +171,10 @@ fn earliest_loss_ms(
     let mut losses = Losses::default();
     each_loss(own, &mut |letter| losses.add_recomputed(letter))?;
     if losses.earliest_ms().is_some() {
-        each_loss(live, &mut |letter| losses.remove_live(letter))?;
+        each_loss(live, &mut |letter| losses.remove_live(letter.timestamp_ms, letter.key))?;
+        for topic in late {
+            scan(topic, &mut |record| losses.remove_live(record.timestamp_ms, None))?;
+        }
     }
     Ok(losses.earliest_ms())
 }
@@ -204,7 +210,7 @@ mod tests {
     }
 
     fn earliest(live: &[ReadRecord], own: &[ReadRecord]) -> Option<i64> {
-        let found = earliest_loss_ms("live", "own", |topic, visit| {
+        let found = earliest_loss_ms("live", "own", &[], |topic, visit| {
             let records = if topic == "live" { live } else { own };
             records.iter().cloned().for_each(visit);
             Ok(())

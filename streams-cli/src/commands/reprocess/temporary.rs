@@ -9,7 +9,7 @@ use streams_core::kafka::admin::{AdminClient, TopicConfig, TopicSpec};
 use streams_core::kafka::errors::ClientErrorKind;
 use streams_core::kafka::reset::Reset;
 use streams_core::kafka::target::with_tokens;
-use streams_core::topology::outputs_of;
+use streams_core::topology::{outputs_of, replay_options};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::{BoxError, KafkaStreams, Reprocess, RunUntil, StreamsConfig, Topology};
 
@@ -70,13 +70,15 @@ impl Temporary {
         std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
         let created = builder.create(&directory);
         created.map_err(|error| format!("cannot create {}: {error}; set TMPDIR", directory.display()))?;
+        let mut topology = topology.clone();
+        replay_options(&mut topology).lists_late_records = true;
         Ok(Temporary {
             id,
             outputs,
             settings,
             directory,
             config,
-            topology: topology.clone(),
+            topology,
             admin,
             streams: None,
             is_removed: false,

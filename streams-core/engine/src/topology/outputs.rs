@@ -11,6 +11,8 @@ use crate::dead_letters::RedriveNotes;
 pub struct ReplayOptions {
     /// The live application's redrives. The run repeats those whose copies went to repartition topics.
     pub redrives: Arc<RedriveNotes>,
+    /// Whether a late record that a `late` stream or a join takes has a dead letter too, with only its place and time.
+    pub lists_late_records: bool,
 }
 
 /// Returns the options of a run with this topology.

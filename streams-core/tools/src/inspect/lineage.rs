@@ -52,6 +52,8 @@ pub struct Results {
     pub windows: Option<Windows>,
     /// The store of those windows, if there is only one.
     pub store: Option<String>,
+    /// Whether each of them stands for a record that was late or failed.
+    pub are_dropped: bool,
 }
 
 /// The windows of an aggregation.
@@ -101,6 +103,7 @@ impl Results {
                 ResultKind::Events
             },
             windows: self.windows.filter(is_alike),
+            are_dropped: self.are_dropped && other.are_dropped,
             store: self.store.filter(|store| other.store.as_ref() == Some(store)),
         }
     }
@@ -245,10 +248,10 @@ impl<'t> Lineage<'t> {
         let (Some(node), Some(parents)) = (self.nodes.get(at), self.parents.get(at)) else {
             return Results::default();
         };
-        let mut kind = None;
+        let (mut kind, are_dropped) = (None, timing_of(self.topology, node).delay == Delay::DroppedRecords);
         if makes_table(node) {
             kind = Some(ResultKind::Updates);
-        } else if timing_of(self.topology, node).delay == Delay::DroppedRecords {
+        } else if are_dropped {
             kind = Some(ResultKind::Events);
         }
         for used in self.written_by(at) {
@@ -264,6 +267,7 @@ impl<'t> Lineage<'t> {
                         },
                         windows: windows_of(used.store),
                         store: Some(used.name.to_owned()),
+                        are_dropped: false,
                     };
                 }
                 (
@@ -289,6 +293,7 @@ impl<'t> Lineage<'t> {
         let upstream = self.results_of_all(parents, path);
         Results {
             kind: kind.unwrap_or(upstream.kind),
+            are_dropped: are_dropped || upstream.are_dropped,
             ..upstream
         }
     }

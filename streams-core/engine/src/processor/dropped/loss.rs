@@ -200,6 +200,13 @@ pub fn lose(cx: &mut TaskContext, loss: Loss<'_>) -> ProcessResult {
         }
     }
     match (destination, cx.dead_letter_topic()) {
+        (Destination::Handled, Some(topic))
+            if cx.drops.rules.replay.lists_late_records && loss.reason == DropReason::Late =>
+        {
+            let mut letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss, &cx.drops.rules));
+            (letter.key, letter.value) = (None, None);
+            return cx.emit_routed([(letter, None)], Author::Library);
+        }
         (Destination::Handled, _) => return Ok(()),
         (Destination::DroppedRecords, Some(topic)) if cx.writes_drops() => {
             let letter = cx.default_dead_letter(topic, DROPPED_CLASS, &describe(&loss, &cx.drops.rules));
