@@ -236,6 +236,9 @@ serde_of! {
     /// Empty input decodes to the default message, and null is rejected. Unknown fields are dropped and not written
     /// back. Java: the message's `toByteArray` and `parseFrom`.
     ///
+    /// `prost` keeps neither the names nor the types of fields, so commands show them by number, as in `{"1":"ann","2":7}`.
+    /// A `sint32` or `sint64` keeps its zigzag form, and a packed list is shown as bytes or as a message.
+    ///
     /// ```
     /// use streams_dsl::Serde;
     /// // For prost a `String` is the message `google.protobuf.StringValue`.
@@ -243,7 +246,7 @@ serde_of! {
     /// assert_eq!(name, "ann");
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Protobuf, "protobuf", |_| None, Vec::new, |_| None, prost::Message + Default
+    Protobuf, "protobuf", |_| None, Vec::new, crate::protobuf_json::to_json, prost::Message + Default
 }
 
 #[cfg(feature = "protobuf")]

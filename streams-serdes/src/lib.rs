@@ -43,10 +43,16 @@ mod decimal;
 mod errors;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
+#[cfg(feature = "protobuf")]
+mod protobuf_json;
 #[cfg(feature = "registry")]
 pub mod registry;
 mod versioned;
-#[cfg(any(feature = "avro", all(feature = "registry", feature = "protobuf")))]
+#[cfg(any(feature = "avro", feature = "protobuf"))]
+#[cfg_attr(
+    not(any(feature = "avro", feature = "registry")),
+    allow(dead_code, reason = "Protobuf alone reads only plain varints")
+)]
 mod zigzag;
 
 #[cfg(feature = "avro")]

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Top;
 use streams_dsl::prelude::*;
 use streams_dsl::serdes::{OptionSerde, Utf8};
-use streams_serdes::registry::OneOf;
-use streams_serdes::{Avro, Cbor, MessagePack, Postcard, Versioned};
+use streams_serdes::registry::{OneOf, Schema, SchemaType};
+use streams_serdes::{Avro, Cbor, MessagePack, Postcard, Protobuf, Versioned};
 use streams_tests::registry::TestRegistry;
 
 use super::{without_retries, written};
@@ -39,6 +39,21 @@ fn binary_formats_are_shown_as_json() {
     assert_eq!(shown(&MessagePack::new(), &CHARGE), SHOWN);
     assert_eq!(shown(&OptionSerde(Postcard::new()), &Some(CHARGE)), SHOWN);
     assert_eq!(Charge::shared().to_json("t", b"\xff"), None);
+}
+
+#[test]
+fn protobuf_fields_are_shown_by_their_numbers() {
+    // For prost, each of these is a message with one field.
+    assert_eq!(shown(&Protobuf::new(), &-7_i64), r#"{"1":-7}"#);
+    assert_eq!(shown(&Protobuf::new(), &1.5_f64), r#"{"1":1.5}"#);
+    assert_eq!(shown(&Protobuf::new(), &vec![0xff_u8]), r#"{"1":{"bytes":[255]}}"#);
+    let nested = b"\x0a\x03ann\x10\x07\x10\x08\x10\x09".to_vec();
+    assert_eq!(shown(&Protobuf::new(), &nested), r#"{"1":{"1":"ann","2":[7,8,9]}}"#);
+
+    let server = TestRegistry::start(None);
+    let schema = Schema::new(SchemaType::Protobuf, "message Name { string value = 1; }");
+    let names = without_retries(&server.url).protobuf::<String>(schema, &[0]);
+    assert_eq!(shown(&names, &"ann".to_owned()), r#"{"1":"ann"}"#);
 }
 
 #[test]
