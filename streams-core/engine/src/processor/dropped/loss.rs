@@ -463,8 +463,8 @@ impl TaskContext {
             details.write(&mut letter.headers);
         }
         if let Target::BadRecords(outlet) = target {
-            if trace.is_some() && details.released_by.is_none() {
-                return self.emit_routed([(letter, trace)], Author::BadRecords(outlet));
+            if let Some(trace) = trace {
+                return self.queue_routed(letter, trace, (outlet, place));
             }
             self.queue_bad_record(outlet, place, letter);
             return Ok(());

@@ -23,7 +23,7 @@ use crate::codec::MetadataKey;
 use crate::dead_letters::route::{Bytes, COPY_HEADER, ROUTE_HEADER, Route, Row, Ticket, window_span, write_obstacle};
 use crate::dead_letters::{DeadLetter, RedriveObstacle};
 use crate::error::ProcessResult;
-use crate::processor::{AnyNode, TaskContext, operator};
+use crate::processor::{AnyNode, RecordContext, TaskContext, operator};
 
 /// A task's state for routes.
 #[derive(Default)]
@@ -51,6 +51,8 @@ struct Waiting {
     letter: DeadLetter,
     trace: Option<usize>,
     author: Author,
+    /// The number of the `bad_records` stream that takes it, and its place there.
+    outlet: Option<(usize, RecordContext)>,
 }
 
 /// Who has chosen the content of a dead letter.
@@ -59,8 +61,8 @@ pub(super) enum Author {
     Library,
     /// It may have removed confidential data, which the route must not bring back.
     Handler,
-    /// The steps after the `bad_records` stream with this number, which may remove such data too.
-    BadRecords(usize),
+    /// The steps after a `bad_records` stream, which may remove such data too.
+    BadRecords,
 }
 
 impl Routing {
@@ -213,9 +215,34 @@ impl TaskContext {
         author: Author,
     ) -> ProcessResult {
         for (letter, trace) in letters {
-            self.counters.produced_records += u64::from(!matches!(author, Author::BadRecords(_)));
-            self.drops.routing.waiting.push(Waiting { letter, trace, author });
+            self.counters.produced_records += 1;
+            self.drops.routing.waiting.push(Waiting {
+                letter,
+                trace,
+                author,
+                outlet: None,
+            });
         }
+        self.write_unless_routing()
+    }
+
+    /// Like [`emit_routed`](Self::emit_routed), for a record of a `bad_records` stream.
+    pub(super) fn queue_routed(
+        &mut self,
+        letter: DeadLetter,
+        trace: usize,
+        outlet: (usize, RecordContext),
+    ) -> ProcessResult {
+        self.drops.routing.waiting.push(Waiting {
+            letter,
+            trace: Some(trace),
+            author: Author::BadRecords,
+            outlet: Some(outlet),
+        });
+        self.write_unless_routing()
+    }
+
+    fn write_unless_routing(&mut self) -> ProcessResult {
         match self.is_routing() {
             true => Ok(()),
             false => self.write_waiting(),
@@ -233,6 +260,7 @@ impl TaskContext {
             mut letter,
             trace,
             author,
+            outlet,
         } in std::mem::take(&mut routing.waiting)
         {
             let Some(trace) = trace else {
@@ -252,8 +280,8 @@ impl TaskContext {
                 }
                 self.add_ticket(&mut letter, author, index, route)
             });
-            if let Author::BadRecords(outlet) = author {
-                self.queue_bad_record(outlet, self.current.without_raw(), letter);
+            if let Some((outlet, place)) = outlet {
+                self.queue_bad_record(outlet, place, letter);
                 continue;
             }
             if let Err(obstacle) = added {
@@ -282,7 +310,7 @@ impl TaskContext {
         let is_input = (letter.key.as_deref(), letter.value.as_deref()) == (key, value);
         match author {
             Author::Handler if !is_input && route.resume.is_some() => return Err(RedriveObstacle::NoSerde),
-            Author::BadRecords(_) if !is_input || route.resume.is_some() => return Err(RedriveObstacle::NoSerde),
+            Author::BadRecords if !is_input || route.resume.is_some() => return Err(RedriveObstacle::NoSerde),
             _ => {}
         }
         let mut ticket = Ticket {
@@ -307,7 +335,7 @@ impl TaskContext {
         ticket.input = None;
         match author {
             // The task does not know the topic in which a note would have to follow the record.
-            Author::BadRecords(_) => {}
+            Author::BadRecords => {}
             _ if input.is_repartition => self.plan_repeat(&ticket),
             _ => input.remember(ticket, letter, (&**batch, *at), header.len()),
         }
