@@ -121,11 +121,13 @@ impl Passes {
         *count - 1
     }
 
+    pub(super) fn count_of(&self, pass: i64) -> i64 {
+        self.losses.get(&pass).copied().unwrap_or(0)
+    }
+
     /// Returns whether the count includes this dead letter.
     pub(crate) fn has_counted(&self, ticket: &Ticket) -> bool {
-        self.losses
-            .get(&ticket.pass)
-            .is_some_and(|count| ticket.number < *count)
+        (0..self.count_of(ticket.pass)).contains(&ticket.number)
     }
 
     /// Returns whether one of the passes has lost this record. Without transactions, the current count can be behind.

@@ -143,7 +143,12 @@ impl RedrivePlanner<'_> {
         }
         self.check_delivery(ticket, letter, input, &passes)
             .map_err(RedriveDecision::HeldBack)?;
-        if ticket.is_guessed() && !is_skipped && !self.tally.is_accounted_for(letter, &input.metadata, &passes) {
+        if ticket.is_guessed()
+            && !is_skipped
+            && !self
+                .tally
+                .is_accounted_for(letter, ticket.pass, &input.metadata, &passes)
+        {
             return hold_back(RedriveObstacle::Unattributed);
         }
         Ok(())
@@ -214,7 +219,7 @@ impl RedrivePlanner<'_> {
     }
 }
 
-fn restored_ms_of(letter: &FailedRecord) -> i64 {
+pub(super) fn restored_ms_of(letter: &FailedRecord) -> i64 {
     let restored_ms = text_of(letter, RESTORE_HEADER).and_then(|text| text.parse().ok());
     restored_ms.unwrap_or(0)
 }

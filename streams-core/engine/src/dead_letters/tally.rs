@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::passes::Passes;
 use super::route::{ROUTE_HEADER, Ticket};
+use super::sort::restored_ms_of;
 use super::{DropReason, ErrorStage, FailedRecord};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -18,8 +19,8 @@ pub struct LossTally(BTreeMap<(TopicPartition, &'static str), Lost>);
 
 #[derive(Clone, Debug, Default)]
 struct Lost {
-    /// The offsets of those whose dead letters have no route.
-    unrouted: BTreeSet<i64>,
+    /// The offsets of those whose dead letters have no route, by the time of the restore before them.
+    unrouted: BTreeMap<i64, BTreeSet<i64>>,
     /// The number of the other dead letters, by their pass.
     routed: BTreeMap<i64, u64>,
 }
@@ -41,14 +42,25 @@ impl LossTally {
             .entry((letter.place.clone(), reason_of(letter).name()))
             .or_default();
         match Ticket::of(&letter.headers, ROUTE_HEADER) {
-            None if letter.has_input_bytes() => lost.unrouted.extend([letter.offset]),
+            None if letter.has_input_bytes() => {
+                lost.unrouted
+                    .entry(restored_ms_of(letter))
+                    .or_default()
+                    .insert(letter.offset);
+            }
             Some(Ok(ticket)) => *lost.routed.entry(ticket.pass).or_default() += 1,
             _ => {}
         }
     }
 
     /// Returns whether the committed count of drops is high enough for all dead letters like this one.
-    pub(super) fn is_accounted_for(&self, letter: &FailedRecord, metadata: &CommitMetadata, passes: &Passes) -> bool {
+    pub(super) fn is_accounted_for(
+        &self,
+        letter: &FailedRecord,
+        pass: i64,
+        metadata: &CommitMetadata,
+        passes: &Passes,
+    ) -> bool {
         let reason = reason_of(letter);
         let Some(lost) = self.0.get(&(letter.place.clone(), reason.name())) else {
             return true;
@@ -56,6 +68,9 @@ impl LossTally {
         let is_counted = |name: &str| name == reason.name() || (reason == DropReason::NullKey && name == UNPARTITIONED);
         let counts = metadata.drop_counts().filter(|(name, ..)| is_counted(name));
         let since_upgrade = lost.routed.get(&passes.current()).copied().unwrap_or(0);
-        lost.unrouted.len() as u64 + since_upgrade <= counts.map(|(_, records, _)| records).sum()
+        let offsets = lost.unrouted.get(&restored_ms_of(letter)).into_iter().flatten();
+        // A savepoint has not counted the later ones.
+        let before_upgrade = offsets.filter(|offset| **offset < passes.count_of(pass)).count();
+        before_upgrade as u64 + since_upgrade <= counts.map(|(_, records, _)| records).sum()
     }
 }

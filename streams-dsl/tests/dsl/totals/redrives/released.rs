@@ -171,6 +171,7 @@ fn decide_among(
 #[test]
 fn a_savepoint_from_before_the_upgrade_lacks_the_records_that_were_lost_before_it() {
     let mut metadata = released_metadata();
+    metadata.entries.insert("~drop/0_0/failed".into(), 1);
     keep_released_losses(&mut metadata, "app", 1);
     let marks = RestoreMarks {
         restored_ms: 20,
@@ -180,7 +181,9 @@ fn a_savepoint_from_before_the_upgrade_lacks_the_records_that_were_lost_before_i
     marks.add_to(&mut metadata);
     let mut sent = RedriveNotes::default();
     let letters = released_letters();
-    let decisions = letters.iter().map(|it| decide("app", metadata.clone(), &mut sent, it));
+    let decisions = letters
+        .iter()
+        .map(|it| decide_among(&letters, "app", metadata.clone(), &mut sent, it));
     let held_back = RedriveDecision::HeldBack(RedriveObstacle::NoRoute);
     assert_eq!(Vec::from_iter(decisions), [SENT, held_back]);
 }
