@@ -200,8 +200,10 @@ fn partition_text(partition: Option<i32>) -> String {
 fn owner_text(owner: Option<&HostInfo>) -> String {
     match owner {
         Some(owner) => format!("query {owner}"),
-        None => "its owner is unknown: set `application.server` on every instance, and do not use the group protocol \
-             `consumer`"
-            .to_owned(),
+        None => {
+            "its owner is unknown. If that lasts after the group has assigned its tasks, set `application.server` on \
+             every instance, and do not use the group protocol `consumer`"
+                .to_owned()
+        }
     }
 }

@@ -446,6 +446,7 @@ impl LocalStores {
                 partition: Some(task.partition),
                 owner: Some(owner.clone()),
             },
+            None if !self.board.has_joined() => moving("this instance is still joining its group"),
             None if hosts.is_empty() => QueryError::NotHere {
                 store: store.to_owned(),
                 partition: Some(task.partition),

@@ -23,6 +23,8 @@ struct List {
     standbys: BTreeMap<TaskId, Served>,
     /// By stream thread.
     assigned: BTreeMap<u64, BTreeSet<TaskId>>,
+    /// Whether any stream thread has had an assignment, even an empty one.
+    has_joined: bool,
     /// By stream thread too.
     contacts: BTreeMap<u64, Box<dyn GroupContact>>,
     /// The partition count of each topic that tasks read.
@@ -108,7 +110,9 @@ pub struct AssignedTasks {
 impl AssignedTasks {
     /// Replaces the set of assigned tasks.
     pub fn set(&self, tasks: BTreeSet<TaskId>) {
-        self.board.write().assigned.insert(self.number, tasks);
+        let mut list = self.board.write();
+        list.assigned.insert(self.number, tasks);
+        list.has_joined = true;
     }
 
     /// Treats the assignment as valid only while `contact` is not lost.
@@ -284,6 +288,11 @@ impl QueryRegistry {
 
     pub(super) fn standby(&self, task: TaskId) -> Option<Served> {
         self.read().standbys.get(&task).cloned()
+    }
+
+    /// Returns whether the group has sent this instance its first assignment.
+    pub(super) fn has_joined(&self) -> bool {
+        self.read().has_joined
     }
 
     /// Returns whether a task is assigned to this instance.

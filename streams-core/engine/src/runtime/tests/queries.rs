@@ -80,11 +80,8 @@ fn uncommitted_rows_are_visible_only_on_request() {
 fn query_of_an_unassigned_or_starting_task_reports_why() {
     let mut world = World::new(counting(), 1 << 20);
     world.feed([("a", 1)]);
-    let elsewhere = query_count(&world, &request("a")).unwrap_err();
-    assert!(
-        matches!(elsewhere, QueryError::NotHere { owner: None, .. }),
-        "{elsewhere}"
-    );
+    let joining = query_count(&world, &request("a")).unwrap_err();
+    assert!(joining.to_string().contains("still joining its group"), "{joining}");
     world.start();
     world.run_to(|effect| matches!(effect, Effect::ListChangelogs { .. }));
     let starting = query_count(&world, &request("a")).unwrap_err();
