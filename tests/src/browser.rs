@@ -1,5 +1,7 @@
 //! A headless Chromium, driven through ChromeDriver by the few WebDriver calls that the tests need.
 
+mod proxy;
+
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpStream;
 use std::os::unix::fs::MetadataExt as _;
@@ -9,6 +11,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use streams_testkit::{ChildApp, RunningApp, wait_until};
 
+pub use self::proxy::{Fault, InjectedFault, ReverseProxy};
 use crate::local::LIMIT;
 
 /// Headless, and with no traffic but that of the page.
@@ -62,6 +65,17 @@ impl Browser {
         self.post("/url", json!({ "url": url })).map(drop)
     }
 
+    /// Loads the current page again.
+    pub fn reload(&self) -> Result<()> {
+        self.post("/refresh", json!({})).map(drop)
+    }
+
+    /// Goes to a link's address in this tab, even if a click would open another.
+    pub fn follow(&self, selector: &str) -> Result<()> {
+        let address = self.evaluate(&format!("document.querySelector({selector:?}).href"))?;
+        self.open(address.as_str().context("that is no link")?)
+    }
+
     /// The value of a JavaScript expression in the page.
     pub fn evaluate(&self, expression: &str) -> Result<Value> {
         self.post(
@@ -72,14 +86,18 @@ impl Browser {
 
     /// Whether a visible element that fits the selector has text that fits the regular expression.
     pub fn shows(&self, selector: &str, pattern: &str) -> Result<bool> {
-        let fits = format!("(it) => it.checkVisibility() && /{pattern}/s.test(it.innerText)");
-        Ok(self.evaluate(&format!("[...document.querySelectorAll({selector:?})].some({fits})"))? == true)
+        Ok(self.evaluate(&shows(selector, pattern))? == true)
     }
 
     /// Waits until it [shows](Self::shows) that.
     pub fn wait_for(&self, selector: &str, pattern: &str) -> Result<()> {
-        let shown = wait_until(&format!("/{pattern}/ in {selector}"), LIMIT, || {
-            Ok(self.shows(selector, pattern).unwrap_or(false))
+        self.wait_until(&shows(selector, pattern))
+    }
+
+    /// Waits until a JavaScript expression is `true`.
+    pub fn wait_until(&self, expression: &str) -> Result<()> {
+        let shown = wait_until(expression, LIMIT, || {
+            Ok(self.evaluate(expression).is_ok_and(|value| value == true))
         });
         shown.with_context(|| {
             format!(
@@ -159,6 +177,11 @@ impl Drop for Browser {
     fn drop(&mut self) {
         let _ = self.call("DELETE", "", "");
     }
+}
+
+fn shows(selector: &str, pattern: &str) -> String {
+    let fits = format!("(it) => it.checkVisibility() && /{pattern}/s.test(it.innerText)");
+    format!("[...document.querySelectorAll({selector:?})].some({fits})")
 }
 
 fn text<'a>(value: &'a Value, field: &str) -> Result<&'a str> {
