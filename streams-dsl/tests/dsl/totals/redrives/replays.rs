@@ -1,7 +1,8 @@
 //! A replay reads both a record and its copy.
 
-use streams_core::dead_letters::COPY_HEADER;
+use streams_core::dead_letters::{COPY_HEADER, DELIVERY_HEADER};
 use streams_core::test_driver::pipe_to;
+use streams_core::topology::replay_options;
 
 use super::*;
 
@@ -145,6 +146,74 @@ fn the_copy_of_a_compacted_row_does_not_replace_a_newer_one() {
         pipe_to(&mut replay.driver, &TopicPartition::new("in", 0), record).unwrap();
     }
     assert_eq!(replay.values("out"), [5]);
+}
+
+/// Returns the usage as the rows of a table, with or without a repartition topic before it.
+fn rows_of(s: &Stream, is_repartitioned: bool) {
+    let rows = match is_repartitioned {
+        true => s.map(|key, units| (key.to_uppercase(), Some(*units))),
+        false => s.map_values(|_, units| Some(*units)),
+    };
+    rows.to_table::<i64>("rows").to_stream().to("out");
+}
+
+#[test]
+fn a_table_that_has_lost_a_row_takes_its_copy_unless_it_has_a_newer_one() {
+    for is_repartitioned in [false, true] {
+        for (other_ms, expected) in [(time(9, 0), &[5, 100][..]), (time(11, 0), &[5])] {
+            let mut service = Service::start(|_, s| rows_of(&Code::Broken.price(s), is_repartitioned));
+            service.send(100, time(10, 0));
+            service.send(5, other_ms);
+            service.deploy(|_, s| rows_of(&Code::Fixed.price(s), is_repartitioned));
+            assert_eq!(service.redrive(), [SENT]);
+            assert_eq!(service.values("out"), expected, "{is_repartitioned}");
+        }
+    }
+}
+
+/// Bills each hour's usage by a table that follows a repartition topic.
+fn priced_after_repartition(b: &StreamsBuilder) {
+    let usage = b.stream::<String, i64>("in").select_key(|key, _| key.to_uppercase());
+    let price = |_: &String, units: &i64, price: Option<&i64>| match (units, price) {
+        (0, _) => Ok(0),
+        (_, price) => price.map(|price| units * price).ok_or(BoxError::from("no price")),
+    };
+    let priced = usage.try_left_join_table(&b.table::<String, i64>("prices"), price);
+    priced.to("priced");
+    bill(&priced, 0, "out");
+}
+
+#[test]
+fn a_reprocessing_run_repeats_each_redrive_of_a_repartitioned_record() {
+    for config in [defaults(), arrival()].map(with_dead_letters) {
+        // `redrives` runs twice: too early, and after the price.
+        let run = |notes: &RedriveNotes, redrives: fn(&mut Service)| {
+            let mut topology = built(priced_after_repartition);
+            replay_options(&mut topology).redrives = notes.clone().into();
+            let driver = TopologyTestDriver::new(&topology, DriverOptions::of(&config)).unwrap();
+            let sent = RedriveNotes::default();
+            let mut service = Service { driver, sent };
+            service.send(100, time(10, 0));
+            service.send(0, time(10, 1));
+            redrives(&mut service);
+            pipe(&mut service.driver, "prices", "ACME", 3, time(10, 5));
+            redrives(&mut service);
+            service.send(0, time(12, 0));
+            service
+        };
+        let mut live = run(&RedriveNotes::default(), |live| assert_eq!(live.redrive(), [SENT]));
+        live.letters();
+        // This is the fixture of the header.
+        let note = live.driver.read_all("dead").pop().unwrap();
+        let delivery = note.headers.last(DELIVERY_HEADER).unwrap().value.as_deref().unwrap();
+        assert_eq!(delivery, b"11683550705831804545/1800093900000");
+        assert_eq!(run(&RedriveNotes::default(), |_| ()).values("priced"), [0; 0]);
+        let mut replay = run(&live.sent, |_| ());
+        for service in [&mut live, &mut replay] {
+            assert_eq!(service.redrive(), []);
+            assert_eq!([service.values("priced"), service.values("out")], [[300], [300]]);
+        }
+    }
 }
 
 #[test]
