@@ -5,10 +5,10 @@ use serde_json::{Map, Value, json};
 use crate::zigzag::read_unsigned;
 
 /// Deeper messages are shown as bytes.
-const DEPTH: usize = 32;
+const MAX_DEPTH: usize = 32;
 
 pub(crate) fn to_json(message: &impl prost::Message) -> Option<String> {
-    Some(fields_of(&message.encode_to_vec(), DEPTH)?.to_string())
+    Some(fields_of(&message.encode_to_vec(), MAX_DEPTH)?.to_string())
 }
 
 /// Returns the values by their field numbers, or `None` if the bytes are not a message.
