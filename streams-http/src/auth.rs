@@ -62,8 +62,11 @@ pub(crate) fn require(routes: Router, to_read: &'static [Scope], to_change: &'st
     routes.layer(from_fn(move |request: Request, next: Next| async move {
         let needed = if request.method().is_safe() { to_read } else { to_change };
         if (request.extensions().get::<Scopes>()).is_some_and(|scopes| !scopes.has_any(needed)) {
-            let message = format!("this token lacks the scope for the request; use one with any of {needed:?}");
-            return Problem::new(403, message).into_response();
+            let names = Vec::from_iter(needed.iter().map(|scope| format!("`{scope:?}`"))).join(" or ");
+            let message = format!("this token lacks the scope for the request; use one with the scope {names}");
+            // The challenge of RFC 6750 distinguishes this from a 403 that no other token would avoid.
+            let how = [(header::WWW_AUTHENTICATE, r#"Bearer error="insufficient_scope""#)];
+            return (how, Problem::new(403, message)).into_response();
         }
         next.run(request).await
     }))

@@ -38,6 +38,7 @@
 //! |---|---|
 //! | `GET /started`, `GET /live`, `GET /ready` | 200 or 503, for probes; no token required |
 //! | `GET /status` | the status page for browsers, which prompts for the token |
+//! | `GET /status/runbooks.html` | the runbooks to which its findings link; no token required |
 //! | `GET /status.json` | the page's data: findings, topology, tasks with rates and lags, threads, stores, restores, warm-ups, failures |
 //! | `GET /metrics` | Prometheus metrics, if the server has a [recorder](StateServer::metrics) |
 //! | `GET /stores` | the list of stores |

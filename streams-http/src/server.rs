@@ -71,6 +71,11 @@ const OPERATE: &[Scope] = &[Scope::Operate];
 ///   shows only committed ones.
 /// - Stores: RocksDB's estimate of the row count, which includes every update of a key until compaction. Cache misses
 ///   and the bytes read from files cover the last five seconds.
+/// - Threads: Commits, rebalances and aborts by reason. `producer-replaced` counts the transactions that were discarded
+///   with their producer, for example after a timeout.
+///
+/// A thread and its tasks are *stalled* while no broker responds, or if the thread has not polled for a minute. Their lags are
+/// then unknown.
 ///
 /// `StateServer::page` adds your own page, linked from the status page.
 #[derive(Clone, Default)]
@@ -114,7 +119,7 @@ impl StateServer {
 
     /// Serves an instance's status page at `/status` and its data at `/status.json`.
     ///
-    /// The page is read-only. It shows no keys or values, but it does show error messages, which may quote them.
+    /// The page is read-only. It shows error messages, which may quote records, and looks up rows in the [stores](Self::stores).
     #[cfg(feature = "kafka")]
     #[must_use]
     pub fn status_page(mut self, instance: streams_core::kafka::Health) -> Self {
@@ -249,13 +254,28 @@ impl StateServer {
                 checks.sources.push((format!("{name}/{check}"), Arc::clone(source)));
             }
         }
-        let routes = mount.observe(routes);
-        if checks.sources.is_empty() {
-            return Ok(routes);
+        routes = mount.observe(routes);
+        if !checks.sources.is_empty() {
+            let tokens = self.security.tokens();
+            let guard = Guard::new(listener, tokens.is_some(), self.stores.as_deref());
+            routes = routes.merge(health::router(&checks, tokens.as_ref(), &guard));
         }
-        let tokens = self.security.tokens();
-        let guard = Guard::new(listener, tokens.is_some(), self.stores.as_deref());
-        Ok(routes.merge(health::router(&checks, tokens.as_ref(), &guard)))
+        #[cfg(feature = "kafka")]
+        let routes = status::accept_trailing_slashes(routes, self.page_paths(""));
+        Ok(routes)
+    }
+
+    /// Returns the paths of the pages of all applications.
+    #[cfg(feature = "kafka")]
+    fn page_paths(&self, prefix: &str) -> Vec<String> {
+        let mut paths = match self.page {
+            Some(_) => status::page_paths(prefix, &self.pages),
+            None => Vec::new(),
+        };
+        for (name, application) in &self.applications {
+            paths.extend(application.page_paths(&format!("{prefix}/{name}")));
+        }
+        paths
     }
 
     /// Returns one application's routes on the port of `server`.
@@ -360,7 +380,8 @@ impl StateServer {
         // An application with its own routes also owns `/`.
         #[cfg(feature = "kafka")]
         let router = match self.page.is_some() && !self.others.has_routes() {
-            true => router.merge(status::front_door()),
+            // A merge keeps the second router's fallback, with its layers.
+            true => status::front_door().merge(router),
             false => router,
         };
         let identity = self.security.identity.as_ref();

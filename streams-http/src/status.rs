@@ -5,8 +5,10 @@ mod findings;
 
 use std::sync::Arc;
 
+use axum::extract::Request;
 use axum::http::{StatusCode, header};
-use axum::response::Redirect;
+use axum::middleware::{Next, from_fn};
+use axum::response::{IntoResponse, Redirect};
 use axum::routing::get;
 use axum::{Json, Router};
 use serde_json::json;
@@ -14,6 +16,7 @@ use streams_core::kafka::Health;
 
 use crate::StateServer;
 use crate::health::{Checks, Probe};
+use crate::wire::Problem;
 
 /// The page shows strings from records. It never parses them as HTML; this policy also blocks any script or request in
 /// them.
@@ -23,6 +26,10 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; c
 const HTML: &str = "text/html; charset=utf-8";
 const CSS: &str = "text/css; charset=utf-8";
 const SCRIPT: &str = "text/javascript; charset=utf-8";
+const TEXT: &str = "text/plain; charset=utf-8";
+
+/// The instance serves the runbooks of its own version, because it may have no access to the internet.
+const RUNBOOKS: &str = include_str!("../.docs/guide/src/runbooks.md");
 
 /// A path, a media type and the text.
 type File = (&'static str, &'static str, &'static str);
@@ -44,10 +51,15 @@ pub fn add_finding(
 }
 
 /// The files use relative paths, so they work under any prefix.
-const FILES: [File; 6] = [
+const FILES: [File; 11] = [
     ("/status", HTML, include_str!("status/page/index.html")),
     ("/status/style.css", CSS, include_str!("status/page/style.css")),
     ("/status/main.js", SCRIPT, include_str!("status/page/main.js")),
+    ("/status/lookup.js", SCRIPT, include_str!("status/page/lookup.js")),
+    ("/status/request.js", SCRIPT, include_str!("status/page/request.js")),
+    ("/status/runbooks.html", HTML, include_str!("status/page/runbooks.html")),
+    ("/status/runbooks.js", SCRIPT, include_str!("status/page/runbooks.js")),
+    ("/status/runbooks.md", TEXT, RUNBOOKS),
     ("/status/show.js", SCRIPT, include_str!("status/page/show.js")),
     ("/status/tables.js", SCRIPT, include_str!("status/page/tables.js")),
     ("/status/topology.js", SCRIPT, include_str!("status/page/topology.js")),
@@ -76,6 +88,31 @@ pub(crate) fn front_door() -> Router {
     Router::new().route("/", get(|| async { Redirect::temporary("status") }))
 }
 
+/// Returns the paths of the status page and of an application's own pages, under a prefix.
+pub(crate) fn page_paths(prefix: &str, pages: &Pages) -> Vec<String> {
+    let own = pages.iter().filter_map(|(_, files)| Some(files.first()?.0));
+    Vec::from_iter(own.chain(["/status"]).map(|path| format!("{prefix}{path}")))
+}
+
+/// Redirects a page's path with a trailing slash to the page, whose relative paths work only without one. This is a layer
+/// because a route would collide with one that the application has for that path.
+pub(crate) fn accept_trailing_slashes(routes: Router, page_paths: Vec<String>) -> Router {
+    routes.layer(from_fn(move |request: Request, next: Next| {
+        let is_page = |path: &&str| request.method().is_safe() && page_paths.iter().any(|page| page == path);
+        let page = request.uri().path().strip_suffix('/').filter(is_page);
+        // A relative location also works behind a proxy's prefix.
+        let name = page.and_then(|path| path.rsplit('/').next());
+        let redirect = name.map(|name| Redirect::temporary(&format!("../{name}")));
+        async move {
+            let response = next.run(request).await;
+            match (redirect, response.status()) {
+                (Some(redirect), StatusCode::NOT_FOUND | StatusCode::UNAUTHORIZED) => redirect.into_response(),
+                _ => response,
+            }
+        }
+    }))
+}
+
 /// Returns the `/status.json` route.
 pub(crate) fn router(health: Health, checks: Checks, pages: &Pages, others: &[FindingSource]) -> Router {
     let others = others.to_vec();
@@ -88,11 +125,8 @@ pub(crate) fn router(health: Health, checks: Checks, pages: &Pages, others: &[Fi
         let make = move || Some(document::of(&health.overview()?, &failed_checks, &pages, &others));
         match tokio::task::spawn_blocking(make).await {
             Ok(Some(document)) => Ok(([(header::CACHE_CONTROL, "no-store")], Json(document))),
-            Ok(None) => Err((
-                StatusCode::SERVICE_UNAVAILABLE,
-                "the instance has been dropped\n".to_owned(),
-            )),
-            Err(error) => Err((StatusCode::INTERNAL_SERVER_ERROR, error.to_string())),
+            Ok(None) => Err(Problem::new(503, "the instance has been dropped")),
+            Err(error) => Err(Problem::new(500, error.to_string())),
         }
     };
     Router::new().route("/status.json", get(answer))

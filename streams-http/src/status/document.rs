@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use streams_core::TaskId;
 use streams_core::config::ProcessingGuarantee;
-use streams_core::kafka::{Overview, ThreadFailure, ThreadOverview};
+use streams_core::kafka::{ConditionKind, Overview, ThreadFailure, ThreadOverview};
 use streams_core::metrics::{DroppedRecords, RecordFailure, TaskActivity};
 use streams_core::runtime::{AbortReason, TaskPhase, TaskStatus};
 use streams_core::topology::json_graph;
@@ -22,7 +22,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value, othe
             continue;
         };
         tasks.extend(status.tasks.iter().map(|of| (of.id, task(overview, thread, of))));
-        standbys.extend(status.standbys.iter().map(|id| (*id, standby(thread, *id))));
+        standbys.extend(status.standbys.iter().map(|id| (*id, standby(overview, thread, *id))));
     }
     json!({
         "at_ms": overview.at_ms,
@@ -39,7 +39,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value, othe
         "memory_bytes": overview.memory_bytes,
         "memory_limit_bytes": overview.memory_limit_bytes,
         "topology": json_graph(&overview.topology),
-        "threads": list(&overview.threads, |of| thread(of, overview.at_ms)),
+        "threads": list(&overview.threads, |of| thread(overview, of)),
         "tasks": by_id(tasks),
         "standbys": by_id(standbys),
         "warm_ups": list(&overview.warm_ups, |warm_up| json!({
@@ -64,21 +64,30 @@ fn by_id(mut tasks: Vec<(TaskId, Value)>) -> Value {
     tasks.into_iter().map(|(_, task)| task).collect()
 }
 
-fn thread(thread: &ThreadOverview, now_ms: i64) -> Value {
+/// Returns whether a thread can neither process nor measure its lags, so that their last values would mislead.
+fn is_stalled(overview: &Overview, thread: &ThreadOverview) -> bool {
+    let mut conditions = overview.conditions.iter();
+    findings::is_stuck(thread) || conditions.any(|condition| condition.kind == ConditionKind::BrokersUnreachable)
+}
+
+fn thread(overview: &Overview, thread: &ThreadOverview) -> Value {
     let status = thread.metadata.status.as_ref();
     let totals = status.map(|status| status.totals).unwrap_or_default();
     let counters = status.map(|status| status.counters).unwrap_or_default();
     let began_ms = status.and_then(|status| status.transaction_began_ms);
-    let aborts = AbortReason::ALL.map(|reason| (reason.name(), totals.aborts_by(reason)));
+    let mut aborts = Vec::from(AbortReason::ALL.map(|reason| (reason.name(), totals.aborts_by(reason))));
+    // The broker or the next producer aborts the transaction of a fenced or abandoned one.
+    aborts.push(("producer-replaced", totals.producers));
     json!({
         "number": thread.number,
         "name": thread.metadata.name,
         "state": thread.state.name(),
+        "stalled": is_stalled(overview, thread),
         "last_poll_seconds_ago": thread.last_poll_seconds_ago,
         "disk_wait_percent": findings::disk_wait_percent(thread),
         "commits": totals.commits,
         "last_commit_ms": status.filter(|_| totals.commits > 0).map(|status| status.last_commit_took_ms),
-        "transaction_open_ms": began_ms.map(|began_ms| (now_ms - began_ms).max(0)),
+        "transaction_open_ms": began_ms.map(|began_ms| (overview.at_ms - began_ms).max(0)),
         "aborts": Value::from_iter(aborts),
         "rebalances": totals.rebalances,
         "record_errors": counters.record_errors.iter().sum::<u64>(),
@@ -103,9 +112,10 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
             "per_second": restore.per_second,
             "left_ms": restore.left_ms,
             "waits_for_transaction": restore.waiting,
-            "changelogs": changelogs(thread, task.id),
+            "changelogs": changelogs(overview, thread, task.id),
         })
     });
+    let is_stalled = is_stalled(overview, thread);
     let none = TaskActivity::default();
     let activity = thread.activity.get(&task.id).unwrap_or(&none);
     // The watermark of an idle task stays at its last record, but the task is not behind.
@@ -119,6 +129,7 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
         "subtopology": task.id.subtopology,
         "thread": thread.number,
         "phase": phase,
+        "stalled": is_stalled,
         "records_per_second": activity.records_per_second,
         "processed": task.counters.processed_records,
         "dropped": DroppedRecords::by_reason(&task.counters).map(|(_, records)| records).sum::<u64>(),
@@ -128,7 +139,7 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
         "stream_time_ms": (task.stream_time_ms >= 0).then_some(task.stream_time_ms),
         "watermark": activity.watermark.as_ref().map(|watermark| json!({
             "time_ms": (watermark.time_ms > 0).then_some(watermark.time_ms),
-            "lag_ms": (watermark.time_ms > 0).then(|| match watermark.awaited.is_none() && watermark.buffered_bytes == 0 && is_idle {
+            "lag_ms": (watermark.time_ms > 0 && !is_stalled).then(|| match watermark.awaited.is_none() && watermark.buffered_bytes == 0 && is_idle {
                 true => 0,
                 false => (overview.at_ms - watermark.time_ms).max(0),
             }),
@@ -140,7 +151,8 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
         "nodes": Value::from_iter(nodes),
         "inputs": list(&activity.inputs, |input| json!({
             "topic": &*input.topic, "node": &*input.node,
-            "lag": input.lag, "last_stable_offset_lag": input.last_stable_offset_lag,
+            "lag": input.lag.filter(|_| !is_stalled),
+            "last_stable_offset_lag": input.last_stable_offset_lag.filter(|_| !is_stalled),
         })),
         "stores": list(&activity.stores, |store| json!({
             "name": &*store.store, "scope": store.scope, "rows": store.rows,
@@ -151,13 +163,22 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
     })
 }
 
-fn standby(thread: &ThreadOverview, id: TaskId) -> Value {
-    json!({ "id": id.to_string(), "thread": thread.number, "changelogs": changelogs(thread, id) })
+fn standby(overview: &Overview, thread: &ThreadOverview, id: TaskId) -> Value {
+    json!({
+        "id": id.to_string(),
+        "thread": thread.number,
+        "stalled": is_stalled(overview, thread),
+        "changelogs": changelogs(overview, thread, id),
+    })
 }
 
-fn changelogs(thread: &ThreadOverview, id: TaskId) -> Value {
+fn changelogs(overview: &Overview, thread: &ThreadOverview, id: TaskId) -> Value {
     let stores = thread.metadata.stores.get(&id).map_or(&[][..], Vec::as_slice);
-    list(stores, |store| json!({ "store": store.store, "lag": store.lag() }))
+    let is_known = !is_stalled(overview, thread);
+    list(
+        stores,
+        |store| json!({ "store": store.store, "lag": is_known.then(|| store.lag()) }),
+    )
 }
 
 fn dropped(dropped: &DroppedRecords) -> Value {

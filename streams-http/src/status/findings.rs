@@ -6,9 +6,10 @@ use streams_core::kafka::{ConditionKind, Overview, State, ThreadOverview};
 use streams_core::metrics::{DroppedRecords, describe_problem, sum_problems};
 use streams_core::operations::{HandOver, OperationsStatus};
 use streams_core::runtime::TaskPhase;
-
-use crate::instance::SLOW_DISK_PERCENT;
 use streams_core::topology::attachments;
+
+use super::RUNBOOKS;
+use crate::instance::SLOW_DISK_PERCENT;
 
 /// How long a failure counts as recent, in milliseconds.
 const RECENT_MS: i64 = 5 * 60_000;
@@ -26,8 +27,10 @@ enum Severity {
 #[derive(Serialize)]
 pub(super) struct Finding {
     severity: Severity,
-    /// A heading in the guide's runbooks.
+    /// A heading in the guide's runbooks, or the title of an application's own.
     runbook: Option<&'static str>,
+    /// Its address, which may be relative to the status page.
+    runbook_link: Option<String>,
     text: String,
 }
 
@@ -60,13 +63,23 @@ pub(super) fn disk_wait_percent(thread: &ThreadOverview) -> u64 {
     (permille / 10).min(100)
 }
 
+pub(super) fn is_stuck(thread: &ThreadOverview) -> bool {
+    thread.last_poll_seconds_ago > STUCK_SECONDS
+}
+
+/// Returns the address of a runbook that the instance serves, if it has one with this heading.
+fn link_to(heading: &str) -> Option<String> {
+    let exists = RUNBOOKS.lines().any(|line| line.strip_prefix("## ") == Some(heading));
+    exists.then(|| format!("status/runbooks.html#{}", heading.to_lowercase().replace(' ', "-")))
+}
+
 impl Findings {
     fn add(&mut self, severity: Severity, runbook: Option<&'static str>, text: impl Into<String>) {
-        let text = text.into();
         self.0.push(Finding {
             severity,
             runbook,
-            text,
+            runbook_link: runbook.and_then(link_to),
+            text: text.into(),
         });
     }
 
@@ -162,18 +175,20 @@ impl Findings {
         let tasks = overview.threads.iter().flat_map(|thread| thread.activity.values());
         for count in sum_problems(tasks.flat_map(|task| task.problems.clone())) {
             let (text, problem) = describe_problem(&count, attachments(&overview.topology), overview.at_ms);
-            let runbook = problem.runbook.map(|(title, _)| title);
-            self.add(
-                Severity::Warning,
+            let (runbook, address) = problem.runbook.unzip();
+            let url = address.filter(|address| address.starts_with("https://") || address.starts_with("http://"));
+            self.0.push(Finding {
+                severity: Severity::Warning,
                 runbook,
-                format!("{text}. To do: {}.", problem.remedy),
-            );
+                runbook_link: url.map(str::to_owned).or_else(|| link_to(runbook?)),
+                text: format!("{text}. To do: {}.", problem.remedy),
+            });
         }
     }
 
     fn of_thread(&mut self, thread: &ThreadOverview) {
         let (number, seconds) = (thread.number, thread.last_poll_seconds_ago);
-        if seconds > STUCK_SECONDS {
+        if is_stuck(thread) {
             let text = format!("Thread {number} has not polled for {seconds:.0} s.");
             self.add(Severity::Critical, Some("No progress"), text);
         }

@@ -22,6 +22,8 @@ use streams_http::{RunningServer, Security, StateServer};
 use streams_testkit::{NewRecord, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
 
+use crate::membership::proxy::{END_TXN, Proxy};
+
 /// The application's code panics on this value.
 const FATAL: i64 = -1;
 
@@ -131,6 +133,7 @@ fn status_reports_lag_node_rates_and_dead_letter_origins() {
         [&failure["stage"], &failure["node"], &failure["dead_letter_topic"]],
         ["deserialization", source, app.name("dead")]
     );
+    assert!(finds(&status, "status/runbooks.html#poison-pill"), "{status:#}");
     assert!(!status.to_string().contains("secret"), "{status:#}");
 
     app.produce("in", &[("k", Some("bad"), 1); 70]);
@@ -186,6 +189,22 @@ fn probes_and_status_follow_an_instance_through_start_restore_and_failure() {
     assert_eq!(status["thread_failures"][0]["thread"], 1);
 }
 
+/// After a transaction's timeout, the broker aborts it and fences its producer.
+#[test]
+fn a_fenced_transaction_counts_as_an_abort() {
+    const PRODUCER_FENCED: i16 = 90;
+    let proxy = Proxy::start(streams_tests::broker().bootstrap());
+    let app = crate::refusals::counting(&proxy, "page-fenced");
+    proxy.reject(END_TXN, PRODUCER_FENCED);
+    app.produce("in", &[("a", Some("x"), 1)]);
+    let streams = app.start();
+    let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
+    wait_status(&server, "the abort", |status| {
+        status["threads"][0]["aborts"]["producer-replaced"] == 1
+    });
+    stop(&streams);
+}
+
 #[test]
 fn status_data_needs_the_token_but_static_files_do_not() {
     let app = Local::without_topics("page-token", |builder, _| {
@@ -199,6 +218,10 @@ fn status_data_needs_the_token_but_static_files_do_not() {
     assert_eq!(get(&server, "/").0, 307);
     for prefix in ["", "/other"] {
         assert_eq!(get(&server, &format!("{prefix}/status.json")).0, 401);
+        let (head, _) = streams_tests::prometheus::get(&server.address().to_string(), &format!("{prefix}/status/"));
+        assert!(head.contains(" 307 ") && head.contains("location: ../status"), "{head}");
+        let (_, runbooks) = get(&server, &format!("{prefix}/status/runbooks.md"));
+        assert!(runbooks.contains("## Poison pill"));
         for file in
             std::fs::read_dir(streams_tests::project_file("streams-http/src/status/page/index.html").with_file_name(""))
                 .unwrap()

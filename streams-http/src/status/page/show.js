@@ -40,7 +40,7 @@ export function table(rows, empty, columns) {
   return h("table", {}, h("thead", {}, h("tr", {}, head)), h("tbody", {}, rows.map(line)));
 }
 
-const TONES = { running: "good", standby: "quiet", paused: "warning", error: "critical", pending_error: "critical", not_running: "critical" };
+const TONES = { running: "good", standby: "quiet", paused: "warning", error: "critical", pending_error: "critical", not_running: "critical", stalled: "critical" };
 export const badge = (text, tone) => h("span", { class: `badge ${tone}` }, text);
 export const stateBadge = (state) => badge(state.toLowerCase().replace("_", " "), TONES[state.toLowerCase()] ?? "info");
 

@@ -60,7 +60,7 @@ export function tasks(status) {
   const isOrdered = status.tasks.some((task) => task.watermark);
   return table([...status.tasks, ...standbys], "This instance has no tasks.", [
     ["Task", (task) => task.id, "name"],
-    ["State", (task) => stateBadge(task.phase)],
+    ["State", (task) => stateBadge(task.stalled ? "stalled" : task.phase)],
     ...(isOrdered ? WAITING : []),
     ["Thread", (task) => task.thread, "number"],
     ["Records/s", (task) => rate(task.records_per_second), "number"],
@@ -90,7 +90,7 @@ export function threads(status) {
   const aborts = (thread) => Object.entries(thread.aborts).filter(([, times]) => times > 0).map(([why, times]) => `${times} ${why}`);
   return table(status.threads, "No stream thread is running.", [
     ["Thread", (thread) => h("span", { title: thread.name }, thread.number), "name"],
-    ["State", (thread) => stateBadge(thread.state)],
+    ["State", (thread) => stateBadge(thread.stalled ? "stalled" : thread.state)],
     ["Since poll", (thread) => duration(thread.last_poll_seconds_ago * 1000), "number"],
     ["Transaction age", (thread) => duration(thread.transaction_open_ms), "number"],
     ["Disk wait", (thread) => percent(thread.disk_wait_percent / 100), "number"],

@@ -84,7 +84,8 @@ fn child_without_brokers() {
     let streams = KafkaStreams::new(counting(), config).unwrap();
     let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
     streams.start().unwrap();
-    wait_status(&server, "the outage", |status| finds(status, UNREACHABLE));
+    let status = wait_status(&server, "the outage", |status| finds(status, UNREACHABLE));
+    assert!(finds(&status, "status/runbooks.html#brokers-unreachable"), "{status:#}");
     assert!(!native_threads().is_empty());
     assert!(streams.close(LIMIT));
     assert_eq!(native_threads(), [""; 0]);
@@ -188,6 +189,11 @@ fn child_with_outages() {
     println!("{}", MARKS[1]);
     let status = wait_status(&server, "the status", |_| true);
     assert!(finds(&status, UNREACHABLE), "{status:#}");
+    let task = &status["tasks"][0];
+    assert!(
+        task["stalled"] == true && task["inputs"][0]["lag"].is_null(),
+        "{status:#}"
+    );
     kafka.restart().unwrap();
     wait_status(&server, "the recovery", |status| {
         status["findings"] == serde_json::json!([])
