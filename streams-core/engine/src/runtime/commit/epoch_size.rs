@@ -48,14 +48,16 @@ impl EpochSize {
     }
 
     /// Handles a transaction timeout, which discards the uncommitted work. Returns the number of records in that
-    /// transaction and the limit for the next.
-    pub(in crate::runtime) fn timed_out(&mut self) -> (usize, usize) {
+    /// transaction.
+    pub(in crate::runtime) fn timed_out(&mut self) -> usize {
         self.dropped();
         let records = std::mem::take(&mut self.discarded).min(self.limit.unwrap_or(usize::MAX));
-        let limit = (records / 2).max(1);
         self.enough = self.enough.max(records);
-        self.limit = Some(limit);
-        (records, limit)
+        // Only records lift a limit, so an idle thread would keep one that an outage has set.
+        if self.enough > 0 {
+            self.limit = Some((records / 2).max(1));
+        }
+        records
     }
 
     /// Handles the commit of the closed epoch, `took_ms` after the previous commit. If it was full, the limit grows.
@@ -96,12 +98,19 @@ mod tests {
         assert!(!size.processed(1_000));
         let mut limits = Vec::new();
         for _ in 0..12 {
-            let (_, limit) = size.timed_out();
+            size.timed_out();
+            let limit = size.room();
             limits.push(limit);
-            assert_eq!(size.room(), limit);
             assert!(size.processed(limit));
         }
         assert_eq!(limits, [500, 250, 125, 62, 31, 15, 7, 3, 1, 1, 1, 1]);
+    }
+
+    #[test]
+    fn rule_1_11_timeout_without_records_sets_no_limit() {
+        let mut size = EpochSize::default();
+        size.closed();
+        assert_eq!((size.timed_out(), size.limit()), (0, None));
     }
 
     #[test]
@@ -126,7 +135,7 @@ mod tests {
             let mut size = EpochSize::default();
             size.processed(80);
             size.timed_out();
-            assert_eq!(size.timed_out(), (0, 1));
+            assert_eq!((size.timed_out(), size.limit()), (0, Some(1)));
             let limits = [(); 7].map(|()| {
                 size.processed(size.room());
                 size.closed();
@@ -166,7 +175,7 @@ mod tests {
         assert_eq!((size.limit(), size.room()), (Some(45), 35));
         size.closed();
         size.processed(30);
-        assert_eq!(size.timed_out(), (10, 5));
+        assert_eq!(size.timed_out(), 10);
         assert_eq!(size.room(), 5);
     }
 }

@@ -244,14 +244,14 @@ impl StreamThreadCore {
             return Ok(());
         };
         self.totals.transaction_timeouts += 1;
-        let (records, next) = self.commit.epoch_size.timed_out();
+        let records = self.commit.epoch_size.timed_out();
         self.commit.pipelining.timed_out();
         self.commit.overruns.count(records, self.tasks.len(), timeout_ms)?;
         tracing::warn!(
             open_ms,
             timeout_ms,
             records,
-            next,
+            next = self.commit.epoch_size.limit(),
             "the transaction was open for longer than transaction.timeout.ms; its records will be reprocessed in \
              smaller transactions. Raise transaction.timeout.ms if records take this long to process"
         );

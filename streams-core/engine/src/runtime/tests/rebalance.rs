@@ -217,7 +217,7 @@ fn commits_resume_with_the_new_member_epoch() {
 fn thread_may_sleep_while_records_await_the_next_epoch() {
     let bounds: [fn(&mut crate::runtime::StreamThreadCore); 2] = [
         |core| core.set_memory(0, 100),
-        |core| _ = core.commit.parts().1.timed_out(),
+        |core| core.commit.parts().1.limit_to_one(),
     ];
     for (guarantee, bound) in GUARANTEES
         .into_iter()

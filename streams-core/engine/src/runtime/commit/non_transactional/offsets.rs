@@ -176,10 +176,10 @@ impl StreamThreadCore {
             self.count_dropped(total);
         }
         if again && !self.claims() && undelivered.iter().any(|failed| failed.code.ends_with("MSG_TIMED_OUT")) {
-            let (records, next) = self.commit.epoch_size.timed_out();
+            let records = self.commit.epoch_size.timed_out();
             tracing::warn!(
                 records,
-                next,
+                next = self.commit.epoch_size.limit(),
                 "output was not delivered within delivery.timeout.ms; reprocessing its input with fewer records per \
                  commit"
             );
