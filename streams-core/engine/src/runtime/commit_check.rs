@@ -45,7 +45,8 @@ use crate::error::{Error, ProcessResult};
 use crate::log_record::LogRecord;
 use crate::record::CommittedOffset;
 use crate::topology::TopologyPlan;
-use lost_markers::{Blocked, LostMarkers};
+use logs::Blocked;
+use lost_markers::LostMarkers;
 use offsets::{Committed, Offsets};
 use pending_offsets::Occasion;
 use refusals::Refusals;
@@ -120,7 +121,7 @@ pub struct CheckStatus {
 
 /// The checks of one stream thread, for torn commits and for lost markers.
 pub struct CommitChecks {
-    copy_topic: String,
+    application_id: String,
     /// The last plan whose topics were added to `inputs`.
     plan: Weak<TopologyPlan>,
     /// The topics that the thread reads, or has read.
@@ -147,7 +148,7 @@ impl CommitChecks {
         CommitChecks {
             unchecked: Unchecked::new(transactional_id),
             lost: LostMarkers::new(topics.iter().copied().chain([&*copy_topic])),
-            copy_topic,
+            application_id: application_id.to_owned(),
             plan: Weak::new(),
             inputs: BTreeSet::new(),
             refusals: Refusals::default(),
@@ -176,13 +177,13 @@ impl CommitChecks {
     }
 
     fn find_copy(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Missing> {
+        let copy_topic = topic_name(&self.application_id);
         // An output whose metadata is unavailable must not keep the copy from being found.
         self.topic_ids = match logs.topic_ids(&Vec::from_iter(self.lost.topics())) {
             Ok(ids) => ids,
-            Err(_) => logs.topic_ids(&[&self.copy_topic])?,
+            Err(_) => logs.topic_ids(&[&copy_topic])?,
         };
-        self.unchecked
-            .set_copy(LogCopy::among(&self.copy_topic, &self.topic_ids));
+        self.unchecked.set_copy(LogCopy::among(&copy_topic, &self.topic_ids));
         Ok(())
     }
 
@@ -262,7 +263,7 @@ impl CommitChecks {
         if !self.lost.may_have_pending_offsets(occasion) {
             return Ok(());
         }
-        let found = pending_offsets::find(&self.copy_topic, &self.inputs, &self.unchecked, occasion, logs)?;
+        let found = pending_offsets::find(&self.application_id, &self.inputs, &self.unchecked, occasion, logs)?;
         self.lost.end_offsets(found, occasion, logs)
     }
 

@@ -84,6 +84,42 @@ pub enum Missing {
     Unavailable(String),
 }
 
+/// The reason why records cannot be sent.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub(super) enum Blocked {
+    /// A broker has not responded yet.
+    #[error("{0}")]
+    Waiting(String),
+    /// An earlier transaction is open. It can be ended after this one is aborted.
+    #[error("an earlier transaction is still open in {0}")]
+    Open(TopicPartition),
+    /// A transaction without records may be open, which only a new producer is sure to end.
+    #[error("failed to end a transaction that has lost its marker: {0}")]
+    Interrupted(Missing),
+    /// An earlier transaction is open, and its outcome is unknown.
+    #[error("{0}")]
+    Unproven(String),
+}
+
+impl From<Missing> for Blocked {
+    fn from(missing: Missing) -> Self {
+        Blocked::Waiting(missing.to_string())
+    }
+}
+
+/// Returns `None` for an answer that no later attempt would get.
+pub(super) fn available<T>(answer: Result<T, Missing>) -> Result<Option<T>, Blocked> {
+    match answer {
+        Err(Missing::Unavailable(cause)) => Err(Blocked::Waiting(cause)),
+        answer => Ok(answer.ok()),
+    }
+}
+
+/// Returns whether the coordinator has written all markers of the producer's last transaction.
+pub(super) fn is_finished(producer: &DescribedTransaction) -> bool {
+    ["Empty", "CompleteCommit", "CompleteAbort"].contains(&&*producer.state)
+}
+
 /// What a fetch returns. Either has at least one batch if there is any.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::ProducerEvent;
-use super::logs::{Decision, Missing, TransactionLogs};
+use super::logs::{Blocked, Decision, Missing, TransactionLogs, available, is_finished};
 use super::open_records::{self, OpenRecords};
 use super::pending_offsets::{Occasion, PendingOffsets};
 use super::refusals::{Refusals, Request};
@@ -19,29 +19,6 @@ use crate::output::{ANY_PARTITION, OutputBuffer};
 
 /// The pause after an attempt that has left a partition in doubt, in milliseconds.
 const RETRY_MS: i64 = 2_000;
-
-/// The reason why records cannot be sent.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum Blocked {
-    /// A broker has not responded yet.
-    #[error("{0}")]
-    Waiting(String),
-    /// An earlier transaction is open. It can be ended after this one is aborted.
-    #[error("an earlier transaction is still open in {0}")]
-    Open(TopicPartition),
-    /// A transaction without records may be open, which only a new producer is sure to end.
-    #[error("failed to end a transaction that has lost its marker: {0}")]
-    Interrupted(Missing),
-    /// An earlier transaction is open, and its outcome is unknown.
-    #[error("{0}")]
-    Unproven(String),
-}
-
-impl From<Missing> for Blocked {
-    fn from(missing: Missing) -> Self {
-        Blocked::Waiting(missing.to_string())
-    }
-}
 
 /// The transactions of a producer that its coordinator has finished, but that are still open in some partitions.
 pub(super) struct Lost {
@@ -348,19 +325,13 @@ impl LostMarkers {
     /// Adds the partitions of the topics that are not listed yet to the doubtful ones.
     fn list_partitions(&mut self, logs: &mut dyn TransactionLogs) -> Result<(), Blocked> {
         let unlisted = self.topics.iter().filter(|(_, is_listed)| !**is_listed);
-        match logs.partitions(&Vec::from_iter(unlisted.map(|(topic, _)| &**topic))) {
-            Err(Missing::Unavailable(cause)) => return Err(Blocked::Waiting(cause)),
-            listed => self.doubtful.extend(listed.unwrap_or_default()),
-        }
+        let listed = available(logs.partitions(&Vec::from_iter(unlisted.map(|(topic, _)| &**topic))))?;
+        self.doubtful.extend(listed.unwrap_or_default());
         for is_listed in self.topics.values_mut() {
             *is_listed = true;
         }
         Ok(())
     }
-}
-
-pub(super) fn is_finished(producer: &DescribedTransaction) -> bool {
-    ["Empty", "CompleteCommit", "CompleteAbort"].contains(&&*producer.state)
 }
 
 fn unproven(producer: &DescribedTransaction, places: &[String]) -> Blocked {

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::commit::{End, Unknown};
-use super::logs::{Decision, LogCopy, Missing, TransactionLogs};
-use super::lost_markers::{Blocked, is_finished};
+use super::logs::{Blocked, Decision, LogCopy, TransactionLogs, available, is_finished};
 use super::offsets::Offsets;
 use super::survey::Survey;
 use super::unchecked::Unchecked;
@@ -31,14 +30,19 @@ pub(super) struct PendingOffsets {
 
 /// Returns the pending offsets that may be this producer's.
 pub(super) fn find(
-    copy_topic: &str,
+    application_id: &str,
     inputs: &BTreeSet<Arc<str>>,
     own: &Unchecked,
     occasion: Occasion,
     logs: &mut dyn TransactionLogs,
 ) -> Result<Option<PendingOffsets>, Blocked> {
     let id = own.transactional_id();
-    let Some(copy) = find_copy(copy_topic, own, logs)? else {
+    let copy = match own.copy() {
+        Some(copy) => Some(copy.clone()),
+        // A thread without tasks does not know the copy. It does not keep it either, which would start its periodic checks.
+        None => available(LogCopy::find(application_id, logs))?.flatten(),
+    };
+    let Some(copy) = copy else {
         return Ok(None);
     };
     let inputs = available(logs.partitions(&Vec::from_iter(inputs.iter().map(|topic| &**topic))))?.unwrap_or_default();
@@ -71,23 +75,6 @@ pub(super) fn find(
         outcome,
         open,
     }))
-}
-
-/// A thread without tasks does not know the copy. It does not keep it either, which would start its periodic checks.
-fn find_copy(topic: &str, own: &Unchecked, logs: &mut dyn TransactionLogs) -> Result<Option<LogCopy>, Blocked> {
-    if let Some(copy) = own.copy() {
-        return Ok(Some(copy.clone()));
-    }
-    let ids = available(logs.topic_ids(&[topic]))?;
-    Ok(LogCopy::among(topic, &ids.unwrap_or_default()))
-}
-
-/// Returns `None` for an answer that no later attempt would get.
-fn available<T>(answer: Result<T, Missing>) -> Result<Option<T>, Blocked> {
-    match answer {
-        Err(Missing::Unavailable(cause)) => Err(Blocked::Waiting(cause)),
-        answer => Ok(answer.ok()),
-    }
 }
 
 fn outcome_without_manifest(survey: &Survey) -> Result<Decision, Unknown> {

@@ -15,8 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use report::{RepairError, RepairReport, RepairedCommit};
 
 use super::commit::End;
-use super::logs::{LogCopy, Missing, TransactionLogs};
-use super::lost_markers::Blocked;
+use super::logs::{Blocked, LogCopy, Missing, TransactionLogs};
 use super::survey::{Survey, record_of};
 use super::{CommitChecks, ProducerEvent, offsets};
 use crate::codec::offset_copy::CopyWriter;

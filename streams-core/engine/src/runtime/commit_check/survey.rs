@@ -159,6 +159,13 @@ impl Survey {
         Ok(survey)
     }
 
+    /// Adds each producer's last transactions to the unchecked ones, and returns the positions of the latter.
+    fn add_latest(&mut self) -> BTreeSet<i64> {
+        let unchecked = self.manifests.unchecked(&self.offsets);
+        self.select(&(&unchecked | &self.manifests.latest()));
+        unchecked
+    }
+
     fn select(&mut self, positions: &BTreeSet<i64>) {
         let is_selected = |manifest: &Manifest| positions.contains(&manifest.position);
         self.commits = self.manifests.commits(&self.offsets, is_selected);
@@ -189,7 +196,7 @@ impl Survey {
         logs: &mut dyn TransactionLogs,
     ) -> Result<Self, Missing> {
         let mut survey = Survey::read(copy, Offsets::of_pending(inputs, copy, logs)?, logs)?;
-        survey.select(&(&survey.manifests.unchecked(&survey.offsets) | &survey.manifests.latest()));
+        survey.add_latest();
         let mut commits = std::mem::take(&mut survey.commits).into_iter();
         if let Some(last) = commits.rfind(|commit| commit.manifest.transactional_id == transactional_id)
             && last.offsets() == End::Open
@@ -206,8 +213,7 @@ impl Survey {
     /// Fails if the offsets cannot be read, or a broker does not respond.
     pub fn of_group(copy: &LogCopy, logs: &mut dyn TransactionLogs) -> Result<Self, Missing> {
         let mut survey = Survey::read(copy, Offsets::of_group(copy, logs)?, logs)?;
-        let unchecked = BTreeSet::from_iter(survey.commits.iter().map(|commit| commit.manifest.position));
-        survey.select(&(&unchecked | &survey.manifests.latest()));
+        let unchecked = survey.add_latest();
         probe(&mut survey.commits, &copy.at, &mut survey.refusals, logs)?;
         // A transaction may have committed since the offsets were read.
         survey.offsets = Offsets::of_group(copy, logs)?;

@@ -88,7 +88,6 @@ impl Writer {
             },
             meanwhile_ms: 0,
             oldest_state_ms: None,
-            hold_ms: 0,
         };
         let fetch = |from| {
             let (records, next) = log.read_committed(from, 1);
