@@ -90,6 +90,7 @@ impl Audit<'_> {
         // After a reset with Kafka's tools, the tasks replace the old copies one by one. From the first commit on, nothing
         // shows that the rest is left over.
         let is_before_first_commit = self.offsets.metadata().next().is_none();
+        let reaching_stores = self.plan.reaching_stores();
         let mut without_cursor = Ranges::new();
         for (at, range) in doubtful {
             let is_internal = self.plan.reads_repartition(&at.topic);
@@ -106,8 +107,9 @@ impl Audit<'_> {
                 (Some(offset), Some(saved)) if offset == saved.offset => {}
                 (Some(offset), Some(saved)) if offset < saved.processed_to() => {
                     let repeated = Ranges::from([(at.clone(), offset.max(range.start)..saved.processed_to())]);
+                    let reader = self.reader_of(&at.topic);
                     let has_state =
-                        self.reader_of(&at.topic).is_some_and(|sub| self.has_state_from(sub)) && self.has_rows(logs)?;
+                        reader.is_some_and(|sub| reaching_stores.contains(&sub.id)) && self.has_rows(logs)?;
                     if (has_state && logs.with_record(&repeated)?.is_some())
                         || logs.with_ordered_record(&repeated)?.is_some()
                     {

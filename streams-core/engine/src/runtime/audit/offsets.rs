@@ -21,11 +21,6 @@ impl Audit<'_> {
         self.plan.feeding(|sub| !sub.stores.is_empty()).contains(&sub.id)
     }
 
-    /// Returns whether the records that `sub` reads reach a store.
-    pub(super) fn has_state_from(&self, sub: &SubtopologyPlan) -> bool {
-        self.plan.reaching_stores().contains(&sub.id)
-    }
-
     /// Returns whether any changelog was ever written. None was after a reset with Kafka's tools.
     pub(super) fn has_rows(&self, logs: &mut dyn Logs) -> Result<bool, CallFailure> {
         let changelogs = self
