@@ -51,6 +51,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         // The standalone command enables fewer features of the other crates than an application does.
         Invocation::new(["clippy", "-p", "streams-cli", "--", "-D", "warnings"]),
         without_cpp.args(["--", "-D", "warnings"]),
+        Invocation::new(["test", "-p", "xtask", "features::", "--", "--ignored"]),
     ];
     stages.push(Stage::cargo_each("features", [each_alone.concat(), others].concat()));
     stages.push(Stage::cargo("docs", lint::docs()));

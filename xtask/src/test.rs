@@ -104,9 +104,9 @@ pub(crate) fn whole() -> Invocation {
 
 /// Returns the stages that need no broker.
 fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
-    // The simulator's self-tests need an optimized build, which the nightly run has.
-    let self_tests = ["adapters_", "an_adapter_", "the_same_seed_"];
-    let skipped = self_tests.map(|name| format!("--skip=simulate::tests::{name}"));
+    // The simulator's longest tests need an optimized build, which the nightly stage `simulator` has.
+    let longest = ["adapters_", "an_adapter_", "the_same_seed_", "standbys::tasks_move_"];
+    let skipped = longest.map(|name| format!("--skip=simulate::tests::{name}"));
     let mut stages = vec![
         operators(metadata),
         xtask_tests(),

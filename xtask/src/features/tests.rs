@@ -90,6 +90,7 @@ fn every_feature_is_checked_alone_once() -> Result<()> {
 }
 
 #[test]
+#[ignore = "run by cargo xtask nightly features"]
 fn calls_without_cpp_reach_no_cpp_package_and_no_async_runtime() -> Result<()> {
     let metadata = Metadata::read()?;
     let calls = all_calls(&metadata)?;
@@ -117,6 +118,7 @@ fn calls_without_cpp_reach_no_cpp_package_and_no_async_runtime() -> Result<()> {
 }
 
 #[test]
+#[ignore = "run by cargo xtask nightly features"]
 fn every_call_with_cpp_sees_the_same_features_below_it() -> Result<()> {
     let metadata = Metadata::read()?;
     let mut trees: BTreeMap<Vec<String>, (String, Vec<String>)> = BTreeMap::new();
