@@ -5,6 +5,7 @@
 use std::fmt;
 use std::ops::{Range, RangeInclusive};
 
+use crate::codec::pack::Address;
 use crate::dead_letters::{DELIVERY_HEADER, REDRIVEN_HEADER, RedrivenRuns, SCOPE_HEADER, is_note};
 use crate::fetch::FetchedRecord;
 use crate::{Headers, TopicPartition};
@@ -38,6 +39,11 @@ impl Note {
             is_delivery: record.headers.clone().any(|(name, _)| name == DELIVERY_HEADER),
             runs,
         })
+    }
+
+    /// Keeps the runs that start before this offset of a repartition topic, whose records can be packed.
+    pub(crate) fn retain_before(&mut self, offset: i64) {
+        self.runs.retain(|run| Address::of(*run.start()).offset < offset);
     }
 
     /// Returns whether a record is the malformed note of copies that a replay would not recognize.

@@ -9,6 +9,7 @@ use super::{
     DETAIL_HEADERS, DropReason, ErrorStage, FailedRecord, GENERATION_HEADER, LetterFilter, LossTally, RESTORE_HEADER,
     RedriveNotes, RedriveObstacle, filter_takes,
 };
+use crate::codec::pack::Address;
 use crate::codec::{CommitMetadata, MetadataKey};
 use crate::topology::{is_generated, is_repartition_name};
 use crate::{Headers, TopicPartition};
@@ -208,7 +209,7 @@ impl RedrivePlanner<'_> {
         Ticket {
             application: self.application_id.to_owned(),
             pass: released_pass(self.application_id, restored_ms_of(letter)),
-            number: letter.offset,
+            number: Address::of(letter.offset).offset,
             offset: letter.offset,
             generation: generation_of(letter).unwrap_or(0),
             index: crc32fast::hash(&serde_json::to_vec(&route).unwrap_or_default()),

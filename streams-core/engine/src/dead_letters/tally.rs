@@ -11,6 +11,7 @@ use super::sort::restored_ms_of;
 use super::{DropReason, ErrorStage, FailedRecord};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::codec::pack::Address;
 use crate::metrics::drops::UNPARTITIONED;
 
 /// The lost records of each partition and reason.
@@ -70,7 +71,9 @@ impl LossTally {
         let since_upgrade = lost.routed.get(&passes.current()).copied().unwrap_or(0);
         let offsets = lost.unrouted.get(&restored_ms_of(letter)).into_iter().flatten();
         // A savepoint has not counted the later ones.
-        let before_upgrade = offsets.filter(|offset| **offset < passes.count_of(pass)).count();
+        let before_upgrade = offsets
+            .filter(|offset| Address::of(**offset).offset < passes.count_of(pass))
+            .count();
         before_upgrade as u64 + since_upgrade <= counts.map(|(_, records, _)| records).sum()
     }
 }

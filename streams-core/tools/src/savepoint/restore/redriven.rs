@@ -62,18 +62,16 @@ impl RestorePlan<'_> {
             if let Some(new) = self.options.renames.get(&*note.at.topic) {
                 note.at.topic = new.as_str().into();
             }
-            let mut topics = self.index.topics.iter();
-            let lacking = if topics.any(|it| *it.name == *note.at.topic && matches!(it.role, Role::Repartition)) {
-                &mut redrives.undone
-            } else if self.options.inputs.get(&*note.at.topic) == Some(&InputStart::Own) {
-                &mut redrives.skipped
-            } else {
+            let (is_newer, mut topics) = (record.timestamp_ms >= self.index.time_ms, self.index.topics.iter());
+            let read_to = self.unprocessed_from(&note).unwrap_or(i64::MAX);
+            if topics.any(|it| *it.name == *note.at.topic && matches!(it.role, Role::Repartition)) {
+                note.retain_before(if is_newer { read_to } else { 0 });
+                redrives.undone.add(&note, &ALL_OFFSETS);
+            } else if self.options.inputs.get(&*note.at.topic) != Some(&InputStart::Own) {
                 let replayed = self.replayed(&note).filter(|_| !note.is_routed);
                 redrives.doubled.add(&note, &replayed.unwrap_or_default());
-                return Ok(());
-            };
-            if record.timestamp_ms >= self.index.time_ms {
-                lacking.add(&note, &(0..self.unprocessed_from(&note).unwrap_or(i64::MAX)));
+            } else if is_newer {
+                redrives.skipped.add(&note, &(0..read_to));
             }
             Ok(())
         })
@@ -85,11 +83,12 @@ impl RestorePlan<'_> {
         let Some(position) = topic.position(note.at.partition) else {
             return Some(0);
         };
-        let marks = RestoreMarks::of(&metadata_of(&position.metadata));
+        let metadata = metadata_of(&position.metadata);
+        let (marks, cursor) = (RestoreMarks::of(&metadata), metadata.cursor(position.offset));
         match note.generation.cmp(&marks.map_or(0, |marks| marks.generation)) {
             Ordering::Less => None,
             Ordering::Equal if self.options.inputs.get(&topic.name) == Some(&InputStart::Beginning) => None,
-            Ordering::Equal => Some(position.offset),
+            Ordering::Equal => Some(cursor.map_or(position.offset, |cursor| cursor.read_to)),
             Ordering::Greater => Some(0),
         }
     }

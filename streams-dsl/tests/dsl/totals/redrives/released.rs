@@ -203,6 +203,16 @@ fn dead_letters_are_sent_only_if_the_application_has_dropped_as_many_records() {
 }
 
 #[test]
+fn the_dead_letter_of_a_packed_record_is_sent() {
+    let mut letter = released_letters().remove(0);
+    // The fourth record of the pack at offset 1.
+    letter.offset = 1_000_000_000_000_010_003;
+    let mut metadata = released_metadata();
+    keep_released_losses(&mut metadata, "app", 2);
+    assert_eq!(decide("app", metadata, &mut RedriveNotes::default(), &letter), SENT);
+}
+
+#[test]
 fn a_dead_letter_in_a_shared_topic_is_sent_for_one_application() {
     let (letter, mut sent) = (released_letters().remove(0), RedriveNotes::default());
     let decisions = ["app", "other", "app"].map(|id| {
