@@ -135,14 +135,13 @@ impl Passes {
         ticket.pass == self.current || self.has_counted(ticket)
     }
 
-    /// Returns whether this application lost a record of an input topic, and its offset was then moved past that record.
+    /// Returns whether this application lost a record of an input topic, and its offset was then moved past that record. Only
+    /// its first copy makes up for that.
     pub(crate) fn has_skipped(&self, ticket: &Ticket, application_id: &str) -> bool {
-        ticket.application == application_id && ticket.generation == 0 && self.starts_after(ticket.offset)
-    }
-
-    /// Returns whether the record at this offset precedes all that the passes have read.
-    pub(crate) fn starts_after(&self, offset: i64) -> bool {
-        offset < self.first_offset
+        ticket.application == application_id
+            && ticket.generation == 0
+            && ticket.offset < self.first_offset
+            && !ticket.is_second_copy
     }
 
     /// Adds the entries, unless they do not fit. A redrive then holds the partition's records back.
@@ -220,6 +219,14 @@ mod tests {
         assert!(!moved.has_lost(&below) && !moved.has_lost(&above));
         assert!(moved.has_skipped(&below, "app"));
         assert!(!moved.has_skipped(&above, "app") && !moved.has_skipped(&below, "other"));
+        let is_second_copy = true;
+        assert!(!moved.has_skipped(
+            &Ticket {
+                is_second_copy,
+                ..below
+            },
+            "app"
+        ));
     }
 
     /// This is the fixture of the format.

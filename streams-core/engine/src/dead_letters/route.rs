@@ -44,6 +44,9 @@ pub(crate) struct Ticket {
     /// Whether only tables lack the record, so that a later one with its key makes it obsolete.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_row: bool,
+    /// Set in a copy if the record has an earlier one, from another pass that lost it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_second_copy: bool,
 }
 
 /// Where a record is missing. The default is everywhere, for a record that its source could not read.

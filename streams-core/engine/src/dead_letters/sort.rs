@@ -104,8 +104,9 @@ impl RedrivePlanner<'_> {
         if !self.topics.contains(&*letter.place.topic) {
             return Err(RedriveDecision::NoTopic);
         }
-        let ticket = ticket.map_err(RedriveDecision::HeldBack)?;
+        let mut ticket = ticket.map_err(RedriveDecision::HeldBack)?;
         self.check(&ticket, letter, &place)?;
+        ticket.is_second_copy = self.sent.holds_in_other_own_pass(&ticket, &place);
         self.sent.insert(&ticket.scope(), &place, letter.offset);
         Ok(copy_of(ticket, letter))
     }
@@ -216,6 +217,7 @@ impl RedrivePlanner<'_> {
             route,
             input: None,
             is_row: false,
+            is_second_copy: false,
         }
     }
 }

@@ -322,6 +322,7 @@ impl TaskContext {
             index: (self.drops.routing.repeats).index_of(u32::try_from(index).unwrap_or(u32::MAX)),
             route,
             is_row,
+            is_second_copy: false,
             input: (author == Author::Library && !is_input).then(|| Row {
                 key: key.map(|bytes| Bytes(bytes.to_vec())),
                 value: value.map(|bytes| Bytes(bytes.to_vec())),

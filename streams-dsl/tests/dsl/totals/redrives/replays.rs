@@ -48,6 +48,13 @@ fn the_copy_makes_up_for_an_original_that_is_lost_again() {
         // A restart forgets the loss, which then needs a redrive of its own.
         assert_eq!(replay.redrive().len(), usize::from(restarts));
         assert_eq!([replay.values("out"), replay.values("sibling")], [[300], [100]]);
+        // A pass that starts between the original and both copies takes only the first.
+        let last = replay.driver.read_all("in").pop().unwrap();
+        let route = last.headers.last(COPY_HEADER).unwrap().value.as_deref().unwrap();
+        assert_eq!(
+            str::from_utf8(route).unwrap().contains(r#""is_second_copy":true"#),
+            restarts
+        );
     }
 }
 
