@@ -35,6 +35,8 @@ mod classic;
 mod compatibility;
 #[path = "crash/connections.rs"]
 mod connections;
+#[path = "crash/demo.rs"]
+mod demo;
 #[path = "crash/dropped_records.rs"]
 mod dropped_records;
 #[path = "crash/dsl_examples.rs"]

@@ -1,8 +1,10 @@
 //! `--demo`: bills on a real broker, kills the service with SIGKILL, and verifies its statements.
 
+use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
+use serde_json::json;
 use streams_metering::{Schedule, Statement, StatementKind, Time, Unit};
 use streams_testkit::{ChildApp, Kafka, KafkaOptions, NewRecord, RunningApp, wait_until};
 
@@ -20,7 +22,7 @@ pub(crate) struct Args {
     /// Start a broker, bill the last months on it through a kill -9, and verify the statements
     #[arg(long = "demo", id = "demo", conflicts_with_all = ["bootstrap", "events"])]
     pub(crate) is_chosen: bool,
-    /// After the demo, keep serving the customer page until Enter is pressed
+    /// After the demo, keep serving the pages and accepting writes until Ctrl-C
     #[arg(long, requires = "demo")]
     stay: bool,
 }
@@ -44,10 +46,39 @@ fn wait(service: &mut RunningApp, what: &str, mut is_met: impl FnMut() -> stream
     Ok(())
 }
 
+/// Prints how to use the service, and waits for a signal. The broker and the service end with this process.
+///
+/// It reads no input, because `cargo xtask`, a script or a container may provide none.
+fn stay(mut service: RunningApp, token: &str) -> Result<()> {
+    let line = service.wait_for_line(LIMIT, |line| line.contains("listening for HTTP"))?;
+    let address = line.rsplit("address=").next().unwrap_or_default();
+    let event = json!({"specversion": "1.0", "source": "demo", "id": "1", "type": "completion", "subject": "customer-1",
+        "time": now()?, "data": {"model": "large", "input_tokens": 1_000_000, "output_tokens": 50_000}});
+    println!(
+        "
+Customer page: http://{address}/billing#customer=customer-1
+Status page:   http://{address}/status
+Token:         {token}
+
+Send an event, and reload the customer page. A retry with the same id is billed once.
+
+curl http://{address}/billing/events -H 'Authorization: Bearer {token}' \\
+  -d '{event}'
+
+Press Ctrl-C to stop."
+    );
+    while service.exit()?.is_none() {
+        std::thread::park_timeout(Duration::from_secs(1));
+    }
+    bail!("the service has ended: {}", service.lines().pop().unwrap_or_default())
+}
+
 impl Args {
     pub(crate) fn run(&self) -> Result<()> {
         println!("Starting Kafka.");
-        let (kafka, state) = (Kafka::start(KafkaOptions::own_broker())?, tempfile::tempdir()?);
+        let kafka = Kafka::start(KafkaOptions::own_broker())?;
+        // The broker's directory is deleted even if this process is killed.
+        let state = tempfile::tempdir_in(kafka.data_dir().context("the broker has no directory")?)?;
         for topic in ["usage", "accounts", "statements", "alerts", "rejects", "conflicts"] {
             let time = ["usage", "accounts"].contains(&topic).then_some("LogAppendTime");
             let configs = [
@@ -64,7 +95,10 @@ impl Args {
         let app = ChildApp::new(std::env::current_exe()?).args(["--bootstrap", kafka.bootstrap()]);
         let app = app.env("STREAMS_STATE_DIR", state.path());
         let service = app.clone().arg(format!("--set=log.time.cutover={}", now()?.0 + 1));
-        let service = service.arg("--http=127.0.0.1:0");
+        // The operating system seeds the hasher.
+        let token = format!("{:016x}", RandomState::new().hash_one(ID));
+        let service = service.args(["--http=127.0.0.1:0", "--accept-writes"]);
+        let service = service.env("INSTANCE_TOKEN", &token);
 
         println!(
             "Billing {} events of {CUSTOMERS} customers.",
@@ -107,13 +141,9 @@ impl Args {
         println!("  {}", result.context("verify has printed no result")?);
 
         if self.stay {
-            let line = running.wait_for_line(LIMIT, |line| line.contains("listening for HTTP"))?;
-            let address = line.rsplit("address=").next().unwrap_or_default();
-            println!("The customer page is at http://{address}/billing#customer=customer-1. Press Enter to stop.");
-            std::io::stdin().read_line(&mut String::new())?;
-        } else {
-            println!("Next: add --stay to see the customer page, or \"Start a project\" in README.md");
+            return stay(running, &token);
         }
+        println!("Next: add --stay to see the customer page, or \"Start a project\" in README.md");
         ensure!(
             running.terminate(LIMIT)?.is_success(),
             "the service did not stop gracefully"
