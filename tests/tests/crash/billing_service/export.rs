@@ -1,5 +1,8 @@
 //! `--database` while PostgreSQL is down, or has another amount.
 
+#[path = "export/browser.rs"]
+mod browser;
+
 use streams_dsl::BoxError;
 use streams_outbox::{BlockingDatabase, Database};
 use streams_tests::postgres::Postgres;
