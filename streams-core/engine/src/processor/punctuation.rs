@@ -82,6 +82,8 @@ pub(crate) struct PunctuationQueue {
     taken: Option<(PunctuatorId, i64)>,
     /// The alarms that are due again once the current round has ended.
     repeated: Vec<(PunctuatorId, i64)>,
+    /// Whether any alarm [runs before records](Self::run_before_records).
+    pub(crate) has_early_alarms: bool,
 }
 
 impl PunctuationQueue {
@@ -146,7 +148,7 @@ impl PunctuationQueue {
     /// Makes an alarm of stream time fire before the record that makes it due, even in arrival order.
     pub(crate) fn run_before_records(&mut self, id: PunctuatorId) {
         for schedule in self.schedules.iter_mut().filter(|schedule| schedule.id == id) {
-            schedule.precedes_records = true;
+            (schedule.precedes_records, self.has_early_alarms) = (true, true);
         }
     }
 
