@@ -43,8 +43,8 @@ keys! {
     ExtraHold = "extra~",
     /// `<store>`, or a node without one: its declared delay, which a clock of this task waits for.
     UpstreamDelay = "delay~",
-    /// `<store>`: every row of this table with a TTL has a timer.
-    RowsHaveTimers = "ttl~",
+    /// `<store>`: every row of this table with a TTL has a timer. It is no clock, so it does not follow a renamed store.
+    RowsHaveTimers = "ttl:",
     /// `<store>`: the latest event time as of which a join has read this versioned table.
     LookedUp = "looked~",
     /// `<store>`: the same, of the lookups that found no row.
@@ -121,6 +121,8 @@ keys! {
     PurgeOffset = "purge:",
     /// `<store>`: that time. Alone, or with `@`: see `KeptMarks`.
     PurgeTime = "purge-time:",
+    /// `<store>`: the task has dropped the windows that start, and the sessions that end, before this time. So can a standby.
+    KeptFrom = "kept:",
     /// The id of the topic that has a copy of the offset.
     Copied = "copy:",
     /// The offset of the commit's manifest.
@@ -167,6 +169,8 @@ keys! {
     MeteringGraceSet = "~set-grace",
     /// When the rule for changes was corrected, and its digest.
     MeteringRuleSet = "~set-rule",
+    /// The time of `Metering::new_rules_from`, or 0. Releases up to 0.1.5 commit none.
+    MeteringRulesFrom = "~rules-from",
 
     // Overrides of the start-up guards.
     /// The number of the last replay of this input that `allow.input.replay` has named.
@@ -225,11 +229,11 @@ mod tests {
 
     #[test]
     fn released_keys_keep_their_text() {
-        let released = " ~ held deleted~ closed~ revisable~ hold~ extra~ delay~ ttl~ looked~ missed~ standing claim avro: @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
+        let released = " ~ held deleted~ closed~ revisable~ hold~ extra~ delay~ ttl: looked~ missed~ standing claim avro: @time @rank @next @due @top @unordered @@time @@next @@due @@top @ahead \
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
-            ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: copy: commit: checked: retired: sink: topic: \
+            ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: kept: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: unreconciled: rows: input: ~usage ~compared ~horizon ~shorter ~grown \
-            ~set-horizon ~set-grace ~set-rule replayed: lost: pass: late-read:";
+            ~set-horizon ~set-grace ~set-rule ~rules-from replayed: lost: pass: late-read:";
         let texts = Vec::from_iter(MetadataKey::ALL.iter().map(|key| key.text()));
         assert_eq!(texts.join(" "), released);
     }

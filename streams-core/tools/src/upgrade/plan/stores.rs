@@ -91,10 +91,6 @@ impl Plan {
             metadata.forget_changelogs(is_gone);
             for (key, value) in std::mem::take(&mut metadata.entries) {
                 let renamed = self.renamed_entry(versions.application_id, &key);
-                // The timers of a TTL are not copied, and an earlier table of the new name may have left some.
-                if renamed.is_some() && MetadataKey::RowsHaveTimers.suffix_of(&key).is_some() {
-                    continue;
-                }
                 metadata.raise(renamed.as_deref().unwrap_or(&key), value);
             }
         }

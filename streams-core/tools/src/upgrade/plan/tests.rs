@@ -243,9 +243,9 @@ fn every_clock_of_a_renamed_store_gets_its_new_name() {
         new: None,
     };
     // The new table must look for rows without a timer.
-    let before = offsets(&format!("{clocks} ttl~S"), "counts");
+    let before = offsets(&format!("{clocks} ttl:counts"), "counts");
     assert_eq!(
         renamed.offsets_for_new_version(versions, |_| false, &before),
-        offsets(clocks, "totals")
+        offsets(&format!("{clocks} ttl:counts"), "totals")
     );
 }

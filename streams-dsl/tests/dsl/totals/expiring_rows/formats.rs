@@ -25,7 +25,7 @@ fn expiring_rows_keep_their_format() {
     assert_eq!(changelog(&driver, "rows-expiry"), timers);
     let rows = [row(b"gb", Some(b"\0\0\0\0\0\0\0\x03")), row(b"gb", None)];
     assert_eq!(changelog(&driver, "rows")[..2], rows);
-    assert_eq!(entry(&driver, "prices", "ttl~rows"), Some(1));
+    assert_eq!(entry(&driver, "prices", "ttl:rows"), Some(1));
     let lock = streams_dsl::lock::TopologyLock::of(&built(|b| drop(prices(b))));
     let lock = lock.unwrap().to_text();
     assert!(lock.contains("\nrow.ttl.ms = 3600000\n") && lock.contains("\nexpires = rows\n"));
