@@ -114,7 +114,6 @@ fn changelog_records(bytes: &[u8]) -> Result<(), String> {
             },
             meanwhile_ms: 0,
             oldest_state_ms: None,
-            hold_ms: 0,
         };
         restore::begin(&mut state, &changelog).map_err(|error| error.to_string())?;
         // A key that is invalid for the store is an error, and none of the batch is applied.

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::project_file;
 
 /// Limits of formats and of tools that end, which nobody meets in a running application.
-const OTHERS: [&str; 22] = [
+const OTHERS: [&str; 21] = [
     "streams-state/src/rocks/options.rs MAX_SHARDS",
     "streams-core/src/kafka/shell/cluster/inputs.rs MAX_DELAY_MS",
     "streams-core/record/src/serde/heap_size.rs MAX_DEPTH",
@@ -21,7 +21,6 @@ const OTHERS: [&str; 22] = [
     "streams-http/src/operations.rs MAX_NAME_LENGTH",
     "streams-core/group/src/membership/codec/scram.rs MAX_ITERATIONS",
     "streams-core/engine/src/topology/validate.rs MAX_NAME_CHARACTERS",
-    "streams-core/engine/src/restore/changelog_reader/follow.rs KEPT_LONGER_MS",
     "streams-state/src/codec/window_key.rs MAX_SEQUENCE",
     "streams-state/src/overlay/arena.rs MAX_CHUNK",
     "streams-state/src/directory/files.rs MAX_BYTES",

@@ -164,7 +164,6 @@ fn restore_recovers_expiry_times() {
         },
         meanwhile_ms: 0,
         oldest_state_ms: None,
-        hold_ms: 0,
     };
     let replayed = replay_all(&mut state, &changelog, |_| {
         let mut batch = PartitionBatch::new(PartitionId(0), 0);

@@ -238,7 +238,6 @@ fn restore_recovers_every_version() {
         },
         meanwhile_ms: 0,
         oldest_state_ms: None,
-        hold_ms: 0,
     };
     let replayed = replay_all(&mut state, &changelog, |from| {
         let mut batch = PartitionBatch::new(PartitionId(0), 0);

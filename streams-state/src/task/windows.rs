@@ -3,11 +3,11 @@
 use std::ops::Bound;
 
 use super::{StoreView, TaskState};
-use crate::codec::window_key::WindowKey;
+use crate::codec::window_key::{WindowKey, bucket_of};
 use crate::error::StateError;
 use crate::metadata::StoreMetadata;
 use crate::range::Direction;
-use crate::spec::{StoreId, StoreKind};
+use crate::spec::StoreId;
 use crate::store::{KeyValueStore, WindowStore, WindowStoreExt};
 use crate::window::{WindowIter, WindowLayout, Windowed};
 
@@ -195,36 +195,18 @@ impl TaskState {
         Ok(buckets)
     }
 
-    /// Immediately drops the rows older than the newest by more than the retention plus `more_ms`, and stores
-    /// `metadata`. Returns the number of non-empty buckets dropped. Standby replicas need this because no operator
-    /// expires their rows. Has no effect on a store without windows.
+    /// Like [`expire_windows`](Self::expire_windows) for a standby replica, which has no epochs: drops the buckets
+    /// immediately, and stores `metadata`. Has no effect on a store without windows.
     ///
     /// # Errors
-    /// Fails if the store is unknown or has uncommitted writes, or on a storage error.
-    pub fn expire_copied(&mut self, id: StoreId, more_ms: i64, metadata: StoreMetadata) -> Result<u64, StateError> {
-        let (StoreKind::Window {
-            retention_ms,
-            segment_interval_ms,
-            ..
-        }
-        | StoreKind::Session {
-            retention_ms,
-            segment_interval_ms,
-        }) = self.shape.store(id)?.0.kind
-        else {
-            return Ok(0);
+    /// Fails if the store has uncommitted writes, or on a storage error.
+    pub fn expire_copied(&mut self, id: StoreId, live_from_ms: i64, metadata: StoreMetadata) -> Result<(), StateError> {
+        let Ok(bucket_ms) = self.shape.bucket_ms(id) else {
+            return Ok(());
         };
-        let newest = self.newest_bucket(id)?.filter(|bucket| *bucket < i64::MAX);
-        let newest_ms = newest.unwrap_or(0).saturating_mul(segment_interval_ms);
-        let live_from_ms = newest_ms.saturating_sub(retention_ms).saturating_sub(more_ms);
-        if live_from_ms <= 0 {
-            return Ok(0);
+        if bucket_of(live_from_ms, bucket_ms) <= self.store(id)?.expired_below {
+            return Ok(());
         }
-        let mut buckets = 0;
-        self.restore_gathered(id, metadata, |state| {
-            buckets = state.expire_windows(id, live_from_ms)?;
-            Ok(())
-        })?;
-        Ok(buckets)
+        self.restore_gathered(id, metadata, |state| state.expire_windows(id, live_from_ms).map(drop))
     }
 }

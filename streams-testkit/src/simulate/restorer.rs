@@ -186,11 +186,14 @@ impl World<'_> {
         let stable = stable.map(|at| (self.ahead_of_commits(&at), at));
         #[cfg(not(test))]
         let stable = stable.map(|at| (None, at));
-        let known = stable.filter_map(|(ahead, at)| {
-            let committed = self.broker.committed(&at).map(|(offset, _)| *offset);
-            Some((at, ahead.or(committed)?))
-        });
-        restorer.restores.limits_known(&known.collect::<Vec<_>>());
+        for (ahead, at) in stable {
+            let (committed, metadata) = self.broker.committed(&at).cloned().unzip();
+            if let Some(offset) = ahead.or(committed) {
+                restorer
+                    .restores
+                    .limit_known(&at, offset, &metadata.unwrap_or_default());
+            }
+        }
     }
 
     /// Occasionally compares every standby with its changelog.

@@ -161,7 +161,6 @@ mod tests {
             },
             meanwhile_ms: 0,
             oldest_state_ms: None,
-            hold_ms: 0,
         };
         let fetch = |position: i64| {
             let mut batch = PartitionBatch::new(PartitionId(0), 0);

@@ -56,8 +56,6 @@ pub struct ChangelogRestore {
     /// The maximum age of state that can resume from this changelog
     /// ([`ChangelogFacts::oldest_state_ms`](streams_state::ChangelogFacts::oldest_state_ms)).
     pub oldest_state_ms: Option<i64>,
-    /// For a standby: how far the clock of the store's operator can be behind its newest row, because it waits for steps upstream.
-    pub hold_ms: i64,
 }
 
 /// The restore of one task. The state moves to the restorer and is returned with the result.
@@ -74,6 +72,8 @@ pub struct RestoreJob {
     /// ([`waits_for_restore`](crate::runtime::StreamThreadCore::waits_for_restore)). [`ChangelogRestore::to`] is then
     /// how far a source topic may be applied at first, and the end of the other changelogs when they were listed.
     pub standby: bool,
+    /// For a standby with windows, the task's inputs. Their committed metadata says which windows have expired.
+    pub inputs: Vec<TopicPartition>,
 }
 
 impl std::fmt::Debug for RestoreJob {

@@ -85,6 +85,7 @@ impl Task {
             .operator_times()
             .map(|(key, time)| (key.to_owned(), time))
             .collect();
+        self.purge.needed_from_ms = self.stores.needed_from(&mut self.cx);
         let mut offsets = Vec::new();
         for queue in &self.queues {
             // Other tasks read the progress of an ordered task from all its offsets.
@@ -125,6 +126,7 @@ impl Task {
             partition_time_ms: (queue.partition_time_ms >= 0).then_some(queue.partition_time_ms),
             entries: clocks.map(|(key, time)| (key.into(), time)).collect(),
         };
+        self.purge.report_to_standbys(&mut metadata);
         metadata.before_reports(|metadata| {
             // The start has checked that these entries fit.
             for (key, time) in self.cx.operator_times() {

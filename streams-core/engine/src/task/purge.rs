@@ -1,4 +1,5 @@
-//! Finds the offsets below which window changelogs hold only expired rows, in event-time and log-time order.
+//! Finds the offsets below which window changelogs hold only expired rows, in event-time and log-time order. In every order,
+//! reports to standbys which windows have expired: only the operators know that.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -17,6 +18,8 @@ pub(super) struct ChangelogPurge {
     /// By store: changelog offsets, each with a time that no window below it starts after.
     marks: BTreeMap<Arc<str>, VecDeque<(i64, i64)>>,
     purgeable: BTreeMap<TopicPartition, i64>,
+    /// By store, as of the last epoch: rows before this time have expired.
+    pub(super) needed_from_ms: BTreeMap<Arc<str>, i64>,
 }
 
 impl ChangelogPurge {
@@ -35,6 +38,19 @@ impl ChangelogPurge {
             margin_ms,
             marks: stores.filter_map(committed).collect(),
             purgeable: BTreeMap::new(),
+            needed_from_ms: BTreeMap::new(),
+        }
+    }
+
+    /// Adds the time from which standbys keep each store's windows. They have the margin of the changelog.
+    pub(super) fn report_to_standbys(&self, metadata: &mut CommitMetadata) {
+        for (store, needed_ms) in &self.needed_from_ms {
+            if *needed_ms > self.margin_ms {
+                metadata.raise(
+                    &MetadataKey::KeptFrom.with(store),
+                    needed_ms.saturating_sub(self.margin_ms),
+                );
+            }
         }
     }
 
@@ -76,7 +92,7 @@ impl Task {
         else {
             return Ok(WindowTimes::default());
         };
-        let mut needed_from_ms = self.stores.needed_from(&mut self.cx);
+        let mut needed_from_ms = self.purge.needed_from_ms.clone();
         needed_from_ms.retain(|store, _| order.purged_stores.contains(store));
         let clocks = self.cx.operator_times().filter(|(key, _)| is_event_time(key));
         let mut latest_ms = clocks.fold(self.cx.stream_time_ms, |latest_ms, (_, time_ms)| latest_ms.max(time_ms));

@@ -63,10 +63,11 @@ impl MemoryShell {
         max: usize,
         now_ms: i64,
     ) -> ProcessResult<bool> {
-        let limits = self.standbys.limits_wanted(now_ms).into_iter();
-        let committed = limits.filter_map(|at| broker.committed(&at).map(|(offset, _)| (at.clone(), *offset)));
-        let committed: Vec<_> = committed.collect();
-        self.standbys.limits_known(&committed);
+        for at in self.standbys.limits_wanted(now_ms) {
+            if let Some((offset, metadata)) = broker.committed(&at) {
+                self.standbys.limit_known(&at, *offset, metadata);
+            }
+        }
         let (pause, resume) = self.standbys.pauses(now_ms);
         self.standby_consumer.set_paused(&pause, true);
         self.standby_consumer.set_paused(&resume, false);

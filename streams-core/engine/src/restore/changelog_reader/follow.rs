@@ -8,6 +8,7 @@ use std::sync::Arc;
 use streams_state::TaskState;
 
 use super::{ChangelogReader, Part, Running};
+use crate::codec::CommitMetadata;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::query::{QueryRegistry, StandbyFreshness};
 use crate::restore::job::{CallFailure, ChangelogRestore, FailureClass, RestoreFailure};
@@ -22,9 +23,6 @@ const LIMITS_EVERY_MS: i64 = 500;
 const STAMP_MS: i64 = 600_000;
 /// The interval at which expired windows are dropped, in milliseconds.
 const EXPIRE_EVERY_MS: i64 = 60_000;
-/// How much longer than its store a standby keeps windows, milliseconds of event time: as long as their changelog does
-/// (`windowstore.changelog.additional.retention.ms`).
-const KEPT_LONGER_MS: i64 = 86_400_000;
 /// A gap this long between rounds means that the process was paused, in milliseconds.
 const GAP_MS: i64 = 10_000;
 /// A partition that returns nothing after being fetched for this long has no new records, in milliseconds.
@@ -95,7 +93,10 @@ pub(super) struct Following {
     since_ms: Option<i64>,
     /// It has reached the end of the log.
     was_current: bool,
-    expired_ms: i64,
+    /// When the offsets were last requested that say which windows have expired.
+    asked_ms: i64,
+    /// The result of that request, until the earlier windows are dropped.
+    kept_from_ms: Option<i64>,
     stamped_ms: i64,
     /// When the store was last fully caught up.
     current_ms: i64,
@@ -113,7 +114,8 @@ impl Following {
             at_end_now: false,
             since_ms: Some(now_ms),
             was_current: false,
-            expired_ms: now_ms,
+            asked_ms: now_ms,
+            kept_from_ms: None,
             stamped_ms: now_ms,
             current_ms: i64::MIN,
         }
@@ -221,26 +223,43 @@ impl ChangelogReader {
         self.paused.iter().copied()
     }
 
-    /// Returns the source partitions whose committed offsets should be requested now. Standbys apply nothing beyond
-    /// those offsets.
+    /// Returns the input partitions whose committed offsets should be requested now. Standbys apply nothing of a source
+    /// topic beyond its offset, and drop the windows that the offsets' metadata reports as expired.
     pub fn limits_wanted(&mut self, now_ms: i64) -> Vec<TopicPartition> {
         if now_ms < self.limits_due_ms {
             return Vec::new();
         }
         self.limits_due_ms = now_ms + LIMITS_EVERY_MS;
-        let standbys = self.running.iter().filter(|running| running.job.standby);
-        let changelogs = standbys.flat_map(|running| &running.job.changelogs);
-        let limited = changelogs.filter(|changelog| changelog.exact_end);
-        limited.map(|changelog| changelog.topic_partition.clone()).collect()
+        // The request can block, and must not delay a restore for the sake of disk space.
+        let (may_expire, mut wanted) = (self.only_follows(), BTreeSet::new());
+        for running in self.running.iter_mut().filter(|running| running.job.standby) {
+            for (part, changelog) in running.parts.iter_mut().zip(&running.job.changelogs) {
+                if changelog.exact_end {
+                    wanted.insert(changelog.topic_partition.clone());
+                }
+                if may_expire && now_ms - part.following.asked_ms >= EXPIRE_EVERY_MS {
+                    part.following.asked_ms = now_ms;
+                    wanted.extend(running.job.inputs.iter().cloned());
+                }
+            }
+        }
+        Vec::from_iter(wanted)
     }
 
-    /// Records these offsets as committed.
-    pub fn limits_known(&mut self, committed: &[(TopicPartition, i64)]) {
-        let standbys = self.running.iter_mut().filter(|running| running.job.standby);
-        for changelog in standbys.flat_map(|running| &mut running.job.changelogs) {
-            let known = committed.iter().find(|(at, _)| *at == changelog.topic_partition);
-            if let Some((_, offset)) = known.filter(|_| changelog.exact_end) {
-                changelog.to = changelog.to.max(*offset);
+    /// Takes a committed offset and its metadata.
+    pub fn limit_known(&mut self, at: &TopicPartition, offset: i64, metadata: &str) {
+        for running in self.running.iter_mut().filter(|running| running.job.standby) {
+            let metadata = match running.job.inputs.contains(at) {
+                true => CommitMetadata::decode(metadata).unwrap_or_default(),
+                false => CommitMetadata::default(),
+            };
+            for (part, changelog) in running.parts.iter_mut().zip(&mut running.job.changelogs) {
+                if changelog.exact_end && changelog.topic_partition == *at {
+                    changelog.to = changelog.to.max(offset);
+                }
+                if let Some(from_ms) = metadata.kept_from_ms(&changelog.name) {
+                    part.following.kept_from_ms = Some(from_ms);
+                }
             }
         }
     }
@@ -315,6 +334,13 @@ impl Running {
         let (task, state) = (self.job.task, &mut self.job.state);
         for (part, changelog) in self.parts.iter_mut().zip(&mut self.job.changelogs) {
             let _restore = part.span.clone().entered();
+            // First, so that the commit which reported this time is no older than any row.
+            if let Some(from_ms) = part.following.kept_from_ms.take()
+                && part.following.settled
+            {
+                let expired = state.expire_copied(changelog.store, from_ms, mid_replay(changelog, part.position));
+                expired.map_err(|error| failed(state, error))?;
+            }
             let limit = if changelog.exact_end { changelog.to } else { i64::MAX };
             let to = part.buffered_to.min(limit);
             if to > part.position {
@@ -342,13 +368,6 @@ impl Running {
                 finish(state, changelog, part.position)?;
                 part.settled(changelog);
                 tracing::info!(task_id = %task, store = changelog.name, position = part.position, "standby store caught up");
-            }
-            if part.following.settled && now_ms - part.following.expired_ms >= EXPIRE_EVERY_MS {
-                part.following.expired_ms = now_ms;
-                let metadata = mid_replay(changelog, part.position);
-                let more_ms = KEPT_LONGER_MS.saturating_add(changelog.hold_ms);
-                let expired = state.expire_copied(changelog.store, more_ms, metadata);
-                expired.map_err(|error| failed(state, error))?;
             }
             let at_limit = part.position == limit && part.following.is_fetched(now_ms);
             let current = part.following.is_at_end(now_ms) || at_limit;

@@ -30,7 +30,6 @@ pub(super) fn job(partition: i32, to: i64) -> RestoreJob {
         },
         meanwhile_ms: 0,
         oldest_state_ms: None,
-        hold_ms: 0,
     };
     RestoreJob {
         task,
@@ -38,6 +37,7 @@ pub(super) fn job(partition: i32, to: i64) -> RestoreJob {
         state,
         changelogs: vec![changelog],
         standby: false,
+        inputs: Vec::new(),
     }
 }
 

@@ -153,6 +153,7 @@ impl StreamThreadCore {
             state,
             changelogs,
             standby: false,
+            inputs: Vec::new(),
         };
         Ok(Slot::Restorable {
             job: Some(job),

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use streams_state::{ChangelogFacts, StoreMetadata, TaskState};
+use streams_state::{ChangelogFacts, StoreKind, StoreMetadata, TaskState};
 
 use super::validate_store::Use;
 use crate::error::{Error, ProcessResult, bug};
@@ -11,7 +11,7 @@ use crate::restore::BufferedRows;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{ChangelogRestore, Effect, Outcome, RestoreJob};
 use crate::runtime::step::Step;
-use crate::topology::{ChangelogPlan, find_store, nodes_of};
+use crate::topology::{ChangelogPlan, find_store};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -108,12 +108,14 @@ impl StreamThreadCore {
         };
         match followed {
             Ok(Some((state, changelogs))) => {
+                let inputs = self.inputs_if_windowed(id);
                 self.standbys.ready_with(RestoreJob {
                     task: id,
                     incarnation: self.partitions.new_incarnation(),
                     state,
                     changelogs,
                     standby: true,
+                    inputs,
                 });
             }
             Ok(None) => self.standbys.again(id, None, now_ms),
@@ -143,12 +145,10 @@ impl StreamThreadCore {
                 facts.source_topic_committed = Some(committed.unwrap_or(facts.log_start));
             }
             let judged = self.compare_changelog(id, state, changelog, &facts, now_ms, Use::Standby)?;
-            let mut restore = match judged {
+            changelogs.push(match judged {
                 Some(restore) => restore,
                 None => self.follow_on(id, state, changelog, &facts, at, now_ms)?,
-            };
-            restore.hold_ms = self.hold_of_store_ms(&changelog.store);
-            changelogs.push(restore);
+            });
         }
         Ok(changelogs)
     }
@@ -195,18 +195,17 @@ impl StreamThreadCore {
             metadata,
             meanwhile_ms: now_ms,
             oldest_state_ms: facts.oldest_state_ms(),
-            hold_ms: 0,
         })
     }
 
-    fn hold_of_store_ms(&self, store: &str) -> i64 {
-        let Some(order) = &self.order else { return 0 };
-        let mut hold_ms = 0;
-        for node in nodes_of(&self.topology) {
-            if node.stores.iter().any(|used| **used == *store) {
-                hold_ms = hold_ms.max(order.declared_hold_ms(&node.name));
+    fn inputs_if_windowed(&self, id: TaskId) -> Vec<TopicPartition> {
+        for changelog in self.changelogs_of(id) {
+            if let Some(store) = find_store(&self.topology, &changelog.store)
+                && let StoreKind::Window { .. } | StoreKind::Session { .. } = store.spec.kind
+            {
+                return self.input_partitions(id).unwrap_or_default();
             }
         }
-        hold_ms
+        Vec::new()
     }
 }

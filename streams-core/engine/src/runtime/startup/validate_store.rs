@@ -112,7 +112,6 @@ pub(super) fn assess_store(
             .filter(|_| !from_zero)
             .map_or(begun_ms, |known| known.applied_at_ms),
         oldest_state_ms: facts.oldest_state_ms(),
-        hold_ms: 0,
     }))
 }
 

@@ -8,7 +8,7 @@ use streams_state::{Direction, MemoryDisk, StoreSpec};
 
 use super::World;
 use super::nodes::{base, sink};
-use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
+use crate::config::ProcessingGuarantee;
 use crate::error::ProcessResult;
 use crate::processor::{AnyNode, Children, Downstream, NodeBuilder, OperatorTime, TaskContext, operator};
 use crate::serde::DefaultSerde;
@@ -63,17 +63,23 @@ impl Downstream<Bytes, Bytes> for Count {
     }
 }
 
-fn count(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
+fn count(builder: &mut NodeBuilder<'_>, hold_ms: i64) -> Result<AnyNode, TopologyError> {
     let store: Rc<WindowStore<Bytes, i64>> = builder.store("counts")?;
     let time = operator::operator_time(builder.context(), "~counts");
-    store.keep_from(move |cx| Some(operator::observed(cx, time) - SIZE_MS));
+    store.keep_from(move |cx| Some(operator::observed(cx, time) - SIZE_MS - hold_ms));
     let children = builder.children()?;
     Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Count { store, time, children })))
 }
 
 /// Counts by minute; a row expires with its bucket, also of a minute, as soon as its window has been over for a minute.
 pub(super) fn by_minute() -> Topology {
+    held_by_minute(0)
+}
+
+/// Like [`by_minute`], with an operator that needs its rows for `hold_ms` longer than the store's retention says.
+fn held_by_minute(hold_ms: i64) -> Topology {
     let mut topology = base();
+    let count = move |builder: &mut NodeBuilder<'_>| count(builder, hold_ms);
     Editor::of(&mut topology).add_processor("count", &["source"], Arc::new(count));
     let spec = StoreSpec::window("counts", SIZE_MS, false);
     Editor::of(&mut topology).add_store(StoreDefinition {
@@ -133,13 +139,13 @@ fn rule_2_7_rows_expire_only_after_offset_commit() {
 
 const DAY_MS: i64 = 86_400_000;
 
-/// Returns the starts of the windows that a standby of this topology keeps, of four a day for 7.5 days.
-fn kept_by_standby(topology: Topology) -> Vec<i64> {
-    let mut active = World::new(by_minute(), 0);
+/// Returns the starts of the windows that a standby keeps, of four a day for 7.5 days. Its own version of the topology has no hold.
+fn kept_by_standby(hold_ms: i64) -> Vec<i64> {
+    let mut active = World::new(held_by_minute(hold_ms), 0);
     active.feed((0..30).map(|at| ("b", at * DAY_MS / 4)));
     active.start();
     active.run_to_end();
-    let mut warm = World::new(topology, 0);
+    let mut warm = World::new(by_minute(), 0);
     std::mem::swap(&mut active.broker, &mut warm.broker);
     (warm.tasks, warm.standbys) = (Vec::new(), active.tasks.clone());
     warm.start();
@@ -158,20 +164,18 @@ fn kept_by_standby(topology: Topology) -> Vec<i64> {
     rows.flatten().collect()
 }
 
-/// A window after a step that emits late, such as `revisions`, is open for that much longer.
+/// Rows can wait for a step upstream, for the silent side of a join, or for the delay of an earlier deploy.
 #[test]
-fn a_standby_keeps_the_windows_that_wait_for_a_step_upstream() {
-    let mut topology = by_minute();
-    topology.declare_delay("source", 4 * DAY_MS);
-    let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
-    let first_ms = kept_by_standby(topology.with_time_settings(&config)).into_iter().min();
+fn a_standby_keeps_the_windows_that_the_active_task_needs() {
+    let first_ms = kept_by_standby(4 * DAY_MS).into_iter().min();
     assert_eq!(first_ms, Some(29 * DAY_MS / 4 - 5 * DAY_MS));
+    assert_eq!(kept_by_standby(100 * DAY_MS).len(), 30);
 }
 
 /// Only the active task's operator knows which windows have expired, and it does not write that to the changelog.
 #[test]
 fn a_standby_does_not_keep_windows_for_ever() {
-    let starts = kept_by_standby(by_minute());
+    let starts = kept_by_standby(0);
     assert!((2..7).contains(&starts.len()), "{starts:?}");
     assert!(
         starts

@@ -138,6 +138,7 @@ impl CommitMetadata {
         let prefixes = [LOG, RETIRED, SINK, TOPIC, super::super::offset_copy::COPIED]
             .into_iter()
             .chain(PURGE)
+            .chain([MetadataKey::KeptFrom.text()])
             .chain(super::super::manifest::MARKS);
         self.entries
             .retain(|name, _| !prefixes.clone().any(|prefix| name.starts_with(prefix)));

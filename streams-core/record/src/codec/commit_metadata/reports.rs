@@ -65,14 +65,20 @@ impl CommitMetadata {
         })
     }
 
+    /// Returns the time from which a standby must keep the windows of a store. Without one, it must keep them all.
+    pub fn kept_from_ms(&self, store: &str) -> Option<i64> {
+        self.entries.get(&*MetadataKey::KeptFrom.with(store)).copied()
+    }
+
     /// Runs `add` on the metadata without the entries for tools, then restores those that fit. Processing does not need them.
     pub fn before_reports(&mut self, add: impl FnOnce(&mut Self)) {
-        let groups: [&[&str]; 5] = [
+        let groups: [&[&str]; 6] = [
             &MetadataKey::FOR_DEPLOYS.map(MetadataKey::text),
             &[DROPPED, DROPPED_AT],
             &[LATE_BEFORE, DEDUPLICATES_FROM],
             &[PROBLEM, PROBLEM_AT],
             &[MetadataKey::LookedUp, MetadataKey::Missed, MetadataKey::RowsHaveTimers].map(MetadataKey::text),
+            &[MetadataKey::KeptFrom.text()],
         ];
         let groups = groups.map(|prefixes| {
             let is_report = |(key, _): &(Arc<str>, i64)| prefixes.iter().any(|prefix| key.starts_with(prefix));

@@ -100,7 +100,7 @@ fn what_a_source_topic_has_beyond_its_commits_waits_and_is_bounded() {
     round(&mut jobs, 1);
     assert_eq!(at(&jobs), (0, 10));
     for committed in [4, 3, 8, 10] {
-        jobs.limits_known(&[(topic_partition.clone(), committed)]);
+        jobs.limit_known(&topic_partition, committed, "");
         round(&mut jobs, 2);
         assert_eq!(at(&jobs).0, committed.max(4));
     }
@@ -117,7 +117,7 @@ fn what_a_source_topic_has_beyond_its_commits_waits_and_is_bounded() {
     jobs.take(Fetched::Records(batch));
     round(&mut jobs, 3);
     assert_eq!(jobs.pauses(3), (vec![id], vec![]));
-    jobs.limits_known(&[(topic_partition, 15)]);
+    jobs.limit_known(&topic_partition, 15, "");
     round(&mut jobs, 4);
     assert_eq!(jobs.pauses(4), (vec![], vec![id]));
 }

@@ -159,12 +159,15 @@ impl Worker {
         if !limited.is_empty() {
             match consumer.committed(&limited, COMMITTED_MS) {
                 Ok(offsets) => {
-                    let known = offsets.into_iter().filter_map(|(at, known)| Some((at, known?.offset)));
-                    self.restores.limits_known(&known.collect::<Vec<_>>());
+                    for (at, known) in offsets {
+                        if let Some(known) = known {
+                            self.restores.limit_known(&at, known.offset, &known.metadata);
+                        }
+                    }
                 }
                 Err(error) => tracing::debug!(
                     %error,
-                    "failed to fetch the committed source topic offsets for standby tasks; will retry"
+                    "failed to fetch the committed offsets for standby tasks; will retry"
                 ),
             }
         }
