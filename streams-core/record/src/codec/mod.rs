@@ -23,6 +23,7 @@ mod position;
 #[cfg(test)]
 mod property_tests;
 pub mod record_size;
+mod revision;
 pub mod row_pack;
 pub(crate) mod savepoint;
 pub(crate) mod source_time;
@@ -47,6 +48,7 @@ pub use join::{JoinSide, TimestampedSideKey, decode_side_value, encode_side_valu
 pub use list::{ListEncoding, decode_list, encode_list};
 pub use manifest::{CommitMarks, InputRange, Manifest, OutputRange};
 pub use position::{Position, advance_position, first_missing};
+pub use revision::{decode_revision_head, encode_revision_head};
 pub use savepoint::{ChunkDecoder, ChunkEncoder, SavedRecord};
 pub use source_time::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress, set_task_progress, task_progress};
 pub use source_time::{Pending, Processed, Written};

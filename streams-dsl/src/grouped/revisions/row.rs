@@ -1,15 +1,12 @@
-//! The rows of the store `<name>-revisions`.
+//! The rows of the stores `<name>-revisions`, and of those that remember joined or collected results.
 //!
-//! Format 1 is the byte 1, the stream time at which a revision is due (8 bytes; -1 if none is waiting), the current result, and
-//! the result last emitted if a revision is waiting. A result is the byte 0 if there is none. Otherwise it is the byte 1, the
-//! timestamp (8 bytes), the value's length (4 bytes) and the value. Numbers are big-endian. The lockfile's check for owed
-//! results reads the first nine bytes too.
+//! Format 1 is a head with the time at which a revision is due (`codec/revision.rs`), the current result, and the result last emitted
+//! if a revision is waiting. A result is the byte 0 if there is none. Otherwise it is the byte 1, the timestamp (8 bytes), the value's
+//! length (4 bytes) and the value. Numbers are big-endian.
 
+use streams_core::codec::{decode_revision_head, encode_revision_head};
 use streams_core::serde::{Serde, SerdeError, SharedSerde};
 use streams_core::stores::ValueAndTimestamp;
-
-const VERSION: u8 = 1;
-const NOT_DUE: i64 = -1;
 
 /// A closed window that has received a late record.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,9 +43,7 @@ impl<A: 'static> RowSerde<A> {
 
 impl<A: 'static> Serde<Row<A>> for RowSerde<A> {
     fn serialize(&self, topic: &str, row: &Row<A>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        let due_ms = row.waiting.as_ref().map_or(NOT_DUE, |waiting| waiting.due_ms);
-        out.push(VERSION);
-        out.extend_from_slice(&due_ms.to_be_bytes());
+        encode_revision_head(row.waiting.as_ref().map(|waiting| waiting.due_ms), out);
         self.write(topic, row.current.as_ref(), out)?;
         if let Some(waiting) = &row.waiting {
             self.write(topic, waiting.emitted.as_ref(), out)?;
@@ -98,14 +93,11 @@ impl<A: 'static> Serde<Row<A>> for RowSerde<A> {
     }
 }
 
-fn read_row<A>(mut rest: &[u8], decode: impl Fn(&[u8]) -> Result<A, SerdeError>) -> Result<Row<A>, SerdeError> {
-    if take(&mut rest)? != [VERSION] {
-        return Err(invalid("the row is not in format 1; run the release that wrote it"));
-    }
-    let due_ms = i64::from_be_bytes(take(&mut rest)?);
+fn read_row<A>(bytes: &[u8], decode: impl Fn(&[u8]) -> Result<A, SerdeError>) -> Result<Row<A>, SerdeError> {
+    let (due_ms, mut rest) = decode_revision_head(bytes).map_err(|error| invalid(&error.to_string()))?;
     let current = read_result(&mut rest, &decode)?;
     let mut waiting = None;
-    if due_ms != NOT_DUE {
+    if let Some(due_ms) = due_ms {
         let emitted = read_result(&mut rest, &decode)?;
         waiting = Some(Waiting { due_ms, emitted });
     }
@@ -131,7 +123,7 @@ fn read_result<A>(
 }
 
 fn format_of(result: &str) -> String {
-    format!("revisions {VERSION}({result})")
+    format!("revisions 1({result})")
 }
 
 fn take<const N: usize>(rest: &mut &[u8]) -> Result<[u8; N], SerdeError> {

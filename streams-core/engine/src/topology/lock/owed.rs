@@ -8,7 +8,7 @@ use super::contents::{Fate, fates_of_stores, locked_changelogs};
 use super::{Facts, TopologyLock};
 use crate::codec::{
     BufferedValue, CommitMetadata, ListEncoding, MetadataKey, SessionKey, TimestampedSideKey, WindowKey, decode_list,
-    decode_side_value,
+    decode_revision_head, decode_side_value,
 };
 use crate::dead_letters::details::DROPPED_CLASS;
 use crate::dead_letters::{DEAD_LETTER_HEADERS, DeadLetter, DropDetails, DropReason};
@@ -356,9 +356,8 @@ impl OwedRecords {
             Kind::Buffer(Holds::Timers) if key.first() == Some(&0) => {}
             Kind::Buffer(Holds::Timers) => records.push(record(stored.timestamp_ms, timer_record_key(key)?, None)),
             Kind::Buffer(Holds::Revisions) => {
-                // The due time follows the format's version, and is negative once the revision has been emitted.
-                let ([_, due @ ..], _) = value.split_first_chunk::<9>()?;
-                if i64::from_be_bytes(*due) >= 0 {
+                let (due_ms, _) = decode_revision_head(value).ok()?;
+                if due_ms.is_some() {
                     records.push(record(
                         stored.timestamp_ms,
                         key.get(..key.len().checked_sub(4)?)?,
