@@ -106,9 +106,9 @@ pub use config::{
     TableJoined,
 };
 pub use grouped::{
-    CogroupWindows, CogroupedKStream, CountWindowedKStream, EmitStrategy, KGroupedStream, KGroupedTable, Revision,
-    SessionWindowedCogroupedKStream, SessionWindowedKStream, SpreadKGroupedStream, TimeWindowedCogroupedKStream,
-    TimeWindowedKStream, Top, TopSerde, WindowValues, WindowsOf,
+    CogroupWindows, CogroupedKStream, CountWindowedKStream, EmitStrategy, KGroupedStream, KGroupedTable, Revised,
+    Revision, SessionWindowedCogroupedKStream, SessionWindowedKStream, SpreadKGroupedStream,
+    TimeWindowedCogroupedKStream, TimeWindowedKStream, Top, TopSerde, WindowValues, WindowsOf,
 };
 pub use kstream::{AsOf, Branched, BranchedKStream, DuplicatesWithin, KStream, NewRecord, RecordMeta, TableKey};
 pub use ktable::{GlobalKTable, KTable, ValueTransformer, ValueTransformerContext};

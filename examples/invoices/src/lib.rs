@@ -33,9 +33,9 @@ fn bill(calls: &KStream<String, Call>, prices: &KTable<String, Price>) {
         .windowed_by(TimeWindows::of(HOUR).grace(5 * MINUTE))
         .emit_strategy(EmitStrategy::OnWindowClose)
         .aggregate(|| 0_u128, |_customer, units, sum| sum + units, "hourly-units");
-    hours.values().left_join_table(prices, invoice).to("invoices");
-    let revisions = hours.revisions(30 * DAY);
-    revisions.left_join_results(prices, invoice).to("corrections");
+    let billed = hours.with_revisions(30 * DAY).left_join_table(prices, invoice);
+    billed.results.to("invoices");
+    billed.revisions.to("corrections");
 }
 
 fn invoice(_hour: &Windowed<String>, &units: &u128, price: Option<&Price>) -> Invoice {

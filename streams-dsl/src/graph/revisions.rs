@@ -1,6 +1,7 @@
 //! Makes sure that a record which could revise a window reaches it, and finds the window's row.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use streams_core::topology::{ChangelogDefinition, StoreDefinition};
 use streams_state::StoreKind;
@@ -33,15 +34,31 @@ impl Graph {
     }
 
     /// Declares that an aggregation accepts records that are up to `age_ms` behind, and retains its stores for that long.
-    pub(crate) fn accept_late_records(&mut self, aggregation: NodeId, age_ms: i64) {
-        let Some(node) = self.nodes.get_mut(aggregation.0) else {
-            return;
+    /// Returns its clock, or those of a cogroup's inputs.
+    pub(crate) fn accept_late_records(&mut self, aggregation: NodeId, age_ms: i64) -> Vec<Arc<str>> {
+        let Some(node) = self.node_mut(aggregation) else {
+            return Vec::new();
         };
         node.flags.accepted_age_ms = Some(age_ms);
-        let Kind::Processor(processor) = &mut node.kind else {
+        let mut adders = node.parents.clone();
+        adders.retain(|id| self.node(*id).is_some_and(|node| node.flags.is_cogroup_input));
+        if adders.is_empty() {
+            adders.push(aggregation);
+        }
+        let mut clocks = Vec::new();
+        for id in adders {
+            self.retain_windows(id, age_ms);
+            let processor = self.node(id).and_then(GraphNode::processor);
+            clocks.extend(processor.and_then(|it| it.timing.clocks.first().cloned()));
+        }
+        clocks
+    }
+
+    fn retain_windows(&mut self, id: NodeId, age_ms: i64) {
+        let Some(Kind::Processor(processor)) = self.nodes.get_mut(id.0).map(|node| &mut node.kind) else {
             return;
         };
-        // `count_distinct` has a second store.
+        // `count_distinct` and `collect` have a second store.
         let is_used = |store: &&mut StoreDefinition| processor.uses.iter().any(|used| **used == *store.spec.name);
         for store in self.stores.iter_mut().filter(is_used).chain(&mut processor.store) {
             if let StoreKind::Window { retention_ms, .. } = &mut store.spec.kind {

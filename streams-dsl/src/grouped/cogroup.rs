@@ -12,7 +12,8 @@ use streams_core::{BoxError, Windowed};
 
 use self::input::{How, Input, Kind, Merge};
 use super::KGroupedStream;
-use super::emission::Clocks;
+use super::emission::{Clocks, EmitStrategy, Windowing};
+use super::revisions::Offer;
 use super::store::{Added, Seed, session_view, typed_view};
 use super::windowed::{WindowKind, sizes};
 use crate::config::Materialized;
@@ -356,6 +357,22 @@ impl<K: Clone + 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
         let (shape, ends, closing, too_short) = sizes(self.windows, false, materialized.retention);
         let how = How::of(init, &materialized, Kind::Windows(self.windows, shape.retention_ms));
         let (added, key) = self.cogrouped.add(&materialized, shape, &how);
+        if !matches!(self.windows, WindowKind::Sliding(_)) {
+            let offer = Arc::new(Offer {
+                store: added.store.as_str().into(),
+                key: Arc::clone(&key),
+                shape,
+                settings: materialized.store.clone(),
+                windowing: Windowing {
+                    sizes: self.windows.sizes(ends),
+                    closing,
+                    emit: EmitStrategy::OnWindowUpdate,
+                    wall: None,
+                },
+            });
+            let builder = self.cogrouped.first.builder();
+            builder.with(|graph| graph.revisable.insert(added.node, offer));
+        }
         let view = typed_view::<WindowLayout<K>, A>(&added, Lookups::Windows);
         let key: SharedSerde<Windowed<K>> = Arc::new(with_window_ends(key, ends));
         let table = self.cogrouped.table(added, key, how.nulls, view);

@@ -11,12 +11,13 @@ use streams_core::processor::{
     AnyNode, Children, Downstream, NodeBuilder, RowBytes, TaskContext, forward_released, operator,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
-use streams_core::topology::StoreDefinition;
+use streams_core::topology::{StoreDefinition, TopologyError};
 use streams_core::{BoxError, Change, ProcessResult, Record, Windowed};
 
 use self::rows::{Arrangement, ReadValues, RowKey, ValueStore, Values};
 use super::count::{COUNT, one_more};
 use super::pair::PairSerde;
+use super::revisions::{AddRecomputation, Collected, Recomputed, Revision, needed_for_revisions};
 use super::window_node::missed_windows;
 use super::{EmitStrategy, KGroupedStream, SessionWindowedKStream, TimeWindowedKStream};
 use crate::config::Materialized;
@@ -56,7 +57,7 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
     ///
     /// Each value is one row in the store `<name>-values`, so a record costs the same however many values its window
     /// has. The store `<name>` has their number. Late records, and those with a null key or value, are
-    /// [dropped](crate#dropped-records).
+    /// [dropped](crate#dropped-records). To add late records to their windows, call [`KStream::with_revisions`].
     ///
     /// The iterator reads one row at a time. A result that you write to a topic must still fit into one Kafka record,
     /// about 1 MB.
@@ -226,19 +227,19 @@ impl<V: 'static> Collection<V> {
             definition,
             value,
         } = self;
-        let key = Arc::clone(&counts.key);
-        let (store_name, finish) = (Arc::clone(&store.name), Arc::new(finish));
-        let counts_store = counts.view.stores.first().cloned().unwrap_or_default();
+        let (store_name, finish): (_, Arc<Finish<K, V, R>>) = (Arc::clone(&store.name), Arc::new(finish));
+        let reading = Arc::new(Reading {
+            store,
+            counts: counts.view.stores.first().cloned().unwrap_or_default(),
+            key: Arc::clone(&counts.key),
+            value,
+        });
+        let collected = Collected {
+            counts: counts.node,
+            recompute: recomputation(Arc::clone(&reading), Arc::clone(&finish)),
+        };
         let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
-            let node = Collect {
-                name: builder.name(),
-                children: builder.children::<Windowed<K>, R>()?,
-                read: store.reader::<K, V>(builder, &counts_store)?,
-                finish: Arc::clone(&finish),
-                store: Arc::clone(&store.name),
-                key: Arc::clone(&key),
-                value: Arc::clone(&value),
-            };
+            let node = reading.open(builder, Arc::clone(&finish))?;
             Ok(AnyNode::new::<Windowed<K>, Change<i64>>(Rc::new(node)))
         });
         let node = counts.builder.with(|graph| {
@@ -257,6 +258,7 @@ impl<V: 'static> Collection<V> {
             if let Some(added) = graph.node_mut(node) {
                 added.flags.streams_table = true;
             }
+            graph.revisable.insert(node, Arc::new(collected));
             graph.late_outlets.push(LateOutlet {
                 result: node,
                 input: grouped.stream.node,
@@ -277,30 +279,79 @@ impl<V: 'static> Collection<V> {
     }
 }
 
-struct Collect<K: 'static, V, R, F> {
+/// The settings of the nodes that read the values.
+struct Reading<K, V> {
+    store: ValueStore,
+    /// The name of the aggregation's own store.
+    counts: Arc<str>,
+    key: SharedSerde<Windowed<K>>,
+    value: SharedSerde<V>,
+}
+
+/// The closure of `try_collect`.
+type Finish<K, V, R> = dyn Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError> + Send + Sync;
+
+impl<K: Clone + 'static, V: 'static> Reading<K, V> {
+    fn open<R: 'static>(
+        &self,
+        builder: &mut NodeBuilder<'_>,
+        finish: Arc<Finish<K, V, R>>,
+    ) -> Result<Collect<K, V, R>, TopologyError> {
+        Ok(Collect {
+            name: builder.name(),
+            children: builder.children::<Windowed<K>, R>()?,
+            read: self.store.reader::<K, V>(builder, &self.counts)?,
+            finish,
+            store: Arc::clone(&self.store.name),
+            key: Arc::clone(&self.key),
+            value: Arc::clone(&self.value),
+        })
+    }
+}
+
+/// Returns the function that adds the node which calls `finish` again for each revised count.
+fn recomputation<K: Clone + 'static, V: 'static, R: 'static>(
+    reading: Arc<Reading<K, V>>,
+    finish: Arc<Finish<K, V, R>>,
+) -> Box<AddRecomputation> {
+    let finish: Arc<Finish<K, V, Recomputed<R>>> = Arc::new(move |window, values| {
+        let new = Some(finish(window, values)?);
+        // If the closure failed when the window closed, the window has no result yet.
+        Ok(Recomputed { had_result: false, new })
+    });
+    Box::new(move |graph, name, counts, revisions| {
+        let (reading, finish) = (Arc::clone(&reading), Arc::clone(&finish));
+        let uses = vec![Arc::clone(&reading.store.name)];
+        let factory = move |builder: &mut NodeBuilder<'_>| {
+            let needed = needed_for_revisions(builder, &revisions);
+            reading.store.keep_from::<K, V>(builder, needed)?;
+            let node = reading.open(builder, Arc::clone(&finish))?;
+            Ok(AnyNode::new::<Windowed<K>, Revision<i64>>(Rc::new(node)))
+        };
+        let kind = Processor::using(Arc::new(factory), uses, Timing::immediate(Lookups::None));
+        graph.add(name, &[counts], kind)
+    })
+}
+
+struct Collect<K: 'static, V, R> {
     name: Arc<str>,
     children: Children<Windowed<K>, R>,
     read: ReadValues<K, V>,
-    finish: Arc<F>,
+    finish: Arc<Finish<K, V, R>>,
     store: Arc<str>,
     key: SharedSerde<Windowed<K>>,
     value: SharedSerde<V>,
 }
 
-impl<K: Clone + 'static, V: 'static, R, F> Downstream<Windowed<K>, Change<i64>> for Collect<K, V, R, F>
-where
-    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError>,
-{
-    fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
+/// It receives the final or the revised count of a window, and needs only the window.
+impl<K: Clone + 'static, V: 'static, R, Count> Downstream<Windowed<K>, Count> for Collect<K, V, R> {
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Count>) -> ProcessResult {
         let values = |cx: &mut TaskContext| self.serialize_values(cx, record.key).unwrap_or_default();
-        forward_released(cx, &self.store, |cx| self.finish(cx, record), values)
+        forward_released(cx, &self.store, |cx| self.finish(cx, record.with_value(&())), values)
     }
 }
 
-impl<K: Clone + 'static, V: 'static, R, F> Collect<K, V, R, F>
-where
-    F: Fn(&Windowed<K>, WindowValues<'_, V>) -> Result<R, BoxError>,
-{
+impl<K: Clone + 'static, V: 'static, R> Collect<K, V, R> {
     /// Returns each value of a window, because its result need not have a serde.
     fn serialize_values(&self, cx: &mut TaskContext, key: &Windowed<K>) -> Option<Vec<RowBytes>> {
         let (topic, mut rows) = (
@@ -315,7 +366,7 @@ where
         Some(rows)
     }
 
-    fn finish(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, Change<i64>>) -> ProcessResult {
+    fn finish(&self, cx: &mut TaskContext, record: Record<'_, Windowed<K>, ()>) -> ProcessResult {
         let mut outcome = Ok(());
         let values = WindowValues {
             rows: (self.read)(cx, record.key)?,

@@ -42,7 +42,7 @@ pub use cogroup::{CogroupWindows, CogroupedKStream, SessionWindowedCogroupedKStr
 pub use collect::WindowValues;
 pub use count_windows::CountWindowedKStream;
 pub use emission::EmitStrategy;
-pub use revisions::Revision;
+pub use revisions::{Revised, Revision};
 pub use session::SessionWindowedKStream;
 pub use spread::SpreadKGroupedStream;
 pub(crate) use suppress_link::SuppressLink;

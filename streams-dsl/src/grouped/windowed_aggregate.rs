@@ -209,7 +209,7 @@ where
             if !operator::is_owed(cx, window) {
                 return Ok(());
             }
-            if self.node.clocks.is_closed(window.end_ms, observed) {
+            if self.node.is_closed(cx, window, observed) {
                 if self.node.can_revise(window, observed) {
                     self.node.revise(cx, window, record)?;
                     operator::name_lost_window(cx, window);
@@ -261,7 +261,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowedAggr
     ) -> ProcessResult {
         let (mut closed, mut revisable, mut open) = (Vec::new(), Vec::new(), Vec::new());
         self.windows.try_each(record.timestamp_ms, |window| -> ProcessResult {
-            match self.node.clocks.is_closed(window.end_ms, stream_time_ms) {
+            match self.node.is_closed(cx, window, stream_time_ms) {
                 _ if !operator::is_owed(cx, window) => {}
                 true if self.node.can_revise(window, stream_time_ms) => revisable.push(window),
                 true => closed.push(window),

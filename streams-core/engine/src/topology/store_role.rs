@@ -17,6 +17,8 @@ pub enum StoreRole {
     },
     /// They are the items from which the rows of the store with this name were computed.
     ItemsOf(Arc<str>),
+    /// They continue the closed windows of the store with this name. They hold [`Holds::Revisions`].
+    RevisionsOf(Arc<str>),
     /// Each owes a result.
     Buffer(Holds),
     /// They are the buffer of a `suppress`.

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::codec::MetadataKey;
 use streams_core::processor::{NodeBuilder, TaskContext};
 use streams_core::stores::{Layout, TypedStore, WindowEnds, WindowStore, values_between};
 use streams_core::topology::TopologyError;
@@ -13,13 +14,14 @@ use crate::grouped::window_node::{AddItem, KeepFrom, WindowItems};
 use crate::grouped::windowed::{WindowKind, sizes};
 use crate::stores::WindowShape;
 use crate::windows::Enumerable;
+use crate::windows::finals::Finals;
 
 /// The record's key, its event time, and a number that rises among the key's records of that time.
 pub(super) type RowKey<K> = (K, (i64, i64));
 
 pub(super) type Values<V> = Box<dyn Iterator<Item = ProcessResult<V>>>;
 
-/// Returns the values of a window that has just closed.
+/// Returns the values of a window that has just closed or been revised.
 pub(super) type ReadValues<K, V> = Box<dyn Fn(&mut TaskContext, &Windowed<K>) -> ProcessResult<Values<V>>>;
 
 /// How the rows are stored.
@@ -89,6 +91,19 @@ pub(super) struct ValueStore {
 }
 
 impl ValueStore {
+    /// Keeps the values of the windows that start at or after the time that `keep_from` returns.
+    pub(super) fn keep_from<K: Clone + 'static, V: 'static>(
+        &self,
+        builder: &mut NodeBuilder<'_>,
+        keep_from: KeepFrom,
+    ) -> Result<(), TopologyError> {
+        if let Arrangement::Panes(panes) = self.arrangement {
+            let store = builder.store::<WindowStore<RowKey<K>, V>>(&self.name)?;
+            store.keep_from(move |cx| keep_from(cx).map(|time_ms| panes.start_ms(time_ms)));
+        }
+        Ok(())
+    }
+
     /// Opens the store for reading. `counts` is the name of the aggregation's own store.
     pub(super) fn reader<K: Clone + 'static, V: 'static>(
         &self,
@@ -119,18 +134,25 @@ impl<K: Clone + 'static, V: Clone + 'static> WindowItems<K, V> for ValueStore {
                 rows.put(cx, session, record).map(|()| true)
             }));
         };
+        self.keep_from::<K, V>(builder, keep_from)?;
         let store = builder.store(&self.name)?;
         let rows = PaneRows::<K, V> { store, panes };
-        rows.store
-            .keep_from(move |cx| keep_from(cx).map(|time_ms| panes.start_ms(time_ms)));
+        let finals = builder.shared::<Finals>(&MetadataKey::Clock.with(counts));
         let counts = builder.store::<WindowStore<K, i64>>(counts)?;
         Ok(Box::new(move |cx, window, record| {
             let time_ms = record.timestamp_ms;
             let number = match panes.overlap {
                 Overlap::Advance(advance_ms) if time_ms - window.start_ms >= advance_ms => return Ok(true),
-                Overlap::Advance(_) => count_of(&counts, cx, record.key, window)?,
+                Overlap::Advance(_) if window.end_ms > finals.emitted_end_ms() => {
+                    count_of(&counts, cx, record.key, window)?
+                }
+                // The count of a window that is being revised stays as it was at closing.
+                Overlap::Advance(_) => {
+                    let count = count_of(&counts, cx, record.key, window)?;
+                    rows.first_free_number(cx, record, count)?
+                }
                 // Sliding windows are created later, so none is the last.
-                Overlap::Sliding => rows.first_free_number(cx, record)?,
+                Overlap::Sliding => rows.first_free_number(cx, record, 0)?,
             };
             rows.put(cx, number, record).map(|()| true)
         }))
@@ -167,10 +189,10 @@ impl<K: Clone + 'static, V: 'static> PaneRows<K, V> {
         self.store.put(cx, &in_pane(key, self.panes), value, record).map(drop)
     }
 
-    /// Returns the next number for the record's time, if its rows are numbered from 1 without gaps.
-    fn first_free_number(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<i64> {
+    /// Returns the next number for the record's time, if its numbers above `after` have no gaps.
+    fn first_free_number(&self, cx: &mut TaskContext, record: Record<'_, K, V>, after: i64) -> ProcessResult<i64> {
         // Doubles the number until it is free, and then bisects.
-        let (mut taken, mut free) = (0_i64, i64::MAX);
+        let (mut taken, mut free) = (after, i64::MAX);
         while free - taken > 1 {
             let number = taken + taken.clamp(1, (free - taken) / 2);
             let key = (record.key.clone(), (record.timestamp_ms, number));

@@ -14,6 +14,19 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F: Adder<K, V, A>> WindowNode<K
             .is_some_and(|windows| window.end_ms >= windows.first_end_ms(stream_time_ms))
     }
 
+    /// Returns whether a record can no longer be added to a window's own row. In a cogroup, a record that could revise the window is
+    /// added there while another input has it open. The row and its revision would otherwise each lack records of the other.
+    #[inline]
+    pub(in crate::grouped) fn is_closed(&self, cx: &TaskContext, window: Window, stream_time_ms: i64) -> bool {
+        if !self.clocks.is_closed(window.end_ms, stream_time_ms) {
+            return false;
+        }
+        match &self.revisions {
+            Some(revisions) if self.can_revise(window, stream_time_ms) => !revisions.node.is_open(cx, window.end_ms),
+            _ => true,
+        }
+    }
+
     /// Adds a record to a closed window that can be revised.
     #[cold]
     pub(in crate::grouped) fn revise(

@@ -1,6 +1,7 @@
-//! The node that keeps revised windows and emits their revisions. It runs on its aggregation's clock and timer.
+//! The node that keeps revised windows and emits their revisions. It runs on its aggregation's clock and timer. A cogroup has
+//! those for each input.
 
-use std::cell::{Cell, OnceCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
@@ -15,12 +16,19 @@ use streams_core::{Change, ProcessResult, Record, Windowed};
 use super::Revision;
 use super::row::{Row, Waiting};
 use crate::grouped::emission::OpenClocks;
+use crate::grouped::window_node::KeepFrom;
 use crate::windows::Closing;
 
 /// The node as its aggregation sees it. `closed` is the aggregation's store. The timer emits the revisions that are due.
 pub(super) trait Revise<K: 'static, A>: EventTimer {
     /// Returns the rule for when a window can no longer be revised.
     fn expiry(&self) -> Closing;
+
+    /// Adds the clock of the aggregation, or of one input of a cogroup.
+    fn add_input(&self, input: Input);
+
+    /// Returns whether any input can still add to the aggregation's own row of a window.
+    fn is_open(&self, cx: &TaskContext, end_ms: i64) -> bool;
 
     /// Returns a copy of a closed window's result, with the late records so far.
     fn current(
@@ -38,6 +46,23 @@ pub(super) trait Revise<K: 'static, A>: EventTimer {
         record: Record<'_, Windowed<K>, ()>,
         value: Option<A>,
     ) -> ProcessResult;
+}
+
+/// The clock of a node that adds records to the windows.
+pub(super) struct Input {
+    clock: OperatorTime,
+    /// The windows that end earlier were closed before the task started.
+    open_from_ms: i64,
+}
+
+/// Returns the earliest start of a window that can still get a revision. The nodes share it under the name of the store.
+type NeededFrom = OnceCell<KeepFrom>;
+
+/// Returns the rule for the other stores that the revisions in `store` need.
+pub(in crate::grouped) fn needed_for_revisions(builder: &mut NodeBuilder<'_>, store: &str) -> KeepFrom {
+    let needed = builder.shared::<NeededFrom>(store);
+    // Until the waiting revisions are loaded, any row can be needed.
+    Box::new(move |cx| needed.get().map_or(Some(0), |from_ms| from_ms(cx)))
 }
 
 /// Passes the node to its aggregation, which is built later. They share it under the name of the aggregation's store.
@@ -78,6 +103,10 @@ impl<K: 'static, A: 'static> Revisions<K, A> {
         let from_ms = keep_revisable(cx, clocks.observed, open_from_ms, move |time_ms| {
             expiry.last_closed_end_ms(time_ms).saturating_add(1)
         });
+        node.add_input(Input {
+            clock: clocks.observed,
+            open_from_ms: clocks.open_from_ms,
+        });
         let windows = Revisable { expiry, from_ms };
         Some(Revisions { node, windows })
     }
@@ -93,6 +122,7 @@ pub(super) struct Settings {
     /// The aggregation's store.
     pub(super) aggregation: Arc<str>,
     pub(super) store: Arc<str>,
+    pub(super) closing: Closing,
     pub(super) expiry: Closing,
     /// The length of the longest window.
     pub(super) span_ms: i64,
@@ -113,7 +143,8 @@ impl Settings {
                 changelog: operator::topics(cx)
                     .internal(&format!("{}-changelog", self.store))
                     .into(),
-                clock: operator::operator_time(cx, &MetadataKey::Clock.with(&self.aggregation)),
+                inputs: RefCell::default(),
+                closing: self.closing,
                 expiry: self.expiry,
                 step_ms: self.step_ms,
                 waiting: PendingWindows::new(Rc::clone(&store)),
@@ -126,10 +157,12 @@ impl Settings {
                 let link = builder.shared::<Link<K, A>>(&self.aggregation);
                 link.get_or_init(|| Rc::clone(&node) as Rc<dyn Revise<K, A>>);
                 let (node, span_ms) = (Rc::clone(&node), self.span_ms);
+                let needed = builder.shared::<NeededFrom>(&self.store);
+                node.store.keep_from(needed_for_revisions(builder, &self.store));
                 builder.on_init(move |cx| {
                     node.load(cx)?;
                     // Not earlier: a restore would leave out the expired windows, and with them their waiting revisions.
-                    node.keep_rows(span_ms);
+                    needed.get_or_init(|| node.needed_from(span_ms));
                     Ok(())
                 });
             }
@@ -143,7 +176,8 @@ struct Reviser<K: 'static, A> {
     store: Rc<WindowStore<K, Row<A>>>,
     /// The topic in the ids of revisions.
     changelog: Arc<str>,
-    clock: OperatorTime,
+    inputs: RefCell<Vec<Input>>,
+    closing: Closing,
     expiry: Closing,
     step_ms: i64,
     /// The windows whose revisions have not been emitted. They are all due at `due_ms`.
@@ -159,15 +193,24 @@ pub(super) fn due_key(store: &str) -> String {
 }
 
 impl<K: Clone + 'static, A: Clone + 'static> Reviser<K, A> {
-    /// Keeps each row while its window can be revised, and until its last revision is emitted.
-    fn keep_rows(self: &Rc<Self>, span_ms: i64) {
+    /// Returns the highest time of any input, by which revisions are due.
+    fn time_ms(&self, cx: &TaskContext) -> i64 {
+        let inputs = self.inputs.borrow();
+        let times = inputs.iter().map(|input| operator::observed(cx, input.clock));
+        times.max().unwrap_or(-1)
+    }
+
+    /// Keeps each row while any input can revise its window, and until its last revision is emitted.
+    fn needed_from(self: &Rc<Self>, span_ms: i64) -> KeepFrom {
         let node = Rc::downgrade(self);
-        self.store.keep_from(move |cx| {
+        Box::new(move |cx| {
             let node = node.upgrade()?;
-            let expired_ms = node.expiry.last_closed_end_ms(operator::observed(cx, node.clock));
-            let end_ms = expired_ms.min(node.waiting.first_end_ms().unwrap_or(i64::MAX));
+            let mut end_ms = node.waiting.first_end_ms().unwrap_or(i64::MAX);
+            for input in node.inputs.borrow().iter() {
+                end_ms = end_ms.min(node.expiry.last_closed_end_ms(operator::observed(cx, input.clock)));
+            }
             Some(end_ms.saturating_sub(span_ms))
-        });
+        })
     }
 
     fn load(&self, cx: &mut TaskContext) -> ProcessResult {
@@ -176,7 +219,7 @@ impl<K: Clone + 'static, A: Clone + 'static> Reviser<K, A> {
         // A copy of the store that has missed a purged part of the changelog can still have revisions that were emitted.
         let emitted_ms = match operator::observed(cx, self.due_entry) {
             ..0 => -1,
-            entry => operator::observed(cx, self.clock).min(i64::MAX - entry - 1),
+            entry => self.time_ms(cx).min(i64::MAX - entry - 1),
         };
         while let Some((key, row)) = stored.take_first(cx, i64::MAX)? {
             if let Some(Waiting { due_ms, .. }) = row.value.waiting
@@ -197,7 +240,7 @@ impl<K: Clone + 'static, A: Clone + 'static> Reviser<K, A> {
     }
 
     fn next_due_ms(&self, cx: &TaskContext) -> i64 {
-        let time_ms = operator::observed(cx, self.clock).max(0);
+        let time_ms = self.time_ms(cx).max(0);
         (time_ms - time_ms % self.step_ms).saturating_add(self.step_ms)
     }
 
@@ -233,6 +276,16 @@ impl<K: Clone + 'static, A: Clone + 'static> Reviser<K, A> {
 impl<K: Clone + 'static, A: Clone + 'static> Revise<K, A> for Reviser<K, A> {
     fn expiry(&self) -> Closing {
         self.expiry
+    }
+
+    fn add_input(&self, input: Input) {
+        self.inputs.borrow_mut().push(input);
+    }
+
+    fn is_open(&self, cx: &TaskContext, end_ms: i64) -> bool {
+        self.inputs.borrow().iter().any(|input| {
+            end_ms >= input.open_from_ms && !self.closing.is_closed(end_ms, operator::observed(cx, input.clock))
+        })
     }
 
     fn current(
@@ -290,7 +343,7 @@ impl<K: Clone + 'static, A: Clone + 'static> EventTimer for Reviser<K, A> {
     }
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
-        let time_ms = operator::observed(cx, self.clock);
+        let time_ms = self.time_ms(cx);
         if self.due_ms.get().is_none_or(|due_ms| due_ms > time_ms) {
             return Ok(());
         }

@@ -1,5 +1,6 @@
 //! A late record revises its window, and the invoice plus its corrections is the bill of a run in which nothing was late.
 
+mod billed;
 mod deploys;
 mod oracle;
 mod other_steps;
@@ -29,6 +30,11 @@ fn prices(b: &StreamsBuilder, history: Duration) -> Prices {
 fn send(sums: &Sums, within: Duration) {
     units(sums).to("out");
     sums.revisions(within).to("revisions");
+}
+
+fn send_both(revised: &streams_dsl::Revised<String, i64>) {
+    revised.results.select_key(|window, _| window.key.clone()).to("out");
+    revised.revisions.to("revisions");
 }
 
 fn revisions(driver: &TopologyTestDriver) -> Vec<Revision<i64>> {
@@ -62,8 +68,7 @@ fn bill(aggregate: fn(&Stream) -> Sums, cents: fn(i64, i64) -> i64) -> (Vec<i64>
     let mut driver = start(&defaults(), |b| {
         let (totals, prices) = (aggregate(&b.stream("in")), prices(b, 30 * DAY));
         let price = move |_: &Windowed<String>, units: &i64, price: Option<&i64>| cents(*units, *price.unwrap_or(&0));
-        totals.values().left_join_table(&prices, price).to("out");
-        totals.revisions(DAY).left_join_results(&prices, price).to("revisions");
+        send_both(&totals.with_revisions(DAY).left_join_table(&prices, price));
     });
     pipe(&mut driver, "prices", "acme", 3, time(0, 0));
     pipe(&mut driver, "prices", "acme", 5, time(10, 30));

@@ -67,14 +67,14 @@ fn bills(rng: &mut Seeded) -> Simulation {
             cents(*total, price.map_or(0, |price| units_of(price)))
         };
         let name = |window: &Windowed<String>| format!("{}@{}", window.key, window.window.start_ms);
-        let invoices = totals.values().left_join_table(&prices, price);
-        invoices
+        let revised = totals.with_revisions(Duration::from_millis(LATE_MS));
+        let billed = revised.left_join_table(&prices, price);
+        billed
+            .results
             .map(move |window, cents| (name(window), cents.to_string()))
             .to("invoices");
-        let corrections = totals
-            .revisions(Duration::from_millis(LATE_MS))
-            .left_join_results(&prices, price);
-        corrections
+        billed
+            .revisions
             .map(move |window, it| (name(window), it.difference(|cents| *cents).to_string()))
             .to("corrections");
     });

@@ -12,7 +12,7 @@ use super::super::{
 use super::{Facts, Section, TopologyLock};
 use crate::serde::Format;
 use crate::stores::timers::expiry::expiring_table;
-use crate::topology::{StoreRole, WindowAdvance, find_store, nodes_of, plan_of};
+use crate::topology::{Holds, StoreRole, WindowAdvance, find_store, nodes_of, plan_of};
 
 /// A placeholder for the application id, which is not in the file. It is as short as possible, so that it makes no name
 /// too long.
@@ -285,6 +285,10 @@ fn put_role(facts: &mut Facts, role: &StoreRole) {
             }
         }
         StoreRole::ItemsOf(store) => put(facts, "items.of", store),
+        StoreRole::RevisionsOf(store) => {
+            put(facts, "holds", Holds::Revisions.name());
+            put(facts, "revises", store);
+        }
         StoreRole::Buffer(holds) => put(facts, "holds", holds.name()),
         StoreRole::Suppressed {
             holds,

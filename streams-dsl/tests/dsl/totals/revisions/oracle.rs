@@ -25,6 +25,13 @@ struct Total {
     peak: i64,
 }
 
+fn add<K>(_: &K, usage: &Usage, total: Total) -> Total {
+    Total {
+        units: total.units + usage.units,
+        peak: total.peak.max(usage.units),
+    }
+}
+
 /// The first 50 units cost twice as much, and the peak has a fee.
 fn cents<K>(_: &Windowed<K>, total: &Total, price: Option<&i64>) -> i64 {
     (total.units + total.units.min(50)) * price.unwrap() + 1_000 * total.peak
@@ -45,8 +52,18 @@ enum Emission {
     Updates,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Operator {
+    Aggregate,
+    /// It always emits on close.
+    Collect,
+    /// It has no zoned windows, and emits on close through `suppress`.
+    Cogroup,
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Case {
+    operator: Operator,
     windows: Windows,
     emission: Emission,
     order: ProcessingOrder,
@@ -56,10 +73,12 @@ struct Case {
 }
 
 impl Case {
-    /// Any 36 consecutive seeds have each combination of windows, emission and order.
+    /// Any 36 consecutive seeds have each combination of windows, emission and order, and any 108 have it for each operator.
     fn of(seed: usize, rng: &mut fastrand::Rng) -> Self {
         use ProcessingOrder::{Arrival, EventTime, LogTime};
+        let operators = [Operator::Aggregate, Operator::Collect, Operator::Cogroup];
         Case {
+            operator: operators[(seed + seed / 4 + seed / 12 + seed / 36) % 3],
             windows: [Windows::Tumbling, Windows::Hopping, Windows::Calendar, Windows::Zoned][seed % 4],
             emission: [Emission::OnClose, Emission::Suppressed, Emission::Updates][seed / 4 % 3],
             order: [EventTime, LogTime, Arrival][seed / 12 % 3],
@@ -80,16 +99,20 @@ impl Case {
             });
         }
         let (grouped, grace) = (usage.group_by_key(), 5 * MINUTE);
+        let cogrouped = || {
+            let part = |rest| usage.filter(move |_, it| it.id % 2 == rest).group_by_key();
+            part(0).cogroup(add).cogroup(&part(1), add)
+        };
+        let (is_cogroup, hours) = (self.operator == Operator::Cogroup, TimeWindows::of(HOUR).grace(grace));
+        let hopping = TimeWindows::of(3 * HOUR).advance_by(HOUR).grace(grace);
+        let days = CalendarWindows::of(Calendar::days("Europe/Berlin")).grace(grace);
         match self.windows {
-            Windows::Tumbling => self.bill(grouped.windowed_by(TimeWindows::of(HOUR).grace(grace)), &prices),
-            Windows::Hopping => {
-                let windows = TimeWindows::of(3 * HOUR).advance_by(HOUR).grace(grace);
-                self.bill(grouped.windowed_by(windows), &prices);
-            }
-            Windows::Calendar => {
-                let windows = CalendarWindows::of(Calendar::days("Europe/Berlin")).grace(grace);
-                self.bill(grouped.windowed_by(windows), &prices);
-            }
+            Windows::Tumbling if is_cogroup => self.bill_cogroup(&cogrouped().windowed_by(hours), &prices),
+            Windows::Hopping if is_cogroup => self.bill_cogroup(&cogrouped().windowed_by(hopping), &prices),
+            Windows::Calendar if is_cogroup => self.bill_cogroup(&cogrouped().windowed_by(days), &prices),
+            Windows::Tumbling => self.bill(grouped.windowed_by(hours), &prices),
+            Windows::Hopping => self.bill(grouped.windowed_by(hopping), &prices),
+            Windows::Calendar => self.bill(grouped.windowed_by(days), &prices),
             Windows::Zoned => {
                 let prices = prices.to_stream().select_key(|customer, _| zoned(customer));
                 let prices = prices.to_table(Materialized::named("zoned-prices").versioned(2 * HISTORY));
@@ -104,23 +127,51 @@ impl Case {
         mut windows: TimeWindowedKStream<K, Usage>,
         prices: &KTable<K, i64>,
     ) {
+        if self.operator == Operator::Collect {
+            let totals = windows.collect(
+                |window, values| values.fold(Total::default(), |total, usage| add(window, &usage, total)),
+                "totals",
+            );
+            return send_priced(totals.with_revisions(WITHIN), prices);
+        }
         if self.emission == Emission::OnClose {
             windows = windows.emit_strategy(EmitStrategy::OnWindowClose);
         }
-        let add = |_: &K, usage: &Usage, total: Total| Total {
-            units: total.units + usage.units,
-            peak: total.peak.max(usage.units),
-        };
-        let mut totals = windows.aggregate(Total::default, add, "totals");
-        if self.emission == Emission::Suppressed {
-            totals = totals.suppress(Suppressed::until_window_closes());
+        let totals = windows.aggregate(Total::default, add, "totals");
+        match self.emission {
+            Emission::OnClose => send_priced(totals.with_revisions(WITHIN), prices),
+            Emission::Suppressed | Emission::Updates => self.bill_updates(&totals, prices),
         }
-        let invoices = totals.values().left_join_table(prices, cents);
-        invoices.select_key(|window, _| format!("{window:?}")).to("out");
-        let corrections = totals.revisions(WITHIN).left_join_results(prices, cents);
-        corrections
-            .select_key(|window, _| format!("{window:?}"))
-            .to("revisions");
+    }
+
+    fn bill_cogroup(self, windows: &streams_dsl::TimeWindowedCogroupedKStream<String, Total>, prices: &Prices) {
+        self.bill_updates(&windows.aggregate(Total::default, "totals"), prices);
+    }
+
+    fn bill_updates<K: Clone + Debug + DefaultSerde>(
+        self,
+        totals: &KTable<Windowed<K>, Total>,
+        prices: &KTable<K, i64>,
+    ) {
+        if self.emission != Emission::Updates {
+            let finals = totals.suppress(Suppressed::until_window_closes());
+            return send_priced(finals.with_revisions(WITHIN), prices);
+        }
+        // Only final results can be joined together with their revisions.
+        let invoices = totals
+            .values()
+            .map_values(|window, total| cents(window, total, Some(&3)));
+        let corrections = totals.revisions(WITHIN).map_values(|window, revision| {
+            let priced = |result: &ValueAndTimestamp<Total>| ValueAndTimestamp {
+                value: cents(window, &result.value, Some(&3)),
+                timestamp_ms: result.timestamp_ms,
+            };
+            Revision {
+                old: revision.old.as_ref().map(priced),
+                new: revision.new.as_ref().map(priced),
+            }
+        });
+        send_amounts(&invoices, &corrections);
     }
 
     /// Returns the amount of each window, and the number of corrections. `disturb` runs before each record.
@@ -159,6 +210,21 @@ impl Case {
         }
         (amounts, corrections.len())
     }
+}
+
+fn send_priced<K: Clone + Debug + DefaultSerde>(totals: streams_dsl::Revised<K, Total>, prices: &KTable<K, i64>) {
+    let billed = totals.left_join_table(prices, cents);
+    send_amounts(&billed.results, &billed.revisions);
+}
+
+fn send_amounts<K: Debug + 'static>(
+    invoices: &KStream<Windowed<K>, i64>,
+    corrections: &KStream<Windowed<K>, Revision<i64>>,
+) {
+    invoices.select_key(|window, _| format!("{window:?}")).to("out");
+    corrections
+        .select_key(|window, _| format!("{window:?}"))
+        .to("revisions");
 }
 
 fn zoned(customer: &str) -> Zoned<String> {

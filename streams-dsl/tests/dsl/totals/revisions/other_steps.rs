@@ -11,10 +11,11 @@ fn refusal(build: impl FnOnce(&StreamsBuilder, &Stream)) -> String {
 }
 
 fn correct(usage: &Stream, prices: &Prices) {
-    let revisions = sums(usage).revisions(DAY);
-    revisions
-        .left_join_results(prices, |_, units, _| *units)
-        .to("revisions");
+    send_both(
+        &sums(usage)
+            .with_revisions(DAY)
+            .left_join_table(prices, |_, units, _| *units),
+    );
 }
 
 #[test]
@@ -145,7 +146,7 @@ fn only_the_result_of_a_fixed_window_has_revisions() {
             let windows = s
                 .group_by_key()
                 .cogroup(sum)
-                .windowed_by(TimeWindows::of(HOUR).grace(MINUTE));
+                .windowed_by(SlidingWindows::of(HOUR).grace(MINUTE));
             drop(windows.aggregate(|| 0, "n").revisions(DAY));
         },
     ];
