@@ -9,7 +9,7 @@ use streams_core::fetch::PartitionId;
 use streams_core::restore::{BufferedRows, replay_all};
 use streams_core::runtime::ChangelogRestore;
 use streams_core::test_driver::{Log, batch_of};
-use streams_core::topology::find_store;
+use streams_core::topology::{StoreRole, find_store};
 use streams_core::{Error, TaskId, TopicPartition};
 use streams_state::{
     Cleanup, Direction, KeyValueStore as _, StateError, StoreKind, StoreMetadata, StoreSpec, TaskState,
@@ -97,7 +97,8 @@ pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log, world: &World
     let records = log.with_history().read_committed(0, usize::MAX).0;
     let mut newest_ms = records.iter().map(|record| record.timestamp_ms).max().unwrap_or(0);
     // Only late records reach this store, but all input advances the clock by which it expires.
-    if store.ends_with("-revisions") {
+    if find_store(&world.scenario.topology, store).is_some_and(|store| matches!(store.role, StoreRole::RevisionsOf(_)))
+    {
         newest_ms = newest_ms.max(world.newest_ms().unwrap_or(0));
     }
     move |key| {
@@ -189,7 +190,6 @@ pub(super) fn replayed(
         },
         meanwhile_ms: 0,
         oldest_state_ms: None,
-        hold_ms: 0,
     };
     replay_all(&mut fresh, &changelog, |from| {
         let (records, next) = log.read_committed(from, 1_000);

@@ -41,22 +41,14 @@ pub(super) fn pair_stores<'a>(new: &'a TopologyLock, old: &'a TopologyLock) -> P
             && has_items(&old_stores, was) != has_items(&new_stores, is);
         // The timers of a TTL are rebuilt from their table.
         let is_new = is_moved || is_other_kind || new_facts.contains_key("expires");
-        if generated(is).is_none() && (is_new || rules::added_facts_conflict(old_facts, new_facts)) {
+        // Revised rows continue those of their aggregation, so they are new if it is. Its name is a prefix, so it came first.
+        let revised = old_facts.get("revises").zip(new_facts.get("revises"));
+        let is_orphan = revised.is_some_and(|(was, is)| !pairs.renamed.contains(&(was.as_str(), is.as_str())));
+        if is_orphan || (generated(is).is_none() && (is_new || rules::added_facts_conflict(old_facts, new_facts))) {
             pairs.removed.push(was);
             pairs.added.push(is);
         } else {
             pairs.renamed.push((was, is));
-        }
-    }
-    // Revised rows continue those of their aggregation, so they are new if it is.
-    let renamed = std::mem::take(&mut pairs.renamed);
-    for (was, is) in renamed.iter().copied() {
-        match was.strip_suffix("-revisions").zip(is.strip_suffix("-revisions")) {
-            Some(revised) if new_stores.contains_key(revised.1) && !renamed.contains(&revised) => {
-                pairs.removed.push(was);
-                pairs.added.push(is);
-            }
-            _ => pairs.renamed.push((was, is)),
         }
     }
     pairs
