@@ -60,7 +60,7 @@ impl<K: 'static, V: 'static> TableView<K, V> for RowsView<K, V> {
 
     fn is_pending(&self, cx: &TaskContext, key: &K) -> ProcessResult<bool> {
         match &self.0 {
-            TableStore::Plain(store) | TableStore::Expiring(store, _) => store.is_pending(cx, key),
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.is_pending(cx, key),
             TableStore::Versioned(_) => Ok(false),
         }
     }

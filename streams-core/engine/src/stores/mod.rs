@@ -67,7 +67,7 @@ pub use serdes::StoreSerdes;
 pub use streams_core_record::{WindowEnds, WindowRule, calendar};
 pub use suppress::{Released, SuppressBuffer, first_suppressed_key};
 pub use table::TableStore;
-pub use timers::expiry::{RowExpiry, expiry_store, expiry_store_name, start_expiry};
+pub use timers::expiry::{expiry_store, expiry_store_name, start_expiry};
 pub use timers::{Timer, TimerStore, new_timer_store, timer_record_key, timers_before, timers_reached_ms};
 pub(crate) use ttl::dies_at;
 pub use ttl::{DIES_AT_HEADER, TtlIter, TtlStore, first_lifetime_ms, new_ttl_store, put_packed};

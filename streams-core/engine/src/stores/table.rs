@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
+use super::KeyValueStore;
 use super::managed::{FlushListener, TaskStores, ValueAndTimestamp};
 use super::read::StoredBytes;
+use super::timers::expiry::RowExpiry;
 use super::typed::Update;
 use super::versioned::VersionedStore;
-use super::{KeyValueStore, RowExpiry};
 use crate::Record;
 use crate::error::ProcessResult;
 use crate::processor::{ReadAhead, TaskContext};
@@ -16,7 +17,7 @@ pub enum TableStore<K: 'static, V> {
     /// Keeps the last value received, regardless of its timestamp.
     Plain(Rc<KeyValueStore<K, V>>),
     /// Like `Plain`, but deletes a row once its TTL has passed.
-    Expiring(Rc<KeyValueStore<K, V>>, Rc<RowExpiry>),
+    Expiring(Rc<KeyValueStore<K, V>>),
     /// Keeps a history of values. The current one has the highest timestamp.
     Versioned(Rc<VersionedStore<K, V>>),
 }
@@ -25,7 +26,7 @@ impl<K: 'static, V> Clone for TableStore<K, V> {
     fn clone(&self) -> Self {
         match self {
             TableStore::Plain(store) => TableStore::Plain(Rc::clone(store)),
-            TableStore::Expiring(store, expiry) => TableStore::Expiring(Rc::clone(store), Rc::clone(expiry)),
+            TableStore::Expiring(store) => TableStore::Expiring(Rc::clone(store)),
             TableStore::Versioned(store) => TableStore::Versioned(Rc::clone(store)),
         }
     }
@@ -37,16 +38,16 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         let Some(store) = stores.get::<KeyValueStore<K, V>>(name) else {
             return stores.get::<VersionedStore<K, V>>(name).map(TableStore::Versioned);
         };
-        Some(match RowExpiry::of(stores, &store) {
-            Some(expiry) => TableStore::Expiring(store, expiry),
-            None => TableStore::Plain(store),
+        Some(match RowExpiry::attach(stores, &store) {
+            true => TableStore::Expiring(store),
+            false => TableStore::Plain(store),
         })
     }
 
     /// Sets the listener for the changes that a cached store flushes, and whether changes include old values.
     pub fn set_listener(&self, listener: Rc<dyn FlushListener<K, V>>, send_old: bool) {
         match self {
-            TableStore::Plain(store) | TableStore::Expiring(store, _) => store.set_listener(listener, send_old),
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.set_listener(listener, send_old),
             TableStore::Versioned(store) => store.set_send_old(send_old),
         }
     }
@@ -63,13 +64,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         record: Record<'_, KR, VR>,
     ) -> ProcessResult<Update<V>> {
         match self {
-            TableStore::Plain(store) => store.put(cx, key, value, record),
-            TableStore::Expiring(store, expiry) => {
-                let timestamp_ms = record.timestamp_ms;
-                let mut row = value.map(|value| ValueAndTimestamp { value, timestamp_ms });
-                let record = record.with_key(key).with_value(&());
-                expiry.update(cx, store, record, &mut |_, _| Ok(Some(row.take())))
-            }
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.put(cx, key, value, record),
             TableStore::Versioned(store) => store.put(cx, key, value, record),
         }
     }
@@ -89,15 +84,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
         match self {
-            TableStore::Plain(store) => store.update(cx, key, record, change),
-            TableStore::Expiring(store, expiry) => {
-                // The closure's type is erased, so that each operator does not compile the store's update once more.
-                let (mut change, record) = (Some(change), record.with_key(key).with_value(&()));
-                expiry.update(cx, store, record, &mut |cx, row| match change.take() {
-                    Some(change) => change(cx, row),
-                    None => Ok(None),
-                })
-            }
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.update(cx, key, record, change),
             TableStore::Versioned(store) => store.update(cx, key, record, change),
         }
     }
@@ -113,7 +100,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         read: impl FnOnce(Option<(&V, i64)>) -> R,
     ) -> ProcessResult<R> {
         match self {
-            TableStore::Plain(store) | TableStore::Expiring(store, _) => store.read(cx, key, read),
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.read(cx, key, read),
             TableStore::Versioned(store) => store.read(cx, key, read),
         }
     }
@@ -121,7 +108,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
     /// Requests a key's latest row, which a record will read or write.
     pub fn read_ahead(&self, rows: &mut ReadAhead<'_>, key: &K) {
         match self {
-            TableStore::Plain(store) | TableStore::Expiring(store, _) => store.read_ahead(rows, key),
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.read_ahead(rows, key),
             TableStore::Versioned(store) => store.read_ahead(rows, key),
         }
     }
@@ -132,7 +119,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
     /// Fails if the store cannot be read.
     pub fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
         match self {
-            TableStore::Plain(store) | TableStore::Expiring(store, _) => store.stored_bytes(cx, key),
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.stored_bytes(cx, key),
             TableStore::Versioned(store) => store.stored_bytes(cx, key),
         }
     }
@@ -149,7 +136,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         read: impl FnOnce(Option<(&V, i64)>) -> R,
     ) -> ProcessResult<R> {
         match self {
-            TableStore::Plain(store) | TableStore::Expiring(store, _) => store.read(cx, key, read),
+            TableStore::Plain(store) | TableStore::Expiring(store) => store.read(cx, key, read),
             TableStore::Versioned(store) => {
                 let row = store.get_as_of(cx, key, as_of_ms)?;
                 Ok(read(row.as_ref().map(|row| (&row.value, row.from_ms))))

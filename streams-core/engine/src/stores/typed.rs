@@ -15,6 +15,7 @@ use super::key_check::{self, KeyCheck};
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::own_writes::OwnWrites;
+use super::timers::expiry::UpdateExpiring;
 use super::window::{LiveFrom, Retention};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
@@ -55,6 +56,8 @@ pub struct TypedStore<L: Layout, V> {
     /// Whether the cache holds stored bytes instead of values. A flush then forwards nothing.
     pub(super) caches_bytes: Cell<bool>,
     pub(super) deferral: OnceCell<Deferral<L>>,
+    /// For a table with a TTL, the update that also sets the row's timer.
+    pub(super) expiry: OnceCell<UpdateExpiring<L, V>>,
     pub(super) final_windows: RefCell<Option<FinalWindows>>,
     /// The size of a session's value that has been taken out of the cache, until the next update puts it back.
     pub(super) moved: Cell<Option<Measure>>,
@@ -85,6 +88,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             logs_headers: false,
             caches_bytes: Cell::new(false),
             deferral: OnceCell::new(),
+            expiry: OnceCell::new(),
             final_windows: RefCell::default(),
             moved: Cell::new(None),
             cache: RefCell::default(),
@@ -152,6 +156,14 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
+        if let Some(update) = self.expiry.get() {
+            // The closure's type is erased, so that each caller does not compile the update once more.
+            let (mut change, record) = (Some(change), record.with_key(key).with_value(&()));
+            return update(cx, self, record, &mut |cx, row| match change.take() {
+                Some(change) => change(cx, row),
+                None => Ok(None),
+            });
+        }
         match self.encode(cx, key)? {
             Some(key) => self.update_encoded(cx, key, record, change),
             None => Ok(Update::NullKey),

@@ -252,3 +252,36 @@ fn a_ttl_that_would_give_wrong_results_is_rejected() {
         assert!(error.contains("cannot have a TTL") && error.contains(reason), "{error}");
     }
 }
+
+struct SetsPrice;
+
+impl Processor<String, i64, String, i64> for SetsPrice {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, i64>,
+        record: Record<'_, String, i64>,
+    ) -> Result<(), BoxError> {
+        let rows = cx.key_value_store::<String, i64>("rows")?;
+        rows.put(cx, record.key, Some(*record.value), record)?;
+        Ok(())
+    }
+}
+
+#[test]
+fn a_row_that_a_processor_writes_expires() {
+    for config in orders() {
+        let mut driver = start(&config, |b| {
+            prices(b).to_stream().to("out");
+            let _ = b
+                .stream::<String, i64>("in")
+                .process_with(|| SetsPrice, Connect::stores(["rows"]));
+        });
+        send(&mut driver, "prices", "tb", 1, 0);
+        send(&mut driver, "in", "gb", 3, 1);
+        send(&mut driver, "prices", "tb", 1, 59);
+        assert!(driver.key_value::<String, i64>("rows", &"gb".into()).unwrap().is_some());
+        send(&mut driver, "prices", "tb", 1, 62);
+        assert!(driver.key_value::<String, i64>("rows", &"gb".into()).unwrap().is_none());
+        assert!(longs(&driver, "out").contains(&change("gb", None, 61)));
+    }
+}

@@ -20,7 +20,8 @@ use crate::processor::PunctuationType::StreamTime;
 use crate::processor::{NodeBuilder, RecordContext, TaskContext, forward_released, operator};
 use crate::serde::DefaultSerde;
 use crate::stores::{
-    KeyValueStore, Layout, ManagedStore, StoreBuilder, StoreFactory, TaskStores, Update, ValueAndTimestamp, row_bytes,
+    KeyValueLayout, KeyValueStore, Layout, ManagedStore, StoreBuilder, StoreFactory, TaskStores, TypedStore, Update,
+    ValueAndTimestamp, row_bytes,
 };
 use crate::topology::{ChangelogDefinition, Placement, StoreDefinition};
 
@@ -112,7 +113,7 @@ impl StoreFactory for ExpiryFactory {
 }
 
 /// The timers of one table's rows in one task.
-pub struct RowExpiry {
+pub(in crate::stores) struct RowExpiry {
     /// Their keys are the table's serialized keys.
     timers: TimerStore<Vec<u8>>,
     table: Arc<str>,
@@ -127,41 +128,60 @@ pub struct RowExpiry {
     has_cached_tombstones: Cell<bool>,
 }
 
-type Row<V> = Option<ValueAndTimestamp<V>>;
+pub(in crate::stores) type Row<V> = Option<ValueAndTimestamp<V>>;
 
 /// Computes the next row, as for [`KeyValueStore::update`].
-type ChangeRow<'a, V> = dyn FnMut(&mut TaskContext, Row<V>) -> ProcessResult<Option<Row<V>>> + 'a;
+pub(in crate::stores) type ChangeRow<'a, V> = dyn FnMut(&mut TaskContext, Row<V>) -> ProcessResult<Option<Row<V>>> + 'a;
+
+/// [`RowExpiry::update`], for a store of any layout.
+pub(in crate::stores) type UpdateExpiring<L, V> = Box<
+    dyn Fn(
+        &mut TaskContext,
+        &TypedStore<L, V>,
+        Record<'_, <L as Layout>::Key, ()>,
+        &mut ChangeRow<'_, V>,
+    ) -> ProcessResult<Update<V>>,
+>;
 
 impl RowExpiry {
-    /// Returns the timers of a table, if it has a TTL.
-    pub(in crate::stores) fn of<K: 'static, V: 'static>(
+    /// Makes every write to a table set the row's timer, whichever node writes. Returns `false` if the table has no TTL.
+    pub(in crate::stores) fn attach<K: 'static, V: 'static>(
         stores: &TaskStores,
         rows: &Rc<KeyValueStore<K, V>>,
-    ) -> Option<Rc<Self>> {
-        let expiry = stores.get::<RowExpiry>(&expiry_store_name(rows.name()))?;
-        let rows: Weak<KeyValueStore<K, V>> = Rc::downgrade(rows);
-        expiry.rows.get_or_init(|| rows);
-        Some(expiry)
+    ) -> bool {
+        let Some(expiry) = stores.get::<RowExpiry>(&expiry_store_name(rows.name())) else {
+            return false;
+        };
+        let weak: Weak<KeyValueStore<K, V>> = Rc::downgrade(rows);
+        expiry.rows.get_or_init(|| weak);
+        let update: UpdateExpiring<KeyValueLayout<K>, V> =
+            Box::new(move |cx, rows, record, change| expiry.update(cx, rows, record, change));
+        rows.expiry.get_or_init(|| update);
+        true
     }
 
     /// Updates a row of the table, and makes sure that it expires.
-    pub(in crate::stores) fn update<K: 'static, V: 'static>(
+    fn update<K: 'static, V: 'static>(
         &self,
         cx: &mut TaskContext,
         rows: &KeyValueStore<K, V>,
         record: Record<'_, K, ()>,
         change: &mut ChangeRow<'_, V>,
     ) -> ProcessResult<Update<V>> {
-        // The cache must not replace a tombstone with the key's next row.
+        // The cache must not replace a tombstone with the key's next row. A processor can also write during a flush.
         if self.has_cached_tombstones.get()
+            && rows.cache.borrow().flushing() == 0
             && rows.is_pending(cx, record.key)?
             && rows.read(cx, record.key, |row| row.is_none())?
         {
             self.has_cached_tombstones.set(false);
             rows.flush_dirty(cx)?;
         }
+        let Some(key) = rows.encode(cx, record.key)? else {
+            return Ok(Update::NullKey);
+        };
         let mut earlier_ms = None;
-        let update = rows.update(cx, record.key, record, |cx, before| {
+        let update = rows.update_encoded(cx, key, record, |cx, before| {
             let before_ms = before.as_ref().map_or(i64::MAX, |row| row.timestamp_ms);
             let after = change(cx, before)?;
             if let Some(Some(row)) = &after
