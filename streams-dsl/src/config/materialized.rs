@@ -102,10 +102,19 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
         self
     }
 
-    /// Returns the store of a step that needs none by itself: the named one, or one for a TTL.
+    /// Returns whether a step that needs no store by itself gets one: for a name, or for a TTL.
+    pub(crate) fn requests_store(&self) -> bool {
+        self.name.is_some() || self.store.ttl_ms.is_some()
+    }
+
+    /// Returns the store's name, or generates one.
+    pub(crate) fn store_name(&self, builder: &Shared, step: NameKind) -> String {
+        builder.with(|graph| graph.names.store(step.prefix(), self.name.as_deref()))
+    }
+
+    /// Returns the name of the store, if one is [requested](Self::requests_store).
     pub(crate) fn requested_store(&self, builder: &Shared, step: NameKind) -> Option<String> {
-        (self.name.is_some() || self.store.ttl_ms.is_some())
-            .then(|| builder.with(|graph| graph.names.store(step.prefix(), self.name.as_deref())))
+        self.requests_store().then(|| self.store_name(builder, step))
     }
 
     /// Names the store.
@@ -159,7 +168,7 @@ impl<K: 'static, V: 'static> Materialized<K, V> {
     /// from before the TTL reads them once before it continues. Without exactly-once, it does so at every start.
     ///
     /// The table gets a store even without a name, and a second one, `<name>-expiry`. It needs a changelog of its own, so
-    /// `reuse_source_topics` does not apply. Rows that a processor writes straight to the table's store do not expire.
+    /// `reuse_source_topics` does not apply. Rows that a processor writes to the table's store expire too.
     ///
     /// `build` rejects a TTL where it would give wrong results: on windowed, versioned and global tables, after `spread_over`, and
     /// on the aggregate of a grouped table. For the last, give the TTL to the table before `group_by`.

@@ -178,15 +178,8 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
         let other_side = side(&other.key, &this_view, needs.left, turned, Arc::clone(&flags));
         let [this_side, other_side] = FinalJoin::sides(self, other, &join).unwrap_or([this_side, other_side]);
         // Java stores a join's result whenever a `Materialized` is given, under a generated name if it has none.
-        let stored = materialized
-            .requested_store(&self.builder, NameKind::TableMerge)
-            .or_else(|| {
-                let explicit = materialized.explicit;
-                explicit.then(|| {
-                    self.builder
-                        .with(|graph| graph.names.store(NameKind::TableMerge.prefix(), None))
-                })
-            });
+        let is_stored = materialized.explicit || materialized.requests_store();
+        let stored = is_stored.then(|| materialized.store_name(&self.builder, NameKind::TableMerge));
         let merge = merge::factory::<K, V2>(stored.as_deref().map(Arc::from), Arc::clone(&flags));
         let mut sources = self.sources.clone();
         sources.extend(other.sources.iter().filter(|source| !self.sources.contains(source)));
