@@ -119,6 +119,7 @@ where
                 self.node.update(cx, window, record, Some(&self.pending), next)?;
             }
         }
+        // This applies only to the failures above. The loss in `miss` comes later, and can be redriven to its window.
         if is_counted || !closed.is_empty() {
             operator::forbid_redrive(cx);
         }
