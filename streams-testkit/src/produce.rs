@@ -84,7 +84,6 @@ impl NewRecord {
         self
     }
 
-    /// Converts the record for the client. The delivery report returns `index`.
     /// Creates a record whose key and value can both be null.
     #[cfg(feature = "simulate")]
     pub(crate) fn nullable(key: Option<Vec<u8>>, value: Option<Vec<u8>>) -> Self {
@@ -95,6 +94,7 @@ impl NewRecord {
         }
     }
 
+    /// Converts the record for the client. The delivery report returns `index`.
     fn to_send<'a>(&'a self, topic: &'a str, index: usize) -> BaseRecord<'a, Vec<u8>, Vec<u8>, usize> {
         let mut base = BaseRecord::with_opaque_to(topic, index);
         base.key = self.key.as_ref();
