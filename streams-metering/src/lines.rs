@@ -70,6 +70,11 @@ impl OffsetRange {
     }
 }
 
+/// Returns what the lines have in common that a correction nets.
+pub(crate) fn netting_key(line: &Line) -> (LineKind, &str, &Group, &str, u32) {
+    (line.kind, &line.meter, &line.group, &line.plan, line.plan_version)
+}
+
 /// Returns the lines that turn `old` into `new`. Lines of different plan versions are not netted.
 pub(crate) fn difference(old: &[Line], new: &[Line]) -> Vec<Line> {
     let negated = old.iter().cloned().map(|mut line| {
@@ -80,7 +85,7 @@ pub(crate) fn difference(old: &[Line], new: &[Line]) -> Vec<Line> {
     });
     let mut changes: BTreeMap<_, Line> = BTreeMap::new();
     for (key, mut line) in old.iter().chain(new).zip(negated.chain(new.iter().cloned())) {
-        let key = (key.kind, &key.meter, &key.group, &key.plan, key.plan_version);
+        let key = netting_key(key);
         if let Some(before) = changes.remove(&key) {
             line.add(&before);
             // A line in format 1 has neither a charge nor items.

@@ -1,10 +1,12 @@
 //! Price models, as pure functions from a quantity to an unrounded amount.
 
 mod order;
+mod parts;
 mod shape;
 
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::parts::{Part, PricedPart};
 use crate::error::ensure;
 use crate::{Decimal, Error, Rounding, RoundingMode};
 
@@ -255,7 +257,7 @@ impl Price {
     pub(crate) fn items(&self, before: Option<Position<'_>>, through: Position<'_>) -> Vec<Item> {
         let mut items = Vec::new();
         for (position, sign) in before.map(|before| (before, -1)).into_iter().chain([(through, 1)]) {
-            self.each_item(position, &mut |count, unit_price| {
+            self.each_item(position, &mut |_, count, unit_price| {
                 let (quantity, unit_price) = (count * &sign.into(), unit_price.clone());
                 Item::add_to(&mut items, Item { quantity, unit_price });
             });
@@ -272,7 +274,7 @@ impl Price {
     /// Returns the part of the total's price that is due at a position.
     pub(crate) fn amount_at(&self, position: Position<'_>) -> Decimal {
         let mut amount = Decimal::default();
-        self.each_item(position, &mut |count, unit_price| amount += &(count * unit_price));
+        self.each_item(position, &mut |_, count, unit_price| amount += &(count * unit_price));
         amount
     }
 
@@ -299,47 +301,56 @@ impl Price {
             total,
             flat_fees,
         }: Position<'_>,
-        item: &mut dyn FnMut(&Decimal, &Decimal),
+        item: &mut dyn FnMut(Part, &Decimal, &Decimal),
     ) {
         let (units, zero, one) = (&quantity.units, Decimal::default(), Decimal::from(1));
         let has_flat_fee = |index, is_reached| flat_fees.map_or(is_reached, |due| due.get(index) == Some(&true));
         let fees = |count: i64, fee: &Decimal| Decimal::from(if fee.is_zero() { 0 } else { count });
         match self {
-            Price::PerUnit(price) => item(units, price),
+            Price::PerUnit(price) => item(Part::Units(0), units, price),
             Price::Graduated(tiers) => {
                 let mut below = Some(&zero);
                 for (index, tier) in tiers.iter().enumerate() {
                     let is_reached = below.is_some();
                     if let Some(bottom) = below {
                         let top = tier.up_to.as_ref().map_or(units, |up_to| up_to.min(units));
-                        item(&(top - bottom), &tier.unit);
+                        item(Part::Units(index), &(top - bottom), &tier.unit);
                         below = Some(top).filter(|top| *top != units);
                     }
                     if has_flat_fee(index, is_reached) {
-                        item(&fees(1, &tier.flat), &tier.flat);
+                        item(Part::FlatFee(index), &fees(1, &tier.flat), &tier.flat);
                     }
                 }
             }
             Price::Volume(tiers) => {
                 let index = Tier::index(tiers, total);
                 if let Some(tier) = tiers.get(index) {
-                    item(units, &tier.unit);
-                    item(&fees(has_flat_fee(index, true).into(), &tier.flat), &tier.flat);
+                    item(Part::Units(index), units, &tier.unit);
+                    let count = fees(has_flat_fee(index, true).into(), &tier.flat);
+                    item(Part::FlatFee(index), &count, &tier.flat);
                 }
             }
-            Price::Package { size, price, free } => item(&whole_blocks(&(units - free), size), price),
-            Price::GraduatedBlocks(tiers) => fill(tiers, units, |tier, blocks| item(blocks, &tier.price)),
+            Price::Package { size, price, free } => item(Part::Units(0), &whole_blocks(&(units - free), size), price),
+            Price::GraduatedBlocks(tiers) => {
+                let mut index = 0;
+                fill(tiers, units, |tier, blocks| {
+                    item(Part::Units(index), blocks, &tier.price);
+                    index += 1;
+                });
+            }
             Price::VolumeBlocks(tiers) => {
-                let mut reached = None;
-                fill(tiers, total, |tier, _| reached = Some(tier));
-                if let Some(tier) = reached {
-                    item(&whole_blocks(units, &tier.size), &tier.price);
+                let mut reached = 0_usize;
+                fill(tiers, total, |_, _| reached += 1);
+                let index = reached.saturating_sub(1);
+                if let Some(tier) = tiers.get(index) {
+                    item(Part::Units(index), &whole_blocks(units, &tier.size), &tier.price);
                 }
             }
-            Price::Percentage(_) if self.per_event().is_some() => item(&quantity.event_fees, &one),
+            Price::Percentage(_) if self.per_event().is_some() => item(Part::Units(0), &quantity.event_fees, &one),
             Price::Percentage(percentage) => {
-                item(units, &one.percent(&percentage.percent));
-                item(&fees(quantity.events, &percentage.per_event), &percentage.per_event);
+                item(Part::Units(0), units, &one.percent(&percentage.percent));
+                let fee = &percentage.per_event;
+                item(Part::EventFees, &fees(quantity.events, fee), fee);
             }
         }
     }

@@ -106,18 +106,34 @@ pub(super) async fn get(
     query: Result<Query<BTreeMap<String, String>>, QueryRejection>,
 ) -> ViewResult<Response> {
     let Query(query) = query.map_err(|rejection| invalid(rejection.body_text()))?;
+    let mut parameters = Parameters(query);
+    let (may_be_partial, query) = (parameters.take("partial")?.unwrap_or(false), parameters.0);
     let (page, mut parts) = (Page::of(Parameters(query.clone()))?, JoinSet::new());
     for partition in 0..views.partitions(ACCOUNTS_STORE).await? {
         let (views, query) = (views.clone(), query.clone());
         parts.spawn(async move { views.get(PARTITION_PATH, &partition.to_string(), query).await });
     }
-    let mut all = Listing::default();
+    let (mut all, mut failure, mut has_result) = (Listing::default(), None, false);
     while let Some(part) = parts.join_next().await {
-        let part = part.map_err(|error| ViewError::Status(500, error.to_string()))??;
+        let part = match part.map_err(|error| ViewError::Status(500, error.to_string()))? {
+            Err(error @ ViewError::Status(503 | 504, _)) if may_be_partial => {
+                failure = Some(error);
+                continue;
+            }
+            part => part?,
+        };
+        has_result = true;
         let part = Listing::deserialize(part).map_err(|error| ViewError::Status(500, error.to_string()))?;
         all.customers.extend(part.customers);
         all.accounts.extend(part.accounts);
         all.next = all.next.or(part.next);
     }
-    Ok(([(header::CACHE_CONTROL, "no-store")], Json(page.answer(all))).into_response())
+    if let Some(error) = failure.take_if(|_| !has_result) {
+        return Err(error);
+    }
+    let mut answer = page.answer(all);
+    if let Some(fields) = answer.as_object_mut() {
+        fields.insert("complete".to_owned(), json!(failure.is_none()));
+    }
+    Ok(([(header::CACHE_CONTROL, "no-store")], Json(answer)).into_response())
 }

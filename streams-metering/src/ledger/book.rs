@@ -6,12 +6,14 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Timer;
 
 use super::head::Head;
+use super::remarks::Cause;
 use super::rows::{Rows, Table, Tables};
 use super::slices::{Memo, Slices};
 use super::{Fallible, Output, contract};
 use crate::pipeline::Metering;
+use crate::pipeline::naming::RecordId;
 use crate::rating::Contract;
-use crate::{Counts, Time};
+use crate::{Counts, Origin, Time};
 
 /// How far time has moved an account.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -66,6 +68,9 @@ pub(super) struct Book<'a> {
     pub(super) has_old_headroom: bool,
     /// The generation of the current command's offset.
     pub(super) generation: i64,
+    /// The ids of the records that this change may reject.
+    pub(super) ids: Vec<(Origin, RecordId)>,
+    pub(super) cause: Option<Cause>,
     pub(super) memo: Option<&'a mut Memo>,
     // Most events need neither of these.
     progress: Option<Loaded<Progress>>,
@@ -99,6 +104,8 @@ impl<'a> Book<'a> {
             has_timer_fired: false,
             has_old_headroom: false,
             generation: 0,
+            ids: Vec::new(),
+            cause: None,
             memo: None,
             progress: None,
             contract: None,

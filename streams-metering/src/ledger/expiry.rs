@@ -92,7 +92,7 @@ impl Book<'_> {
             if row.start >= kept_from || straddling.contains(&key) {
                 ends.push(row.end);
             } else if deletes {
-                for table in [Table::Periods, Table::Issued, Table::Extents] {
+                for table in [Table::Periods, Table::Issued, Table::Extents, Table::Calculations] {
                     self.tables.delete_all(table, &key)?;
                 }
             }

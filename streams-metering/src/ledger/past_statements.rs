@@ -1,44 +1,41 @@
-//! A customer's past statements and last rejects.
+//! A customer's past statements.
 
-use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
 use streams_dsl::Direction;
 
+use super::Fallible;
 use super::book::Book;
 use super::rows::{Table, time_key};
 use super::window::PeriodRow;
-use super::{Fallible, Output};
 use crate::schedule::DAY_MS;
-use crate::{Origin, Reject, RejectReason, Statement, Time};
+use crate::{Statement, Time};
 
 /// Statements are kept this long after the end of their period, and at least as long as the period.
 const STATEMENTS_MS: i64 = 400 * DAY_MS;
-const MAX_REJECTS: usize = 20;
-const MAX_MESSAGE_CHARS: usize = 400;
 /// A page of statements ends after this many bytes.
 const MAX_PAGE_BYTES: usize = 1 << 20;
 
-/// A reject or a conflict of a customer.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct RecentReject {
-    /// When it was rejected.
-    pub time: Time,
-    /// `None` for a conflict.
-    pub reason: Option<RejectReason>,
-    /// The cause and the remedy.
-    pub message: String,
-    /// Where the record is; `None` for a conflict.
-    pub origin: Option<Origin>,
+/// The parts of a statement's key.
+pub(super) struct KeyParts<'k> {
+    end: Time,
+    pub(super) period: &'k [u8],
+    pub(super) number: u32,
 }
 
-impl RecentReject {
-    fn new(time: Time, message: &str, reject: Option<&Reject>) -> Self {
-        RecentReject {
-            time,
-            reason: reject.map(|reject| reject.reason),
-            message: message.chars().take(MAX_MESSAGE_CHARS).collect(),
-            origin: reject.map(|reject| reject.origin.clone()),
-        }
-    }
+/// Returns the key of a period's last statement, without its table.
+pub(super) fn statement_key(row: &PeriodRow) -> Vec<u8> {
+    [&time_key(row.end), &*row.key(), &row.corrections.to_be_bytes()].concat()
+}
+
+pub(super) fn split_key(key: &[u8]) -> Fallible<KeyParts<'_>> {
+    let (end, rest) = key.split_first_chunk().ok_or("a key is too short")?;
+    let (period, number) = rest.split_last_chunk().ok_or("a key is too short")?;
+    Ok(KeyParts {
+        end: Time(i64::from_be_bytes(*end)),
+        period,
+        number: u32::from_be_bytes(*number),
+    })
 }
 
 /// Returns until when the statements of a period that ends at `end` are kept.
@@ -49,23 +46,23 @@ pub(super) fn statement_expiry(end: Time, horizon_ms: i64) -> Time {
 impl Book<'_> {
     /// Keeps a final statement or a correction, by the end and key of its period and its number.
     pub(super) fn keep_statement(&mut self, row: &PeriodRow, statement: &Statement) -> Fallible {
-        let parts = [&time_key(row.end), &*row.key(), &row.corrections.to_be_bytes()];
-        let key = self.tables.key(Table::Statements, &parts);
+        let key = self.tables.key(Table::Statements, &[&statement_key(row)]);
         self.tables.put_uncached(&key, serde_json::to_vec(statement)?)
     }
 
     /// Removes the statements of the period with this key.
     pub(super) fn forget_statements(&mut self, period: &[u8]) -> Fallible {
         for (key, _) in self.tables.all(Table::Statements, &[])? {
-            if key
-                .get(size_of::<Time>()..)
-                .is_some_and(|rest| rest.starts_with(period))
-            {
-                self.tables
-                    .put_bytes(&self.tables.key(Table::Statements, &[&key]), None)?;
+            if split_key(&key)?.period == period {
+                self.delete_statement(&key)?;
             }
         }
-        Ok(())
+        self.tables.delete_all(Table::Calculations, period).map(drop)
+    }
+
+    fn delete_statement(&mut self, key: &[u8]) -> Fallible {
+        self.tables.delete_all(Table::Remarks, key)?;
+        self.tables.put_bytes(&self.tables.key(Table::Statements, &[key]), None)
     }
 
     /// Returns the statements before the position `before`, newest first, and the position of the next page.
@@ -98,57 +95,33 @@ impl Book<'_> {
         Ok(found)
     }
 
-    pub(super) fn keep_conflict(&mut self, message: &str) -> Fallible {
-        self.add_rejects(vec![RecentReject::new(self.now(), message, None)])
-    }
-
-    /// Keeps the last rejects of the current change.
-    pub(super) fn keep_rejects(&mut self) -> Fallible {
-        let rejects = self.output.iter().rev().filter_map(|output| match output {
-            Output::Reject(reject) => Some(RecentReject::new(self.now(), &reject.message, Some(reject))),
-            _ => None,
-        });
-        self.add_rejects(rejects.take(MAX_REJECTS).collect())
-    }
-
-    fn add_rejects(&mut self, mut newest: Vec<RecentReject>) -> Fallible {
-        if newest.is_empty() {
-            return Ok(());
-        }
-        newest.extend(self.rejects()?);
-        newest.truncate(MAX_REJECTS);
-        self.tables.put(&self.tables.key(Table::Rejects, &[]), &newest)
-    }
-
-    /// Returns the last rejects, newest first.
-    pub(super) fn rejects(&mut self) -> Fallible<Vec<RecentReject>> {
-        Ok(self
-            .tables
-            .get(&self.tables.key(Table::Rejects, &[]))?
-            .unwrap_or_default())
-    }
-
     /// Removes old statements and rejects, and notes when the next of them expires.
     pub(super) fn expire_history(&mut self) -> Fallible {
         let (now, settings, customer) = (self.now(), self.settings, self.customer);
         let (mut expired, mut next) = (Vec::new(), None);
+        // A correction that has shortened its period stays as long as the longer statements, so that they give the total.
+        let (mut has_corrections, mut kept) = (false, BTreeSet::new());
         self.tables
             .scan(Table::Statements, (&[], &[]), Direction::Forward, |key, _| {
-                let end = Time(i64::from_be_bytes(*key.first_chunk().ok_or("a key is too short")?));
+                let KeyParts { end, period, number } = split_key(key)?;
                 let expiry = statement_expiry(end, settings.horizon_ms);
-                next = (expiry > now).then(|| expiry.plus(settings.closing_delay_ms(customer, end)));
-                expired.extend(next.is_none().then(|| key.to_vec()));
-                Ok(next.is_none())
+                if expiry <= now {
+                    has_corrections |= number > 0;
+                    expired.push(key.to_vec());
+                    return Ok(true);
+                }
+                next.get_or_insert_with(|| expiry.plus(settings.closing_delay_ms(customer, end)));
+                kept.insert(period.to_vec());
+                Ok(has_corrections)
             })?;
         for key in expired {
-            self.tables
-                .put_bytes(&self.tables.key(Table::Statements, &[&key]), None)?;
+            if !kept.contains(split_key(&key)?.period) {
+                self.delete_statement(&key)?;
+            }
         }
-        let rejects = self.rejects()?.first().map(|last| settings.expiry(last.time));
-        if rejects.is_some_and(|expiry| expiry <= now) {
-            self.tables.put_bytes(&self.tables.key(Table::Rejects, &[]), None)?;
-        }
-        self.progress()?.history_at = next.into_iter().chain(rejects.filter(|expiry| *expiry > now)).min();
+        let is_last = next.is_none() && self.progress()?.expires_at.is_none();
+        let rejects = self.expire_rejects(is_last)?;
+        self.progress()?.history_at = next.into_iter().chain(rejects).min();
         Ok(())
     }
 }

@@ -1,7 +1,6 @@
 //! Reads one account, from a task's committed state or from a copy of its rows.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
 use streams_core::query::TaskRows;
 use streams_dsl::{Direction, Serde};
@@ -10,12 +9,13 @@ use super::Fallible;
 use super::adoption::Remembered;
 use super::allowance::Allowance;
 use super::assignment::Assignment;
+use super::bills::{ClosedPeriod, OpenBill, Workings};
 use super::book::Book;
 use super::commands::Deferred;
 use super::explain::ExplainedUsage;
 use super::head::{AccountRow, AccountRowSerde};
 use super::outcomes::CommandRecord;
-use super::past_statements::RecentReject;
+use super::rejects::RecentReject;
 use super::rows::{Keys, Rows, Table, Visit};
 use super::series::{LevelRow, Series, SeriesQuery};
 use super::slices::{Memo, Slice};
@@ -24,7 +24,7 @@ use super::window::{PeriodRow, Window, period_id, period_key};
 use crate::binary;
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
 use crate::rating::{Balance, Contract, FactKind, without_voided};
-use crate::{Account, Counts, Credits, Line, Origin, PeriodState, PricePlan, Statement, Time};
+use crate::{Account, Counts, Credits, Line, Origin, PeriodState, Statement, Time};
 
 pub(super) const ONLY_TOTALS: &str = "an earlier release has stored only the totals of this usage, and not its events";
 
@@ -34,6 +34,13 @@ pub struct AccountReader<'a> {
     customer: &'a str,
     row: AccountRow,
     rows: &'a mut dyn Rows,
+}
+
+/// How far a query describes the open periods.
+#[derive(Clone, Copy, PartialEq)]
+enum Detail {
+    Lines,
+    Calculations,
 }
 
 /// What has become of a customer's events.
@@ -145,7 +152,39 @@ impl<'a> AccountReader<'a> {
 
     /// Returns the periods that are not final, and the credits.
     pub fn account(&mut self) -> Fallible<Account> {
-        self.read(None, |book| book.account(), Ok)
+        self.read(None, |book| Ok(book.account(Detail::Lines)?.0), Ok)
+    }
+
+    /// Like [`account`](Self::account), with the calculations of each period.
+    pub fn open_bills(&mut self) -> Fallible<(Account, Vec<OpenBill>)> {
+        let old = |account: Account| {
+            let bills = account.periods.iter().cloned().map(OpenBill::of_totals).collect();
+            Ok((account, bills))
+        };
+        self.read(None, |book| book.account(Detail::Calculations), old)
+    }
+
+    /// Returns the periods with statements before a position, newest first, and the position of the next page.
+    pub fn closed_periods(&mut self, before: &[u8], limit: usize) -> Fallible<(Vec<ClosedPeriod>, Option<Vec<u8>>)> {
+        self.read(
+            None,
+            |book| book.closed_periods(before, limit),
+            |_| Ok(Default::default()),
+        )
+    }
+
+    /// Explains `lines`, which are the page with this number of a final statement or a correction.
+    pub fn workings(&mut self, statement: &Statement, page: usize, lines: &[Line]) -> Fallible<Workings> {
+        self.read(
+            None,
+            |book| book.workings(statement, page, lines),
+            |_| Err(ONLY_TOTALS.into()),
+        )
+    }
+
+    /// Returns the last duplicates, newest first.
+    pub fn duplicates(&mut self) -> Fallible<Vec<RecentReject>> {
+        self.read(None, |book| book.duplicates(), |_| Ok(Vec::new()))
     }
 
     /// Returns the limits and the balance at `now`. `memo` saves work if it was passed for this customer before.
@@ -213,19 +252,6 @@ pub fn subscriptions(account: &mut AccountReader<'_>, now: Time) -> Fallible<Vec
     account.read(None, |book| book.subscriptions(now), |_| Ok(Vec::new()))
 }
 
-/// Returns the plans that may have priced a subscription's period, with those in force first. Expired ones are missing.
-pub fn plans_between(
-    account: &mut AccountReader<'_>,
-    subscription: &str,
-    period: &Range<Time>,
-) -> Fallible<Vec<PricePlan>> {
-    account.read(
-        None,
-        |book| book.plans_between(subscription, period),
-        |_| Ok(Vec::new()),
-    )
-}
-
 /// Returns the last records of the commands with this id, newest first.
 pub fn command_records(account: &mut AccountReader<'_>, id: &str) -> Fallible<Vec<CommandRecord>> {
     account.read(None, |book| book.command_records(id), |_| Ok(Vec::new()))
@@ -254,16 +280,25 @@ impl Book<'_> {
         Ok(window)
     }
 
-    fn account(&mut self) -> Fallible<Account> {
+    fn account(&mut self, detail: Detail) -> Fallible<(Account, Vec<OpenBill>)> {
         let (contract, now) = (self.contract()?, self.now());
-        let window = self.open_window(&contract)?;
+        let mut window = self.open_window(&contract)?;
+        if detail == Detail::Calculations {
+            window.explained_until = Time::MAX;
+        }
         let (rated, balances) = self.rate(&contract, &window, true)?;
-        let periods = rated.iter().filter_map(|period| {
-            let row = window.rows.get(&period_key(period.range.start, &period.subscription));
-            let row = row.cloned().unwrap_or_else(|| PeriodRow::new(period));
-            (row.state != PeriodState::Final || now < period.range.end).then(|| self.period(&row, period, &window))
-        });
-        let periods = periods.collect();
+        let (mut periods, mut bills) = (Vec::new(), Vec::new());
+        for own in rated {
+            let row = window.rows.get(&period_key(own.range.start, &own.subscription));
+            let row = row.cloned().unwrap_or_else(|| PeriodRow::new(&own));
+            if row.state != PeriodState::Final || now < own.range.end {
+                let period = self.period(&row, &own, &window);
+                if detail == Detail::Calculations {
+                    bills.push(OpenBill::new(period.clone(), own, &row, &contract));
+                }
+                periods.push(period);
+            }
+        }
         let mut outside_periods = self.progress()?.outside;
         for slice in self.slices().after(Time(0))?.iter().filter(|slice| !slice.is_covered()) {
             outside_periods.add(&slice.outcomes());
@@ -275,14 +310,15 @@ impl Book<'_> {
         {
             other_currencies.extend(balance.currency.clone().map(|own| (balance.grant.id.clone(), own)));
         }
-        Ok(Account {
+        let account = Account {
             as_of: now,
             periods,
             balance: Balance::total(&balances, now, currency),
             other_currencies,
             credits: Credits::of(balances.into_iter().map(|balance| (balance.grant, balance.left))),
             outside_periods,
-        })
+        };
+        Ok((account, bills))
     }
 
     /// Returns the periods that bill some usage and are not final, by their ids, each with the time at which it will be.

@@ -32,12 +32,16 @@ pub(super) enum Table {
     Outcomes = b'e',
     /// Pages of facts, by slice and number.
     Facts = b'f',
+    /// The date, cause and calculations of each statement, by its key and a part number. Earlier releases do not read them.
+    Remarks = b'g',
     /// Final statements and corrections, by the end of their period, its key and their number, as JSON.
     Statements = b'h',
     /// The lines of a final statement with its corrections, by period and page, as JSON.
     Issued = b'i',
     /// The number of statements and the time of the last approval that a period has adopted. Earlier releases do not read them.
     Adopted = b'j',
+    /// The calculations of large statements, by period, number, page and part. Earlier releases do not read them.
+    Calculations = b'k',
     /// The value of each level after all changes, by the digest of its line.
     Levels = b'l',
     /// The periods under which each slice was emitted as counted usage.
@@ -55,6 +59,8 @@ pub(super) enum Table {
     Slices = b's',
     /// Tallies by slice and the digest of their line. Each is followed by the counts of its distinct values.
     Tallies = b't',
+    /// The last duplicates, and further rejects, by list and slot. Earlier releases do not read them.
+    Recent = b'v',
     /// The stated terms of grants that are spent or have expired, by id, as JSON.
     PastGrants = b'x',
 }

@@ -51,6 +51,10 @@ impl Book<'_> {
         let is_watched = is_watched(stored, &spans, now);
         // Segments bound the spend, which a threshold on a quantity does not watch.
         window.needs_segments = is_watched && has_alert(stored, &spans, now, |threshold| threshold.meter.is_none());
+        if emit == Emit::Everything {
+            let ends = spans.iter().map(|span| span.range.end);
+            window.explained_until = ends.filter(|end| self.final_at(*end) <= now).max().unwrap_or(Time(0));
+        }
         let has_statements = !window.rows.is_empty() || spans.iter().any(|span| span.range.end <= now);
         (self.head.headroom, self.has_old_headroom) = (Headroom::default(), false);
         if is_watched || has_statements {

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use super::book::Book;
+use super::remarks::Emitted;
 use super::rows::Table;
 use super::window::{PeriodRow, Window, counts_in, period_id};
 use super::{Fallible, Output};
@@ -10,8 +11,8 @@ use crate::account::{Detail, LineTotal};
 use crate::credits::drawn_credits;
 use crate::digest::digest;
 use crate::output::LinePage;
-use crate::rating::{Contract, Extents, Rated};
-use crate::{Decimal, Drawn, Group, Line, Period, PeriodState, Statement, StatementKind, Time, lines};
+use crate::rating::{Contract, Extents, Rated, of_correction};
+use crate::{Counts, Decimal, Drawn, Group, Line, Period, PeriodState, Statement, StatementKind, Time, lines};
 
 const MAX_DRAWS: usize = 250;
 
@@ -31,6 +32,7 @@ impl Book<'_> {
         if row.state == PeriodState::Final && row.currency != period.plan.currency {
             self.take_back(contract, row)?;
         }
+        let (before, counts) = (row.clone(), counts_in(&window.slices, &period.range));
         (row.end, row.rounding) = (period.range.end, period.plan.rounding);
         row.currency.clone_from(&period.plan.currency);
         if row.state == PeriodState::Open {
@@ -56,9 +58,17 @@ impl Book<'_> {
                 &drawn_credits(&period.drawn),
             )?;
             self.put_issued(row, &[], &period.lines)?;
+            self.keep_remark(Emitted {
+                before: &before,
+                row,
+                lines: &period.lines,
+                calculations: period.calculations.clone(),
+                drawn: &period.drawn,
+                counts,
+            })?;
             note_draws(contract, row, &period.drawn);
         } else {
-            self.correct(contract, row, (&period.lines, &period.drawn), &period.extents)?;
+            self.correct(contract, (&before, row), Some(period), counts)?;
         }
         self.head.final_until = self.head.final_until.max(row.end);
 
@@ -94,16 +104,21 @@ impl Book<'_> {
     }
 
     fn take_back(&mut self, contract: &mut Cow<'_, Contract>, row: &mut PeriodRow) -> Fallible {
-        self.correct(contract, row, (&[], &Drawn::default()), &Extents::new())
+        self.correct(contract, (&row.clone(), row), None, Counts::default())
     }
 
+    /// Issues the difference to `period`, or to nothing. `before` is the row as its last statement has left it.
     fn correct(
         &mut self,
         contract: &mut Cow<'_, Contract>,
-        row: &mut PeriodRow,
-        (lines, drawn): (&[Line], &Drawn),
-        extents: &Extents,
+        (before, row): (&PeriodRow, &mut PeriodRow),
+        period: Option<&Rated>,
+        counts: Counts,
     ) -> Fallible {
+        let (lines, calculations, drawn, extents) = match period {
+            Some(it) => (&it.lines[..], &it.calculations[..], &it.drawn, &it.extents),
+            None => (&[][..], &[][..], &Drawn::default(), &Extents::new()),
+        };
         let pages = self.tables.all(Table::Issued, &row.key())?;
         let mut issued = Vec::new();
         for (_, json) in &pages {
@@ -119,6 +134,14 @@ impl Book<'_> {
             self.keep_extents(row, &name, &changes, extents)?;
             self.emit(row, (StatementKind::Correction, &name), &changes, &credits)?;
             self.put_issued(row, &pages, lines)?;
+            self.keep_remark(Emitted {
+                before,
+                row,
+                lines: &changes,
+                calculations: of_correction(&changes, lines, calculations),
+                drawn,
+                counts,
+            })?;
         }
         note_draws(contract, row, drawn);
         Ok(())
@@ -192,6 +215,7 @@ impl Book<'_> {
             currency: row.currency.clone(),
             lines: Vec::new(),
             detail_pages: 0,
+            rules_from: super::RulesStamp::default(),
             due: &total - &credits,
             total,
             credits,
@@ -244,7 +268,7 @@ impl Book<'_> {
 }
 
 /// Returns draws that fit in a period's record: those past [`MAX_DRAWS`] are added up under an empty id.
-fn abridged(drawn: &Drawn) -> Drawn {
+pub(super) fn abridged(drawn: &Drawn) -> Drawn {
     let mut drawn = drawn.clone();
     if drawn.grants.len() > MAX_DRAWS {
         let rest = drawn.grants.split_off(MAX_DRAWS);

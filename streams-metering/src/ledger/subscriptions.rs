@@ -34,6 +34,7 @@ pub struct Change {
 }
 
 impl Book<'_> {
+    /// Returns the plans that may have priced a subscription's period. Expired ones are missing.
     pub(super) fn plans_between(&mut self, subscription: &str, period: &Range<Time>) -> Fallible<Vec<PricePlan>> {
         let contract = self.contract()?;
         let Some(timeline) = contract.subscriptions.get(subscription) else {

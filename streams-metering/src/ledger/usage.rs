@@ -10,6 +10,7 @@ use super::settle::Emit;
 use super::slices::Slice;
 use super::{CORRECTIONS_TIMER, Fallible, Output};
 use crate::pipeline::counter;
+use crate::pipeline::naming::RecordId;
 use crate::pipeline::wire::EncodedFact;
 use crate::rating::{Fact, FactKind};
 use crate::schedule::DAY_MS;
@@ -198,6 +199,9 @@ impl Book<'_> {
             partition: fact.partition,
             offset: fact.offset,
         };
+        if let Some((source, id)) = fact.id.as_deref() {
+            self.ids.push((origin.clone(), RecordId::new(source, id)));
+        }
         self.reject(reason, message, &origin);
     }
 

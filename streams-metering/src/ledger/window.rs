@@ -48,6 +48,8 @@ pub(super) struct Window {
     pub(super) unchanged_until: Time,
     /// Whether the rating also finds each line's distance to the next step of its price.
     pub(super) needs_segments: bool,
+    /// The periods that end by this time get calculations with their lines.
+    pub(super) explained_until: Time,
     /// The start of the first period.
     first: Time,
 }
@@ -141,6 +143,7 @@ impl Book<'_> {
             slices: self.slices().after(first)?,
             unchanged_until: Time(0),
             needs_segments: false,
+            explained_until: Time(0),
             first,
         })
     }
@@ -171,6 +174,7 @@ impl Book<'_> {
             paid: Vec::new(),
             usage: &self.slices().usage(&window.slices, contract, memo)?,
             needs_segments: window.needs_segments,
+            explained_until: window.explained_until,
         };
         let rated = rating::rate(&facts, self.now(), is_detailed);
         // A statement of a release that priced differently can have drawn another amount, and that is what the grants have lost.

@@ -2,6 +2,7 @@
 //!
 //! It is a pure function. It reads no store and no clock, and knows nothing of the order in which the facts arrived.
 
+mod calculation;
 mod contract;
 mod credits;
 mod extent;
@@ -13,19 +14,22 @@ mod ratio;
 mod segments;
 mod span;
 mod tally;
+mod words;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::calculation::{Calculation, Step, StepKind};
+pub(crate) use self::calculation::{of_correction, reconstruct};
 pub(crate) use self::contract::{Contract, Cycle, Rerating, Terms, Timeline};
 pub(crate) use self::credits::{Balance, Credit, Payments, Used};
 use self::credits::{Cost, Wallet};
 pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
 pub(crate) use self::legacy::Legacy;
-use self::pricing::{Cutoff, Pricing};
+use self::pricing::{Closed, Cutoff, Pricing};
 use self::segments::Segments;
 pub(crate) use self::span::Span;
 pub use self::span::ZONE_DIFFERENCE_MS;
@@ -76,6 +80,8 @@ pub(crate) struct Rated {
     pub(crate) payments: Payments,
     /// The lines that the period has at its end if nothing changes. Only ended periods and detailed ratings have them.
     pub(crate) lines: Vec<Line>,
+    /// How they get their amounts, if that was asked for.
+    pub(crate) calculations: Vec<Calculation>,
     pub(crate) totals: Vec<LineTotal>,
     /// What those lines measure.
     pub(crate) extents: Extents,
@@ -97,6 +103,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) paid: Vec<(Time, &'a str)>,
     pub(crate) usage: &'a UsageByLine,
     pub(crate) needs_segments: bool,
+    /// The periods that end by this time get calculations with their lines.
+    pub(crate) explained_until: Time,
 }
 
 /// Rates each period as of `now`, and returns what is then left of each grant.
@@ -122,6 +130,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             lines: owners.measure(index, span, facts.usage),
             idle: measure::measure_idle(span, &idle),
             level_tiers: opening.map(|opening| opening.level_tiers).unwrap_or_default(),
+            needs_steps: span.range.end <= facts.explained_until,
         };
         let draws = !facts.paid.contains(&(span.range.start, span.subscription));
         let (mut from, mut cost) = (span.range.start, Cost::default());
@@ -138,14 +147,12 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
                 wallet.open(index, opening, opening.changed.unwrap_or(until.just_before()), &cost);
             }
         }
-        let (has_ended, mut lines, mut last_cut) = (now >= span.range.end, None, from);
+        let (has_ended, mut bill, mut last_cut) = (now >= span.range.end, None, from);
         while from < span.range.end.min(facts.range.end) && from <= now {
             let next = cuts.get(cuts.partition_point(|cut| *cut <= from));
             let until = next.map_or(span.range.end, |cut| span.range.end.min(*cut));
             let through = if has_ended && until == span.range.end {
-                let (cost, all) = pricing.at_end();
-                lines = Some(all);
-                cost
+                std::mem::take(&mut bill.insert(pricing.at_end()).cost)
             } else {
                 pricing.cost(Cutoff { until, now })
             };
@@ -155,9 +162,9 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             (last_cut, from, cost) = (from, until, through);
         }
         let has_lines = is_detailed || has_ended;
-        let lines = lines
-            .or_else(|| has_lines.then(|| pricing.at_end().1))
-            .unwrap_or_default();
+        let Closed {
+            lines, calculations, ..
+        } = bill.or_else(|| has_lines.then(|| pricing.at_end())).unwrap_or_default();
         let period = Rated {
             subscription: span.subscription.to_owned(),
             range: span.range.clone(),
@@ -175,6 +182,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             totals: if has_lines { pricing.totals(&lines) } else { Vec::new() },
             extents: if has_lines { pricing.extents() } else { Extents::new() },
             lines,
+            calculations,
         };
         periods.push((index, period));
     }

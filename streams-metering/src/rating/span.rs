@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::ratio::Ratio;
 use super::{Cycle, Terms};
 use crate::schedule::period_index;
-use crate::{PricePlan, Schedule, Time};
+use crate::{PricePlan, Schedule, Time, Zone};
 
 /// The most that the clocks of two time zones differ by. A period after a kept one is prorated entirely if it is no longer.
 pub const ZONE_DIFFERENCE_MS: i64 = 26 * 3_600_000;
@@ -112,6 +112,20 @@ impl<'c> Span<'c> {
     /// Returns the period around `time` that [`schedule_at`](Self::schedule_at) has.
     pub(super) fn own_period_at(&self, time: Time) -> Option<Range<Time>> {
         Some(self.schedule_at(time)?.period_of(time))
+    }
+
+    /// Returns the period around `time` over which that time's fee is prorated.
+    pub(super) fn scheduled_period_at(&self, time: Time) -> Range<Time> {
+        let found = self.schedules.iter().find(|(part, _)| part.contains(&time));
+        found.map_or_else(|| self.whole.clone(), |(_, schedule)| schedule.period_of(time))
+    }
+
+    /// Returns the zone of its first schedule, if that is known.
+    pub(super) fn zone(&self) -> Option<&'c Zone> {
+        match self.first_cycle {
+            Cycle::Schedule(schedule) => Some(schedule.zone()),
+            Cycle::Once(..) => None,
+        }
     }
 
     /// Returns the mean length of a period of the plan at `time`.

@@ -1,74 +1,31 @@
-// The parts of a customer's page.
+// The parts of a customer's page, apart from the bills.
 
-import { badge, count, h, table, utc } from "../status/show.js";
+import { badge, count, h, table } from "../status/show.js";
 import { groupName } from "./chart.js";
-import { decimal, lineTable, quantity } from "./lines.js";
+import { clockOf, isDated, periodName } from "./clock.js";
+import { decimal, isZero, quantity } from "./lines.js";
 
-/** The commands of history are loaded before time starts to pass, at time 0. */
-const isDated = (text) => Date.parse(text) > 0;
-export const time = (text) => utc(Date.parse(text));
-
-/** Returns a zone's name, and a function that gives a time there as "2026-01-31 23:00". Browsers do not know every zone. */
-export function clock(zone) {
-  try {
-    const format = new Intl.DateTimeFormat("sv-SE", { timeZone: zone, dateStyle: "short", timeStyle: "short" });
-    return { zone, at: (text) => format.format(new Date(text)) };
-  } catch {
-    return clock("UTC");
-  }
+export function state({ subscribed, allowed, as_of }, { subscriptions, clock }) {
+  const changes = subscriptions.flatMap((it) => it.changes);
+  const [start] = changes.filter((it) => it.plan && it.state === "scheduled").map((it) => it.at).sort();
+  let status = badge("no subscription", "critical");
+  if (subscribed) status = allowed ? badge("within its limits", "good") : badge("limit reached", "warning");
+  else if (start) status = badge(`starts ${clock.day(start)}`, "info");
+  else if (changes.length > 0) status = badge("cancelled", "quiet");
+  return [status, h("span", { class: "quiet" }, isDated(as_of) && `last change ${clock.at(as_of)}, ${clock.zone}`)];
 }
 
-/** Returns the clock of the schedule that a subscription had at some time. */
-function clockOf(subscriptions, name, start) {
-  const changes = subscriptions.find((it) => it.name === (name ?? null))?.changes.filter((it) => it.schedule) ?? [];
-  return clock((changes.findLast((it) => it.at <= start) ?? changes[0])?.schedule.zone ?? "UTC");
-}
-
-function period(subscriptions, { subscription, start, end }) {
-  const { zone, at } = clockOf(subscriptions, subscription, start);
-  const ends = [start, end].map(at);
-  const shown = ends.every((text) => text.endsWith(" 00:00")) ? ends.map((text) => text.slice(0, 10)) : ends;
-  return `${shown.join(" to ")}, ${zone}${subscription ? ` (${subscription})` : ""}`;
-}
-
-export function state({ subscribed, allowed, as_of }) {
-  const status = !subscribed ? badge("no subscription", "critical") : allowed ? badge("within its limits", "good") : badge("limit reached", "warning");
-  return [status, h("span", { class: "quiet" }, isDated(as_of) && `last change ${time(as_of)} UTC`)];
-}
-
-export function summary(allowance, bill, subscriptions) {
+export function summary(allowance, bill, { subscriptions }) {
   const tile = (title, value, note, bar) => h("div", {}, h("h3", {}, title), h("strong", {}, value), bar, h("small", {}, note));
   const limit = ({ name, meter, used, limit, remaining }) =>
-    tile(`${name} · ${meter ?? "amount"}`, quantity(used), [`of ${decimal(limit)}; `, quantity(remaining), " left"], h("progress", { value: Math.max(0, used / limit) }));
-  const since = (it) => clockOf(subscriptions, it.subscription, it.start).at(it.start).replace(" 00:00", "");
+    tile(`${name} · ${meter ?? "amount"}`, quantity(used), [`of ${decimal(limit)}; `, quantity(remaining), " left"], h("progress", { value: Math.max(0, used / limit) || 0 }));
+  const credits = (it) => (isZero(it.credits) ? "" : `, after credits of ${decimal(it.credits)}`);
   return [
-    ...bill.periods.map((it) => tile(`${it.plan}, since ${since(it)}`, decimal(it.total), `${it.currency}; ${decimal(it.credits)} paid by credits`)),
+    ...bill.periods.map((it) => tile("Due so far", decimal(it.due), [it.currency, credits(it), h("br", {}), periodName(subscriptions, it)])),
     ...allowance.limits.map(limit),
     tile("Credit balance", decimal(allowance.balance), allowance.currency),
     tile("Pending events", count(bill.pending), "without a subscription"),
   ];
-}
-
-/** `accounts` and `bills` are maps by name, which can lack a customer. */
-export function customers(names, accounts, bills, empty) {
-  const tones = { active: "good", ending: "warning", scheduled: "info", cancelled: "quiet", no_subscription: "critical" };
-  const status = (it) => it && badge(it.state.replace("_", " "), tones[it.state]);
-  const totals = (periods) => (periods?.length > 0 ? periods.map((it) => h("div", {}, `${decimal(it.total)} ${it.currency}`)) : null);
-  return table(names, empty, [
-    ["Customer", (customer) => h("a", { href: `#${new URLSearchParams({ customer })}` }, customer), "name text"],
-    ["Plan", (name) => accounts.get(name)?.plans.join(", ") || null, "text"],
-    ["State", (name) => status(accounts.get(name))],
-    ["Bill so far", (name) => totals(bills.get(name)), "number wide"],
-  ]);
-}
-
-export function periods(bill, subscriptions) {
-  if (bill.periods.length === 0) return h("p", { class: "empty" }, "No period is open.");
-  const counts = (it) => ["billed", "duplicate", "voided", "rejected"].map((outcome) => `${count(it.counts[outcome])} ${outcome}`).join(", ");
-  return bill.periods.flatMap((it) => [
-    h("h3", { class: "period" }, `${it.plan}: ${period(subscriptions, it)}`, h("small", {}, `${it.state}; ${counts(it)}`)),
-    lineTable(it, it.currency, [["Total", it.total]]),
-  ]);
 }
 
 /** Describes a price, such as "graduated: up to 100, unit 0; unit 0.02". */
@@ -106,8 +63,8 @@ export function changes(subscriptions) {
 }
 
 /** Only what is left of the valid grants in the plan's currency adds up to the balance. */
-export function credits(bill, now) {
-  const valid = (grant) => `from ${time(grant.starts).slice(0, 10)}${grant.expires ? ` to ${time(grant.expires).slice(0, 10)}` : ""}, UTC`;
+export function credits(bill, now, { clock }) {
+  const valid = (grant) => `from ${clock.day(grant.starts)}${grant.expires ? ` to ${clock.day(grant.expires)}` : ""}, ${clock.zone}`;
   const left = ({ left, starts, expires, currency }) => {
     if (expires && expires <= now) return h("span", {}, badge("ended", "quiet"), h("small", {}, `${decimal(left)} unused`));
     if (starts > now) return h("span", {}, badge("scheduled", "info"), h("small", {}, decimal(left)));
@@ -120,20 +77,13 @@ export function credits(bill, now) {
   ]);
 }
 
-export function statements(issued, subscriptions) {
-  return table(issued, "No statement has been issued.", [
-    ["Period", (it) => period(subscriptions, it), "text"],
-    ["Statement", (it) => h("button", { title: it.id, "data-statement": it.id }, it.id.split("/").at(-1))],
-    ["Total", (it) => decimal(it.total), "number wide"],
-    ["Credits", (it) => decimal(it.credits), "number wide"],
-    ["Due", (it) => `${decimal(it.due)} ${it.currency}`, "number"],
-  ]);
-}
-
-export function rejected(rejects) {
-  const record = ({ origin }) => origin && h("small", {}, `${origin.topic}-${origin.partition} @ ${origin.offset}`);
-  return table(rejects, "No recent rejects name this customer.", [
-    ["Time (UTC)", (reject) => h("span", {}, isDated(reject.time) ? time(reject.time) : "in history", h("small", {}, badge(reject.reason.replace("_", " "), "warning")))],
-    ["Message", (reject) => h("span", {}, reject.message, record(reject)), "text"],
-  ]);
+/** Lists rejects or duplicates. */
+export function unbilled(entries, empty, { clock }) {
+  const tone = ({ reason }) => (reason === "duplicate" ? "quiet" : "warning");
+  const time = (it) => h("span", {}, isDated(it.time) ? clock.at(it.time) : "in history", h("small", {}, badge(it.reason.replace("_", " "), tone(it))));
+  const details = ({ id, source, message, origin }) => h("span", {},
+    (id ?? source) && h("div", {}, h("b", {}, id ?? "Without an ID"), source && ` from ${source}`),
+    message,
+    origin && h("small", {}, `${origin.topic}, partition ${origin.partition}, offset ${origin.offset}`));
+  return table(entries, empty, [[`Time (${clock.zone})`, time, "time"], ["ID and reason", details, "text"]]);
 }

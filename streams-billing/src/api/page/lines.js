@@ -7,12 +7,14 @@ const NAMES = { fee: "Fee", minimum: "Shortfall below the minimum" };
 
 /** Groups the digits of a decimal without converting it to a float. */
 export const decimal = (text) => text.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ","));
+export const isZero = (text) => !/[1-9]/.test(text);
+const negated = (text) => (text.startsWith("-") || isZero(text) ? text.replace("-", "") : `-${text}`);
 
 const fractionOf = (text) => text.split(".")[1] ?? "";
 
-/** Rounds a quantity to some decimal places, or to three significant digits if that is finer. Its tooltip is exact. */
-export function quantity(text, places = 3) {
-  const kept = Math.max(places, /^-?0\./.test(text) ? fractionOf(text).search(/[1-9]/) + 3 : 0);
+/** Rounds a quantity to three decimal places, or to three significant digits if that is finer. Its tooltip is exact. */
+export function quantity(text) {
+  const kept = 3 + (/^-?0\./.test(text) ? Math.max(0, fractionOf(text).search(/[1-9]/)) : 0);
   const cut = fractionOf(text).length - kept;
   if (cut <= 0) return decimal(text);
   const unit = 10n ** BigInt(cut);
@@ -21,41 +23,12 @@ export function quantity(text, places = 3) {
   return h("span", { title: text, class: "rounded" }, decimal(rounded.replace(/\.?0*$/, "")));
 }
 
-/** Lists items. Each quantity keeps enough places for the product to give `amount`. */
-function products(items, amount) {
-  const places = (price) => Math.max(3, fractionOf(amount).length + 1 + Math.ceil(Math.log10(Number(price))));
-  return items.flatMap((it, index) => [index > 0 && " + ", quantity(it.quantity, places(it.unit_price)), `\u00a0×\u00a0${decimal(it.unit_price)}`]);
-}
-
-/** Describes a percentage with bounds per event. */
-function eventCost({ percent, per_event, min, max }) {
-  const bounds = [min && `at least ${decimal(min)}`, max && `at most ${decimal(max)}`];
-  return [`${percent}\u00a0%${Number(per_event) === 0 ? "" : ` + ${decimal(per_event)}`} for each event`, ...bounds.filter(Boolean)].join(", ");
-}
-
-function label({ kind, term, amount }, { items, per_event }) {
-  if (kind === "price" && per_event) return eventCost(per_event);
-  if (kind === "price") return items.length > 0 ? products(items, amount) : "Usage";
-  const labels = {
-    discount: `Discount of ${term} %`,
-    cap: `Cap of ${term}`,
-    minimum: `Minimum of ${term}`,
-    cap_or_minimum: "Cap or minimum",
-    bound: "Limited to what one plan alone would cost",
-    rounding: "Rounding",
-    fee: "Fee of a whole period",
-    plan_minimum: "Minimum of a whole period",
-    proration: "Prorated by time",
-    other_lines: "The other lines",
-  };
-  return labels[kind] ?? "Adjustments of earlier plans";
-}
-
-function steps(calculation) {
-  const { steps, items, per_event, pooled, amount } = calculation;
-  if (steps.length <= 1 && !pooled) return per_event ? eventCost(per_event) : products(items, amount);
-  const step = (text, value, kind = "") => h("div", { class: `step ${kind}` }, h("span", {}, text), h("span", {}, decimal(value)));
-  return [...steps.map((it) => step(label(it, calculation), it.amount)), pooled && step("Shared by quantity", amount, "sum")];
+function steps({ steps, pooled, amount }) {
+  const step = (kind, text, value) => h("div", { class: `step ${kind}` }, h("span", {}, text), value && h("span", {}, decimal(value)));
+  // A single step would repeat the line's amount.
+  const hasAmounts = pooled || steps.filter((it) => it.kind !== "note").length > 1;
+  const all = steps.map((it) => step(it.kind, it.text ?? it.kind, hasAmounts && it.kind !== "note" && it.amount));
+  return pooled ? [...all, step("sum", "Shared among the pool's lines by their quantities", amount)] : all;
 }
 
 function row(kind, name, units, how, amount) {
@@ -63,17 +36,28 @@ function row(kind, name, units, how, amount) {
   return h("tr", { class: kind }, cells.map(([own, content]) => h("td", { class: own }, content)));
 }
 
-/** `sums` has the name and the amount of each row below the lines. */
-export function lineTable({ lines, calculations }, currency, sums) {
-  // In a rolling deploy, the customer's instance can have a version without calculations.
-  calculations ??= lines.map(({ items = [], amount }, index) => ({ lines: [index], items, steps: [], amount }));
+/** Returns the rows from a bill's total to its amount due. */
+function sums({ total, credits, paid_by = [], due }, { totalName = "Total", soFar = "" }) {
+  const title = (amount) => (amount.startsWith("-") ? "Credits taken back" : `Paid by credits${soFar}`);
+  const source = (grant) => (grant ? `the grant ${grant}` : "further grants");
+  const payments = paid_by.length > 0 ? paid_by : [{ amount: credits }].filter((it) => !isZero(it.amount));
+  return [
+    row("", totalName, null, null, total),
+    ...payments.map((it) => row("payment", title(it.amount), null, "grant" in it && source(it.grant), negated(it.amount))),
+    row("", `Due${soFar}`, null, null, due),
+  ];
+}
+
+/** Shows a period of `/bill`, or a response of `/lines`. */
+export function lineTable(bill, titles) {
+  const { lines, calculations, currency } = bill;
   const planOf = (line) => `${line.plan}, version ${line.plan_version}`;
   const hasPlans = new Set(lines.map(planOf)).size > 1;
   const name = (line, note) => [NAMES[line.kind] ?? line.meter, h("small", {}, note), hasPlans && h("small", {}, planOf(line))];
   const rows = calculations.flatMap((it) => {
     const own = it.lines.map((index) => lines[index]);
     const [first] = own;
-    const how = first.kind === "unpriced" ? badge("unpriced", "warning") : steps(it);
+    const how = [first.kind === "unpriced" && badge("unpriced", "warning"), ...steps(it)];
     if (!it.pooled) return row("line", name(first, groupName(first.group)), first.meter && quantity(first.quantity), how, it.amount);
     const share = (line) => row("share", groupName(line.group) || line.meter, quantity(line.quantity), null, line.amount);
     return [row("pool", name(first, "pooled"), quantity(it.quantity), how, null), ...own.map(share)];
@@ -82,5 +66,5 @@ export function lineTable({ lines, calculations }, currency, sums) {
   return h("table", { class: "lines" },
     h("thead", {}, h("tr", {}, head.map(([title, kind]) => h("th", { class: kind, scope: "col" }, title)))),
     h("tbody", {}, rows),
-    h("tfoot", {}, sums.map(([title, amount]) => row("", title, null, null, amount))));
+    h("tfoot", {}, sums(bill, titles)));
 }

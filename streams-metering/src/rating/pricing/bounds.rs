@@ -8,8 +8,10 @@ use super::Pass;
 use super::runs::Run;
 use super::tracks::Track;
 use crate::Decimal;
+use crate::rating::calculation::StepKind;
 use crate::rating::ratio::Ratio;
 use crate::rating::tally::LineKey;
+use crate::rating::words::{amount, number};
 
 /// What the runs so far have made of a line or a pool.
 #[derive(Default)]
@@ -27,8 +29,22 @@ impl Charged {
         let (uncapped, zero) = (run.amount.clone(), || Decimal::default().round(rounding));
         if uncapped.is_negative() {
             run.amount = (&uncapped + &self.above_cap).min(zero());
+            if let Some(steps) = &mut run.steps {
+                let text = "Usage that a cap has left uncharged is not refunded";
+                steps.reach(&run.amount, StepKind::Refund, None, text);
+            }
         } else if let Some(cap) = &charge.adjust.cap {
             run.amount = uncapped.clone().min((&cap.round(rounding) - &self.amount).max(zero()));
+            if let Some(steps) = run.steps.as_mut().filter(|_| run.amount != uncapped) {
+                let mut text = format!("Cap of {}", number(cap));
+                if !self.amount.is_zero() {
+                    text += &format!(
+                        ", towards which {} was charged earlier in the period",
+                        amount(&self.amount)
+                    );
+                }
+                steps.reach(&run.amount, StepKind::Cap, Some(cap), text);
+            }
         }
         self.above_cap += &(&uncapped - &run.amount);
         // Rounding must not take usage below zero. With bounds per event, a negative event can be worth more than a positive one.
@@ -36,6 +52,10 @@ impl Charged {
             charge.price.per_event().is_none() && run.units.as_ref().is_some_and(|it| !it.end().is_negative());
         if is_only_refund && run.amount.is_negative() && (&self.amount + &run.amount).is_negative() {
             run.amount = (-&self.amount).min(zero());
+            if let Some(steps) = &mut run.steps {
+                let text = format!("A refund is limited to the {} that was charged", amount(&self.amount));
+                steps.reach(&run.amount, StepKind::Refund, None, text);
+            }
         }
         self.amount += &run.amount;
     }
@@ -126,10 +146,34 @@ pub(super) fn apply_minimums(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             let cap = run.charge.and_then(|(_, charge)| charge.adjust.cap.as_ref());
             cap.is_none_or(|cap| !(&Ratio::from(cap.clone()) - &least).is_negative())
         };
+        let terms = pass.explains().then(|| prorated_minimums(pass, &runs));
         // The shortfall goes to the last run whose cap allows it.
         if let Some(last) = runs.into_iter().max_by_key(|run| (has_room(run), run.range.end)) {
             let others = &charged - &last.amount;
-            last.amount = last.amount.clone().max(&least.round(last.plan.plan.rounding) - &others);
+            let least = least.round(last.plan.plan.rounding);
+            last.amount = last.amount.clone().max(&least - &others);
+            if let Some((steps, terms)) = last.steps.as_mut().zip(terms) {
+                let mut text = format!("Raised to the minimum of {terms}");
+                if terms != number(&least) {
+                    text += &format!(" = {}", amount(&least));
+                }
+                if !others.is_zero() {
+                    text += &format!(", towards which other lines pay {}", amount(&others));
+                }
+                steps.reach(&last.amount, StepKind::Minimum, Some(&least.normalized()), text);
+            }
         }
     }
+}
+
+/// Returns a text such as `50 × 15 of 30 days + 70 × 15 of 30 days`.
+fn prorated_minimums(pass: Pass<'_>, runs: &[&mut Run<'_>]) -> String {
+    let mut terms = Vec::new();
+    for run in runs {
+        if let Some(minimum) = run.charge.and_then(|(_, charge)| charge.adjust.minimum.as_ref()) {
+            let share = pass.share(pass.span.share(&run.range), &run.range);
+            terms.push(format!("{}{}", number(minimum), share.text));
+        }
+    }
+    terms.join(" + ")
 }

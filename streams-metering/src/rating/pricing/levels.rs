@@ -4,11 +4,14 @@ use std::ops::Range;
 
 use super::runs::{Run, is_present};
 use super::shares::charge_parts;
+use super::steps::measure_of;
 use super::{Pass, changes, length_ms};
 use crate::price::Position;
 use crate::rating::LevelTiers;
+use crate::rating::calculation::StepKind;
 use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
+use crate::rating::words::{amount, counted};
 use crate::{Decimal, Price, Quantity, Time};
 
 /// A priced run with its level.
@@ -155,6 +158,27 @@ fn share_mean(pass: Pass<'_>, held: &mut [Held<'_, '_>]) {
                 false => (whole.mean(), holding.share.clone()),
             };
             run.set_items(price.items(None, Position::end(&mean)), &share);
+        }
+        if pass.explains() {
+            let (mut steps, mean) = (pass.start_steps(run), holding.mean());
+            let share = pass.share(holding.share.clone(), &run.range);
+            let rest = if share.ratio.is_one() {
+                ""
+            } else {
+                ", which the line's quantity prorates"
+            };
+            steps.note(format!("{} is {}{rest}", measure_of(run), counted(&mean.units, "")));
+            steps.add_price(price, None, Position::end(&mean), &share);
+            let saving = &part - &steps.exact;
+            if !saving.round(steps.rounding).is_zero() {
+                let text = format!(
+                    "This line's part of pricing one mean for all plans with this price (it is {}, and costs {})",
+                    counted(&whole.mean().units, ""),
+                    amount(&cost.round(steps.rounding))
+                );
+                steps.add(StepKind::Mean, text, &saving);
+            }
+            run.steps = Some(steps);
         }
         (&mut **run, part)
     }));

@@ -3,6 +3,7 @@
 //! Each plan charges the share that belongs to its own time. [`tracks`] follows each line or pool through the period's plans,
 //! [`shares`] prices them, and [`refunds`], [`bounds`] and [`plan_bound`] limit the results.
 
+mod bill;
 mod blocks;
 mod bounds;
 mod changes;
@@ -16,12 +17,15 @@ mod plan_bound;
 mod refunds;
 mod runs;
 mod shares;
+mod steps;
 mod sums;
 mod tracks;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use self::bill::Bill;
+pub(super) use self::bill::Closed;
 use self::runs::{Run, Seen, charges_of};
 use super::LevelTiers;
 use super::credits::Cost;
@@ -34,7 +38,7 @@ use super::tally::LineKey;
 use crate::account::LineTotal;
 use crate::decimal::allocate;
 use crate::meter::Aggregation;
-use crate::{Decimal, Line, LineKind, PricePlan, Quantity, Time};
+use crate::{Decimal, Line, Quantity, Time};
 
 /// A point in a period.
 #[derive(Clone, Copy)]
@@ -54,6 +58,8 @@ pub(super) struct Pricing<'a> {
     /// A line without usage for the `when` of each charge, sorted likewise.
     pub(super) idle: Vec<MeasuredLine<'a>>,
     pub(super) level_tiers: LevelTiers,
+    /// Whether its lines get calculations.
+    pub(super) needs_steps: bool,
 }
 
 /// One computation of a period's price.
@@ -65,14 +71,7 @@ struct Pass<'a> {
     level_tiers: LevelTiers,
     /// Whether it gives lines, or only their sum.
     is_detailed: bool,
-}
-
-#[derive(Default)]
-struct Bill {
-    lines: Vec<Line>,
-    /// The lines without usage, which follow the others.
-    idle: Vec<Line>,
-    cost: Cost,
+    needs_steps: bool,
 }
 
 /// What a line has used in a run.
@@ -155,81 +154,6 @@ impl Pass<'_> {
             parts.cloned().collect()
         })
     }
-
-    fn bill_fees(self, bill: &mut Bill) {
-        let is_same = |a: &PricePlan, b: &PricePlan| (&a.plan.fee, a.plan.rounding) == (&b.plan.fee, b.plan.rounding);
-        for (range, PricePlan { plan, .. }) in self.span.stretches(|(_, a), (_, b)| is_same(a, b)) {
-            if self.at.has_reached(range.start) && !plan.fee.is_zero() {
-                let fee = self.span.share(&range).times(&plan.fee).round(plan.rounding);
-                bill.cost.fees.push((range.start, fee.clone()));
-                bill.lines
-                    .extend(self.is_detailed.then(|| Line::fixed(LineKind::Fee, fee, plan)));
-            }
-        }
-    }
-
-    fn bill_shortfall(self, bill: &mut Bill) {
-        let (plan, parts) = (&self.span.plan_at(self.span.range.end).plan, self.span.parts.iter());
-        let minimums = parts.filter_map(|(part, plan)| Some((part, plan.plan.minimum.as_ref()?)));
-        let minimums = minimums.map(|(part, minimum)| self.span.share(part).times(minimum));
-        let minimum = minimums.reduce(|sum, minimum| &sum + &minimum);
-        let shortfall = minimum.map(|minimum| &minimum.round(plan.rounding) - &bill.cost.total());
-        if let Some(shortfall) = shortfall.filter(Decimal::is_positive) {
-            bill.cost.shortfall = shortfall.clone();
-            bill.lines.extend(
-                self.is_detailed
-                    .then(|| Line::fixed(LineKind::Minimum, shortfall, plan)),
-            );
-        }
-    }
-
-    fn bill_meter(self, lines: &[MeasuredLine<'_>], idle: &[MeasuredLine<'_>], bill: &mut Bill) {
-        let mut tracks = tracks::of(self, lines, idle);
-        shares::charge(self, &mut tracks);
-        refunds::limit(self, &mut tracks);
-        bounds::apply_caps(self, &mut tracks);
-        plan_bound::apply(self, &mut tracks);
-        if self.is_end() {
-            bounds::apply_minimums(self, &mut tracks);
-        }
-        let mut runs = Vec::from_iter(tracks.into_iter().flat_map(|track| track.runs));
-        runs.iter().for_each(|run| bill.cost.usage += &run.amount);
-        if self.is_detailed {
-            let first = bill.lines.len();
-            runs.sort_by_key(|run| run.range.end);
-            runs.into_iter().for_each(|run| self.add_lines(run, bill));
-            let added = bill.lines.get_mut(first..).unwrap_or_default();
-            added.sort_by(|a, b| a.group.cmp(&b.group));
-        }
-    }
-
-    fn add_lines(self, mut run: Run<'_>, bill: &mut Bill) {
-        let (amounts, index) = (self.allocate(&run.amount, &run), run.charge.map(|(index, _)| index));
-        for ((measured, usage), amount) in run.lines.iter().zip(self.usages(&run)).zip(amounts) {
-            let key = measured.key;
-            if !usage.is_used && amount.is_zero() {
-                continue;
-            }
-            let line = Line {
-                quantity: usage.quantity.normalized(),
-                items: std::mem::take(&mut run.items),
-                bound: run.bound.take(),
-                ..Line::of_meter(&key.meter, &key.group, index, amount, &run.plan.plan)
-            };
-            match usage.is_idle {
-                // Before its first use, a line pays what its charge's idle line would.
-                true if run.units.is_some() => bill.idle.push(Line {
-                    group: run.when().cloned().unwrap_or_default(),
-                    ..line
-                }),
-                true => bill.idle.push(line),
-                false => bill.lines.push(Line {
-                    offsets: measured.offsets.clone(),
-                    ..line
-                }),
-            }
-        }
-    }
 }
 
 impl Pricing<'_> {
@@ -237,10 +161,8 @@ impl Pricing<'_> {
         self.bill(self.pass(at, false)).cost
     }
 
-    /// Returns the cost and the lines that the period has at its end.
-    pub(super) fn at_end(&self) -> (Cost, Vec<Line>) {
-        let bill = self.bill(self.pass(self.end(), true));
-        (bill.cost, bill.lines)
+    pub(super) fn at_end(&self) -> Closed {
+        self.bill(self.pass(self.end(), true)).close()
     }
 
     fn pass(&self, at: Cutoff, is_detailed: bool) -> Pass<'_> {
@@ -251,6 +173,7 @@ impl Pricing<'_> {
             at,
             level_tiers,
             is_detailed,
+            needs_steps: self.needs_steps,
         }
     }
 
@@ -262,8 +185,7 @@ impl Pricing<'_> {
         for (lines, idle) in meters.into_values() {
             pass.bill_meter(lines, idle, &mut bill);
         }
-        bill.idle.sort_by_key(|line| line.charge);
-        bill.lines.append(&mut bill.idle);
+        bill.append_idle();
         if pass.is_end() {
             pass.bill_shortfall(&mut bill);
         }

@@ -5,6 +5,8 @@ use super::tracks::Track;
 use super::{Pass, bounds, levels, shares};
 use crate::meter::Aggregation;
 use crate::rating::LevelTiers;
+use crate::rating::calculation::StepKind;
+use crate::rating::words::amount;
 use crate::{Decimal, Quantity};
 
 /// A plan's charge, applied to the whole period.
@@ -23,8 +25,22 @@ pub(super) fn apply(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
         let Some(change) = change_of(pass, runs, started).filter(|change| !change.is_zero()) else {
             continue;
         };
+        let shares: Decimal = runs.iter().map(|run| &run.amount).sum();
         if let Some(last) = runs.get_mut(started - 1) {
             last.amount += &change;
+            if let Some(steps) = &mut last.steps {
+                let text = format!(
+                    "The plans' shares add up to {}, but the {} plan alone would cost {} for the whole period",
+                    amount(&shares),
+                    if change.is_negative() {
+                        "most expensive"
+                    } else {
+                        "cheapest"
+                    },
+                    amount(&(&shares + &change))
+                );
+                steps.reach(&last.amount, StepKind::Bound, None, text);
+            }
             last.bound = Some(change);
         }
     }

@@ -8,6 +8,7 @@ use super::Pass;
 use super::runs::Run;
 use super::tracks::Track;
 use crate::price::Position;
+use crate::rating::calculation::StepKind;
 use crate::rating::tally::LineKey;
 use crate::{Charge, Decimal, Quantity, Rounding, RoundingMode, Time};
 
@@ -146,6 +147,13 @@ fn limit_track<'a>(track: &mut Track<'a>, history: &History<'a>) {
         let excess: Decimal = excess.iter().sum();
         if charge.is_some() && excess.is_positive() {
             run.amount += &excess.round(run.plan.plan.rounding);
+            if let Some(steps) = &mut run.steps {
+                let text = match own.count().is_negative() {
+                    true => "A refund is limited to what those units have cost",
+                    false => "Units that cancel a refund repay what it has credited",
+                };
+                steps.reach(&run.amount, StepKind::Refund, None, text);
+            }
         }
         held.push(Held {
             until: own.end().clone(),

@@ -6,6 +6,7 @@ use std::ops::Range;
 use super::refunds::Units;
 use super::{Pass, first_use};
 use crate::meter::Aggregation;
+use crate::rating::calculation::Steps;
 use crate::rating::measure::MeasuredLine;
 use crate::rating::ratio::Ratio;
 use crate::rating::span::Span;
@@ -29,6 +30,8 @@ pub(super) struct Run<'a> {
     pub(super) rank: Option<Rank<'a>>,
     pub(super) amount: Decimal,
     pub(super) items: Vec<Item>,
+    /// The steps to its amount, if they are recorded.
+    pub(super) steps: Option<Steps>,
     /// The part of the amount that keeps its track between the amounts of its plans.
     pub(super) bound: Option<Decimal>,
     /// For a count or a sum, what it adds to the running total.
@@ -80,6 +83,7 @@ impl<'a> Run<'a> {
             rank: None,
             amount: Decimal::default(),
             items: Vec::new(),
+            steps: None,
             bound: None,
             units: None,
             seen: Vec::new(),

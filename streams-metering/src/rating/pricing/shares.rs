@@ -4,13 +4,18 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::runs::Run;
+use super::steps::measure_of;
 use super::tracks::Track;
 use super::{Pass, gauges, length_ms, levels, own_periods, sums};
 use crate::meter::Aggregation;
 use crate::price::Position;
+use crate::rating::calculation::{StepKind, Steps};
 use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
+use crate::rating::words::counted;
 use crate::{Decimal, Item, Price, Quantity, Time};
+
+const WAIVED: &str = "Another line pays the flat fee for the time before this line's first use";
 
 /// Sets the amounts and items of a meter's runs, and removes those that charge nothing yet.
 pub(super) fn charge(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
@@ -56,6 +61,9 @@ fn waive_unused(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
         }
         if run.waived_ms == charged_ms(pass, &run.range) {
             (run.amount, run.items) = (Decimal::default().round(run.plan.plan.rounding), Vec::new());
+            if let Some(steps) = &mut run.steps {
+                steps.reach(&run.amount, StepKind::OtherLines, None, WAIVED);
+            }
         }
     }
 }
@@ -99,10 +107,14 @@ impl Run<'_> {
 
     /// Charges the growth of a price. Both ends are rounded, so that consecutive runs add up to one rounded price.
     pub(super) fn charge_between(&mut self, start: &Ratio, end: &Ratio) {
-        if self.charge.is_some() {
+        if let Some((_, charge)) = self.charge {
             let rate = self.rate();
             let [start, end] = [start, end].map(|price| price.times(&rate).round(self.plan.plan.rounding));
             self.amount = &end - &start;
+            if let Some(steps) = &mut self.steps {
+                steps.discount(&charge.adjust.discount_percent);
+                steps.round_to(&self.amount);
+            }
         }
     }
 
@@ -154,6 +166,9 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
         if pass.is_detailed && share.is_positive() {
             run.set_items(price.items(None, Position::end(&quantity)), &share);
         }
+        if pass.explains() {
+            run.steps = Some(gauge_steps(pass, run, price, &share));
+        }
         Some((run, price.unchecked_amount(&quantity), share))
     }));
     for same in priced.chunk_by_mut(|(first, a, _), (second, b, _)| a == b && first.period == second.period) {
@@ -162,6 +177,29 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
                 .map(|(run, price, share)| (&mut **run, share.times(price))),
         );
     }
+}
+
+fn gauge_steps(pass: Pass<'_>, run: &Run<'_>, price: &Price, share: &Ratio) -> Steps {
+    let (mut steps, quantity) = (pass.start_steps(run), run.gauge(pass));
+    let seen = run.seen.first().map_or(&pass.span.range, |seen| &seen.range);
+    let time = if run.seen.iter().any(|other| other.range != *seen) {
+        "in the time that this price sees".to_owned()
+    } else if *seen == pass.span.range {
+        "in the period".to_owned()
+    } else {
+        format!("from {}", pass.times(seen))
+    };
+    steps.note(format!(
+        "{} {time} is {}",
+        measure_of(run),
+        counted(&quantity.units, "")
+    ));
+    if run.waived_ms > 0 {
+        steps.note(WAIVED.to_owned());
+    }
+    let share = pass.share(share.clone(), &run.range);
+    steps.add_price(price, None, Position::end(&quantity), &share);
+    steps
 }
 
 /// How a billing period that is cut short charges a gauge's price, or the fee of a first tier.
@@ -201,7 +239,7 @@ impl Basis {
 }
 
 /// Returns the time that a whole price for `period` is divided by.
-fn priced_ms(pass: Pass<'_>, period: &Range<Time>) -> i64 {
+pub(super) fn priced_ms(pass: Pass<'_>, period: &Range<Time>) -> i64 {
     if pass.own_periods.is_empty() {
         length_ms(&pass.span.range)
     } else if *period == pass.span.whole {
@@ -213,7 +251,7 @@ fn priced_ms(pass: Pass<'_>, period: &Range<Time>) -> i64 {
 
 /// Returns the time that a gauge pays for in `range`. After a change of schedule, the last price pays as if the billing period
 /// had not been cut short within its own period.
-fn charged_ms(pass: Pass<'_>, range: &Range<Time>) -> i64 {
+pub(super) fn charged_ms(pass: Pass<'_>, range: &Range<Time>) -> i64 {
     match pass.own_periods.last() {
         Some(last) if last.range.end == range.end => length_ms(&(range.start..last.whole.end.min(pass.span.whole.end))),
         _ => length_ms(range),

@@ -9,11 +9,14 @@ use super::first_fees::{self, FeeShare, FirstFees};
 use super::flat_fees::Reached;
 use super::refunds::Units;
 use super::runs::Run;
+use super::steps::{Share, tier_name};
 use super::tracks::Track;
 use crate::price::Position;
+use crate::rating::calculation::{StepKind, Steps};
 use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
-use crate::{Decimal, Item, Quantity};
+use crate::rating::words::{counted, product};
+use crate::{Decimal, Item, Price, Quantity};
 
 /// A running total that tiers and included units apply to. A track has several if the schedule changes.
 #[derive(Default)]
@@ -127,7 +130,22 @@ impl<'a> Count<'a> {
             flat_fees: Some(flat_fees),
         };
         let start = position(&before, &paid[..]);
-        let end = price.amount_at(position(&through, &self.reached.flags[..]));
+        let end = position(&through, &self.reached.flags[..]);
+        if pass.explains() {
+            let mut steps = pass.start_steps(run);
+            note_count(&mut steps, pass, run, &(&before.units + &skipped), &paid);
+            if !skipped.is_zero() {
+                steps.note(
+                    "An earlier package or block continues only if it was charged and has the same size".to_owned(),
+                );
+            }
+            if let Some(fee) = &first_fee {
+                add_first_fee(&mut steps, pass, run, fee);
+            }
+            steps.add_price(price, Some(start), end, &Share::whole());
+            run.steps = Some(steps);
+        }
+        let end = price.amount_at(end);
         run.charge_between(
             &(&fees_before + &price.amount_at(start).into()),
             &(&self.first_fees.amount + &end.into()),
@@ -146,5 +164,41 @@ impl<'a> Count<'a> {
             items.retain(|item| !item.quantity.is_zero());
         }
         run.set_items(items, &Ratio::new(1, 1));
+    }
+}
+
+/// Notes where a run's tiers or packages start from. `paid` has the tiers that were reached before.
+fn note_count(steps: &mut Steps, pass: Pass<'_>, run: &Run<'_>, used: &Decimal, paid: &[bool]) {
+    if run.is_linear() {
+        return;
+    }
+    if !used.is_zero() {
+        steps.note(format!("The count continues from {}", counted(used, "unit")));
+    } else if run.counts_from > pass.span.range.start {
+        steps.note("The count starts from zero in each period of this plan".to_owned());
+    }
+    let tiers = run.price().and_then(Price::tiers).unwrap_or_default();
+    if tiers
+        .iter()
+        .zip(paid)
+        .any(|(tier, is_paid)| *is_paid && !tier.flat.is_zero())
+    {
+        steps.note("A tier that was reached before charges no further flat fee".to_owned());
+    }
+}
+
+fn add_first_fee(steps: &mut Steps, pass: Pass<'_>, run: &Run<'_>, FeeShare { fee, share }: &FeeShare<'_>) {
+    let time = run.fee_time.as_ref().unwrap_or(&run.range);
+    let share = pass.share(share + &run.waived_fee, time);
+    let mut name = tier_name(run.price().and_then(Price::tiers).unwrap_or_default(), 0);
+    if *time != run.range {
+        name = format!("{name} {}", pass.during(time));
+    }
+    let product = product(&1.into(), "fee", fee, steps.rounding);
+    let text = format!("Flat fee of tier {name}: {product}{}", share.text);
+    steps.add(StepKind::Price, text, &share.ratio.times(fee));
+    if run.waived_fee.is_positive() {
+        let text = "A lower flat fee applied before this line's first use".to_owned();
+        steps.add(StepKind::Price, text, &run.waived_fee.times(&-*fee));
     }
 }

@@ -30,12 +30,21 @@ fn the_api_explains_an_account() {
     let bill = wait_for_response(address, "acme/bill", |it| it["periods"][0]["total"] == "70.00");
     let pool = &bill["periods"][0]["calculations"][0];
     let steps = [
-        ("price", None, "100.00"),
-        ("discount", Some("20"), "-20.00"),
-        ("cap", Some("70"), "-10.00"),
+        ("note", None, "The 2 lines of the pool are priced together", "0"),
+        ("price", None, "Usage: 100 units × 1", "100.00"),
+        ("discount", Some("20"), "Discount of 20 %", "-20.00"),
+        ("cap", Some("70"), "Cap of 70", "-10.00"),
     ];
-    let steps = steps.map(|(kind, term, amount)| json!({"kind": kind, "term": term, "amount": amount}));
+    let steps =
+        steps.map(|(kind, term, text, amount)| json!({"kind": kind, "term": term, "text": text, "amount": amount}));
     assert_eq!([&pool["lines"], &pool["steps"]], [&json!([0, 1]), &json!(steps)]);
+    let id = bill["periods"][0]["id"].as_str().unwrap();
+    let open = wait_for_response(address, &format!("-/lines?customer=acme&statement={id}/open"), |_| true);
+    assert_eq!([&open["calculations"][0], &open["due"]], [pool, &json!("70.00")]);
+    let closed = wait_for_response(address, "acme/periods", |it| it["periods"][0].is_object());
+    let id = closed["periods"][0]["statements"][0]["id"].as_str().unwrap();
+    let lines = wait_for_response(address, &format!("acme/lines?statement={id}"), |_| true);
+    assert_eq!(lines["period"], closed["periods"][0]);
 
     let later = Time(now_ms() + 40 * DAY_MS);
     service.send(

@@ -1,8 +1,13 @@
 //! The customer page in a real browser. Screenshots are saved in `tmp/page` in the target directory; the README uses
 //! `customer.png`.
 
+#[path = "browser/statements.rs"]
+mod statements;
+
+use std::path::{Path, PathBuf};
+
 use anyhow::Result;
-use streams_tests::browser::Browser;
+use streams_tests::browser::{Browser, ReverseProxy};
 
 use super::*;
 
@@ -22,14 +27,16 @@ const DRAW_SEATS: &str = "void import('./billing/chart.js').then(({ charts }) =>
     document.getElementById('usage').append(...charts(usage, ['1', '2', '3', '4'], (start) => start));
 })";
 
+fn pictures() -> Result<PathBuf> {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page");
+    std::fs::create_dir_all(&folder)?;
+    Ok(folder)
+}
+
 #[test]
 #[ignore = "run by cargo xtask nightly browser"]
 fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
-    let (service, folder) = (
-        Service::new(),
-        std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("page"),
-    );
-    std::fs::create_dir_all(&folder)?;
+    let (service, folder) = (Service::new(), pictures()?);
     let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month)?;
     let (start, now) = (months.period_of(Time(now_ms() - 65 * DAY_MS)).start, now_ms());
     let recent = sample::calls(Time(start.0 + 58 * DAY_MS)..Time(now), 2);
@@ -58,14 +65,14 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
         [grant, cancel, subscription("globex", service.last_month, &plan)],
     );
     send_changed_terms(&service, now);
-    let [large, mut small, mut refund] = ["1", "2", "3"].map(|id| event("globex", id, now, 307_250));
+    let [large, mut small, mut cost] = ["1", "2", "3"].map(|id| event("globex", id, now, 307_250));
     small["data"] = json!({"model": "small", "input_tokens": 299_522, "output_tokens": 4_000});
-    (refund["type"], refund["data"]) = (json!("cloud_cost"), json!({"cost": "-4.773091523297"}));
-    service.send("usage", [large, small, refund]);
+    (cost["type"], cost["data"]) = (json!("cloud_cost"), json!({"cost": "4.773091523297"}));
+    service.send("usage", [large, small, cost]);
     broker().wait_until(&service.topic("rejects"), LIMIT, |all| all.len() == 3)?;
 
-    let browser = Browser::start()?;
-    browser.open(&format!("http://{address}/status"))?;
+    let (browser, proxy) = (Browser::start()?, ReverseProxy::start(&address)?);
+    browser.open(&proxy.url("/status"))?;
     browser.wait_for("#login", "bearer token")?;
     browser.type_into("#token", "secret\n")?;
     browser.wait_for("#findings", "Runbook: Rejected usage")?;
@@ -84,19 +91,22 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     for (part, text) in [
         ("#usage", "input_tokens.*model=large.*model=small"),
         ("#bill", r"team.*Fee.*input_tokens.*×.0"),
-        ("#statements", "-01 to [0-9-]+-01, Asia.Kolkata.*final.*correction-1"),
+        (
+            "#statements",
+            "-01 to [0-9-]+-01, Asia.Kolkata.*Final statement.*Correction 1",
+        ),
         (
             "#subscriptions",
             "scheduled.*Cancelled.*current.*team, version 1.*graduated",
         ),
         ("#credits", r"trial.*top-up|top-up.*trial"),
-        ("#rejects", "invalid.*input_tokens"),
+        ("#rejects", "invalid.*renamed from customer-1.*input_tokens"),
     ] {
         browser.wait_for(part, text)?;
     }
     browser.screenshot(1400, "light", &folder.join("customer.png"))?;
-    browser.click("#statements button")?;
-    browser.wait_for("#lines", "final.*Fee")?;
+    browser.click("#statements a")?;
+    browser.wait_for("#lines", "Final statement.*Fee for the period")?;
     assert!(!browser.shows("body", "undefined|NaN|null|object Object")?);
     browser.screenshot(420, "dark", &folder.join("customer-phone.png"))?;
     assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
@@ -105,11 +115,11 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     let heights = "[...document.querySelectorAll('.level .day div')].map((it) => it.style.height)";
     assert_eq!(browser.evaluate(heights)?, json!(["50%", "100%", "100%", "20%"]));
 
-    browser.open(&format!("http://{address}/billing#customer=globex"))?;
+    browser.open(&proxy.url("/billing#customer=globex"))?;
     for text in [
-        "606,772.×.0.0001.*60.68.*Discount of 20 %.*-12.14.*Shared by quantity.*48.54.*24.58.*23.96",
-        "40.00.*Cap of 25.*-15.00.*25.00.*Minimum of 5.*4.00.*Total.*200.00",
-        "-4.773.×.1",
+        "606,772 units × 0.0001.*60.68.*Discount of 20 %.*-12.14.*Shared among.*48.54.*24.58.*23.96",
+        "40.00.*Cap of 25.*-15.00.*25.00.*minimum of 5.*4.00.*Total.*200.00",
+        "4.773.*4.7731 units × 1",
     ] {
         browser.wait_for("#bill", text)?;
     }
@@ -119,9 +129,12 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
         assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
     }
 
-    browser.open(&format!("http://{address}/billing#customer=initech"))?;
-    browser.wait_for("#bill", r"2.9.% \+ 0.30 for each event, at least 0.50, at most 25")?;
-    browser.wait_for("#bill", "Limited to what one plan alone would cost.*-10.00")?;
+    browser.open(&proxy.url("/billing#customer=initech"))?;
+    browser.wait_for(
+        "#bill",
+        r"1 event, each at 2.9 % of its value \+ 0.3, at least 0.5, at most 25",
+    )?;
+    browser.wait_for("#bill", "the most expensive plan alone would cost.*-10.00")?;
     for text in ["ended.*35 unused", "scheduled.*70", "in EUR.*48"] {
         browser.wait_for("#credits", text)?;
     }
@@ -130,13 +143,13 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
         assert_eq!(browser.evaluate(TOO_WIDE)?, json!([]));
     }
 
-    browser.open(&format!("http://{address}/billing#customer={ODD_IN_URL}"))?;
+    browser.open(&proxy.url(&format!("/billing#customer={ODD_IN_URL}")))?;
     browser.wait_for("#usage", "model==<img src=x>")?;
     browser.wait_for("#name", "=<img src=x>")?;
     assert_eq!(browser.evaluate("document.images.length")?, 0);
     assert_eq!(browser.complaints()?, [Value::Null; 0]);
-    browser.open(&format!("http://{address}/billing#customer=nobody"))?;
-    browser.wait_for("#error", "no usage and no subscription")?;
+    browser.open(&proxy.url("/billing#customer=nobody"))?;
+    browser.wait_for("#error", "No customer named “nobody”")?;
     browser.evaluate("(sessionStorage.clear(), location.hash = 'customer=customer-0')")?;
     browser.wait_for("#login", "bearer token")?;
     assert!(!browser.shows("#main", ".")?);
