@@ -4,6 +4,8 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::CommandFactory as _;
+use streams_core::topology::attachments;
+use streams_dsl::internal::DefaultOrder;
 use streams_dsl::{BoxError, DriverOptions, OnError, Properties, StreamsConfig, Topology, TopologyTestDriver};
 
 use crate::args::{self, AppArgs, Command};
@@ -18,7 +20,7 @@ use crate::topology::{IntoTopology, Program};
 ///
 /// | Part | Default | Change it with |
 /// |---|---|---|
-/// | settings | exactly-once, `event_time` order, state in `NAME-state` | [`defaults`](Self::defaults) |
+/// | settings | exactly-once, `event_time` order (`log_time` with metering), state in `NAME-state` | [`defaults`](Self::defaults) |
 /// | flags | [`AppArgs`] | [`args`](Self::args) |
 /// | logging | text or JSON on standard error | your own `tracing` subscriber, installed first |
 /// | bad records | stop the application | [`dead_letters`](Self::dead_letters), `before_start` |
@@ -73,12 +75,19 @@ impl App {
     /// [`run`](Self::run).
     pub fn new(name: &str, topology: impl IntoTopology) -> Self {
         let bootstrap = default_bootstrap();
+        let mut defaults = StreamsConfig::new(name, bootstrap.as_deref().unwrap_or("localhost:9092"))
+            .state_dir(format!("{name}-state"));
+        let program = topology.into_program();
+        if let Ok(program) = &program
+            && let Some(DefaultOrder(order)) = attachments(program.topology()).next()
+        {
+            defaults.processing_order = *order;
+        }
         App {
             name: name.to_owned(),
             version: None,
-            program: topology.into_program(),
-            defaults: StreamsConfig::new(name, bootstrap.as_deref().unwrap_or("localhost:9092"))
-                .state_dir(format!("{name}-state")),
+            program,
+            defaults,
             args: None,
             extensions: Vec::new(),
             closures: ThreadBound::default(),

@@ -49,6 +49,11 @@ impl AppError {
         self.exit
     }
 
+    /// Like [`new`](Self::new), but an `AppError` keeps its exit code.
+    pub(crate) fn or_new(exit: Exit, error: BoxError) -> Self {
+        error.downcast().map_or_else(|error| Self::new(exit, error), |own| *own)
+    }
+
     pub(crate) fn invalid(error: impl Into<BoxError>) -> Self {
         Self::new(Exit::Invalid, error)
     }
@@ -85,8 +90,7 @@ impl std::error::Error for AppError {}
 /// other errors give 1. Use it for the modes of a program that do not run an [`App`](crate::App).
 pub fn exit_code(result: Result<(), impl Into<BoxError>>) -> ExitCode {
     let Err(error) = result else { return ExitCode::SUCCESS };
-    let error = error.into().downcast::<AppError>();
-    let error = error.map_or_else(AppError::failed, |error| *error);
+    let error = AppError::or_new(Exit::Failed, error.into());
     error.print(false);
     ExitCode::from(error.exit as u8)
 }

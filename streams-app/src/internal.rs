@@ -7,6 +7,8 @@ use streams_dsl::{BoxError, StreamsConfig};
 use crate::App;
 pub use crate::memory::lines::read_text;
 pub use crate::memory::{EventsRun, FileReader, Files, after_events};
+#[cfg(feature = "kafka")]
+pub use crate::service::keep_stored_order;
 pub use crate::under_test::AppUnderTest;
 
 /// Calls `hook` when the events of a run in memory are read, and before any is processed.
@@ -40,5 +42,13 @@ pub fn command_flag(mut app: App, flag: String) -> App {
 pub fn change_config(mut app: App, hook: impl Fn(&mut StreamsConfig) -> Result<(), crate::AppError> + 'static) -> App {
     app.closures
         .change(|closures| closures.service.config_changes.push(Box::new(hook)));
+    app
+}
+
+/// Calls `hook` with the final settings, before the instance is created. A crash test does not, because it chooses the topics' settings.
+#[cfg(feature = "kafka")]
+pub fn check_topics(mut app: App, hook: impl Fn(&StreamsConfig) -> Result<(), crate::AppError> + 'static) -> App {
+    app.closures
+        .change(|closures| closures.service.topic_checks.push(Box::new(hook)));
     app
 }

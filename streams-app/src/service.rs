@@ -2,6 +2,7 @@
 
 mod hooks;
 mod http;
+mod order;
 mod preflight;
 mod stop;
 
@@ -21,6 +22,7 @@ use streams_core::kafka::app_defaults::{prefer_rolling_deploys, prefer_short_ses
 
 pub use hooks::Companion;
 pub(crate) use hooks::{Hooks, Options};
+pub use order::keep_stored_order;
 pub(crate) use stop::exit_if_interrupted;
 
 const CONNECT_TIMEOUT_SECONDS: u32 = 10;
@@ -50,8 +52,14 @@ impl Options {
         let connect_timeout = seconds(args.connect_timeout, CONNECT_TIMEOUT_SECONDS);
         let companions = std::mem::take(&mut hooks.companions);
         let started = preflight::check(&config, address, connect_timeout, &stop).and_then(|()| {
+            if args.properties()?.get("processing.order").is_none() {
+                keep_stored_order(&mut config, program.topology())?;
+            }
             for change in &hooks.config_changes {
                 change(&mut config)?;
+            }
+            for check in &hooks.topic_checks {
+                check(&config)?;
             }
             let streams = create(program, &config, log_filter)?;
             // Listen before the start, so that probes are answered while global stores are restored.
@@ -103,7 +111,7 @@ impl Options {
     /// Passes an instance to the hooks and starts it. From then on, a signal closes it.
     fn start(&self, hooks: &Hooks, streams: &Arc<KafkaStreams>, stop: &Stop) -> Result<(), AppError> {
         for hook in &hooks.before_start {
-            hook(streams).map_err(|error| AppError::new(Exit::Unavailable, error))?;
+            hook(streams).map_err(|error| AppError::or_new(Exit::Unavailable, error))?;
         }
         if !self.has_no_rolling_deploys {
             prefer_rolling_deploys(streams).map_err(AppError::invalid)?;

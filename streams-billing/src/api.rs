@@ -1,7 +1,7 @@
 //! The HTTP API and the customer page. `api/openapi.json` describes the routes.
 
 mod allowances;
-mod calculations;
+mod bills;
 mod commands;
 mod customers;
 mod events;
@@ -20,11 +20,10 @@ use streams_app::http::internal::{ViewError, add_view, routes_with_views, view_w
 use streams_app::http::{Scope, StateServer};
 use streams_core::query::{LocalStores, read_task_or_standby};
 use streams_dsl::BoxError;
-use streams_metering::inspect::{self, ACCOUNTS_STORE, AccountReader, Pipeline, SeriesQuery, drawn_credits};
-use streams_metering::{Schedule, StatementKind, Time, Unit};
+use streams_metering::inspect::{self, ACCOUNTS_STORE, AccountReader, Pipeline, SeriesQuery};
+use streams_metering::{Schedule, Time, Unit};
 
 use self::allowances::Allowances;
-use self::calculations::Bill;
 use self::parameters::{Parameters, cursor, invalid};
 pub(crate) use self::writes::Inputs;
 use crate::service::now;
@@ -44,6 +43,10 @@ const FILES: &[(&str, &str, &str)] = &[
     ("/billing/main.js", SCRIPT, include_str!("api/page/main.js")),
     ("/billing/account.js", SCRIPT, include_str!("api/page/account.js")),
     ("/billing/lines.js", SCRIPT, include_str!("api/page/lines.js")),
+    ("/billing/address.js", SCRIPT, include_str!("api/page/address.js")),
+    ("/billing/clock.js", SCRIPT, include_str!("api/page/clock.js")),
+    ("/billing/list.js", SCRIPT, include_str!("api/page/list.js")),
+    ("/billing/statements.js", SCRIPT, include_str!("api/page/statements.js")),
     ("/billing/chart.js", SCRIPT, include_str!("api/page/chart.js")),
     (
         "/billing/openapi.json",
@@ -60,15 +63,16 @@ const USUAL_INTERVALS: i64 = 31;
 type ViewResult<T = Value> = Result<T, ViewError>;
 type Route = fn(&Request<'_>, &mut Parameters) -> ViewResult;
 
-const ROUTES: [(&str, Route); 8] = [
+const ROUTES: [(&str, Route); 9] = [
     ("allowance", allowance),
     ("usage", usage),
-    ("bill", bill),
-    ("statements", statements),
-    ("lines", lines),
+    ("bill", bills::bill),
+    ("periods", bills::periods),
+    ("statements", bills::statements),
+    ("lines", bills::lines),
     ("subscriptions", subscriptions),
     ("commands", commands::outcome),
-    ("rejects", rejects),
+    ("rejects", bills::rejects),
 ];
 
 /// A request about one customer.
@@ -99,12 +103,14 @@ pub(crate) fn add(
             server,
             (&path, scopes),
             ACCOUNTS_STORE,
-            move |stores, customer, query, is_fallback| {
+            move |stores, in_path, mut query, is_fallback| {
+                // Browsers remove the names `.` and `..` from a path, and proxies may decode a slash in it.
+                let named = if in_path == "-" { query.remove("customer") } else { None };
                 let request = Request {
                     stores,
                     pipeline: &pipeline,
                     allowances: &allowances,
-                    customer,
+                    customer: named.as_deref().unwrap_or(in_path),
                     is_fallback,
                 };
                 route(&request, &mut Parameters(query))
@@ -171,6 +177,10 @@ fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let requires_limit = parameters.take("require_limit")?.unwrap_or(false);
     if requires_limit && name.is_none() {
         return Err(invalid("`require_limit` needs `limit`, with the name of a threshold"));
+    }
+    if let Some(name) = &name {
+        let checked = request.pipeline.check_limit(name);
+        checked.map_err(|error| invalid(format!("invalid `limit`: {error}")))?;
     }
     let is_prepaid = parameters.take("prepaid")?.unwrap_or(false);
     let max_age = parameters.take("max_staleness_ms")?.map(Duration::from_millis);
@@ -248,108 +258,9 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     }))
 }
 
-fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
-    parameters.finish()?;
-    let (account, plans) = request.read(|reader| {
-        let (account, mut plans) = (reader.account()?, Vec::new());
-        for period in &account.periods {
-            let subscription = period.subscription.as_deref().unwrap_or_default();
-            plans.push(inspect::plans_between(
-                reader,
-                subscription,
-                &(period.start..period.end),
-            )?);
-        }
-        Ok((account, plans))
-    })?;
-    let periods = account.periods.iter().zip(&plans).map(|(period, plans)| {
-        let bill = Bill {
-            plans,
-            total: &period.total,
-            is_correction: false,
-            summary: &[],
-        };
-        let lines = period.lines();
-        json!({
-            "id": period.id, "subscription": period.subscription, "start": period.start, "end": period.end,
-            "state": period.state, "plan": period.plan.name, "currency": period.plan.currency, "lines": lines,
-            "calculations": bill.calculations(&lines),
-            "total": period.total, "credits": drawn_credits(&period.drawn), "counts": period.counts,
-        })
-    });
-    let grants = account.credits.iter().map(|(grant, left)| {
-        let mut row = json!({ "id": grant.id, "amount": grant.amount, "left": left, "starts": grant.starts, "expires": grant.expires });
-        if let Some((row, currency)) = row.as_object_mut().zip(account.other_currencies.get(&grant.id)) {
-            row.insert("currency".to_owned(), json!(currency));
-        }
-        row
-    });
-    Ok(json!({
-        "as_of": account.as_of, "periods": Vec::from_iter(periods), "balance": account.balance,
-        "grants": Vec::from_iter(grants), "pending": account.outside_periods.pending,
-    }))
-}
-
-fn statements(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
-    let (after, limit) = (parameters.after()?.unwrap_or_default(), parameters.limit(50, 1_000)?);
-    parameters.finish()?;
-    let (statements, next) = request.read(|account| account.statements(&after, limit))?;
-    Ok(json!({ "statements": statements, "next": next.map(cursor) }))
-}
-
-fn lines(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
-    let id: Option<String> = parameters.take("statement")?;
-    let id = id.ok_or_else(|| invalid("`statement` is missing; pass an id from /statements"))?;
-    let page = parameters.take("page")?.unwrap_or(1);
-    parameters.finish()?;
-    let unknown =
-        || format!("the customer has no final statement or correction {id:.600?}; pass an id from /statements");
-    let statement = request.read(|account| inspect::statement_by_id(account, &id))?;
-    let statement = statement.ok_or_else(|| ViewError::Status(404, unknown()))?;
-    let pages = statement.detail_pages.max(1);
-    if !(1..=pages).contains(&page) {
-        return Err(invalid(format!("invalid `page`: use a number from 1 to {pages}")));
-    }
-    let (lines, summary) = if statement.detail_pages == 0 {
-        (statement.lines, Vec::new())
-    } else {
-        let key = request.customer.as_bytes();
-        let found = read_task_or_standby(request.stores, ACCOUNTS_STORE, key, None, |task| {
-            inspect::line_page(task, &id, page)
-        });
-        let found = found
-            .map_err(ViewError::Query)?
-            .0
-            .map_err(|error| ViewError::Status(500, error.to_string()))?;
-        let expired = "these lines have expired after two horizons; /statements has their summary";
-        let found = found.ok_or_else(|| ViewError::Status(410, expired.to_owned()))?;
-        (found.lines, statement.lines)
-    };
-    let (subscription, period) = (
-        statement.subscription.unwrap_or_default(),
-        statement.start..statement.end,
-    );
-    let bill = Bill {
-        plans: &request.read(|account| inspect::plans_between(account, &subscription, &period))?,
-        total: &statement.total,
-        is_correction: statement.kind == StatementKind::Correction,
-        summary: &summary,
-    };
-    Ok(json!({ "lines": lines, "calculations": bill.calculations(&lines), "page": page, "pages": pages }))
-}
-
 fn subscriptions(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
     Ok(json!({ "subscriptions": request.read(|account| inspect::subscriptions(account, now()))? }))
-}
-
-fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
-    parameters.finish()?;
-    let rejects = request.read(|account| account.rejects())?.into_iter().map(|reject| {
-        let reason = reject.reason.map_or(json!("conflict"), |reason| json!(reason));
-        json!({ "time": reject.time, "reason": reason, "message": reject.message, "origin": reject.origin })
-    });
-    Ok(json!({ "rejects": Vec::from_iter(rejects) }))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use streams_dsl::{BoxError, StreamsConfig, TopicPartition, partition_for_key};
 use streams_metering::Time;
 use streams_metering::inspect::{COMPARED, LEDGER_INPUT, Setting, compared_mark};
 
+const RULES_FROM: &str = MetadataKey::MeteringRulesFrom.text();
 const UNRECONCILED: &str = MetadataKey::Unreconciled.text();
 
 /// Lets a service start that a restore has moved to this cluster. `offsets` are those that `reconcile` has started from.
@@ -59,18 +60,48 @@ impl Tasks {
 
 pub(crate) struct Committed {
     ledger_topic: String,
+    offsets: BTreeMap<TopicPartition, i64>,
     metadata: BTreeMap<TopicPartition, CommitMetadata>,
 }
 
 impl Committed {
     pub(crate) fn read(config: &StreamsConfig) -> Result<Self, BoxError> {
-        let mut metadata = BTreeMap::new();
+        let (mut offsets, mut metadata) = (BTreeMap::new(), BTreeMap::new());
         for offset in offsets_so_far(&group_target(config, &ClientIds::new(config, "billing"), 1)?)? {
             let decoded = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
-            metadata.insert(TopicPartition::new(offset.topic, offset.partition), decoded);
+            let at = TopicPartition::new(offset.topic, offset.partition);
+            offsets.insert(at.clone(), offset.offset);
+            metadata.insert(at, decoded);
         }
         let ledger_topic = format!("{}-{LEDGER_INPUT}", config.application_id);
-        Ok(Committed { ledger_topic, metadata })
+        Ok(Committed {
+            ledger_topic,
+            offsets,
+            metadata,
+        })
+    }
+
+    /// Returns whether the service has neither run on this cluster, nor been restored or reset there.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.offsets.is_empty()
+    }
+
+    pub(crate) fn offset(&self, topic: &str, partition: i32) -> Option<i64> {
+        self.offsets.get(&TopicPartition::new(topic, partition)).copied()
+    }
+
+    /// Returns the time from which the new rules apply, for each ledger task that this release has run.
+    pub(crate) fn rules_dates(&self) -> impl Iterator<Item = Time> {
+        let tasks = self.of(&self.ledger_topic);
+        tasks.filter_map(|metadata| metadata.entries.get(RULES_FROM).copied().map(Time))
+    }
+
+    /// Returns the latest time that the ledger has reached, or `None` if it has had no record.
+    pub(crate) fn ledger_time(&self) -> Option<Time> {
+        let tasks = || self.of(&self.ledger_topic);
+        let last_record_ms = tasks().filter_map(|metadata| metadata.partition_time_ms).max()?;
+        let steps_ms = tasks().filter_map(CommitMetadata::progress).map(|it| it.time_ms);
+        (last_record_ms >= 0).then(|| Time(steps_ms.fold(last_record_ms, i64::max)))
     }
 
     fn of<'a>(&'a self, topic: &'a str) -> impl Iterator<Item = &'a CommitMetadata> {

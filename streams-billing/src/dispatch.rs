@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
 
 use streams_app::http::internal::add_finding;
-use streams_app::internal::{change_config, command_flag, file_reader};
+use streams_app::internal::{change_config, check_topics, command_flag, file_reader, keep_stored_order};
 use streams_app::{App, AppError, Exit};
 use streams_core::kafka::inspect::Inspector;
 use streams_core::topology::{NodeKind, SinkTopic, nodes_of};
@@ -37,7 +37,8 @@ enum Command {
     /// Recompute the statements from the input topics, and compare them with those that were issued
     ///
     /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
-    /// release would do to the bills. Exits with 0 only if there is no difference.
+    /// release would do to the bills. Exits with 1 if there is a difference, if it has compared nothing, or if
+    /// it lacks the input of a period.
     Verify(verify::Args),
     Import(import::Args),
     Reconcile(reconcile::Args),
@@ -67,6 +68,7 @@ impl Args {
         let reader = file_reader(&app);
         app.run_instead(move |config, topology| {
             let mut config = config.clone();
+            keep_stored_order(&mut config, topology)?;
             // Only this command replays the input before the service's first start.
             if matches!(command, Command::Reconcile(_)) {
                 import::adopt_cutover(&mut config, &pipeline)?;
@@ -106,12 +108,16 @@ impl Args {
     }
 }
 
-/// Keeps a replay from contradicting the statements in `topic`.
+/// Checks the inputs, and keeps a replay from contradicting the statements in `topic`.
 fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
     if let Some(topic) = &topic {
         app = command_flag(app, format!("--also-reads={topic}"));
         app = command_flag(app, "--reconciles".to_owned());
     }
+    let (checked, statements) = (pipeline.clone(), topic.clone());
+    app = check_topics(app, move |config| {
+        startup::check_inputs(config, &checked, statements.as_deref())
+    });
     app.before_start(move |streams| startup::prepare(streams.config(), &pipeline, topic.as_deref()))
 }
 

@@ -11,6 +11,10 @@ type Visitor<'v> = &'v mut dyn FnMut(Statement) -> Result<(), BoxError>;
 
 /// Visits the statements in a sequence or an array of JSON values, or in a CSV file with one in each row.
 pub(crate) fn parse(text: &str, visit: Visitor<'_>) -> Result<(), BoxError> {
+    // A failed export leaves such a file.
+    if text.trim().is_empty() {
+        return Err("it is empty; to pass no statements, write [] in it".into());
+    }
     if !text.trim_start().starts_with(['{', '[']) {
         return parse_csv(text, visit);
     }
@@ -100,6 +104,7 @@ mod tests {
             (format!("{SAMPLE}\n{{\"id\":\"a\"}}"), "value 2"),
             ("id,due\na,50".to_owned(), "`body`"),
             ("id,body\na,".to_owned(), "line 2"),
+            (" \r\n".to_owned(), "it is empty"),
         ] {
             let error = dues(&text).unwrap_err().to_string();
             assert!(error.contains(cause), "{error}");

@@ -16,6 +16,8 @@ pub(crate) struct RawStatement {
     pub(crate) id: String,
     pub(crate) customer: String,
     kind: StatementKind,
+    /// When the new rules have begun, unless it became due before that.
+    pub(crate) rules_from: Option<Time>,
     /// When it became due.
     #[serde(skip)]
     pub(crate) time: Time,

@@ -19,7 +19,7 @@
 //!
 //! | It adds | Feature |
 //! |---|---|
-//! | the sorting of `--events`, and their summary, with `--close` and `--strict` | none |
+//! | the sorting of `--events`, and their summary, with `--close` | none |
 //! | the customer page at `/billing`, and the HTTP API below it | `kafka` |
 //! | `--accept-writes`, with which that API takes events and commands | `kafka` |
 //! | the commands `explain`, `import`, `reconcile` and `verify` | `kafka` |
@@ -58,6 +58,8 @@ mod replay;
 #[cfg(any(feature = "kafka", feature = "fuzzing"))]
 mod rows;
 #[cfg(feature = "kafka")]
+mod rules_date;
+#[cfg(feature = "kafka")]
 mod service;
 #[cfg(feature = "kafka")]
 mod spool;
@@ -73,29 +75,13 @@ use streams_app::{App, AppError, Exit, Extension};
 use streams_metering::inspect::Pipeline;
 
 /// The flags and commands of a billing service. Pass it to [`App::extend`].
-///
-/// # The customer page
-///
-/// Each line of a statement shows the steps to its amount. A pooled charge has one calculation, followed by
-/// the share of each line:
-///
-/// | Step | Amount |
-/// |---|--:|
-/// | 606,772 × 0.0001 | 60.68 |
-/// | Discount of 20 % | −12.14 |
-/// | Shared by quantity, as 24.58 and 23.96 | 48.54 |
-///
-/// A replaced plan is kept only until its last period expires. After that, its discounts, caps and minimums appear as one step,
-/// "Adjustments of earlier plans". That step also shows a refund that is limited to what an earlier plan has charged.
-///
-/// Quantities are rounded for display, so 4.773091523297 seats appear as 4.773. Point at one to see the exact number.
 #[derive(Clone, Default, clap::Args)]
 #[command(about = None, long_about = None)]
 pub struct Billing {
     /// With --events: close the periods that have usage when the input ends
     #[arg(long, conflicts_with = "bootstrap")]
     close: bool,
-    /// With --events: exit with 1 if usage was rejected or has no subscription, or a cancellation withdrew a later subscription
+    /// Has no effect: --events always exits with 1 if a record is not billed
     #[arg(long, conflicts_with = "bootstrap")]
     strict: bool,
     #[cfg(feature = "kafka")]
@@ -121,7 +107,7 @@ impl Extension for Billing {
         };
         #[cfg(feature = "kafka")]
         let app = self.service.apply(app, &pipeline);
-        summary::add(app, pipeline, self.close, self.strict)
+        summary::add(app, pipeline, self.close)
     }
 }
 

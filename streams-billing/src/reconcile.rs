@@ -27,6 +27,9 @@ use crate::startup::{ISSUED, wait_for_transactions};
 
 const OTHER_LIST: &str =
     "this list is not that of the dry run, so nothing was issued; run the command without --apply again";
+const NO_INVOICES: &str = "the service has last run on another cluster, where it may have invoiced statements that the topic lacks, so \
+                           their ids could be issued again with other amounts; save the invoiced statements in a file, and run \
+                           `reconcile --invoiced FILE`. If you know that the topic has them all, the file can be just []";
 /// The longest wait for the input delay to pass, in milliseconds.
 const DELAY_WAIT_MS: i64 = 60_000;
 
@@ -40,7 +43,8 @@ pub(crate) struct Args {
     /// Issue the statements of the dry run that has printed this code
     #[arg(long, value_name = "CODE")]
     apply: Option<Code>,
-    /// The statements that were invoiced, as JSON or as a CSV copy of the export's table. Those that the topic lacks are written back
+    /// The statements that were invoiced, as JSON or as a CSV copy of the export's table. Those that the topic lacks are written back.
+    /// Required on another cluster
     #[arg(long, value_name = "FILE")]
     invoiced: Option<PathBuf>,
     /// Continue although the replay lacks input records that the bills depend on
@@ -68,6 +72,10 @@ impl Args {
             return Err("the service has caught up with its statements, so there is nothing to reconcile; `verify` finds wrong \
                         bills, and to correct them, restore a savepoint or reset first"
                 .into());
+        }
+        // A service without offsets is on a mirror, or has lost its group.
+        if (committed.needs_reconcile() || committed.is_empty()) && self.invoiced.is_none() {
+            return Err(NO_INVOICES.into());
         }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.
         let writer = self.apply.map(|_| Writer::new(service, &clients)).transpose()?;

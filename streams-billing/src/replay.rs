@@ -25,6 +25,7 @@ use tempfile::TempDir;
 
 pub(crate) use self::start::StartArgs;
 use crate::committed::Committed;
+use crate::rules_date;
 use crate::service::{Service, TIMEOUT_MS, now};
 use crate::verify::ALL_TIME;
 
@@ -157,6 +158,7 @@ impl Replay {
         until: RunUntil,
         goal: Option<Goal>,
     ) -> Result<Self, BoxError> {
+        rules_date::check_replay(service)?;
         let id = service.topic(&format!("verify-{}", now().0));
         let (topic, inputs) = (format!("{id}-statements"), service.pipeline.topics());
         let state = tempfile::Builder::new().prefix("verify-").tempdir();

@@ -1,15 +1,19 @@
-//! Passes the issued statements to those tasks of a starting instance that may be behind them.
+//! Checks that an instance may start, and passes the issued statements to those of its tasks that may be behind them.
 
+use streams_app::{AppError, Exit};
 use streams_core::config::ClientIds;
 use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
+use streams_core::kafka::errors::ClientErrorKind;
 use streams_core::kafka::inspect::{InspectError, Inspector};
 use streams_core::kafka::properties::ClientProperties;
-use streams_dsl::{BoxError, StreamsConfig, TopicPartition};
+use streams_core::topics::alter_command;
+use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig, TopicPartition};
 use streams_metering::Time;
 use streams_metering::inspect::{Issued, Pipeline, RunMode};
 
 use crate::committed::{Committed, Standing};
 use crate::issued::{RawStatement, approvals, scan_records};
+use crate::rules_date::Past;
 use crate::service::{TIMEOUT_MS, now};
 
 /// The longest wait for open transactions in a topic.
@@ -18,15 +22,76 @@ pub(crate) const ISSUED: &str = "issued statements";
 const UNRECONCILED: &str = "the service was restored from another cluster, whose last statements the mirror may lack, so it \
                             could issue an id again with another amount; save the invoiced statements in a file, and run \
                             `reconcile --invoiced FILE`";
+const APPEND_TIME: (&str, &str) = ("message.timestamp.type", "LogAppendTime");
+
+/// Fails if a new service would run in log time on timestamps that the senders set.
+pub(crate) fn check_inputs(
+    config: &StreamsConfig,
+    pipeline: &Pipeline,
+    statements: Option<&str>,
+) -> Result<(), AppError> {
+    if config.processing_order != ProcessingOrder::LogTime {
+        return Ok(());
+    }
+    let topics =
+        unstamped_inputs(config, pipeline, statements).map_err(|error| AppError::new(Exit::Unavailable, error))?;
+    if topics.is_empty() {
+        return Ok(());
+    }
+    let commands = Vec::from_iter(topics.iter().map(|topic| alter_command(topic, &[APPEND_TIME])));
+    let message = format!(
+        "a new billing service needs LogAppendTime on {}, or a sender's clock could change a bill. Run {}. If a mirror still \
+         writes there, let it finish first. If the brokers cannot set timestamps, set processing.order=event_time",
+        topics.join(" and "),
+        commands.join(" and ")
+    );
+    Err(AppError::new(Exit::Invalid, message))
+}
+
+/// Returns the inputs of a new service that are known to lack `LogAppendTime`.
+fn unstamped_inputs<'p>(
+    config: &StreamsConfig,
+    pipeline: &'p Pipeline,
+    statements: Option<&str>,
+) -> Result<Vec<&'p str>, BoxError> {
+    if !Committed::read(config)?.is_empty() {
+        return Ok(Vec::new());
+    }
+    let admin = admin(config)?;
+    // A service with statements is not new. Its inputs are a mirror's copies, which keep the original timestamps.
+    if let Some(topic) = statements {
+        let partitions = partitions_of(&Inspector::new(config)?, topic)?;
+        let ends = || admin.list_offsets(&partitions, OffsetSpec::Latest, Isolation::ReadUncommitted, TIMEOUT_MS);
+        if !partitions.is_empty() && ends()?.iter().any(|(_, end)| end.offset > 0) {
+            return Ok(Vec::new());
+        }
+    }
+    let (mut found, (key, wanted)) = (Vec::new(), APPEND_TIME);
+    for topic in pipeline.topics() {
+        let configs = match admin.describe_configs(topic, TIMEOUT_MS) {
+            // The instance reports both.
+            Err(error) if matches!(error.kind, ClientErrorKind::UnknownTopic | ClientErrorKind::Denied(_)) => continue,
+            configs => configs?,
+        };
+        let actual = configs.get(key).and_then(|config| config.value.as_deref());
+        if actual.is_some_and(|actual| actual != wanted) {
+            found.push(topic);
+        }
+    }
+    Ok(found)
+}
 
 pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
     let (committed, inspector) = (Committed::read(config)?, Inspector::new(config)?);
     let generation = committed.generation(pipeline.topics()[1]);
     pipeline.run_as(RunMode::Service { generation });
-    let Some(topic) = topic else { return Ok(()) };
+    let mut past = Past::of_state(config, pipeline, &committed, &inspector)?;
+    let Some(topic) = topic else {
+        return Ok(past.check(pipeline)?);
+    };
     let tasks = committed.tasks(&inspector)?;
     match tasks.standing() {
-        Standing::Current => return Ok(()),
+        Standing::Current => return Ok(past.check(pipeline)?),
         _ if committed.needs_reconcile() => return Err(UNRECONCILED.into()),
         Standing::Behind => wait_for_transactions(config, &inspector, topic, ISSUED)?,
         // The start before the first commit has waited.
@@ -37,8 +102,11 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     let mut issued = Issued::new(&config.application_id, now(), approvals.into_values());
     // For an empty topic, this needs only Describe.
     let read = scan_records(&inspector, topic, |record| {
-        if let Ok(raw) = RawStatement::read(record.value, Time(record.timestamp_ms))
-            && !tasks.is_current(&raw.customer)
+        let Ok(raw) = RawStatement::read(record.value, Time(record.timestamp_ms)) else {
+            return Ok(());
+        };
+        past.add(&raw);
+        if !tasks.is_current(&raw.customer)
             && let Ok(statement) = raw.parse()
         {
             issued.add(statement, raw.time);
@@ -47,7 +115,7 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     });
     let Err(error) = read else {
         pipeline.compare_with(issued);
-        return Ok(());
+        return Ok(past.check(pipeline)?);
     };
     if admin(config)?
         .forbidden(TopicOperation::Read, &[topic], TIMEOUT_MS)?
@@ -67,7 +135,7 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
         topic,
         "Read is not granted, so new statements are not compared with the issued ones"
     );
-    Ok(())
+    Ok(past.check(pipeline)?)
 }
 
 /// Waits for the transactions that are open now. One of a killed instance hides all later records, also committed ones.
@@ -79,11 +147,10 @@ pub(crate) fn wait_for_transactions(
     topic: &str,
     hidden: &str,
 ) -> Result<(), BoxError> {
-    let count = match inspector.partitions(topic) {
-        Err(InspectError::NoTopic(_)) => return Ok(()),
-        count => count?,
-    };
-    let partitions = Vec::from_iter((0..count).map(|partition| TopicPartition::new(topic, partition)));
+    let partitions = partitions_of(inspector, topic)?;
+    if partitions.is_empty() {
+        return Ok(());
+    }
     let admin = admin(config)?;
     let ends = |isolation| admin.list_offsets(&partitions, OffsetSpec::Latest, isolation, TIMEOUT_MS);
     let written = ends(Isolation::ReadUncommitted)?;
@@ -102,6 +169,17 @@ pub(crate) fn wait_for_transactions(
          `streams txn list --all`, and abort it or wait for its timeout"
     )
     .into())
+}
+
+/// Returns none if the topic is missing.
+fn partitions_of(inspector: &Inspector, topic: &str) -> Result<Vec<TopicPartition>, BoxError> {
+    let count = match inspector.partitions(topic) {
+        Err(InspectError::NoTopic(_)) => 0,
+        count => count?,
+    };
+    Ok((0..count)
+        .map(|partition| TopicPartition::new(topic, partition))
+        .collect())
 }
 
 fn admin(config: &StreamsConfig) -> Result<AdminClient, BoxError> {

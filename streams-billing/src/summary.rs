@@ -51,7 +51,7 @@ fn place(origin: &Origin) -> (TopicPartition, i64) {
     (TopicPartition::new(&*origin.topic, origin.partition), origin.offset)
 }
 
-pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -> App {
+pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool) -> App {
     let rejects = Arc::new(Mutex::new(Rejects::default()));
     let (observed, observer) = (Arc::clone(&rejects), pipeline.clone());
     let is_log_time = Rc::new(Cell::new(false));
@@ -145,12 +145,14 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             "billed {}, duplicate {}, voided {}, rejected {rejected}, pending {}{also}; periods still open: {open}{hint}",
             counts.billed, counts.duplicate, counts.voided, counts.pending
         ));
-        if let (unbilled @ 1.., true) = (rejected + counts.pending + waiting, is_strict) {
+        if let unbilled @ 1.. = rejected + counts.pending + waiting {
             run.fail(format!("{unbilled} record(s) were rejected or are pending"));
-        } else if withdrawn > 0 && is_strict {
+        } else if withdrawn > 0 {
             run.fail(format!("{withdrawn} subscription(s) were withdrawn implicitly"));
-        } else if unpriced > 0 && is_strict {
+        } else if unpriced > 0 {
             run.fail(format!("{unpriced} event(s) are unpriced"));
+        } else if closes && open > 0 {
+            run.fail(format!("{open} period(s) could not be closed"));
         }
         Ok(())
     })

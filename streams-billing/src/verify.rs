@@ -169,7 +169,7 @@ fn add_saved(
     Ok(())
 }
 
-/// Returns whether there is no difference.
+/// Returns whether it has compared the bills, and found no difference.
 pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Result<bool, BoxError> {
     let cutover = cutover(service)?;
     let mut progress = Progress::read(service, cutover)?;
@@ -300,5 +300,7 @@ fn report(
             write(format!("NOT BILLED: the replay has rejected records, such as {first}"))?;
         }
     }
-    Ok(different == 0 && !is_unsorted && (equal > 0 || unknown == 0))
+    // No replay can repeat a change of the service's settings, but a savepoint can replace expired input.
+    let lacks_input = unknown > 0 && !replay.lost.is_empty();
+    Ok(equal > 0 && different == 0 && !is_unsorted && !lacks_input)
 }

@@ -7,7 +7,11 @@ use streams_core::topology::Attachment;
 
 pub use crate::kstream::side_output::WhenUnread;
 pub use crate::windows::zone::zone_rules;
-use crate::{KStream, SideOutput, StateStore, StreamsBuilder};
+use crate::{KStream, ProcessingOrder, SideOutput, StateStore, StreamsBuilder};
+
+/// An [attachment](attach) with the order in which an `App` runs the topology, unless it has run in another or its settings choose one.
+#[derive(Clone, Copy, Debug)]
+pub struct DefaultOrder(pub ProcessingOrder);
 
 /// Adds a value to the topology; see [`streams_core::topology::attach`].
 pub fn attach(builder: &StreamsBuilder, value: Attachment) {

@@ -16,7 +16,7 @@ use crate::{Input, file, sample};
 /// Bills LLM usage: two months of sample data, a file (--events), or the topics `usage` and `accounts` (--bootstrap).
 ///
 /// --events FILE reads CloudEvents in JSON Lines, or CSV with a header, and bills each customer on a pay-as-you-go plan. For your
-/// own plans, add --events accounts=FILE, with one command on each line. The exit code is 1 if a record is rejected.
+/// own plans, add --events accounts=FILE, with one command on each line. The exit code is 1 if a record is not billed.
 #[derive(clap::Parser)]
 #[command(version)]
 #[cfg_attr(feature = "kafka", command(mut_arg("database", |flag| flag.env("DATABASE_URL"))))]
@@ -45,7 +45,6 @@ pub fn main() -> ExitCode {
         return streams_app::exit_code(story.and_then(|story| Ok(write!(std::io::stdout(), "{story}")?)));
     }
     let app = App::new("saas-billing", crate::topology(&args.prefix));
-    let app = app.defaults(|config| config.processing_order(ProcessingOrder::LogTime));
     #[cfg(feature = "kafka")]
     let app = app.listen(([127, 0, 0, 1], 8080));
     let is_sample = !args.app.selects_input();
@@ -64,19 +63,12 @@ pub fn main() -> ExitCode {
             args.billing.closing(),
         ),
     };
-    billing.apply(in_memory(app, is_sample)).args(args.app).run()
+    billing.apply(in_memory(app)).args(args.app).run()
 }
 
-fn in_memory(app: App, is_sample: bool) -> App {
+fn in_memory(app: App) -> App {
     let app = app.sample(|| Ok(sample::records(2, 60).into_iter().map(event).collect()));
-    app.report(move |driver| {
-        let report = Report::read(driver)?;
-        write!(std::io::stdout(), "{report}")?;
-        match report.rejects.len() + report.conflicts.len() {
-            unbilled @ 1.. if !is_sample => Err(format!("{unbilled} record(s) were not billed").into()),
-            _ => Ok(()),
-        }
-    })
+    app.report(|driver| Ok(write!(std::io::stdout(), "{}", Report::read(driver)?)?))
 }
 
 pub(crate) fn now() -> anyhow::Result<Time> {

@@ -24,6 +24,7 @@ pub fn topology(prefix: &str) -> anyhow::Result<Topology> {
         .meter(tokens("output_tokens"))
         .meter(Meter::count("requests").of_type("completion"))
         .meter(Meter::sum("cloud_cost", "cost").of_type("cloud_cost"))
+        .limit("quota")
         .grace(6 * HOUR)
         .horizon(70 * DAY)
         .attach::<CloudEvent>(&builder, &topic("usage"), &topic("accounts"))?;

@@ -11,6 +11,7 @@ use crate::{App, AppError};
 
 pub(super) type ChangeServer = Box<dyn Fn(StateServer) -> StateServer>;
 type ChangeConfig = Box<dyn Fn(&mut StreamsConfig) -> Result<(), AppError>>;
+type CheckTopics = Box<dyn Fn(&StreamsConfig) -> Result<(), AppError>>;
 type BeforeStart = Box<dyn Fn(&KafkaStreams) -> Result<(), BoxError>>;
 type StartCompanion = Box<dyn FnOnce(&Arc<KafkaStreams>) -> Result<Box<dyn Companion>, BoxError>>;
 
@@ -18,6 +19,7 @@ type StartCompanion = Box<dyn FnOnce(&Arc<KafkaStreams>) -> Result<Box<dyn Compa
 pub(crate) struct Hooks {
     pub(super) servers: Vec<ChangeServer>,
     pub(crate) config_changes: Vec<ChangeConfig>,
+    pub(crate) topic_checks: Vec<CheckTopics>,
     pub(super) before_start: Vec<BeforeStart>,
     pub(super) companions: Vec<StartCompanion>,
 }

@@ -130,7 +130,7 @@ impl List {
         if (self.missing > 0 || self.has_moved) && !self.knows_invoices {
             writeln!(
                 out,
-                "A statement may have been invoiced, and then lost with a cluster. To rule that out, \
+                "A statement may have been invoiced, and then lost from the topic. Unless you can rule that out, \
                  first run `reconcile --invoiced FILE` with the invoiced statements."
             )?;
         }

@@ -4,7 +4,7 @@ use streams_core::kafka::appender::Appender;
 use streams_core::kafka::upgrade::Clients;
 use streams_dsl::{BoxError, TopicPartition, partition_for_key};
 use streams_metering::Time;
-use streams_metering::inspect::{APPROVAL_HEADER, APPROVAL_VERSION, Settlement};
+use streams_metering::inspect::{APPROVAL_HEADER, APPROVAL_VERSION, Pipeline, Settlement};
 
 use crate::service::{Service, now};
 
@@ -13,6 +13,7 @@ const TRANSACTION_BYTES: usize = 4 << 20;
 /// Writes each period's records in one transaction.
 pub(super) struct Writer<'a> {
     appender: Appender,
+    pipeline: &'a Pipeline,
     statements: Topic<'a>,
     accounts: Topic<'a>,
 }
@@ -35,6 +36,7 @@ impl<'a> Writer<'a> {
             Ok(Topic { name, partitions })
         };
         Ok(Writer {
+            pipeline: service.pipeline,
             statements: topic(&service.statements)?,
             accounts: topic(service.pipeline.topics()[1])?,
             appender: Appender::new(clients, "reconcile")?,
@@ -48,7 +50,8 @@ impl<'a> Writer<'a> {
             .chain(&settlement.missing)
             .chain(&settlement.corrections)
         {
-            let (key, json) = (statement.customer.as_bytes(), serde_json::to_vec(statement)?);
+            let statement = self.pipeline.stamp(statement.clone(), until);
+            let (key, json) = (statement.customer.as_bytes(), serde_json::to_vec(&statement)?);
             self.appender.push(
                 (&self.statements.partition_of(key), until.0),
                 [Some(key), Some(&json)],

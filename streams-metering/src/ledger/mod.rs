@@ -7,6 +7,7 @@ mod alerts;
 mod align;
 mod allowance;
 mod assignment;
+mod bills;
 mod book;
 mod closing;
 mod command_ids;
@@ -25,8 +26,11 @@ pub(crate) mod page;
 mod past_statements;
 mod query;
 mod read_ahead;
+mod rejects;
+mod remarks;
 mod replay;
 mod rows;
+mod rules_date;
 mod series;
 mod settle;
 mod slices;
@@ -54,6 +58,7 @@ pub use self::adoption::Remembered;
 pub use self::allowance::{Allowance, Limit};
 use self::assignment::KnownSelectors;
 pub use self::assignment::{UnpricedObserver, UnpricedReading};
+pub use self::bills::{ClosedPeriod, ExplainedLines, OpenBill, PlanInForce, StatementSummary, Workings};
 pub(crate) use self::command_ids::CommandId;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
 use self::guard::Guard;
@@ -62,12 +67,13 @@ pub(crate) use self::head::{AccountRow, AccountRowSerde};
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
 use self::outcomes::Report;
 pub use self::outcomes::{CommandRecord, Outcome, Preview};
-pub use self::past_statements::RecentReject;
 pub use self::query::{
-    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, plans_between,
-    remembered, statement_by_id, subscriptions,
+    AccountReader, CopiedRows, Outcomes, command_records, explain_open, levels_at, migration, remembered,
+    statement_by_id, subscriptions,
 };
+pub use self::rejects::RecentReject;
 pub use self::rows::LEDGER_STORE;
+pub(crate) use self::rules_date::RulesStamp;
 pub use self::series::{LevelRow, Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
 pub use self::slices::Memo;
@@ -204,6 +210,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
     fn init(&mut self, cx: &mut Context<'_>) -> Fallible {
         restamp_rejected_outputs(cx);
         usage_clock(cx, -1);
+        rules_date::record(cx, &self.settings)?;
         self.settings.warn(cx.processing_order());
         let stores = Rc::new(Handles {
             accounts: cx.key_value_store(ACCOUNTS_STORE)?,
@@ -258,6 +265,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 self.update(cx, customer, now, |book| {
                     book.output.push(Output::Reject(reject.clone()));
                     let id = id.map(str::from_utf8).transpose()?;
+                    book.name_command(id, &reject.origin);
                     book.generation = generation(record.headers);
                     book.keep_outcome(id, &reject.origin, now, Report::new(Outcome::Rejected, &reject.message))
                 })
@@ -283,24 +291,9 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                     .filter_map(|(usage, kind)| Some(usage.clone()?.into_fact(kind)));
                 self.book(cx, customer, &Vec::from_iter(facts))
             }
-            Entry::Reject(reject, None) if self.stores()?.accounts.get(cx, customer)?.is_none() => {
-                self.reject(cx, Record::new(customer, reject, now.0))
-            }
-            Entry::Reject(reject, None) => self.update(cx, customer, now, |book| {
-                book.output.push(Output::Reject(reject.clone()));
-                Ok(())
-            }),
-            Entry::Reject(reject, Some(time)) => self.update(cx, customer, now, |book| {
-                book.output.push(Output::Reject(reject.clone()));
-                book.count(*time, |counts| &mut counts.rejected)
-            }),
-            Entry::Conflict(time) => self.update(cx, customer, now, |book| {
-                book.keep_conflict(&format!("an event of {time}: {CONFLICT}"))?;
-                book.count(*time, |counts| &mut counts.rejected)
-            }),
-            Entry::Duplicate(time) => self.update(cx, customer, now, |book| {
-                book.count(*time, |counts| &mut counts.duplicate)
-            }),
+            Entry::Reject(reject, time) => self.on_reject(cx, record.with_value(reject), *time),
+            Entry::Conflict(time) => self.on_conflict(cx, record.with_value(time)),
+            Entry::Duplicate(time) => self.on_duplicate(cx, record.with_value(time)),
             Entry::Command(json, origin) => {
                 self.update(cx, customer, now, |book| book.execute(json, origin, now, true))
             }

@@ -5,6 +5,7 @@ use streams_dsl::prelude::*;
 
 use super::book::Book;
 use super::rows::StoreRows;
+use super::rules_date::stamp;
 use super::{ALERTS, AccountRow, CORRECTION_DELAY_MS, Context, Fallible, Ledger, Output, REJECTS, TIMERS_STORE, USAGE};
 use crate::pipeline::RunMode;
 use crate::{Reject, RejectReason, Time, problems};
@@ -17,7 +18,7 @@ impl Ledger {
             message,
             ..
         } = record.value;
-        if *reason != RejectReason::Adjusted {
+        if !matches!(reason, RejectReason::Adjusted | RejectReason::Unpriced) {
             self.settings.report(cx, &problems::REJECTED, origin, message);
         }
         cx.forward_side(&REJECTS, record)
@@ -78,6 +79,7 @@ impl Ledger {
             let json = json.filter(|_| migrated.is_err());
             result = migrated
                 .and_then(|()| change(&mut book))
+                .and_then(|()| book.reject_unpriced())
                 .and_then(|()| book.keep_rejects())
                 .and_then(|()| book.save());
             let (timestamp_ms, value) = (head.as_of.0, json.map_or(AccountRow::Head(head), AccountRow::Json));
@@ -89,7 +91,9 @@ impl Ledger {
         }
         for output in &outputs {
             match output {
-                Output::Statement(statement) => cx.forward(record.with_value(statement))?,
+                Output::Statement(statement) => {
+                    cx.forward(record.with_value(&stamp(&self.settings, statement.clone(), now)))?;
+                }
                 Output::Alert(alert) => cx.forward_side(&ALERTS, record.with_value(alert))?,
                 Output::Reject(reject) => self.reject(cx, record.with_value(reject))?,
                 Output::Usage(moved) => {

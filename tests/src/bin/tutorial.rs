@@ -11,7 +11,6 @@ fn topology() -> Result<Topology, BoxError> {
         .grace(6 * HOUR)
         .spread_closing(10 * MINUTE, Time(0))
         .horizon(70 * DAY)
-        .max_backdating(70 * DAY, Time(0))
         .attach::<CloudEvent>(&builder, "usage", "accounts")?;
     metered.statements.to("statements");
     metered.rejects.to("rejects");
@@ -20,9 +19,7 @@ fn topology() -> Result<Topology, BoxError> {
 }
 
 fn app() -> App {
-    App::new("billing", topology())
-        .defaults(|config| config.processing_order(ProcessingOrder::LogTime))
-        .extend::<Billing>()
+    App::new("billing", topology()).extend::<Billing>()
 }
 
 fn main() -> ExitCode {

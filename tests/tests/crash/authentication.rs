@@ -13,6 +13,7 @@ use streams_http::Scope::{self, ManageAccounts, Operate, Read, SendEvents};
 use streams_http::internal::SCOPES;
 use streams_testkit::{ChildApp, Exit, is_child_of_test, wait_until};
 use streams_tests::broker;
+use streams_tests::log_time::APPEND_TIME;
 
 use self::service::{Code, Environment, Instance, Service, Setup, Tls, VARIABLES};
 use crate::application::LIMIT;
@@ -201,7 +202,7 @@ fn instances_forward_queries_with_tokens_and_tls() {
     let service = Service::new();
     for name in ["usage", "accounts", "statements"] {
         broker()
-            .create_topic(&format!("{}-{name}", service.id), 1, &[])
+            .create_topic(&format!("{}-{name}", service.id), 1, &[APPEND_TIME])
             .unwrap();
     }
     let mut instances = Vec::new();

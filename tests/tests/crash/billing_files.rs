@@ -66,7 +66,7 @@ fn written((day, value): &(&str, Value)) -> Value {
 fn bill(values: &[Value], order: &str) -> Vec<Statement> {
     bill_records(
         values.iter().map(record),
-        &["--close", "--strict", &format!("--set=processing.order={order}")],
+        &["--close", &format!("--set=processing.order={order}")],
     )
 }
 
@@ -159,10 +159,8 @@ fn closing_waits_for_a_delayed_statement_without_usage() {
     let mut last = event("stranger", "02-01", 1);
     last["time"] = "2025-02-01T06:05:00Z".into();
     let values = [subscribe("acme", "01-01", json!({"fee": 20})), last];
-    assert_eq!(
-        totals(&bill_records(values.iter().map(record), &["--close"])),
-        ["20.00"]
-    );
+    let output = run(values.iter().map(record), &["--close"]);
+    assert_eq!(totals(&statements_in(&output)), ["20.00"]);
 
     let unreadable = json!({"topic": "usage", "value": {}, "timestamp": "2025-02-01T06:05:00Z"});
     let dump = [written(&("01-01", values[0].clone())), unreadable];
@@ -236,6 +234,21 @@ fn a_pending_event_delays_no_statement() {
         event("acme", "02-05", 2),
         event("acme", "01-05", 10),
     ];
-    let statements = bill_records(values.iter().map(record), &["--close"]);
-    assert_eq!(due(&statements, "acme"), "10.00");
+    let output = run(values.iter().map(record), &["--close"]);
+    assert_eq!(due(&statements_in(&output), "acme"), "10.00");
+    assert_eq!(output.status.code(), Some(1));
+}
+
+#[test]
+fn a_period_that_cannot_be_closed_fails_the_run() {
+    let values = [subscribe("acme", "01-01", json!({})), event("acme", "01-05", 10)];
+    let output = run(
+        values.iter().map(record),
+        &["--close", "--set=processing.order=arrival"],
+    );
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        output.status.code() == Some(1) && error.contains("1 period(s) could not be closed"),
+        "{error}"
+    );
 }

@@ -286,6 +286,7 @@ fn every_instance_serves_queries_and_unbilled_usage_is_reported() {
         ("acme/usage?meter=token", " 400 ", "input_tokens"),
         ("acme/statements?after=%2A", " 400 ", "`next`"),
         ("acme/allowance?limt=quota", " 400 ", "unknown parameter"),
+        ("acme/allowance?limit=qouta", " 400 ", "quota"),
     ] {
         for address in [address, other] {
             let (head, body) = get(address, &format!("/billing/customers/{route}"));

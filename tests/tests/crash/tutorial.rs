@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::Command;
 
 use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, NewRecord, RunningApp, wait_until};
-use streams_tests::log_time::now_ms;
+use streams_tests::log_time::{APPEND_TIME, now_ms};
 use streams_tests::programs::run;
 use streams_tests::prometheus::get;
 use streams_tests::{broker, project_file, unique};
@@ -82,13 +82,10 @@ fn summary_reports_all_unbilled_usage() {
         let due = Vec::from_iter(finals.map(|line| &line.split_once(r#""due":""#).unwrap().1[..5]));
         format!("{err}exit {}, due {due:?}", output.status.code().unwrap())
     };
-    let (both, strict) = (
-        "--events accounts=a --events usage=u",
-        "--events accounts=a --events usage=u --strict",
-    );
+    let both = "--events accounts=a --events usage=u";
     let (january, close) = (
         usage.trim_end().rsplit_once('\n').unwrap().0,
-        &format!("{strict} --close --crash"),
+        &format!("{both} --close --crash"),
     );
     let (misspelled, broken) = (
         usage.replacen(r#"acme", "time": "2025-01-12"#, r#"Acme", "time": "2025-01-12"#, 1),
@@ -97,7 +94,7 @@ fn summary_reports_all_unbilled_usage() {
     for (usage, flags, expected) in [
         (
             january,
-            strict,
+            both,
             "billed 3, duplicate 1, …; periods still open: 1; --close bills them\nexit 0, due []",
         ),
         (january, close, r#"periods still open: 0…exit 0, due ["27.00"]"#),
@@ -109,17 +106,22 @@ fn summary_reports_all_unbilled_usage() {
         (
             &usage,
             "--events usage=u",
-            "pending: u, line 1: no subscription…billed 0, …pending 4;…exit 0",
+            "pending: u, line 1: no subscription…billed 0, …pending 4;…exit 1",
         ),
         (
             &misspelled,
-            strict,
+            both,
             r#"pending: u, line 3: …pending 1;…exit 1, due ["25.00"]"#,
         ),
         (
             &usage.replace("tokens", "token"),
             close,
             "rejected: u, line 5: the meter…rejected 5, …exit 1",
+        ),
+        (
+            &usage.replace("4000}", "-1000000}"),
+            both,
+            r#"rejected: u, line 4: …rejected 1, …exit 1, due ["23.00"]"#,
         ),
         (
             &broken,
@@ -134,12 +136,12 @@ fn summary_reports_all_unbilled_usage() {
     let (plan, period) = (subscribe["plan"].clone(), "2025-01-15T00:00:00Z");
     let rerate = serde_json::json!({"customer": "acme", "action": "rerate", "period": period, "plan": plan});
     subscribe["plan"]["charges"] = serde_json::json!([]);
-    let shown = run(&format!("{subscribe}\n{rerate}"), &usage, strict);
+    let shown = run(&format!("{subscribe}\n{rerate}"), &usage, both);
     assert!(
         is_shown(&shown, "not applied: a, line 2: …unpriced: 4 billed…exit 1"),
         "{shown}"
     );
-    let shown = run(&subscribe.to_string(), &usage, strict);
+    let shown = run(&subscribe.to_string(), &usage, both);
     assert!(
         is_shown(&shown, "unpriced: u, line 1: no charge…tokens…exit 1"),
         "{shown}"
@@ -291,21 +293,31 @@ fn assert_inputs_are_checked(app: &ChildApp, id: &str, log: &str) {
     );
 }
 
-/// A first start needs the whole history of `accounts`. The topic has Kafka's default retention again afterwards.
-fn start_once_with_unlimited_retention(service: &ChildApp, id: &str) {
-    let mut refused = service.start().unwrap();
-    assert_eq!(refused.wait(LIMIT).unwrap(), Exit::Code(1), "{:#?}", refused.lines());
-    let log = refused.lines().join("\n");
-    assert!(log.contains("cannot start to read accounts"), "{log}");
-
+/// A first start needs the brokers' timestamps, and the whole history of `accounts`. The topics have Kafka's default settings again
+/// afterwards.
+fn start_once_with_the_right_settings(service: &ChildApp, id: &str) {
     let topics = broker().topics();
-    let keep = |ms| topics.replace_configs("accounts", &[("retention.ms", ms)]).unwrap();
-    keep("-1");
+    let configure = |configs: &[(&str, &str)]| {
+        for topic in ["usage", "accounts"] {
+            topics.replace_configs(topic, configs).unwrap();
+        }
+    };
+    let expect_refusal = |code, text: &str| {
+        let mut refused = service.start().unwrap();
+        let (exit, log) = (refused.wait(LIMIT).unwrap(), refused.lines().join("\n"));
+        assert!(exit == Exit::Code(code) && log.contains(text), "{exit:?}\n{log}");
+    };
+    let week = ("retention.ms", "604800000");
+    expect_refusal(2, "needs LogAppendTime on usage and accounts");
+    configure(&[APPEND_TIME, week]);
+    expect_refusal(1, "cannot start to read accounts");
+
+    configure(&[APPEND_TIME, ("retention.ms", "-1")]);
     let mut first = service.start().unwrap();
     let has_committed = || Ok(!topics.committed_offsets(id, "accounts")?.is_empty());
     wait_until("the first commit", LIMIT, has_committed).unwrap();
     assert!(first.terminate(LIMIT).unwrap().is_success(), "{:#?}", first.lines());
-    keep("604800000");
+    configure(&[week]);
 }
 
 /// The only test on the shared broker that uses the program's fixed topic names.
@@ -323,7 +335,7 @@ fn sigterm_stops_the_service_gracefully() {
     let service = app.clone().args(["--http=127.0.0.1:0", "--log-format=json"]);
     let service = service.env("STREAMS_ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME", &dead_letters);
     let service = service.env("STREAMS_STREAMS_HEARTBEAT_MAX_MS", "300");
-    start_once_with_unlimited_retention(&service, &id);
+    start_once_with_the_right_settings(&service, &id);
     let mut running = service.start().unwrap();
     let json = |line: &str| serde_json::from_str::<serde_json::Value>(line).unwrap();
     let listening = running.wait_for_line(LIMIT, |line| line.contains("listening for HTTP"));

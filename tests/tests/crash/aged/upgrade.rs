@@ -5,7 +5,7 @@ use std::path::Path;
 use streams_testkit::{Aging, ChildApp};
 use tempfile::TempDir;
 
-use super::service::{Kind, Service};
+use super::service::{Kind, Service, UPGRADED};
 use super::{MARKERS, compacted_topics, start_broker};
 use crate::compatibility::application::{Application, LATER_EVENTS, STORED_EVENTS, config, in_order};
 
@@ -20,8 +20,11 @@ fn billing_continues() {
     for markers in MARKERS {
         let mut service = Service::new(Kind::Billing);
         service.run_and_age(release("release-billing"), markers);
-        service.run_round("a");
-        service.run_round("empty");
+        for disk in ["a", "empty"] {
+            let mut instance = service.start(service.program().env(UPGRADED, "1"), disk);
+            service.round(&mut instance);
+            instance.stop();
+        }
     }
 }
 

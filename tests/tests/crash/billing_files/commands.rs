@@ -29,7 +29,7 @@ fn run_each(histories: &[Vec<Value>], order: &str) -> (Vec<String>, Output) {
     }
     let output = run(
         records.into_iter(),
-        &["--close", "--strict", &format!("--set=processing.order={order}")],
+        &["--close", &format!("--set=processing.order={order}")],
     );
     let statements = statements_in(&output);
     let dues = (0..histories.len()).map(|customer| due(&statements, &customer.to_string()));
@@ -259,7 +259,7 @@ fn commands_behind_a_re_rating_keep_their_order() {
 }
 
 #[test]
-fn an_implicit_withdrawal_fails_a_strict_run() {
+fn an_implicit_withdrawal_fails_the_run() {
     let backdated = [
         ("06-01", start("06-01")),
         ("10-01", start("10-01")),

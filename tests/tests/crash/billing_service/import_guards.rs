@@ -223,14 +223,14 @@ fn a_start_cannot_cut_an_import_short() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn verify_says_that_it_compared_nothing() {
+fn verify_fails_if_it_compares_nothing() {
     let service = Service::new();
     service.send("usage", [event("acme", "old", now_ms() - 200 * DAY_MS, 1)]);
     let _running = service.start("a", |app| app);
     broker()
         .wait_until(&service.topic("rejects"), LIMIT, |all| !all.is_empty())
         .unwrap();
-    expect(&service, &["verify".to_owned()], 0, "NOTHING WAS COMPARED");
+    expect(&service, &["verify".to_owned()], 1, "NOTHING WAS COMPARED");
     expect(
         &service,
         &history(&service, b""),

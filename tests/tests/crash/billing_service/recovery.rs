@@ -4,6 +4,8 @@
 mod moves;
 #[path = "recovery/program.rs"]
 mod program;
+#[path = "recovery/rules_date.rs"]
+mod rules_date;
 #[path = "recovery/startup.rs"]
 mod startup;
 #[path = "recovery/verify.rs"]
@@ -51,6 +53,7 @@ fn a_restore_after_a_bad_release_gives_a_correction() {
     let output = bill.expect("streams savepoint create", 0, "100 % saving");
     let saved = program::word_after(&output, "Saved ");
     run_a_bad_release(&bill);
+    rules_date::assert_recorded(&bill, Time(0));
     bill.expect(RESTORE, 0, "% restoring");
     bill.expect("", 1, CONTRADICTION);
     bill.wait_for_empty_group();

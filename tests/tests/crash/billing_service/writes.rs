@@ -137,13 +137,16 @@ fn every_command_gets_its_outcome_from_any_instance() {
         assert_eq!([&rest["customers"], &rest["next"]], [&json!(["acme"]), &Value::Null]);
         assert_eq!(customers(address, "prefix=ac")["customers"], json!(["acme"]));
     }
-    for (query, expected) in [
-        ("quota&require_limit=true", [true, true]),
-        ("qouta", [true, false]),
-        ("qouta&require_limit=true", [false, false]),
+    let mut unlimited = subscribe("hooli", service.last_month);
+    unlimited["plan"]["thresholds"] = json!([]);
+    assert_eq!(outcome(address, &unlimited)["outcome"], "applied");
+    for (route, expected) in [
+        ("acme/allowance?limit=quota&require_limit=true", [true, true]),
+        ("hooli/allowance?limit=quota", [true, false]),
+        ("hooli/allowance?limit=quota&require_limit=true", [false, false]),
     ] {
-        let answer = wait_for_response(address, &format!("acme/allowance?limit={query}"), |_| true);
-        assert_eq!([&answer["allowed"], &answer["limit_exists"]], expected, "{query}");
+        let answer = wait_for_response(address, route, |_| true);
+        assert_eq!([&answer["allowed"], &answer["limit_exists"]], expected, "{route}");
     }
 
     let targets = [

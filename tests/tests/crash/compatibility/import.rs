@@ -1,6 +1,7 @@
 //! The current code recognizes and bills the history that a release has imported.
 
 use streams_testkit::Record;
+use streams_tests::log_time::APPEND_TIME;
 
 use super::billing::{current_program, run_command, start_stored_broker};
 use super::metering::{assert_extends, released_outputs};
@@ -44,6 +45,10 @@ fn repeat_and_bill(commit: &str, markers: usize) {
     assert_eq!(reports.matches("wrote 0 record(s)").count(), 2, "{reports}");
     assert!(reports.contains(&read("cutover")), "{reports}");
 
+    // This is the first start.
+    for topic in ["usage", "accounts"].map(|name| service.topic(name)) {
+        kafka.topics().replace_configs(&topic, &[APPEND_TIME]).unwrap();
+    }
     let (program, _) = current_program();
     let mut app = service.start(program, &state_dir);
     let expected = released_outputs(&format!("{commit}/import-outputs.txt"));

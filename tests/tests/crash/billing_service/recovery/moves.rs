@@ -5,14 +5,14 @@ use streams_testkit::{Mirror, Transaction};
 use super::program::plan;
 use super::*;
 
-const ALL: [&str; 3] = ["accounts", "statements", "usage"];
+pub(super) const ALL: [&str; 3] = ["accounts", "statements", "usage"];
 
-fn other_cluster() -> Kafka {
+pub(super) fn other_cluster() -> Kafka {
     Kafka::start(KafkaOptions::own_broker().for_busy_host()).unwrap()
 }
 
 /// Copies topics with their timestamps, as a mirror does.
-fn copy(bill: &Bill<'_>, to: &Kafka, names: &[&str]) {
+pub(super) fn copy(bill: &Bill<'_>, to: &Kafka, names: &[&str]) {
     for topic in names.iter().map(|name| bill.topic(name)) {
         let records = broker().collect(&topic).unwrap().into_iter().map(copy_of);
         to.produce(&topic, records).unwrap();
@@ -27,11 +27,11 @@ fn copy_of(record: streams_testkit::Record) -> NewRecord {
     }
 }
 
-fn switch<'a>(bill: &mut Bill<'a>, to: &'a Kafka) {
+pub(super) fn switch<'a>(bill: &mut Bill<'a>, to: &'a Kafka) {
     (bill.kafka, bill.disk) = (to, TempDir::new().unwrap());
 }
 
-fn end_the_copy(bill: &Bill<'_>) {
+pub(super) fn end_the_copy(bill: &Bill<'_>) {
     for topic in ["usage", "accounts"].map(|name| bill.topic(name)) {
         bill.kafka
             .topics()
@@ -106,7 +106,7 @@ fn bills_and_the_export_continue_on_another_cluster() {
     end_the_copy(&bill);
     bill.expect("streams savepoint restore --apply", 0, "");
     let missing = format!("MISSING acme/{}/final: 50.00 USD", bill.day(420));
-    bill.expect(&bill.dry_run("", &missing), 0, "Start the service");
+    bill.expect(&bill.dry_run_without_invoices(&missing), 0, "Start the service");
     bill.command(preview(22));
     bill.export(&url, "", &AGED_DUES);
     let statements = bill.statements("statements");
@@ -174,7 +174,12 @@ fn a_lost_cluster_takes_four_commands() {
     let restored = bill.expect("streams savepoint restore --take-over --apply", 0, "Done");
     // Neither a second restore nor a dry run lets the service start.
     bill.expect(RESTORE, 0, "Done");
-    let unchecked = bill.dry_run("", "MISSING");
+    let unchecked = bill.dry_run_without_invoices("MISSING");
+    let (unchecked, _) = unchecked.split_once(" --invoiced").unwrap();
+    // This would issue the invoiced id for 45, and the repeated event would make it 55.
+    for command in ["reconcile", unchecked] {
+        bill.expect(command, 2, "reconcile --invoiced FILE");
+    }
     let mut early = bill.start("");
     wait_until("its end", LIMIT, || {
         Ok(early.exit()?.is_some() || !bill.dues().is_empty())
@@ -235,18 +240,15 @@ fn a_service_that_moves_back_waits_for_reconcile() {
     // None of these shows what the other cluster has invoiced.
     let empty = bill.disk.path().join("empty.csv");
     std::fs::write(&empty, "").unwrap();
-    for (command, text) in [
-        ("reconcile", "may have been invoiced"),
-        (
-            &format!("reconcile --invoiced {}", empty.display()),
-            "may have been invoiced",
-        ),
-        ("streams reset --apply", "Done"),
+    for (command, code, text) in [
+        ("reconcile", 2, "may have invoiced"),
+        (&format!("reconcile --invoiced {}", empty.display()), 2, "it is empty"),
+        ("streams reset --apply", 0, "Done"),
     ] {
-        bill.expect(command, 0, text);
+        bill.expect(command, code, text);
         bill.expect("", 3, "reconcile --invoiced");
     }
-    bill.expect(&bill.dry_run("", ""), 0, "Start the service");
+    bill.expect(&bill.dry_run_without_invoices(""), 0, "Start the service");
     bill.cancel(10);
     bill.serve("", &[45]);
 }

@@ -9,7 +9,7 @@ use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use streams_app::{App, AppArgs, Extension as _};
 use streams_billing::Billing;
 use streams_core::kafka::upgrade::Clients;
-use streams_dsl::{BoxError, HOUR, OnError, ProcessingOrder, StreamsBuilder, StreamsConfig, partition_for_key};
+use streams_dsl::{BoxError, DAY, HOUR, OnError, StreamsBuilder, StreamsConfig, partition_for_key};
 use streams_metering::inspect::number_of;
 use streams_metering::{CloudEvent, Meter, Metering};
 use streams_outbox::{BlockingDatabase, Database};
@@ -29,6 +29,8 @@ struct Flags {
     horizon_hours: u32,
     #[arg(long, default_value_t = 1)]
     grace_hours: u32,
+    #[arg(long)]
+    new_rules_from: Option<Time>,
     /// Skip the records that a processor fails on.
     #[arg(long)]
     lenient: bool,
@@ -49,18 +51,22 @@ fn app() {
     }
     let flags = Flags::parse_from(std::env::var("WORDS").unwrap().split_whitespace());
     let (builder, topic) = (StreamsBuilder::new(), |name: &str| format!("{}.{name}", flags.prefix));
-    let metering = Metering::new()
+    let mut metering = Metering::new()
         .meter(Meter::sum("tokens", "n").of_type("tokens"))
         .meter(Meter::level("seats", "n").of_type("seats"))
         .horizon(flags.horizon_hours * HOUR)
-        .grace(flags.grace_hours * HOUR);
+        .grace(flags.grace_hours * HOUR)
+        // The subscriptions start long ago, so that periods have ended.
+        .max_backdating(500 * DAY, Time(0));
+    if let Some(date) = flags.new_rules_from {
+        metering = metering.new_rules_from(date);
+    }
     let metered = metering
         .attach::<CloudEvent>(&builder, &topic(&flags.usage), &topic("accounts"))
         .unwrap();
     metered.statements.to(topic("statements").as_str());
     metered.rejects.to(topic("rejects").as_str());
-    let mut app =
-        App::new("bill", builder.build()).defaults(|config| config.processing_order(ProcessingOrder::LogTime));
+    let mut app = App::new("bill", builder.build());
     if flags.lenient {
         app = app.defaults(|config| config.processing_exception_handler(OnError::Continue));
     }
@@ -290,6 +296,16 @@ impl<'a> Bill<'a> {
         format!("{flags} reconcile --apply {}", word_after(&output, "--apply "))
     }
 
+    /// Like [`dry_run`](Self::dry_run), after a move whose mirror has every statement.
+    #[track_caller]
+    pub(super) fn dry_run_without_invoices(&self, text: &str) -> String {
+        let file = self.disk.path().join("none.json");
+        std::fs::write(&file, "[]").unwrap();
+        let flag = format!("--invoiced {}", file.display());
+        let output = self.expect(&format!("reconcile {flag}"), 0, text);
+        format!("reconcile --apply {} {flag}", word_after(&output, "--apply "))
+    }
+
     /// Creates a savepoint, and returns its name.
     pub(super) fn save(&self, flags: &str) -> String {
         let output = self.expect(&format!("{flags} streams savepoint create"), 0, "Saved ");
@@ -297,7 +313,7 @@ impl<'a> Bill<'a> {
     }
 }
 
-fn event(customer: &str, kind: &str, time: Time, n: i64) -> NewRecord {
+pub(super) fn event(customer: &str, kind: &str, time: Time, n: i64) -> NewRecord {
     let event = json!({"specversion": "1.0", "source": "api", "id": format!("{kind}-{time}"), "type": kind,
         "subject": customer, "time": time, "data": {"n": n}});
     NewRecord::keyless(event.to_string())

@@ -2,7 +2,7 @@
 
 use streams_core::codec::CommitMetadata;
 use streams_core::config::ClientIds;
-use streams_core::kafka::group::offsets_so_far;
+use streams_core::kafka::group::{delete_group, offsets_so_far, set_offsets};
 use streams_core::kafka::target::group_target;
 use streams_core::kafka::upgrade::Clients;
 use streams_testkit::Transaction;
@@ -68,9 +68,14 @@ fn an_upgrade_with_an_idle_task_is_no_replay() {
     };
     serve("--unguarded", 31, &[20]);
     bill.wait_for_empty_group();
-    let group = Clients::new(&bill.config(), "test").unwrap().group_now().unwrap();
-    let tasks = group.offsets.iter().filter(|it| it.topic.contains("by-customer"));
-    assert_eq!(tasks.count(), 1);
+    // The earlier release commits nothing for an idle task.
+    let clients = Clients::new(&bill.config(), "test").unwrap();
+    let mut offsets = clients.group_now().unwrap().offsets;
+    offsets.retain(|it| it.offset > 0 || !it.topic.contains("by-customer"));
+    assert_eq!(offsets.iter().filter(|it| it.topic.contains("by-customer")).count(), 1);
+    let target = group_target(&bill.config(), &ClientIds::new(&bill.config(), "test"), 1).unwrap();
+    delete_group(&target).unwrap();
+    set_offsets(&target, &offsets).unwrap();
 
     // A reset under the earlier release has left a correction that the ledger does not know.
     let last = kafka.collect(&topic).unwrap().pop().unwrap();
