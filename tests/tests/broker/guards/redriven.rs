@@ -1,9 +1,10 @@
 //! A replay meets records that were redriven to its input.
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use streams_core::dead_letters::REDRIVEN_HEADER;
-use streams_dsl::StreamsBuilder;
+use streams_dsl::prelude::*;
 use streams_dsl::savepoint::{Restore, Savepoints};
 use streams_testkit::NewRecord;
 
@@ -49,10 +50,154 @@ fn a_restore_a_reset_and_a_reprocessing_count_a_redriven_record_once() {
     assert_eq!(totals(&app), "early=1 good=2 last=2 late=1");
     assert_warns(app.own("dlq redrive --apply"), "no records redriven");
 
+    assert_warns(
+        app.own("explain --store c --key late"),
+        "1 of 8 records changed this key",
+    );
     assert_succeeds(app.own(&format!("reprocess --as {}2 --output-suffix .again --apply", app.id)));
     let again = app.kafka().collect(&format!("{}.again", app.name("out"))).unwrap();
     let late = again.iter().rfind(|record| record.key.as_deref() == Some(b"late"));
     assert_eq!(late.unwrap().value, Some(1_i64.to_be_bytes().to_vec()));
+}
+
+/// Bills usage by the hour, at the price of its value. Both are in `in`, and the lookup follows a repartition topic.
+fn bill_by_price(builder: &StreamsBuilder, id: &str) {
+    let input = builder.stream::<String, String>(&format!("{id}.in"));
+    let prices = input
+        .filter(|key, _| key == "price")
+        .map(|_, sku| (sku.clone(), Some(3_i64)));
+    let usage = input.filter(|key, _| key != "price").select_key(|_, sku| sku.clone());
+    let price = |_: &String, _: &String, price: Option<&i64>| price.copied().ok_or(BoxError::from("no price"));
+    let priced = usage.try_left_join_table(&prices.to_table::<i64>("prices"), price);
+    let hours = priced.group_by_key().windowed_by(TimeWindows::of(HOUR).grace(MINUTE));
+    let sums = hours
+        .emit_strategy(EmitStrategy::OnWindowClose)
+        .reduce(|_, cents, sum| sum + cents, "sums");
+    sums.to_stream()
+        .select_key(|hour, _| hour.key.clone())
+        .to(&format!("{id}.out"));
+}
+
+#[test]
+fn reprocess_and_explain_count_a_record_that_was_redriven_after_a_repartition() {
+    let app = Service::new(bill_by_price).with_dead_letters();
+    let wait_for_letters = |count| {
+        let (streams, collector) = (app.start(), app.kafka().collector());
+        collector
+            .wait_for_count(app.name("side"), count, streams_tests::local::LIMIT)
+            .unwrap();
+        finish(&app, &streams, 0);
+    };
+    app.produce(
+        "in",
+        &[
+            ("ann", Some("cpu"), 1_000),
+            ("price", Some("cpu"), 2_000),
+            ("ann", Some("cpu"), 3_000),
+        ],
+    );
+    wait_for_letters(1);
+    app.savepoint("create");
+    assert_warns(app.own("dlq redrive --apply"), "1 records redriven");
+    // The redrive and the task have each written a note.
+    wait_for_letters(3);
+    app.produce("in", &[("ann", Some("cpu"), 7_200_000)]);
+    finish(&app, &app.start(), 1);
+    assert_eq!(totals(&app), "cpu=6");
+
+    assert_warns(app.own("reprocess --compare"), "1 equal, 0 changed");
+    let (_, explained) = app.own("explain --store sums --key cpu");
+    assert!(
+        explained.contains("00:00:00Z = 6") && !explained.contains("differs"),
+        "{explained}"
+    );
+
+    let savepoints = Savepoints::new(streams_snapshots::savepoint_storage(app.location()).unwrap(), &app.id);
+    let preview = format!(
+        "reprocess --as {}2 --savepoint {}",
+        app.id,
+        savepoints.newest().unwrap().name
+    );
+    for command in [&preview, "savepoint restore --replace"] {
+        assert_warns(
+            app.own(&app.located(command)),
+            "redriven to a repartition topic after it",
+        );
+    }
+}
+
+#[test]
+fn a_copy_replaces_no_later_record_in_a_table_or_a_compacted_topic() {
+    let table = Service::new(|builder, id| {
+        let rows = builder.table::<String, i64>(&format!("{id}.in"));
+        rows.to_stream().to(&format!("{id}.out"));
+    });
+    let stream = Service::new(|builder, id| {
+        let rows = builder.stream::<String, Option<i64>>(&format!("{id}.side"));
+        rows.to(&format!("{id}.out"));
+    });
+    stream
+        .kafka()
+        .create_topic(stream.name("side"), 1, &[("cleanup.policy", "compact")])
+        .unwrap();
+    for (app, input, exit_code, cause) in [(table, "in", 0, "a later row"), (stream, "side", 1, "is compacted")] {
+        let app = app.with("deserialization.exception.handler", "LogAndContinueExceptionHandler");
+        app.produce(
+            input,
+            &[
+                ("deleted", Some("x"), 1_000),
+                ("last", Some("x"), 1_000),
+                ("deleted", None, 2_000),
+            ],
+        );
+        finish(&app, &app.start(), 1);
+        let planned = app.own("dlq redrive");
+        assert!(planned.1.contains("1 records would be redriven"), "{planned:?}");
+        assert_exits(planned, exit_code, cause);
+    }
+}
+
+/// Counts by the hour. The records that miss their window go to `side`.
+fn count_with_grace(builder: &StreamsBuilder, id: &str, grace: Duration) {
+    let input = builder.stream::<String, String>(&format!("{id}.in"));
+    let hours = input.group_by_key().windowed_by(TimeWindows::of(HOUR).grace(grace));
+    let hours = hours.emit_strategy(EmitStrategy::OnWindowClose);
+    let counts = hours.count("c");
+    hours
+        .late(&counts)
+        .select_key(|hour, _| hour.key.clone())
+        .to(&format!("{id}.side"));
+    counts
+        .to_stream()
+        .select_key(|hour, _| hour.key.clone())
+        .to(&format!("{id}.out"));
+}
+
+#[test]
+fn a_record_that_is_late_only_in_a_comparison_gives_no_correction() {
+    let app = Service::new(|builder, id| count_with_grace(builder, id, HOUR)).with_side_topic();
+    // The application counts the minute 171 and not the minute 2. With less grace, both are late.
+    let minutes = [1, 130, 2, 170, 200, 171, 400];
+    app.produce("in", &minutes.map(|minute| ("ann", Some("x"), minute * 60_000)));
+    finish(&app, &app.start(), 3);
+    let stray = NewRecord::new("bob", 1_i64.to_be_bytes()).at(60_000);
+    app.kafka().produce(app.name("out"), [stray]).unwrap();
+
+    let builder = StreamsBuilder::new();
+    count_with_grace(&builder, &app.id, MINUTE);
+    let command = "reprocess --compare --format jsonl".split(' ');
+    let printed = streams_cli::ask(command, Some((&app.config(), &builder.build().unwrap())));
+    assert!(
+        printed.out.lines().count() == 1 && printed.out.contains("bob"),
+        "{}{}",
+        printed.out,
+        printed.err
+    );
+    assert!(
+        printed.err.contains("unverified, because records were late"),
+        "{}",
+        printed.err
+    );
 }
 
 #[test]

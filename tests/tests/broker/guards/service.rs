@@ -3,7 +3,7 @@
 use std::ops::Deref;
 
 use streams_core::codec::CommitMetadata;
-use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};
+use streams_dsl::{OnError, StreamsBuilder, StreamsConfig, Topology};
 use streams_testkit::{Kafka, NewRecord};
 use streams_tests::local::Local;
 use streams_tests::{broker, unique};
@@ -83,9 +83,11 @@ impl Service {
 
     pub(super) fn config(&self) -> StreamsConfig {
         let mut config = StreamsConfig::new(&self.id, self.kafka().bootstrap()).state_dir(self.state.path());
-        config
-            .errors_dead_letter_queue_topic_name
-            .clone_from(&self.dead_letters);
+        if let Some(letters) = &self.dead_letters {
+            config = config
+                .errors_dead_letter_queue_topic_name(letters)
+                .processing_exception_handler(OnError::Continue);
+        }
         SETTINGS
             .iter()
             .fold(config, |config, (key, value)| config.property(key, value).unwrap())

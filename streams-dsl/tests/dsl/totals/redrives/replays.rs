@@ -32,6 +32,7 @@ fn the_copy_makes_up_for_an_original_that_is_lost_again() {
     };
     for restarts in [false, true] {
         let mut replay = Service::start(|_, _| ()).replay(priced);
+        replay.sent = redriven().sent;
         let send = |replay: &mut Service, record: &streams_core::test_driver::LogRecord| {
             let (key, value) = (record.key.as_deref(), record.value.as_deref());
             replay
