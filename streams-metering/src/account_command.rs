@@ -9,10 +9,14 @@ use streams_core::text::without_byte_order_mark;
 use streams_dsl::{DefaultSerde, Json};
 
 use crate::error::{check_name, ensure};
+use crate::plan::minor_unit_places;
+use crate::rules::Rules;
 use crate::{Decimal, Error, Meter, Plan, Schedule, Time};
 
 /// The largest command, in bytes of JSON.
 const MAX_BYTES: usize = 64 * 1024;
+/// The fields of a command that have a time.
+const TIME_FIELDS: [&str; 4] = ["at", "starts", "expires", "period"];
 
 /// A record of the accounts topic, in JSON. Use the customer as its key, to keep the commands in order.
 ///
@@ -66,7 +70,8 @@ pub enum AccountAction {
         /// also does if the currency changes.
         #[serde(default)]
         keep_period: bool,
-        /// Whether it withdraws every change and cancellation after `at`. Otherwise the plan applies only until the next of them.
+        /// Whether it withdraws every change and cancellation after `at`. Otherwise the plan applies only until the next of them,
+        /// except that a command for the running plan withdraws a scheduled end.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         replace_scheduled: bool,
     },
@@ -108,7 +113,7 @@ pub enum AccountAction {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GrantTerms {
-    /// The amount.
+    /// The amount. It can have the decimal places of its currency, or of a plan's rounding if that has more.
     pub amount: Decimal,
     /// Grants are used by ascending priority, then by earliest expiry.
     #[serde(default)]
@@ -204,13 +209,8 @@ impl<'de> Deserialize<'de> for PricePlan {
         }
         let has_rounding = json.get("rounding").is_some();
         let mut plan = Plan::deserialize(json).map_err(de::Error::custom)?;
-        let currency = || iso_currency::Currency::from_code(&plan.currency.to_ascii_uppercase());
-        if let Some(places) = (!has_rounding)
-            .then(currency)
-            .flatten()
-            .and_then(|code| code.exponent())
-        {
-            plan.rounding.places = i8::try_from(places).map_err(de::Error::custom)?;
+        if !has_rounding && let Some(places) = minor_unit_places(&plan.currency) {
+            plan.rounding.places = places;
         }
         Ok(PricePlan { plan, pooled })
     }
@@ -255,6 +255,20 @@ impl AccountCommand {
         }
     }
 
+    /// Reads a command whose times must be valid under `rules`.
+    pub(crate) fn parse_by(json: &[u8], rules: Rules) -> Result<Self, Error> {
+        let command = Self::parse(json)?;
+        let fields = serde_json::from_slice::<Value>(without_byte_order_mark(json)).unwrap_or_default();
+        for name in TIME_FIELDS {
+            if let Some(text) = fields.get(name).and_then(Value::as_str) {
+                Time::parse_exactly(text, rules)
+                    .map_err(|error| Error(format!("invalid command: `{name}`: {error}")))?;
+            }
+        }
+        Ok(command)
+    }
+
+    /// Reads a command whose times are valid under any rules.
     pub(crate) fn parse(json: &[u8]) -> Result<Self, Error> {
         let bytes = json.len();
         ensure!(
@@ -262,14 +276,20 @@ impl AccountCommand {
             "the command has {bytes} bytes; use at most {MAX_BYTES}"
         );
         let json = without_byte_order_mark(json);
-        serde_json::from_slice(json).map_err(|error| {
-            let fields = serde_json::from_slice::<serde_json::Map<_, _>>(json).unwrap_or_default();
-            let cause = fields.iter().find_map(|(name, value)| field_error(name, value));
-            Error(format!(
-                "invalid command: {}",
-                cause.unwrap_or_else(|| error.to_string())
-            ))
-        })
+        let mut error = match serde_json::from_slice(json) {
+            Ok(command) => return Ok(command),
+            Err(error) => error,
+        };
+        let mut fields = serde_json::from_slice::<serde_json::Map<_, _>>(json).unwrap_or_default();
+        if cut_long_fractions(&mut fields) {
+            error = match Self::deserialize(&fields) {
+                Ok(command) => return Ok(command),
+                Err(error) => error,
+            };
+        }
+        let cause = fields.iter().find_map(|(name, value)| field_error(name, value));
+        let cause = cause.unwrap_or_else(|| error.to_string());
+        Err(Error(format!("invalid command: {cause}")))
     }
 
     /// Returns the customer and the id in the JSON of a command that may be invalid.
@@ -319,6 +339,20 @@ impl AccountCommand {
             (_, Some(at)) => written.min(at.just_before()).max(Time(0)),
         }
     }
+}
+
+/// Rewrites the times that only the current rules accept, so that a [`Time`] can be deserialized. Returns whether there was one.
+fn cut_long_fractions(fields: &mut serde_json::Map<String, Value>) -> bool {
+    let mut has_any = false;
+    for name in TIME_FIELDS {
+        if let Some(Value::String(text)) = fields.get_mut(name)
+            && text.parse::<Time>().is_err()
+            && let Ok((time, _)) = Time::parse_exactly(text, Rules::Current)
+        {
+            (*text, has_any) = (time.to_string(), true);
+        }
+    }
+    has_any
 }
 
 /// Returns what is wrong with a field of a command, with its path. The derived parser loses the names, because it buffers the fields.

@@ -14,6 +14,7 @@ use streams_dsl::{BoxError, DefaultSerde, Headers, Serde, SerdeError};
 use self::properties::{Doubts, flatten};
 use crate::error::{ensure, quoted};
 use crate::event::{Decoded, Details};
+use crate::rules::Rules;
 use crate::{Error, Event, Message, Time, UsageEvent};
 
 const VOID: &str = "metering.void";
@@ -82,11 +83,12 @@ struct Correction<'a> {
 
 impl UsageEvent for CloudEvent {
     fn to_message(&self, headers: &Headers, timestamp: Time) -> Result<Message, BoxError> {
-        Ok(self.decode(headers, timestamp)?.message)
+        // An application's own event type may call this, and a replay must accept the same events.
+        Ok(self.decode(headers, timestamp, Rules::Earlier)?.message)
     }
 
-    fn decode(&self, headers: &Headers, timestamp: Time) -> Result<Decoded, BoxError> {
-        Ok(envelope(without_byte_order_mark(&self.0), headers)?.decode(timestamp)?)
+    fn decode(&self, headers: &Headers, timestamp: Time, rules: Rules) -> Result<Decoded, BoxError> {
+        Ok(envelope(without_byte_order_mark(&self.0), headers)?.decode(timestamp, rules)?)
     }
 }
 
@@ -138,12 +140,12 @@ fn parse<'a, T: Deserialize<'a>>(json: &'a [u8], what: &str) -> Result<T, Error>
 }
 
 impl<'a> Envelope<'a> {
-    fn decode(mut self, timestamp: Time) -> Result<Decoded, Error> {
+    fn decode(mut self, timestamp: Time, rules: Rules) -> Result<Decoded, Error> {
         let is_amendment = match self.kind.as_deref() {
             Some(VOID) => false,
             Some(AMEND) => true,
             _ => {
-                let (event, nanos, doubts) = self.into_event(Some(timestamp))?;
+                let (event, nanos, doubts) = self.into_event(Some(timestamp), rules)?;
                 let (message, source) = (Message::Usage(event), String::new());
                 return Ok(Decoded {
                     message,
@@ -159,13 +161,18 @@ impl<'a> Envelope<'a> {
             replacement.is_some() == is_amendment,
             "{AMEND} needs `data.replacement`, and {VOID} must not have it"
         );
-        let (Event { source, id, time, .. }, ..) = self.into_event(Some(timestamp))?;
+        let (Event { source, id, time, .. }, ..) = self.into_event(Some(timestamp), rules)?;
         // The time that counts is the one that was stored with the id.
         let within = |field: &str, error: Error| Error(format!("`data.{field}` must be a whole event: {error}"));
+        // An event that the earlier rules have accepted can still be corrected.
+        let original_rules = match &original.time {
+            Some(Text(text)) if Time::parse_exactly(text, rules).is_err() => Rules::Earlier,
+            _ => rules,
+        };
         let (original, ..) = original
-            .into_event(Some(time))
+            .into_event(Some(time), original_rules)
             .map_err(|error| within("original", error))?;
-        let replacement = replacement.map(|event| event.into_event(None)).transpose();
+        let replacement = replacement.map(|event| event.into_event(None, rules)).transpose();
         let (replacement, nanos, doubts) = match replacement.map_err(|error| within("replacement", error))? {
             Some((event, nanos, doubts)) => (Some(event), nanos, doubts),
             None => Default::default(),
@@ -202,14 +209,18 @@ impl<'a> Envelope<'a> {
     }
 
     /// Returns the event, the nanoseconds of its time, and its ambiguous properties.
-    fn into_event(mut self, default_time: Option<Time>) -> Result<(Event, u32, Doubts), Error> {
+    fn into_event(mut self, default_time: Option<Time>, rules: Rules) -> Result<(Event, u32, Doubts), Error> {
         let Text(version) = self.specversion.take().unwrap_or_default();
         ensure!(
             version == "1.0",
             "`specversion` is {}; set it to \"1.0\"",
             quoted(&version)
         );
-        let time = self.time.as_ref().map(|text| Time::parse_exactly(&text.0)).transpose();
+        let time = self
+            .time
+            .as_ref()
+            .map(|text| Time::parse_exactly(&text.0, rules))
+            .transpose();
         let time = time.map_err(|error| Error(format!("`time`: {error}")))?;
         let time = time.or(default_time.map(|time| (time, 0)));
         let (time, nanos) = time.ok_or_else(|| Error("the replacement has no `time`; set it".to_owned()))?;

@@ -8,6 +8,7 @@ use streams_dsl::{BoxError, DefaultSerde, Headers};
 use crate::binary::transcode;
 use crate::error::{check_name, ensure, quoted};
 use crate::meter::Reading;
+use crate::rules::Rules;
 use crate::{Error, Meter, Time};
 
 /// The most bytes in an event's source and id and in the names and values of its data. An amendment holds two in one record.
@@ -75,7 +76,7 @@ pub trait UsageEvent: DefaultSerde {
     fn to_message(&self, headers: &Headers, timestamp: Time) -> Result<Message, BoxError>;
 
     /// Like [`to_message`](Self::to_message), with what a [`Message`] cannot hold.
-    fn decode(&self, headers: &Headers, timestamp: Time) -> Result<Decoded, BoxError> {
+    fn decode(&self, headers: &Headers, timestamp: Time, _rules: Rules) -> Result<Decoded, BoxError> {
         Ok(Decoded {
             message: self.to_message(headers, timestamp)?,
             details: Details::default(),
@@ -102,7 +103,7 @@ pub(crate) struct Details {
 
 impl Decoded {
     /// Checks the message, and that no meter's reading depends on an ambiguous property.
-    pub(crate) fn check(&self, meters: &[Meter]) -> Result<(), Error> {
+    pub(crate) fn check(&self, meters: &[Meter], rules: Rules) -> Result<(), Error> {
         self.message.check()?;
         let event = match &self.message {
             Message::Usage(event) => Some(event),
@@ -113,7 +114,7 @@ impl Decoded {
         };
         // Numbers are compared by value.
         let read = |event: &Event| {
-            let readings = Meter::read_all(meters, event)?;
+            let readings = Meter::read_all(meters, event, rules)?;
             Ok::<Option<Vec<Reading>>, Error>(transcode(&readings).ok())
         };
         let (readings, mut event) = (read(event), event.clone());

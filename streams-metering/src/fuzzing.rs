@@ -14,6 +14,7 @@ use crate::meter::Reading;
 use crate::pipeline::wire::{Entry, Received};
 use crate::pipeline::{key_of, measured};
 use crate::rating::Fact;
+use crate::rules::Rules;
 use crate::{AccountCommand, CloudEvent, Message, Meter, Metering, Origin, Statement, Time, UsageEvent};
 
 /// The decoders of this crate.
@@ -117,8 +118,10 @@ fn origin() -> Origin {
 }
 
 fn decode(bytes: &[u8], headers: &Headers) -> Option<Decoded> {
-    let decoded = CloudEvent(bytes.to_vec()).decode(headers, Time(1_000)).ok()?;
-    decoded.check(&metering().meters).ok().map(|()| decoded)
+    let decoded = CloudEvent(bytes.to_vec())
+        .decode(headers, Time(1_000), Rules::Current)
+        .ok()?;
+    decoded.check(&metering().meters, Rules::Current).ok().map(|()| decoded)
 }
 
 fn received(
@@ -126,7 +129,14 @@ fn received(
         mut message, details, ..
     }: Decoded,
 ) -> Received {
-    let measured = measured(&metering(), key_of(message.event()), &mut message, &origin(), &details);
+    let measured = measured(
+        &metering(),
+        key_of(message.event()),
+        &mut message,
+        &origin(),
+        &details,
+        Rules::Current,
+    );
     measured.map_or_else(
         || Received::Detailed(Box::new(message), origin(), details),
         Received::Measured,
@@ -157,7 +167,7 @@ fn event(bytes: &[u8]) -> Result<(), String> {
 }
 
 fn command(bytes: &[u8]) -> Option<AccountCommand> {
-    let command = AccountCommand::parse(bytes).ok()?;
+    let command = AccountCommand::parse_by(bytes, Rules::Current).ok()?;
     command.check(&metering().meters).ok().map(|()| command)
 }
 

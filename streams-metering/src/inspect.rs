@@ -13,6 +13,7 @@ use streams_dsl::prelude::*;
 pub use crate::account::is_conserved;
 pub use crate::credits::{add_grant, charge_credits, drawn_credits};
 pub use crate::decimal::allocate;
+use crate::error::{ensure, quoted};
 use crate::event::Decoded;
 pub use crate::import::{
     CommandOrder, Coverage, FileRecord, ImportMarker, MARKER_KEY, NewEvent, Placement, SortedCommands, UNSORTED,
@@ -23,16 +24,19 @@ pub use crate::ledger::{
     AccountReader, Allowance, COMPARED, CORRECTION_DELAY_MS, Change, CommandRecord, CopiedRows, ExplainedEvent,
     ExplainedUsage, LEDGER_STORE, LevelRow, Limit, Memo, Outcome, Outcomes, Preview, RecentReject, Remembered, Series,
     SeriesPosition, SeriesQuery, SeriesRow, SubscriptionHistory, UnpricedObserver, UnpricedReading, command_records,
-    compared_mark, explain_open, levels_at, migration, plans_between, remembered, statement_by_id, subscriptions,
+    compared_mark, explain_open, levels_at, migration, remembered, statement_by_id, subscriptions,
 };
+pub use crate::ledger::{ClosedPeriod, ExplainedLines, OpenBill, PlanInForce, StatementSummary, Workings};
 pub use crate::level::Level;
 use crate::meter::Aggregation;
 pub use crate::output::{LinePage, split_id};
+pub use crate::pipeline::naming::RecordId;
 pub use crate::pipeline::revisions::Setting;
 pub use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, PERIODS_STORE, RunMode, slice_facts};
 use crate::pipeline::{Metered, Metering, key_of};
 pub use crate::price::{adjust, item_amount, percentage_fee, price_difference, tier_amount, tier_containing};
-pub use crate::rating::ZONE_DIFFERENCE_MS;
+pub use crate::rating::{Calculation, Step, StepKind, ZONE_DIFFERENCE_MS};
+use crate::rules::Rules;
 pub use crate::schedule::{local_days, period_boundary, period_index, share_in_days};
 pub use crate::thresholds::crossed_levels;
 pub use crate::time::date_in;
@@ -55,7 +59,7 @@ pub struct Pipeline {
     /// Whether the usage topic has `CloudEvents`.
     reads_cloud_events: bool,
     attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
-    decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Decoded, BoxError>,
+    decode: fn(&str, Option<&[u8]>, &Headers, Time, Rules) -> Result<Decoded, BoxError>,
 }
 
 /// A topic's settings can replace a record's timestamp, and compact the records of one key.
@@ -78,7 +82,9 @@ impl Pipeline {
             settings: Arc::clone(settings),
             reads_cloud_events: TypeId::of::<E>() == TypeId::of::<CloudEvent>(),
             attach: Metering::attach::<E>,
-            decode: |topic, value, headers, time| E::shared().deserialize(topic, value)?.decode(headers, time),
+            decode: |topic, value, headers, time, rules| {
+                E::shared().deserialize(topic, value)?.decode(headers, time, rules)
+            },
         }
     }
 
@@ -93,7 +99,9 @@ impl Pipeline {
         headers: &Headers,
         timestamp: Time,
     ) -> Result<Message, BoxError> {
-        let message = self.decoded(value, headers, timestamp)?.message;
+        let message = self
+            .decoded(value, headers, timestamp, self.settings.rules_at(timestamp))?
+            .message;
         Ok(message.check().map(|()| message)?)
     }
 
@@ -102,20 +110,21 @@ impl Pipeline {
         value: Option<&[u8]>,
         headers: &Headers,
         timestamp: Time,
+        rules: Rules,
     ) -> Result<Decoded, BoxError> {
-        (self.decode)(&self.settings.usage_topic, value, headers, timestamp)
+        (self.decode)(&self.settings.usage_topic, value, headers, timestamp, rules)
     }
 
     /// Checks that a record is valid, that a meter selects its new event, and that all such meters can read that.
-    pub(crate) fn check_billable(&self, decoded: &Decoded) -> Result<(), BoxError> {
+    pub(crate) fn check_billable(&self, decoded: &Decoded, rules: Rules) -> Result<(), BoxError> {
         let meters = &self.settings.meters;
-        decoded.check(meters)?;
+        decoded.check(meters, rules)?;
         let new = match &decoded.message {
             Message::Usage(event) => Some(event),
             Message::Correction { replacement, .. } => replacement.as_ref(),
         };
         if let Some(event) = new
-            && Meter::read_all(meters, event)?.is_empty()
+            && Meter::read_all(meters, event, rules)?.is_empty()
         {
             let kind = &event.kind;
             return Err(format!("no meter selects this event of the `type` {kind:?}; add one and resend it").into());
@@ -136,6 +145,28 @@ impl Pipeline {
     /// Returns the names of the meters.
     pub fn meters(&self) -> impl Iterator<Item = &str> {
         self.settings.meters.iter().map(Meter::name)
+    }
+
+    /// Returns the names of the declared limits.
+    pub fn limits(&self) -> impl Iterator<Item = &str> {
+        self.settings.limits.iter().map(String::as_str)
+    }
+
+    /// Fails unless the service has declared a limit with this name.
+    pub fn check_limit(&self, name: &str) -> Result<(), Error> {
+        let names = &self.settings.limits;
+        ensure!(
+            self.limits().any(|own| own == name),
+            "the service has no limit {}; use one of {names:?}, or declare it with `Metering::limit`",
+            quoted(name)
+        );
+        Ok(())
+    }
+
+    /// Returns when the new rules begin, if the service says so.
+    #[must_use]
+    pub fn new_rules_from(&self) -> Option<Time> {
+        self.settings.new_rules_from
     }
 
     /// Returns whether a meter carries its value over from earlier periods.
@@ -235,7 +266,7 @@ impl Pipeline {
 
     /// Returns a command unless it is invalid for any account.
     pub fn check_command(&self, json: &[u8]) -> Result<AccountCommand, Error> {
-        let command = AccountCommand::parse(json)?;
+        let command = AccountCommand::parse_by(json, Rules::Current)?;
         command.check(&self.settings.meters).map(|()| command)
     }
 
@@ -246,8 +277,9 @@ impl Pipeline {
         headers: &Headers,
         (now, max_ahead_ms): (Time, i64),
     ) -> Result<String, BoxError> {
-        let decoded = event.decode(headers, now)?;
-        self.check_billable(&decoded)?;
+        let rules = self.settings.rules_at(now);
+        let decoded = event.decode(headers, now, rules)?;
+        self.check_billable(&decoded, rules)?;
         if decoded.message.time().0 - now.0 > max_ahead_ms {
             return Err(
                 format!("`time` is more than {max_ahead_ms} ms after {now}; correct the sender's clock").into(),

@@ -40,6 +40,7 @@ mod plan;
 mod price;
 mod problems;
 mod rating;
+mod rules;
 mod schedule;
 mod thresholds;
 mod time;

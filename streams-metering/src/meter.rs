@@ -7,6 +7,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{MAX_NAME_BYTES, check_name, ensure, quoted};
+use crate::rules::Rules;
 use crate::{Charge, Decimal, Error, Event, Time};
 
 /// The values of a meter's dimensions, by name. A dimension that the event lacks is absent.
@@ -14,7 +15,11 @@ pub type Group = BTreeMap<String, String>;
 
 /// Aggregates a property of events over each billing period.
 ///
-/// An application refuses to start if a meter was changed or removed. Instead, [retire](Self::retired_at) it and add another.
+/// An event with a negative value is rejected, unless the meter is a [level](Self::level) or
+/// [allows](Self::allowing_negative) that.
+///
+/// An application refuses to start if a meter was changed or removed. Instead, [retire](Self::retired_at) it and add another,
+/// with a [start](Self::starting_at).
 ///
 /// ```
 /// use streams_metering::Meter;
@@ -34,6 +39,7 @@ pub struct Meter {
     starts: Option<Time>,
     retires: Option<Time>,
     is_optional: bool,
+    allows_negative: bool,
     rejects_negative_from: Option<Time>,
 }
 
@@ -151,11 +157,12 @@ impl Meter {
             starts: None,
             retires: None,
             is_optional: false,
+            allows_negative: false,
             rejects_negative_from: None,
         }
     }
 
-    /// Reads only events of this type. For several types, use one [`filter`](Self::filter) instead.
+    /// Reads only events of this type. Call it again to read further types.
     #[must_use]
     pub fn of_type(mut self, kind: &str) -> Self {
         self.types.push(kind.to_owned());
@@ -176,7 +183,8 @@ impl Meter {
         self
     }
 
-    /// Reads only events from this time on. A meter that is added to a running application then counts the same in a replay.
+    /// Reads only events from this time on. A meter that is added to a running application needs a time after the rollout, so
+    /// that a replay counts the same events.
     #[must_use]
     pub fn starting_at(mut self, time: Time) -> Self {
         self.starts = Some(time);
@@ -197,8 +205,15 @@ impl Meter {
         self
     }
 
-    /// Rejects an event with a negative value, for all meters. It applies to events from this time on, so that a replay of earlier
-    /// ones does not change. For a new meter, pass `Time(0)`.
+    /// Accepts negative values, such as refunds or temperatures. Otherwise an event with one is rejected for all meters.
+    #[must_use]
+    pub fn allowing_negative(mut self) -> Self {
+        self.allows_negative = true;
+        self
+    }
+
+    /// Rejects the events from this time on that have a negative value, also in records that precede the
+    /// [new rules](crate::Metering::new_rules_from). Only a service that has already billed with this call needs it, for its replays.
     #[must_use]
     pub fn rejecting_negative_from(mut self, time: Time) -> Self {
         self.rejects_negative_from = Some(time);
@@ -231,6 +246,7 @@ impl Meter {
                 "rejects-negative",
                 self.rejects_negative_from.map(|time| time.to_string()),
             ),
+            ("rules.allows-negative", self.allows_negative.then(|| true.to_string())),
             ("optional", self.is_optional.then(|| true.to_string())),
         ];
         let named = |(kind, text): (&str, Option<String>)| Some((format!("{kind}.{}", self.name), text?));
@@ -250,20 +266,14 @@ impl Meter {
     /// Describes the definitions that are valid, but probably bill less than they should.
     pub(crate) fn warnings(meters: &[Meter]) -> impl Iterator<Item = String> {
         let is_level = |meter: &Meter| meter.aggregation == Aggregation::Level;
-        meters.iter().flat_map(move |meter @ Meter { name, types, .. }| {
-            let has_two_types = types.iter().any(|kind| Some(kind) != types.first());
-            let matches_nothing = has_two_types.then(|| {
-                format!("the meter {name:?} matches no event, because none has all of the types {types:?}; use one `filter` instead")
-            });
-            let replaced = meters.iter().find(|old| old.name != *name && is_level(old) && old.retires.is_some());
-            let starts_empty = replaced.zip(meter.starts).filter(|_| is_level(meter)).map(|(old, start)| {
-                format!(
-                    "the level {name:?} starts at 0 and does not continue {:?}; for each customer, send an event with the current \
-                     level at {start} (docs/guide, \"Changing a meter\")",
-                    old.name
-                )
-            });
-            matches_nothing.into_iter().chain(starts_empty)
+        meters.iter().filter_map(move |meter @ Meter { name, .. }| {
+            let start = meter.starts.filter(|_| is_level(meter))?;
+            let old = meters.iter().find(|old| old.name != *name && is_level(old) && old.retires.is_some())?;
+            Some(format!(
+                "the level {name:?} starts at 0 and does not continue {:?}; for each customer, send an event with the current \
+                 level at {start} (docs/guide, \"Changing a meter\")",
+                old.name
+            ))
         })
     }
 
@@ -284,15 +294,23 @@ impl Meter {
     }
 
     /// Returns the readings of the meters that select `event` at its time.
-    pub(crate) fn read_all<'a>(meters: &'a [Meter], event: &'a Event) -> Result<Vec<ReadingRef<'a>>, Error> {
+    pub(crate) fn read_all<'a>(
+        meters: &'a [Meter],
+        event: &'a Event,
+        rules: Rules,
+    ) -> Result<Vec<ReadingRef<'a>>, Error> {
         let time = Some(event.time);
         let is_active = |meter: &&Meter| meter.starts <= time && (meter.retires.is_none() || time < meter.retires);
-        let selected = meters.iter().filter(is_active).filter(|meter| meter.selects(event));
+        let selected = meters
+            .iter()
+            .filter(is_active)
+            .filter(|meter| meter.selects(event, rules));
         let read = |meter: &'a Meter| {
             let reading = meter.read(event)?;
             ensure!(
-                !reading.value.starts_with('-') || meter.rejects_negative_from.is_none_or(|from| event.time < from),
-                "{:?} is {}, and the meter {:?} takes no negative values; void or amend the event that this should correct",
+                !reading.value.starts_with('-') || meter.accepts_negative(event.time, rules),
+                "{:?} is {}, and the meter {:?} takes no negative values; void or amend the event that this should correct, \
+                 or use a meter with `allowing_negative`",
                 meter.property,
                 reading.value,
                 meter.name
@@ -304,12 +322,22 @@ impl Meter {
 
     /// Returns the readings that the meters may have taken from `event` in an earlier release of the application.
     pub(crate) fn read_possible<'a>(meters: &'a [Meter], event: &'a Event) -> Vec<ReadingRef<'a>> {
-        let selected = meters.iter().filter(|meter| meter.selects(event));
+        // The current rules select every event that the earlier ones select.
+        let selected = meters.iter().filter(|meter| meter.selects(event, Rules::Current));
         selected.filter_map(|meter| meter.read(event).ok()).collect()
     }
 
-    fn selects(&self, event: &Event) -> bool {
-        self.types.iter().all(|kind| *kind == event.kind)
+    fn accepts_negative(&self, time: Time, rules: Rules) -> bool {
+        let is_allowed = self.allows_negative || self.aggregation == Aggregation::Level || rules == Rules::Earlier;
+        is_allowed && self.rejects_negative_from.is_none_or(|from| time < from)
+    }
+
+    fn selects(&self, event: &Event, rules: Rules) -> bool {
+        let has_type = match rules {
+            Rules::Earlier => self.types.iter().all(|kind| *kind == event.kind),
+            Rules::Current => self.types.is_empty() || self.types.contains(&event.kind),
+        };
+        has_type
             && self.filters.iter().all(|keep| keep(event))
             && !(self.is_optional && self.aggregation != Aggregation::Count && !event.data.contains_key(&self.property))
     }
@@ -362,13 +390,6 @@ mod tests {
 
     fn warnings(meters: &[Meter]) -> String {
         Meter::warnings(meters).collect()
-    }
-
-    #[test]
-    fn two_types_cause_a_warning() {
-        let calls = Meter::count("calls").of_type("completion");
-        assert_eq!(warnings(&[calls.clone().of_type("completion")]), "");
-        assert!(warnings(&[calls.of_type("embedding")]).contains("matches no event"));
     }
 
     #[test]

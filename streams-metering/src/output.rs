@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use streams_dsl::{DefaultSerde, Json};
 
+use crate::ledger::RulesStamp;
 use crate::{Decimal, Group, Item, Message, Time};
 
 /// What a customer owes for a period, or a change to it. A period's bill is its final statement plus its corrections.
@@ -40,6 +41,8 @@ pub struct Statement {
     pub credits: Decimal,
     /// The total minus the credits.
     pub due: Decimal,
+    #[serde(default, skip_serializing_if = "RulesStamp::is_none")]
+    pub(crate) rules_from: RulesStamp,
 }
 
 fn is_zero(pages: &usize) -> bool {
@@ -202,7 +205,7 @@ pub struct Reject {
     pub reason: RejectReason,
     /// The cause and the remedy.
     pub message: String,
-    /// The customer, or an empty string if the record could not be read.
+    /// The customer, or an empty string if the record names no valid one.
     pub customer: String,
     /// Where the record is.
     pub origin: Origin,
@@ -232,6 +235,9 @@ pub enum RejectReason {
     /// A command was accepted, but may not do what its sender expects. For example, it was moved to a later time, another entry
     /// ends or defeats it, or a grant cannot pay anything.
     Adjusted,
+    /// A final statement or a correction leaves out usage, because its plan prices the meter only for other groups. The usage is
+    /// kept, and a correction bills it if a command prices it before the period expires.
+    Unpriced,
 }
 
 /// An event or a correction that reuses an id with different content. It is not billed.

@@ -60,7 +60,18 @@ pub(crate) fn is_selected<T: Ord + Borrow<str>>(group: &BTreeMap<T, T>, when: &G
         .all(|(name, value)| group.get(&**name).is_some_and(|own| own.borrow() == value))
 }
 
+/// Returns the decimal places of an ISO 4217 currency.
+pub(crate) fn minor_unit_places(currency: &str) -> Option<i8> {
+    let currency = iso_currency::Currency::from_code(&currency.to_ascii_uppercase())?;
+    i8::try_from(currency.exponent()?).ok()
+}
+
 impl Plan {
+    /// Returns the decimal places that an amount due can have: the currency's, or the rounding's if that has more.
+    pub(crate) fn payable_places(&self) -> i8 {
+        minor_unit_places(&self.currency).unwrap_or(0).max(self.rounding.places)
+    }
+
     /// Returns the charge that prices a group of a meter, with its index.
     pub(crate) fn charge(&self, meter: &str, group: &Group) -> Option<(usize, &Charge)> {
         let mut charges = self.charges.iter().enumerate();

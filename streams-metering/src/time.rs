@@ -6,11 +6,11 @@ use std::str::FromStr;
 use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use streams_core::text::parse_time;
+use streams_dsl::internal::zone_rules;
 
 use crate::Error;
 use crate::error::{ensure, quoted};
-
-use streams_dsl::internal::zone_rules;
+use crate::rules::Rules;
 
 /// An instant, in milliseconds since the Unix epoch. Its text is RFC 3339: it is read with any offset and written in UTC.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,9 +20,14 @@ impl Time {
     /// The start of the year 9999. Later period boundaries are clamped to it.
     pub(crate) const MAX: Time = Time(253_370_764_800_000);
 
-    /// Parses RFC 3339, and also returns the nanoseconds below a millisecond.
-    pub(crate) fn parse_exactly(text: &str) -> Result<(Time, u32), Error> {
-        let time = parse_time(text.trim()).ok_or_else(|| {
+    /// Parses RFC 3339, and also returns the nanoseconds below a millisecond. The earlier rules reject more than nine
+    /// fractional digits, and accept offsets of 24 and 25 hours.
+    pub(crate) fn parse_exactly(text: &str, rules: Rules) -> Result<(Time, u32), Error> {
+        let time = match rules {
+            Rules::Earlier => text.trim().parse::<Timestamp>().ok(),
+            Rules::Current => parse_time(text.trim()),
+        };
+        let time = time.ok_or_else(|| {
             let text = quoted(text);
             Error(format!(
                 "{text} is not an RFC 3339 time; write it with an offset, like 2026-01-31T12:00:00Z"
@@ -70,9 +75,10 @@ pub fn date_in(time: Time, zone: &crate::Zone) -> String {
 impl FromStr for Time {
     type Err = Error;
 
-    /// Parses RFC 3339. Digits below a millisecond are cut off.
+    /// Parses RFC 3339 with up to nine fractional digits. Those below a millisecond are cut off.
     fn from_str(text: &str) -> Result<Self, Error> {
-        Time::parse_exactly(text).map(|(time, _)| time)
+        // An application's own event type parses its times here, and a replay must accept the same events.
+        Time::parse_exactly(text, Rules::Earlier).map(|(time, _)| time)
     }
 }
 
@@ -113,8 +119,8 @@ mod tests {
 
     #[test]
     fn digits_below_a_nanosecond_are_cut_and_an_offset_is_below_a_day() {
-        let time = Time::parse_exactly("1970-01-01T00:00:01.123456789012Z");
+        let time = Time::parse_exactly("1970-01-01T00:00:01.123456789012Z", Rules::Current);
         assert_eq!(time.ok(), Some((Time(1_123), 456_789)));
-        assert!("2026-01-31T12:00:00+25:00".parse::<Time>().is_err());
+        assert!(Time::parse_exactly("2026-01-31T12:00:00+25:00", Rules::Current).is_err());
     }
 }

@@ -127,15 +127,14 @@ impl<'a> CommandOrder<'a> {
     pub fn note(&mut self, record: FileRecord<'_>) -> Result<(), BoxError> {
         self.records += 1;
         let json = record.value.unwrap_or_default();
-        let command = match AccountCommand::parse(json) {
+        let timestamp = record.timestamp.map(|time| written(record.headers, time));
+        let rules = self.pipeline.settings().rules_at(timestamp.unwrap_or(Time::MAX));
+        let command = match AccountCommand::parse_by(json, rules) {
             Err(_) if ImportMarker::is_marker(json) => return Ok(()),
             parsed => parsed?,
         };
         command.check(&self.pipeline.settings().meters)?;
-        let (action, timestamp) = (
-            &command.action,
-            record.timestamp.map(|time| written(record.headers, time)),
-        );
+        let action = &command.action;
         let written = timestamp.or(self.now).or(action.time());
         let written = written.ok_or("the command has no time; add `at` or `starts`, or give its record a timestamp")?;
         let target = match action.is_of_grant() {

@@ -30,6 +30,20 @@ impl Coverage {
                     postponed.remove();
                 }
             }
+            // One for the running plan withdraws a scheduled end. The plans are not known here.
+            if entry.kind == Kind::Subscribe
+                && (entry.has_id || !timeline.contains_key(&entry.time))
+                && timeline
+                    .range(..=entry.time)
+                    .next_back()
+                    .is_some_and(|(_, kind)| *kind == Kind::Subscribe)
+                && let Some(written) = entry.timestamp
+            {
+                let mut later = timeline.range(entry.time.just_after()..);
+                if later.all(|(time, kind)| *kind == Kind::Cancel && *time > written) {
+                    timeline.split_off(&entry.time.just_after());
+                }
+            }
             if has_subscribed && entry.kind != Kind::Withdraw {
                 timeline.insert(entry.time, entry.kind);
             }

@@ -113,8 +113,10 @@ impl<'a> UsageOrder<'a> {
 
     /// Like [`place`](Self::place), but also checks that the meters can read the record.
     pub fn place_billable(&mut self, record: FileRecord<'_>) -> Result<UsagePlace, BoxError> {
-        let decoded = self.pipeline.decoded(record.value, record.headers, UNSTATED)?;
-        self.pipeline.check_billable(&decoded)?;
+        let timestamp = record.timestamp.map(|timestamp| written(record.headers, timestamp));
+        let rules = self.pipeline.settings().rules_at(timestamp.unwrap_or(UNSTATED));
+        let decoded = self.pipeline.decoded(record.value, record.headers, UNSTATED, rules)?;
+        self.pipeline.check_billable(&decoded, rules)?;
         let place = self.place_message(record, &decoded.message);
         if let Some(timestamp) = place.timestamp {
             // Its times depend on that timestamp, and have not been checked yet.

@@ -22,7 +22,7 @@ pub enum OrderWarning {
     EndsAtStart,
     /// A cancellation precedes all subscriptions.
     EndsNothing,
-    /// It repeats a command that replaces or withdraws, has no id, and would undo the commands in between.
+    /// It repeats a command that cancels, replaces or withdraws, has no id, and would undo the commands in between.
     Repeats,
 }
 
@@ -81,7 +81,9 @@ impl Changes {
             }
             has_subscription |= entry.kind == Kind::Subscribe;
             // A command before the first subscription is rejected, so the ledger does not remember it.
-            if !has_subscription || entry.retry_key.is_none_or(|key| keys.insert(key)) {
+            if !has_subscription
+                || (entry.retry_key.is_none_or(|key| keys.insert(key)) && !changes.repeats_cancellation(entry))
+            {
                 changes.new.push(*entry);
             } else if !entry.has_id
                 && let Some(last) = changes.new.last()
@@ -90,6 +92,13 @@ impl Changes {
             }
         }
         changes
+    }
+
+    /// Returns whether a cancellation without an id repeats an earlier one, and would end a subscription that was sent since.
+    fn repeats_cancellation(&self, entry: &Entry) -> bool {
+        let is_plain = |it: &Entry| it.kind == Kind::Cancel && it.retry_key.is_none() && it.time == entry.time;
+        let mut since_first = self.new.iter().skip_while(|earlier| !is_plain(earlier));
+        is_plain(entry) && since_first.any(|later| later.kind == Kind::Subscribe && later.time >= entry.time)
     }
 }
 

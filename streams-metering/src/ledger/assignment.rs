@@ -15,7 +15,8 @@ use crate::binary::encode;
 use crate::meter::Reading;
 use crate::plan::is_selected;
 use crate::rating::{Contract, Fact};
-use crate::{Group, Origin, Time};
+use crate::rules::Rules;
+use crate::{Group, Line, LineKind, Origin, RejectReason, Statement, StatementKind, Time};
 
 /// The most sets of charges that a task remembers. Customers with the same plan share one.
 const MAX_KNOWN_SELECTORS: usize = 1_000;
@@ -90,6 +91,26 @@ impl Assignment {
     }
 }
 
+fn is_unpriced(line: &Line) -> bool {
+    line.kind == LineKind::Unpriced && line.quantity.is_positive()
+}
+
+/// Returns the first unpriced line of each meter that the line's plan charges for other groups. Any other meter is meant to be free.
+fn lines_without_a_match<'s>(statement: &'s Statement, contract: &Contract) -> Vec<&'s Line> {
+    let (spans, mut found) = (contract.spans(statement.start, statement.start), BTreeMap::new());
+    for (_, priced) in spans.iter().flat_map(|span| &span.parts) {
+        let plan = &priced.plan;
+        for line in statement.lines.iter().filter(|line| is_unpriced(line)) {
+            let is_own = line.plan == plan.name && line.plan_version == plan.version;
+            let mut charges = plan.charges.iter();
+            if is_own && charges.any(|it| it.meter == line.meter) && plan.charge(&line.meter, &line.group).is_none() {
+                found.entry(&line.meter).or_insert(line);
+            }
+        }
+    }
+    found.into_values().collect()
+}
+
 impl Book<'_> {
     /// Reports a new event of the current slice if no charge prices one of its readings. Most plans need not read them.
     pub(super) fn check_prices<T: Ord + Borrow<str>, N, F: Borrow<Fact<Reading<T, N>>>>(
@@ -141,6 +162,37 @@ impl Book<'_> {
             meter,
             group: group.iter().map(|(name, value)| (text(name), text(value))).collect(),
         });
+    }
+
+    /// Adds a reject for each meter that a new final statement or correction bills only in part.
+    pub(super) fn reject_unpriced(&mut self) -> Fallible {
+        let mut unpriced = Vec::new();
+        for output in &self.output {
+            if let Output::Statement(statement) = output
+                && matches!(statement.kind, StatementKind::Final | StatementKind::Correction)
+                && statement.lines.iter().any(is_unpriced)
+                && self.settings.rules_at(self.now()) == Rules::Current
+            {
+                unpriced.push(statement.clone());
+            }
+        }
+        for statement in &unpriced {
+            for line in lines_without_a_match(statement, &*self.contract()?) {
+                let first = line.offsets.first();
+                let origin = Origin {
+                    topic: self.settings.usage_topic.clone(),
+                    partition: first.map_or(-1, |range| range.partition),
+                    offset: first.map_or(-1, |range| range.first),
+                };
+                let message = format!(
+                    "the statement {:?} does not bill some usage of the meter {:?}, such as {} of the group {:?}, because no \
+                     charge matches it; `rerate` the period with a plan that has a charge for it",
+                    statement.id, line.meter, line.quantity, line.group
+                );
+                self.reject(RejectReason::Unpriced, message, &origin);
+            }
+        }
+        Ok(())
     }
 
     /// Reports the events of a slice whose plans have changed, if some of them are unpriced.

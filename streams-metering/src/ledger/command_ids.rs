@@ -9,7 +9,7 @@ use crate::{AccountAction, AccountCommand, Decimal};
 
 pub(super) type Content = [u8; 8];
 
-/// The id of a command that is not for a grant. One that replaces or withdraws without an id is known by its content.
+/// The id of a command that is not for a grant. One without an id can be known by its content.
 pub(crate) struct CommandId {
     pub(crate) id: [u8; 12],
     pub(super) content: Content,
@@ -46,17 +46,28 @@ impl CommandId {
         if command.action.is_of_grant() || (command.id.is_none() && !command.action.replaces_scheduled()) {
             return Ok(None);
         }
+        Self::of_any(command).map(Some)
+    }
+
+    /// Returns the id of a cancellation that has none by [`of`](Self::of). Repeating it can be a new wish, as after a `withdraw`.
+    pub(super) fn of_plain_cancellation(command: &AccountCommand) -> Fallible<Option<Self>> {
+        let is_cancellation = matches!(command.action, AccountAction::Cancel { .. });
+        let is_plain = is_cancellation && command.id.is_none() && !command.action.replaces_scheduled();
+        is_plain.then(|| Self::of_any(command)).transpose()
+    }
+
+    fn of_any(command: &AccountCommand) -> Fallible<Self> {
         let mut json = serde_json::to_value(command)?;
         canonical(&mut json);
         let json = json.to_string();
-        Ok(Some(CommandId {
+        Ok(CommandId {
             id: match command.id.as_deref() {
                 Some(id) => digest([id]),
                 None => digest(["", json.as_str()]),
             },
             content: digest([json.as_str()]),
             is_preview: matches!(command.action, AccountAction::Rerate { apply: false, .. }),
-        }))
+        })
     }
 
     fn key(&self, tables: &Tables<'_>) -> Vec<u8> {

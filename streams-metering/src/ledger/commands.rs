@@ -13,6 +13,7 @@ use super::{Fallible, STEP_INTERVAL_MS};
 use crate::binary;
 use crate::credits::drawn_credits;
 use crate::rating::Contract;
+use crate::rules::Rules;
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, Origin, RejectReason, StatementKind, Time, lines};
 
 /// The JSON of a command that waits, with its record's position and timestamp.
@@ -44,7 +45,8 @@ impl Book<'_> {
     pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time, is_history: bool) -> Fallible {
         let (command, now) = (AccountCommand::parse(json)?, self.now());
         let id = command.id.clone();
-        let earliest = self.settings.earliest_change(if self.can_wait { now } else { written });
+        let arrived = if self.can_wait { now } else { written };
+        let earliest = self.settings.earliest_change(arrived, self.settings.rules_at(written));
         let is_limited = !is_history && !matches!(command.action, AccountAction::Rerate { .. });
         if is_limited && earliest > Some(command.action.time().unwrap_or(written)) {
             // It is a retry, or will be refused.
@@ -79,6 +81,7 @@ impl Book<'_> {
         earliest: Option<Time>,
     ) -> Fallible<bool> {
         let id = command.id.clone();
+        self.start_command(&command, origin);
         let report = self.attempt(command, origin, written, earliest)?;
         if report.outcome == Outcome::Pending {
             return Ok(false);
@@ -95,6 +98,7 @@ impl Book<'_> {
         written: Time,
         earliest: Option<Time>,
     ) -> Fallible<Report> {
+        let cancellation = self.plain_cancellation(&command, written)?;
         let id = CommandId::of(&command)?;
         let content = id.as_ref().map(|id| id.content).unwrap_or_default();
         let decision = match id.as_ref().map_or(Ok(Use::First), |id| id.look_up(&mut self.tables))? {
@@ -149,8 +153,16 @@ impl Book<'_> {
                 Report::new(Outcome::Applied, &notices.join("; "))
             }
         };
-        id.map_or(Ok(()), |id| id.store(&mut self.tables))?;
+        id.or(cancellation).map_or(Ok(()), |id| id.store(&mut self.tables))?;
         Ok(report)
+    }
+
+    /// Returns what a cancellation without an id is remembered by. The earlier rules did not remember it.
+    fn plain_cancellation(&self, command: &AccountCommand, written: Time) -> Fallible<Option<CommandId>> {
+        match self.settings.rules_at(written) {
+            Rules::Earlier => Ok(None),
+            Rules::Current => CommandId::of_plain_cancellation(command),
+        }
     }
 
     fn decide(
@@ -159,6 +171,10 @@ impl Book<'_> {
         written: Time,
         earliest: Option<Time>,
     ) -> Fallible<Result<Decision, Error>> {
+        let is_repetition = match self.plain_cancellation(&command, written)? {
+            Some(id) => matches!(id.look_up(&mut self.tables)?, Use::Retry),
+            None => false,
+        };
         let situation = Situation {
             contract: &*self.contract()?,
             past_grant: self.past_grant(&command)?,
@@ -166,6 +182,8 @@ impl Book<'_> {
             now: self.now(),
             written,
             earliest,
+            rules: self.settings.rules_at(written),
+            is_repetition,
         };
         Ok(decide(command, situation))
     }

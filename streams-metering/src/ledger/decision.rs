@@ -3,6 +3,7 @@
 use super::notices;
 use crate::error::ensure;
 use crate::rating::{Contract, Credit, Cycle, Terms, Timeline};
+use crate::rules::Rules;
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, PricePlan, Time};
 
 /// Each past period gets its statements in the command's transaction. In history, the past ends at the history's own time.
@@ -20,6 +21,9 @@ pub(super) struct Situation<'a> {
     pub(super) written: Time,
     /// A command for an earlier time is backdated too far.
     pub(super) earliest: Option<Time>,
+    pub(super) rules: Rules,
+    /// Whether it is a cancellation without an id that was accepted before.
+    pub(super) is_repetition: bool,
 }
 
 pub(super) enum Decision {
@@ -52,6 +56,7 @@ struct Change<'a> {
     /// The timestamp of the command's record.
     written: Time,
     replaces_scheduled: bool,
+    rules: Rules,
     notices: Vec<String>,
 }
 
@@ -67,6 +72,8 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         now,
         written,
         earliest,
+        rules,
+        is_repetition,
     } = situation;
     let (mut contract, asked) = (old.clone(), command.action.time().unwrap_or(written));
     // A period that straddles the start of what is kept must still end after it.
@@ -84,6 +91,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         at,
         written,
         replaces_scheduled: command.action.replaces_scheduled(),
+        rules,
         notices: Vec::new(),
     };
     let is_too_late = change.differs_before_at(&command.action, past_grant.as_ref());
@@ -105,7 +113,10 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
                 keeps_period: keep_period,
             })?
         }
-        AccountAction::Cancel { .. } => change.cancel(now, first_change)?,
+        AccountAction::Cancel { .. } => {
+            change.check_repetition(is_repetition)?;
+            change.cancel(now, first_change)?
+        }
         AccountAction::Withdraw { at: stated } => {
             notice = None;
             change.withdraw(stated.unwrap_or(written.just_after()))?
@@ -120,7 +131,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
     };
     if let Some(earliest) = earliest.filter(|earliest| from.is_some() && asked < *earliest) {
         return Err(Error(format!(
-            "the command is backdated to {asked}, and the limit is {earliest}; correct its time, or raise `max_backdating`"
+            "the command is backdated to {asked}, and the limit is {earliest}; correct its time, or raise the limit with `Metering::max_backdating`"
         )));
     }
     let Change {
@@ -146,6 +157,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
                 .into_iter()
                 .chain(notices)
                 .chain(notices::idle_grants(old, &contract))
+                .chain(notices::cut_grants(old, &contract))
                 .collect(),
             contract,
             from,
@@ -202,16 +214,53 @@ impl Change<'_> {
     }
 
     fn subscribe(&mut self, terms: Terms) -> Changed {
-        let (at, changed) = (self.at, self.set_terms(Some(terms))?);
+        let obsolete = self.obsolete_cancellation(&terms);
+        let (at, mut changed) = (self.at, self.set_terms(Some(terms))?);
+        let may_be_retry = changed.is_none() && self.id.is_empty();
         let (written, replaces) = (self.written, self.replaces_scheduled);
         let timeline = self.timeline("to change")?;
-        let notice = if replaces {
+        let notice = if let Some(end) = obsolete.filter(|_| !may_be_retry) {
+            timeline.withdraw(end);
+            changed.get_or_insert(end);
+            Some(format!(
+                "the command has withdrawn the cancellation at {end}; cancel again if the subscription should still end"
+            ))
+        } else if replaces {
             notices::earlier_entry(timeline, at, written)
         } else {
             notices::ending_entry(timeline, at)
         };
         self.report(changed, notice);
         Ok(changed)
+    }
+
+    /// Returns the scheduled end that a `subscribe` withdraws. One for the running plan can only mean that the customer stays.
+    /// A change of plan keeps the end, as for a fixed term or a new price list.
+    fn obsolete_cancellation(&self, terms: &Terms) -> Option<Time> {
+        let timeline = self.contract.subscriptions.get(&self.subscription)?;
+        let is_running = Terms::is_same(timeline.at(self.at), Some(terms));
+        let mut later = timeline.terms.range(self.at.just_after()..);
+        let (end, _) = later.clone().next()?;
+        let is_scheduled_end = *end > self.written && later.all(|(_, terms)| terms.is_none());
+        (self.rules == Rules::Current && !self.replaces_scheduled && is_running && is_scheduled_end).then_some(*end)
+    }
+
+    /// Refuses a cancellation without an id that may be a retry, and would end a subscription that was sent since.
+    fn check_repetition(&self, is_remembered: bool) -> Result<(), Error> {
+        let is_plain = self.rules == Rules::Current && self.id.is_empty() && !self.replaces_scheduled;
+        let Some(timeline) = self.contract.subscriptions.get(&self.subscription).filter(|_| is_plain) else {
+            return Ok(());
+        };
+        // Of a cancellation under the earlier rules, only its entry remains.
+        let has_entry = timeline.at(self.at).is_none() && timeline.last_change(self.at) == Some(self.asked);
+        let later = timeline.terms.range(self.at..).find(|(_, terms)| terms.is_some());
+        match later.filter(|_| is_remembered || has_entry) {
+            Some((start, _)) => Err(Error(format!(
+                "the cancellation repeats an earlier one, and would withdraw the subscription from {start}; if it is not a \
+                 retry, send it with an `id`"
+            ))),
+            None => Ok(()),
+        }
     }
 
     fn cancel(&mut self, now: Time, first_change: Time) -> Changed {
@@ -307,7 +356,14 @@ impl Change<'_> {
             at < expires,
             "the account cannot change before {at}, when the grant {id:?} has expired; let it expire later"
         );
-        let credit = Credit::new(terms, self.subscription.clone(), at);
+        let mut credit = Credit::new(terms, self.subscription.clone(), at);
+        credit.pays_whole_units = self.rules == Rules::Current;
+        if let Some(payable) = credit.cut_amount(self.contract) {
+            return Err(Error(format!(
+                "the grant {id:?} is for {}, of which its currency can pay only {payable}; round the amount",
+                credit.terms.amount
+            )));
+        }
         self.contract.grants.insert(id.clone(), credit);
         Ok(Some(at))
     }

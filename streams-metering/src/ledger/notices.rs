@@ -67,6 +67,23 @@ pub(super) fn idle_grants(old: &Contract, new: &Contract) -> Vec<String> {
     notices
 }
 
+/// Names the grants that were accepted before their currency was known, and have more decimal places than that.
+pub(super) fn cut_grants(old: &Contract, new: &Contract) -> Vec<String> {
+    let mut notices = Vec::new();
+    for (id, credit) in &new.grants {
+        if let Some(payable) = credit.cut_amount(new)
+            && old.grants.get(id).is_none_or(|known| known.cut_amount(old).is_none())
+        {
+            notices.push(format!(
+                "the grant {id:?} pays only {payable} of its {}, because its currency has fewer decimal places; add another \
+                 grant if the rest matters",
+                credit.terms.amount
+            ));
+        }
+    }
+    notices
+}
+
 fn why_idle(contract: &Contract, credit: &Credit) -> Option<String> {
     let (valid, terms) = (credit.valid(), &credit.terms);
     let has_paid = credit.drawn_until > Time(0);

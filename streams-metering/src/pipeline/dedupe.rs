@@ -11,6 +11,7 @@ use streams_dsl::prelude::*;
 use streams_dsl::{ReadAhead, Upcoming};
 
 use super::horizon::Horizon;
+use super::naming::{RecordId, Role, Tag};
 use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default};
 use super::{Metering, counter, now};
 use crate::binary::{self, append, encode, transcode};
@@ -19,6 +20,7 @@ use crate::event::Details;
 use crate::import::UNSORTED;
 use crate::meter::{Aggregation, ReadingRef};
 use crate::rating::{Fact, FactKind};
+use crate::rules::Rules;
 use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time, problems};
 
 pub(super) const IDS_STORE: &str = "metering-ids";
@@ -140,9 +142,10 @@ pub(crate) fn measured(
     message: &mut Message,
     origin: &Origin,
     details: &Details,
+    rules: Rules,
 ) -> Option<Measured> {
     let Message::Usage(event) = &*message else { return None };
-    let readings = Meter::read_all(&settings.meters, event)
+    let readings = Meter::read_all(&settings.meters, event, rules)
         .ok()
         .filter(|all| !all.is_empty())?;
     let mut fact = fact(
@@ -287,7 +290,10 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
             Received::Reject(reject) => {
                 counter("rejected").increment(1);
                 let entry = Entry::Reject(reject.clone(), None);
-                return Ok(cx.forward(Record::new(&reject.customer, &entry, now.0))?);
+                let headers = Tag::read(record.headers)
+                    .map(|tag| tag.to_headers())
+                    .unwrap_or_default();
+                return Ok(cx.forward(Record::new(&reject.customer, &entry, now.0).with_headers(&headers))?);
             }
         };
         let (ids, horizon) = open(&mut self.state, cx, &self.settings)?;
@@ -302,6 +308,7 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
             message,
             origin,
             details,
+            rules: Rules::of(record.headers),
         };
         match message {
             Message::Usage(event) => call.usage(event),
@@ -330,6 +337,8 @@ struct Call<'a, 'cx> {
     message: &'a Message,
     origin: &'a Origin,
     details: &'a Details,
+    /// Measured usage does not state them, because it gets here only if its id is known or it is too old.
+    rules: Rules,
 }
 
 impl<'a> Call<'a, '_> {
@@ -338,10 +347,10 @@ impl<'a> Call<'a, '_> {
         if let Some((seen, time)) = self.get(self.key)? {
             if content == seen.first || Some(content) == seen.current() {
                 self.duplicates.increment(1);
-                return self.send(event, &Entry::Duplicate(time));
+                return self.send_unbilled(&Entry::Duplicate(time), Role::Booked);
             }
             self.conflict()?;
-            return self.send(event, &Entry::Conflict(event.time));
+            return self.send_unbilled(&Entry::Conflict(event.time), Role::Booked);
         }
         // A rejected event leaves no row, so that it can be repaired and sent again with the same id.
         let fact = match self.measure(event) {
@@ -359,10 +368,13 @@ impl<'a> Call<'a, '_> {
             [digest::<12>([&*self.details.source, id]), digest([id])].map(|own| [&self.key[..], &own].concat());
         let is_own = |(seen, _): &(Seen, Time)| seen.first == own_content;
         match self.get(&own_key)?.or(self.get(&old_key)?.filter(is_own)) {
-            Some(row) if !is_own(&row) => return self.conflict(),
+            Some(row) if !is_own(&row) => {
+                self.conflict()?;
+                return self.send_unbilled(&Entry::Conflict(Time(0)), Role::Listed);
+            }
             Some(_) => {
                 self.duplicates.increment(1);
-                return Ok(());
+                return self.send_unbilled(&Entry::Duplicate(Time(0)), Role::Listed);
             }
             None => {}
         }
@@ -433,8 +445,8 @@ impl<'a> Call<'a, '_> {
             let message = format!("the event's time {time} is beyond the horizon, which starts at {oldest}");
             return Err(self.too_old(time, message, "bill it as a new event"));
         }
-        let readings =
-            Meter::read_all(&self.settings.meters, event).map_err(|error| (RejectReason::Invalid, error.0))?;
+        let readings = Meter::read_all(&self.settings.meters, event, self.rules)
+            .map_err(|error| (RejectReason::Invalid, error.0))?;
         if readings.is_empty() {
             let message = format!(
                 "no meter selects this event of type {:?}; add one and resend it",
@@ -481,19 +493,25 @@ impl<'a> Call<'a, '_> {
     }
 
     fn book(&mut self, event: &Event, facts: &[FactRef<'_>]) -> Result<(), BoxError> {
-        self.send(event, &Entry::Facts(transcode(&facts)?))
+        self.send(event, &Entry::Facts(transcode(&facts)?), Headers::empty())
     }
 
-    fn send(&mut self, event: &Event, entry: &Entry) -> Result<(), BoxError> {
+    fn send_unbilled(&mut self, entry: &Entry, role: Role) -> Result<(), BoxError> {
+        let tag = Tag::new(RecordId::of(self.message, &self.details.source), self.origin, role);
+        self.send(self.message.event(), entry, &tag.to_headers())
+    }
+
+    fn send(&mut self, event: &Event, entry: &Entry, headers: &Headers) -> Result<(), BoxError> {
         let timestamp_ms = self.cx.log_time_ms().unwrap_or(self.message.time().0);
-        Ok(self.cx.forward(Record::new(&event.customer, entry, timestamp_ms))?)
+        let record = Record::new(&event.customer, entry, timestamp_ms);
+        Ok(self.cx.forward(record.with_headers(headers))?)
     }
 
     fn reject(&mut self, (reason, message): Refusal, time: Option<Time>) -> Result<(), BoxError> {
         counter("rejected").increment(1);
         let event = self.message.event();
         let reject = Reject::new(reason, message, &event.customer, self.origin);
-        self.send(event, &Entry::Reject(reject, time))
+        self.send_unbilled(&Entry::Reject(reject, time), Role::Booked)
     }
 
     fn conflict(&mut self) -> Result<(), BoxError> {

@@ -8,6 +8,7 @@ use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Bytes, OptionSerde};
 use streams_dsl::{SharedSerde, TaskContext};
 
+use super::naming::{Role, Tag, sender};
 use super::wire::{COMMAND_HEADER, Entry, GENERATION_HEADER, Received};
 use super::{Metering, counter, dedupe, now, step};
 use crate::error::check_name;
@@ -19,6 +20,8 @@ use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEv
 const EXCERPT_BYTES: usize = 4 * 1024;
 
 type Raw = Option<Vec<u8>>;
+/// When a record says that it was written, and its content. `None` is a record that the pipeline skips.
+type Written<T> = Option<(Time, T)>;
 
 /// A value and the timestamp extractor's decoded result, so that it is decoded only once.
 struct Decoded<V, T> {
@@ -51,22 +54,34 @@ pub(super) fn usage<E: UsageEvent>(
 ) -> KStream<Vec<u8>, Received> {
     let (own, settings, shared) = (settings, Arc::clone(settings), Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, E>| {
-        let decoded = record
-            .value
-            .decode(record.headers, written(record.headers, Time(record.timestamp_ms)))?;
-        decoded.check(&settings.meters)?;
-        Ok((decoded.message.time(), Some((decoded.message, decoded.details))))
+        let written = written(record.headers, Time(record.timestamp_ms));
+        let rules = settings.rules_at(written);
+        let decoded = record.value.decode(record.headers, written, rules)?;
+        decoded.check(&settings.meters, rules)?;
+        Ok((
+            decoded.message.time(),
+            Some((written, (decoded.message, decoded.details))),
+        ))
     };
     // The application installs its recorder after it has built the topology.
     let received = OnceLock::new();
-    let accept = move |(mut message, details): (Message, Details), origin: &Origin| {
-        received.get_or_init(|| counter("received")).increment(1);
-        let key = dedupe::key_of(message.event());
-        let measured = dedupe::measured(&shared, key, &mut message, origin, &details);
-        let detailed = || Received::Detailed(Box::new(message), origin.clone(), details);
-        (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
-    };
-    let reject = |reject: Reject, _: &Record<'_, Raw, Raw>, _: &mut Headers| {
+    let accept =
+        move |(mut message, details): (Message, Details), written: Time, origin: &Origin, headers: &mut Headers| {
+            received.get_or_init(|| counter("received")).increment(1);
+            let (key, rules) = (dedupe::key_of(message.event()), shared.rules_at(written));
+            let measured = dedupe::measured(&shared, key, &mut message, origin, &details, rules);
+            let detailed = || {
+                rules.mark(headers);
+                Received::Detailed(Box::new(message), origin.clone(), details)
+            };
+            (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
+        };
+    let reject = |mut reject: Reject, record: &Record<'_, Raw, Raw>, headers: &mut Headers| {
+        let (value, timestamp) = (record.value.as_deref(), Time(record.timestamp_ms));
+        if let Some((customer, id)) = sender::<E>(&reject.origin.topic, value, record.headers, timestamp) {
+            reject.customer = customer;
+            *headers = Tag::new(id, &reject.origin, Role::Listed).to_headers();
+        }
         counter("received").increment(1);
         (reject.origin.partition.to_be_bytes().to_vec(), Received::Reject(reject))
     };
@@ -81,19 +96,20 @@ pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Met
         if record.headers.last(APPROVAL_HEADER).is_some() {
             return Ok((Time(0), None));
         }
-        let command = match AccountCommand::parse(record.value) {
+        let written = written(record.headers, Time(record.timestamp_ms));
+        let command = match AccountCommand::parse_by(record.value, settings.rules_at(written)) {
             Err(_) if ImportMarker::is_marker(record.value) => return Ok((Time(0), None)),
             parsed => parsed?,
         };
-        let written = written(record.headers, Time(record.timestamp_ms));
         command.check(&settings.meters)?;
         Ok((
             command.processing_time(written),
-            Some((command.customer, record.value.clone(), written)),
+            Some((written, (command.customer, record.value.clone()))),
         ))
     };
-    let accept =
-        |(customer, json, written), origin: &Origin| (customer, Entry::WrittenCommand(json, origin.clone(), written));
+    let accept = |(customer, json), written: Time, origin: &Origin, _: &mut Headers| {
+        (customer, Entry::WrittenCommand(json, origin.clone(), written))
+    };
     let reject = |mut reject: Reject, record: &Record<'_, Raw, Raw>, headers: &mut Headers| {
         let [customer, id] = AccountCommand::names_in(record.value.as_deref().unwrap_or_default());
         if customer.is_some() {
@@ -113,11 +129,11 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     builder: &StreamsBuilder,
     (name, topic): (&str, &str),
     settings: &Arc<Metering>,
-    decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, Option<T>), BoxError> + Send + Sync + 'static,
-    accept: impl Fn(T, &Origin) -> (K2, V2) + Clone + Send + Sync + 'static,
+    decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, Written<T>), BoxError> + Send + Sync + 'static,
+    accept: impl Fn(T, Time, &Origin, &mut Headers) -> (K2, V2) + Clone + Send + Sync + 'static,
     reject: impl Fn(Reject, &Record<'_, Raw, Raw>, &mut Headers) -> (K2, V2) + Copy + Send + Sync + 'static,
 ) -> KStream<K2, V2> {
-    let consumed = Consumed::<Raw, Decoded<V, Option<T>>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
+    let consumed = Consumed::<Raw, Decoded<V, Written<T>>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
         .with_name(&format!("metering-{name}"))
         .try_timestamps_by_record(move |record| {
             let (time, result) = decode(&record.with_value(&record.value.value))?;
@@ -166,15 +182,15 @@ struct Accept<F> {
     origin: Option<Origin>,
 }
 
-impl<V, T, K2, V2, F: Fn(T, &Origin) -> (K2, V2) + 'static> Processor<Raw, Decoded<V, Option<T>>, K2, V2>
-    for Accept<F>
+impl<V, T, K2, V2, F: Fn(T, Time, &Origin, &mut Headers) -> (K2, V2) + 'static>
+    Processor<Raw, Decoded<V, Written<T>>, K2, V2> for Accept<F>
 {
     fn process(
         &mut self,
         cx: &mut ProcessorContext<'_, K2, V2>,
-        record: Record<'_, Raw, Decoded<V, Option<T>>>,
+        record: Record<'_, Raw, Decoded<V, Written<T>>>,
     ) -> Result<(), BoxError> {
-        let Some(result) = record.value.result.take().ok_or("the record was not decoded")? else {
+        let Some((stated, result)) = record.value.result.take().ok_or("the record was not decoded")? else {
             return Ok(());
         };
         let context = cx.record_context();
@@ -182,12 +198,11 @@ impl<V, T, K2, V2, F: Fn(T, &Origin) -> (K2, V2) + 'static> Processor<Raw, Decod
         let origin = self.origin.get_or_insert_with(|| origin(cx));
         origin.partition = context.partition;
         origin.offset = context.offset;
-        let (key, value) = (self.accept)(result, origin);
+        let written = self.settings.written_at(stated, cx.log_time_ms().map(Time));
+        let mut headers = headers(cx, &self.settings);
+        let (key, value) = (self.accept)(result, written, origin, &mut headers);
         // In log-time order, only the times inside the value matter.
-        let (time_ms, headers) = (
-            cx.log_time_ms().unwrap_or(record.timestamp_ms),
-            headers(cx, &self.settings),
-        );
+        let time_ms = cx.log_time_ms().unwrap_or(record.timestamp_ms);
         Ok(cx.forward(Record::new(&key, &value, time_ms).with_headers(&headers))?)
     }
 }

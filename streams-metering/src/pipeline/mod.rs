@@ -3,6 +3,7 @@
 mod dedupe;
 mod horizon;
 mod input;
+pub(crate) mod naming;
 pub(crate) mod revisions;
 pub(crate) mod wire;
 
@@ -13,7 +14,7 @@ use std::time::Duration;
 
 use streams_core::codec::MetadataKey;
 use streams_core::topology::ReservedKey;
-use streams_dsl::internal::{WhenUnread, attach, load_history_first, side_output_with};
+use streams_dsl::internal::{DefaultOrder, WhenUnread, attach, load_history_first, side_output_with};
 use streams_dsl::prelude::*;
 use streams_dsl::{Problem, TaskContext};
 
@@ -36,7 +37,7 @@ pub const PERIODS_STORE: &str = "metering-periods";
 /// in six digits, from `000001`. A page is kept for two horizons.
 pub const LINES_STORE: &str = "metering-lines";
 
-/// The definition of a metering pipeline. Run it with `processing.order=log_time` and exactly-once.
+/// The definition of a metering pipeline. Run it with `processing.order=log_time` and exactly-once, as `App` does.
 ///
 #[doc = include_str!("../../docs/pipeline.md")]
 ///
@@ -47,7 +48,9 @@ pub struct Metering {
     pub(crate) horizon_ms: i64,
     pub(crate) grace_ms: i64,
     /// The limits on backdating, by the times from which they apply.
-    backdating_ms: BTreeMap<Time, i64>,
+    pub(crate) backdating_ms: BTreeMap<Time, i64>,
+    pub(crate) new_rules_from: Option<Time>,
+    pub(crate) limits: Vec<String>,
     /// The intervals over which closing is spread, by the times after which they apply.
     spreads_ms: BTreeMap<Time, i64>,
     pub(crate) slice_facts: u32,
@@ -140,6 +143,8 @@ impl Default for Metering {
             horizon_ms: millis(35 * DAY),
             grace_ms: millis(HOUR),
             backdating_ms: BTreeMap::new(),
+            new_rules_from: None,
+            limits: Vec::new(),
             spreads_ms: BTreeMap::new(),
             slice_facts: 32_768,
             usage_topic: String::new(),
@@ -161,6 +166,14 @@ impl Metering {
     #[must_use]
     pub fn meter(mut self, meter: Meter) -> Self {
         self.meters.push(meter);
+        self
+    }
+
+    /// Declares the name of a limit that clients can ask for: a [`Threshold`](crate::Threshold) with a fixed level. Asking for
+    /// another name is an error. A customer whose plan has no such threshold is not limited.
+    #[must_use]
+    pub fn limit(mut self, name: &str) -> Self {
+        self.limits.push(name.to_owned());
         self
     }
 
@@ -191,14 +204,24 @@ impl Metering {
         self
     }
 
-    /// Rejects a command whose time is more than `limit` before it was written, such as one with a mistyped year. History and
-    /// `rerate` are exempt.
+    /// Sets how long before it was written a command can take effect. The default is two horizons, which rejects a mistyped
+    /// year. History and `rerate` are exempt.
     ///
     /// It applies to the commands that are written from `from` on, so that a replay of earlier ones does not change. For a new
     /// application, pass `Time(0)`. To change the limit, keep this call and add another with a time after the rollout.
     #[must_use]
     pub fn max_backdating(mut self, limit: Duration, from: Time) -> Self {
         self.backdating_ms.insert(from, millis(limit));
+        self
+    }
+
+    /// Sets when the current rules begin, for a service that has run on release 0.1.5 or earlier. Pass a time after the rollout,
+    /// and never change it. A new service does not call this.
+    ///
+    #[doc = include_str!("../../docs/rules.md")]
+    #[must_use]
+    pub fn new_rules_from(mut self, time: Time) -> Self {
+        self.new_rules_from = Some(time);
         self
     }
 
@@ -235,6 +258,12 @@ impl Metering {
         accounts_topic.clone_into(&mut self.accounts_topic);
         // Levels and credits depend on all usage.
         attach(builder, streams_core::topology::cumulative_input(usage_topic));
+        // A service of an earlier release keeps that release's default, also where no offsets show its order.
+        let order = match self.new_rules_from {
+            None | Some(Time(0)) => ProcessingOrder::LogTime,
+            Some(_) => ProcessingOrder::EventTime,
+        };
+        attach(builder, Arc::new(DefaultOrder(order)));
         self.readers = Arc::default();
         let (readers, settings) = (Arc::clone(&self.readers), Arc::new(self));
         attach(builder, Arc::new(Pipeline::new::<E>(&settings)));
@@ -272,7 +301,12 @@ impl Metering {
         let spreads = self.spreads_ms.iter();
         let spreads =
             spreads.map(|(from, interval_ms)| (format!("spread-closing.{from}"), format!("{interval_ms} ms")));
-        self.meters.iter().flat_map(Meter::definitions).chain(spreads).collect()
+        // The ledger records the time itself.
+        let rules = self
+            .new_rules_from
+            .map(|_| ("rules.upgraded".to_owned(), true.to_string()));
+        let meters = self.meters.iter().flat_map(Meter::definitions);
+        meters.chain(spreads).chain(rules).collect()
     }
 
     pub(crate) fn max_spread_ms(&self) -> i64 {
@@ -285,12 +319,6 @@ impl Metering {
             let share = u16::from_be_bytes(digest([customer]));
             (interval_ms * i64::from(share)) >> u16::BITS
         })
-    }
-
-    /// Returns the earliest time that a command which is written at `written` can name.
-    pub(crate) fn earliest_change(&self, written: Time) -> Option<Time> {
-        let (_, limit_ms) = self.backdating_ms.range(..=written).next_back()?;
-        Some(written.plus(-limit_ms))
     }
 
     /// Returns whether the current record is history: from before the cut-over, or from a file that is not read in log time.
@@ -354,6 +382,7 @@ fn reserve_keys(builder: &StreamsBuilder) {
         MetadataKey::MeteringHorizonSet,
         MetadataKey::MeteringGraceSet,
         MetadataKey::MeteringRuleSet,
+        MetadataKey::MeteringRulesFrom,
     ] {
         reserve("ledger", key.with(""), None);
     }

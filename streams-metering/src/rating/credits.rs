@@ -6,7 +6,8 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 use super::{Contract, Facts, Opening, Span};
-use crate::{Decimal, Drawn, Grant, GrantScope, GrantTerms, Time};
+use crate::plan::minor_unit_places;
+use crate::{Decimal, Drawn, Grant, GrantScope, GrantTerms, Plan, Rounding, RoundingMode, Time};
 
 /// Drawn amounts, by the id of their [`Balance`].
 pub(crate) type Used = BTreeMap<String, Decimal>;
@@ -27,6 +28,9 @@ pub(crate) struct Credit {
     pub(crate) drawn_until: Time,
     /// The start of the last balance for which it has raised its alert.
     pub(crate) alerted: Option<Time>,
+    /// Whether it pays only multiples of the least payable amount, as the grants under the current rules do.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) pays_whole_units: bool,
 }
 
 /// What is left of a grant, or of one period's amount of a recurring grant.
@@ -39,6 +43,7 @@ pub(crate) struct Balance {
     pub(crate) currency: Option<String>,
     pub(crate) left: Decimal,
     scope: GrantScope,
+    pays_whole_units: bool,
 }
 
 /// The price of a period up to some point.
@@ -74,6 +79,8 @@ struct Payment {
 #[derive(Default)]
 struct Payer {
     currency: String,
+    /// The decimal places that the amount due can have.
+    places: i8,
     /// Oldest first.
     charges: Vec<Payment>,
     /// The cost of the usage so far.
@@ -100,6 +107,11 @@ impl Cost {
     }
 }
 
+/// Rounds an amount down, if it has more than these decimal places.
+fn cut_to(amount: &Decimal, places: i8) -> Option<Decimal> {
+    Some(amount.round(Rounding::new(RoundingMode::Floor, places))).filter(|cut| cut != amount)
+}
+
 impl Balance {
     /// Returns what is left of the balances in a currency that are valid at `time`. `None` stands for any currency.
     pub(crate) fn total(balances: &[Balance], time: Time, currency: Option<&str>) -> Decimal {
@@ -107,6 +119,12 @@ impl Balance {
             balance.grant.is_valid(time) && currency.is_none_or(|currency| balance.is_in(currency))
         };
         balances.iter().filter(counts).map(|balance| &balance.left).sum()
+    }
+
+    /// Returns what it can still pay of a bill whose amount due can have these decimal places.
+    fn usable(&self, places: i8) -> Decimal {
+        let cut = self.pays_whole_units.then(|| cut_to(&self.left, places));
+        cut.flatten().unwrap_or_else(|| self.left.clone())
     }
 
     pub(crate) fn is_in(&self, currency: &str) -> bool {
@@ -127,6 +145,7 @@ impl Credit {
             used: BTreeMap::new(),
             drawn_until: Time(0),
             alerted: None,
+            pays_whole_units: false,
         }
     }
 
@@ -145,6 +164,24 @@ impl Credit {
     pub(crate) fn currency_in<'c>(&'c self, contract: &'c Contract) -> Option<&'c str> {
         let known = self.terms.currency.as_deref().or(self.currency.as_deref());
         known.or_else(|| contract.currency_from(self.starts, &self.subscription))
+    }
+
+    /// Returns the part of its amount that it can pay, if its currency is known and that part is not all of it.
+    pub(crate) fn cut_amount(&self, contract: &Contract) -> Option<Decimal> {
+        let valid = self.valid();
+        let currency = self
+            .currency_in(contract)
+            .filter(|_| self.pays_whole_units && !valid.is_empty())?;
+        let plans = contract
+            .subscriptions
+            .values()
+            .flat_map(|timeline| timeline.plans_during(valid.clone()));
+        let own = plans.filter(|plan| plan.currency.eq_ignore_ascii_case(currency));
+        let places = own
+            .map(Plan::payable_places)
+            .max()
+            .or_else(|| minor_unit_places(currency))?;
+        cut_to(&self.terms.amount, places)
     }
 
     fn balance(&self, id: &str, period: Option<&Span<'_>>, Facts { contract, used, .. }: &Facts<'_>) -> Balance {
@@ -172,6 +209,7 @@ impl Credit {
             credit: id.to_owned(),
             currency: self.currency_in(contract).map(str::to_owned),
             scope: self.terms.scope,
+            pays_whole_units: self.pays_whole_units,
         }
     }
 }
@@ -218,9 +256,13 @@ impl Wallet {
             let Balance { grant, scope, .. } = balance;
             (grant.priority, *expires, *scope == GrantScope::All, grant.starts)
         });
-        let payments = |span: &Span<'_>| Payer {
-            currency: span.plan_at(span.range.start).plan.currency.clone(),
-            ..Payer::default()
+        let payments = |span: &Span<'_>| {
+            let plan = &span.plan_at(span.range.start).plan;
+            Payer {
+                currency: plan.currency.clone(),
+                places: plan.payable_places(),
+                ..Payer::default()
+            }
         };
         Wallet {
             balances: balances.into_iter().map(|(_, balance)| balance).collect(),
@@ -290,6 +332,12 @@ impl Wallet {
                 payer.pay(amount, (time, part), &mut self.balances);
             }
         }
+        // A rest that cannot pay anything must not keep a prepaid customer's balance above zero.
+        for balance in &mut self.balances {
+            if let Some(latest) = self.periods.iter().rfind(|payer| balance.is_in(&payer.currency)) {
+                balance.left = balance.usable(latest.places);
+            }
+        }
         let payments = |Payer { mut charges, .. }| {
             charges.retain(|payment| payment.amount.is_positive());
             let drawn = drawn(&charges);
@@ -345,12 +393,13 @@ impl Payer {
             }
             let is_in_scope = part == Part::Usage || balance.scope == GrantScope::All;
             if is_in_scope && balance.grant.is_valid(time) && balance.is_in(&self.currency) {
-                let (balance, amount) = (Some(balance.grant.id.clone()), take(&mut amount, &mut balance.left));
+                let paid = take(&mut amount, &mut balance.usable(self.places));
+                balance.left -= &paid;
                 self.charges.push(Payment {
                     time,
                     part,
-                    balance,
-                    amount,
+                    balance: Some(balance.grant.id.clone()),
+                    amount: paid,
                 });
             }
         }

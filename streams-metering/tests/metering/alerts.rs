@@ -27,7 +27,7 @@ const METERS: [(fn(&str, &str) -> Meter, Quantity); 5] = [
 fn each_level_is_reported_by_the_event_that_reaches_it() {
     for seed in 0..40 {
         let (mut random, (meter, quantity)) = (Rng::with_seed(seed), METERS[seed as usize % METERS.len()]);
-        let metering = Metering::new().meter(meter("units", "units").group_by(["model"]));
+        let metering = Metering::new().meter(meter("units", "units").group_by(["model"]).allowing_negative());
         let mut service = Service::new(slice_facts(metering, random.choice([4, 30_000]).unwrap()));
         // At a price of 1, the amount is the quantity. Its rounding does not matter at whole levels with so few events.
         let watched = random.bool().then_some("units");
@@ -85,7 +85,8 @@ fn steps_of_a_price_delay_no_alert() {
         let mut random = Rng::with_seed(seed);
         let (is_sum, other) = (random.bool(), random.choice([Meter::max, Meter::distinct]).unwrap());
         let meter = if is_sum { Meter::sum } else { other };
-        let mut service = Service::new(Metering::new().meter(meter("units", "units").group_by(["model"])));
+        let mut service =
+            Service::new(Metering::new().meter(meter("units", "units").group_by(["model"]).allowing_negative()));
         let draw_plan = |random: &mut Rng, version: u8| {
             let whens = [json!({"model": "0"}), json!({})].into_iter().skip(random.usize(..2));
             let charge = |when| json!({"meter": "units", "when": when, "pooled": random.bool(), "price": price_with_steps(random)});
@@ -154,7 +155,7 @@ fn a_late_event_or_a_refund_can_cross_a_step() {
         (blocks, [("01-20", 14), ("01-21", 1), ("01-22", -6)]),
     ] {
         let budget = json!({"thresholds": [{"name": "budget", "at": {"levels": [5]}}]});
-        let (mut service, mut now) = (Service::subscribed(plan(price, budget)), Time(0));
+        let (mut service, mut now) = (Service::refunding(plan(price, budget)), Time(0));
         let alerts = events.map(|(at, value)| {
             now = now.max(time(at));
             service.write(

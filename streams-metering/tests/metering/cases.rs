@@ -11,8 +11,9 @@ use crate::harness::*;
 /// A record with the time at which it is written.
 pub(crate) type Step<'a> = (&'a str, Value);
 
+/// Returns the usual meter. Many cases have refunds.
 pub(crate) fn sum() -> Meter {
-    Meter::sum("units", "units").group_by(["model"])
+    Meter::sum("units", "units").group_by(["model"]).allowing_negative()
 }
 
 /// Returns a subscription from 1 April at 1 per unit, with further fields of the plan.
@@ -78,6 +79,16 @@ pub(crate) fn live(steps: &[Step<'_>], until: &str) -> Service {
     run(ProcessingOrder::LogTime, Metering::new().meter(sum()), steps, until)
 }
 
+/// Returns a pipeline with the meter `sum` that allows a year of backdating.
+pub(crate) fn with_backdating() -> Metering {
+    Metering::new().meter(sum()).max_backdating(365 * DAY, Time(0))
+}
+
+/// Like [`live`], for commands that reach back to expired periods.
+pub(crate) fn live_with_backdating(steps: &[Step<'_>], until: &str) -> Service {
+    run(ProcessingOrder::LogTime, with_backdating(), steps, until)
+}
+
 /// Checks what is due for all final statements and corrections, and that nothing is rejected.
 #[track_caller]
 pub(crate) fn check(meter: Meter, steps: &[Step<'_>], until: &str, due: &str) -> Service {
@@ -85,6 +96,7 @@ pub(crate) fn check(meter: Meter, steps: &[Step<'_>], until: &str, due: &str) ->
         let mut service = run(order, Metering::new().meter(meter.clone()), steps, until);
         assert_eq!(service.read::<Reject>("rejects"), [], "{order:?}");
         assert_eq!(service.due(), number(due), "{order:?}");
+        crate::calculations::check_all(&mut service);
         service
     });
     checked.into_iter().next_back().unwrap()
@@ -121,7 +133,7 @@ fn cancellation_while_paused_withdraws_the_scheduled_resumption() {
         ("05-10T00:01", cancel("05-10")),
     ];
     check(sum(), &steps, "08-02", "30");
-    steps[3].1 = cancel("05-01");
+    steps[3].1 = with(cancel("05-01"), json!({"id": "again"}));
     check(sum(), &steps, "08-02", "30");
 }
 
@@ -241,7 +253,7 @@ fn command_at_the_start_of_retained_history_bills_nothing_twice() {
         ("01-16", daily("01-16", 30, "2026-01-16")),
         ("07-01", renamed),
     ];
-    let mut service = live(&steps, "07-16");
+    let mut service = live_with_backdating(&steps, "07-16");
     assert_eq!(
         (service.due(), service.rejects()),
         (number("180"), vec![RejectReason::Adjusted])
@@ -589,7 +601,7 @@ fn late_events_share_a_correction_that_needs_no_further_input() {
 #[test]
 fn command_before_retained_history_reports_its_adjusted_time() {
     let steps = [april(json!({"fee": 30})), ("09-20", cancel("04-16"))];
-    let mut service = live(&steps, "10-02");
+    let mut service = live_with_backdating(&steps, "10-02");
     let rejects = service.read::<Reject>("rejects");
     assert!(
         rejects[0].reason == RejectReason::Adjusted && rejects[0].message.contains("before 2026-07-01T00"),

@@ -173,7 +173,7 @@ fn an_impossible_withdrawal_is_rejected() {
         (changed("07-01"), "90"),
         (cancelled(std::slice::from_ref(&late)), "30"),
     ] {
-        let mut service = live(&steps, "10-02");
+        let mut service = live_with_backdating(&steps, "10-02");
         assert_eq!(
             (service.rejects(), service.due()),
             (vec![RejectReason::Refused], number(due))
@@ -187,13 +187,33 @@ fn the_entry_that_ends_a_plan_is_named() {
     let undone = cancelled(&[("04-06", fee("05-01", 30)), upgrade.clone()]);
     check_notice(&undone, "\"pro\" (version 1) at 2026-05-01", "150");
     check_notice(&cancelled(&[upgrade]), "cancellation at 2026-05-01", "60");
-    check_notice(
-        &cancelled(&[("04-16", april(json!({"fee": 30})).1)]),
-        "cancellation at 2026-05-01",
-        "30",
-    );
     let corrected = [("04-01T12:00", fee("04-01T12:00", 90)), ("04-02", fee("04-01", 30))];
     check_notice(&corrected, "at 2026-04-01T12:00", "359");
+}
+
+#[test]
+fn subscribing_to_the_running_plan_withdraws_its_end() {
+    for at in ["04-01", "04-16"] {
+        check_notice(
+            &cancelled(&[("04-16", fee(at, 30))]),
+            "withdrawn the cancellation at 2026-05-01",
+            "120",
+        );
+    }
+    // A possible retry, a cancellation that has taken effect, and a pause.
+    check(
+        sum(),
+        &cancelled(&[("04-16", april(json!({"fee": 30})).1)]),
+        "08-02",
+        "30",
+    );
+    check_notice(
+        &cancelled(&[("05-03", fee("04-16", 30))]),
+        "until the cancellation",
+        "30",
+    );
+    let paused = cancelled(&[("04-06", fee("07-01", 30)), ("04-16", fee("04-16", 30))]);
+    check_notice(&paused, "until the cancellation", "60");
 }
 
 #[test]

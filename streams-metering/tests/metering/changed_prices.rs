@@ -1,6 +1,7 @@
 //! Peaks, packages and schedules that change within a period. Unless a test says otherwise, that is on 16 April.
 
 use serde_json::{Value, json};
+use streams_dsl::ProcessingOrder;
 use streams_metering::*;
 
 use crate::cases::*;
@@ -429,7 +430,10 @@ fn included_units_count_per_own_period() {
                 .map(|day| used(day, if day == "03-05" { march } else { 100 })),
         );
         steps.sort_by_key(|(written, _)| *written);
-        check(sum(), &steps, NEXT_YEAR, due);
+        for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
+            let mut service = run(order, with_backdating(), &steps, NEXT_YEAR);
+            assert_eq!((service.due(), service.rejects()), (number(due), vec![]));
+        }
     }
     let mut steps = halves(included(100, 1), 100, json!(null), 1_150);
     steps[2] = yearly("04-16", included(1_200, 1));

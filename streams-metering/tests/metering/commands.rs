@@ -86,7 +86,7 @@ fn a_cancellation_reports_a_withdrawn_subscription() {
             ("01-01", start("01-01")),
             ("01-20", cancel("02-01")),
             ("01-25", start(again)),
-            ("04-05", cancel("02-01")),
+            ("04-05", with(cancel("02-01"), json!({"id": "again"}))),
         ];
         let rejects = live(&steps, "04-06").read::<Reject>("rejects");
         let [
@@ -138,7 +138,10 @@ fn backdating_limits_do_not_reject_old_history() {
                 config.property("log.time.cutover", "2027-01-01T00:00:00Z").unwrap(),
                 limited(),
             ),
-            _ => (config, Metering::new().meter(sum())),
+            _ => (
+                config,
+                Metering::new().meter(sum()).max_backdating(2_000 * DAY, Time(0)),
+            ),
         };
         let mut service = Service::configured(topology(metering), &config, 1, |_| {});
         service.command("12-31", &hourly);
@@ -171,7 +174,9 @@ fn commands_make_no_usage_too_old_in_arrival_order() {
 fn a_meter_rejects_negative_values_from_an_instant() {
     let (earlier, metering) = (
         used("04-05", -3),
-        Metering::new().meter(sum().rejecting_negative_from(time("04-10"))),
+        Metering::new()
+            .meter(sum().rejecting_negative_from(time("04-10")))
+            .new_rules_from(time("12-01")),
     );
     let void = ("04-21", correction("1", time("04-21"), &earlier.1, None));
     let steps = [
@@ -191,7 +196,7 @@ fn a_meter_rejects_negative_values_from_an_instant() {
 
 /// Sends the `late` commands on 20 September, when June has expired. Returns what `rejects` has for the last one.
 fn reported_in_september(before: &[Step<'_>], late: &[Value]) -> Vec<RejectReason> {
-    let mut service = live(&[&[april(json!({"fee": 30}))], before].concat(), "09-20");
+    let mut service = live_with_backdating(&[&[april(json!({"fee": 30}))], before].concat(), "09-20");
     let reasons = late.iter().map(|command| {
         service.command("09-20", command);
         service.pass("09-20T00:01");

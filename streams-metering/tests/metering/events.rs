@@ -13,7 +13,7 @@ fn structured(id: &str, data: &str) -> String {
 
 #[test]
 fn quantities_are_exact_as_numbers_and_as_strings() {
-    let mut service = Service::subscribed(per_unit("1"));
+    let mut service = Service::refunding(per_unit("1"));
     for (id, units) in ["0.1", "\"0.2\"", "1e-20", "9007199254740993", "\" -1E+2 \""]
         .into_iter()
         .enumerate()

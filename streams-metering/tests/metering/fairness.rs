@@ -51,7 +51,9 @@ pub(crate) fn all_meters() -> Metering {
     ];
     let meters = kinds.iter().zip(&METERS[1..]).map(|(new, name)| new(name, "value"));
     let meters = meters.chain([Meter::level("level", "change"), Meter::count("count")]);
-    meters.fold(Metering::new(), |all, meter| all.meter(meter.group_by(["model"])))
+    meters.fold(Metering::new(), |all, meter| {
+        all.meter(meter.group_by(["model"]).allowing_negative())
+    })
 }
 
 impl April {
@@ -104,7 +106,8 @@ impl April {
             service.send(&event(&id.to_string(), &day(used.day).to_string(), data));
         }
         service.pass("05-01T02:00");
-        assert_eq!(service.rejects(), []);
+        // Some plans charge only one model.
+        assert!(service.rejects().iter().all(|reason| *reason == RejectReason::Unpriced));
         service.statements().remove(0).lines
     }
 

@@ -92,6 +92,13 @@ impl Service {
         service
     }
 
+    /// Like [`subscribed`](Self::subscribed), with a meter that accepts negative values.
+    pub(crate) fn refunding(plan: Value) -> Service {
+        let mut service = Service::new(Metering::new().meter(Meter::sum("units", "units").allowing_negative()));
+        service.command("01-01", &subscribe("01-01", plan));
+        service
+    }
+
     pub(crate) fn summing() -> Service {
         Service::new(Metering::new().meter(Meter::sum("units", "units").of_type("call")))
     }

@@ -43,6 +43,42 @@ fn a_change_that_alters_bills_is_refused() {
 }
 
 #[test]
+fn an_addition_that_would_change_a_replay_is_refused() {
+    let (at, refunds) = (time("02-01"), || metering([tokens().allowing_negative()]));
+    let compare = |old: Metering, new: Metering| {
+        let [old, new] = [old, new].map(|it| TopologyLock::of(&topology(it)).unwrap());
+        new.compare(&old)
+    };
+    let (plain, upgraded) = (|| metering([tokens()]), || metering([tokens()]).new_rules_from(at));
+    for (old, new, advice) in [
+        (plain(), plain().meter(Meter::count("calls")), "`.starting_at(TIME)`"),
+        (plain(), refunds(), "negative values"),
+        (upgraded(), refunds().new_rules_from(at), "negative values"),
+        (upgraded(), plain(), "new_rules_from"),
+        (refunds(), plain(), "negative values"),
+    ] {
+        let report = compare(old, new);
+        let is_refused = report.verdict() == Some(LockVerdict::NeedsReset);
+        assert!(is_refused && report.to_string().contains(advice), "{report}");
+    }
+    let added = Meter::sum("refunds", "units").allowing_negative().starting_at(at);
+    for new in [refunds().new_rules_from(at), plain().meter(added)] {
+        let report = compare(plain(), new);
+        assert_eq!(report.verdict(), Some(LockVerdict::Compatible), "{report}");
+    }
+}
+
+/// 0.1.5 does not start if the deployed lock has a definition that its own lacks.
+#[test]
+fn the_upgrade_adds_no_definition_and_its_time_can_be_corrected() {
+    let lock = |metering| TopologyLock::of(&topology(metering)).unwrap().to_text();
+    let upgraded = |at| lock(metering([tokens().allowing_negative()]).new_rules_from(time(at)));
+    let definitions = |text: String| text.matches("\ndefinition.").count();
+    assert_eq!(definitions(upgraded("02-01")), 1);
+    assert_eq!(upgraded("02-01"), upgraded("03-01"));
+}
+
+#[test]
 fn a_meter_is_replaced_at_an_instant() {
     let mut service = Service::subscribed(per_unit("1"));
     service.send(&units("a", "01-02", 100));

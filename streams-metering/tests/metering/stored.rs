@@ -45,6 +45,10 @@ fn the_internal_topics_keep_their_format() {
         for (_, record) in records.into_iter().skip(earlier) {
             let [key, value] =
                 [record.key, record.value].map(|bytes| bytes.unwrap_or_default().escape_ascii().to_string());
+            // Earlier releases do not read these tables. `format-2-remarks.txt` has their rows.
+            if key.starts_with("acme\\x00g") || key.starts_with("acme\\x00v") {
+                continue;
+            }
             writeln!(text, "  {key} => {value}|").unwrap();
         }
     }
@@ -62,7 +66,9 @@ fn the_internal_topics_keep_their_format() {
 
 #[test]
 fn command_ids_outcomes_and_re_ratings_keep_their_format() {
-    let mut service = Service::subscribed(per_unit("1"));
+    let metering = Metering::new().meter(Meter::sum("units", "units"));
+    let mut service = Service::new(metering.new_rules_from(time("12-01")));
+    service.command("01-01", &subscribe("01-01", per_unit("1")));
     for apply in [false, true] {
         let rerate = json!({"customer": "acme", "action": "rerate", "id": "fix", "period": time("01-02"), "plan": per_unit("2"),
             "apply": apply});
@@ -114,6 +120,23 @@ fn headers_keep_their_names() {
         .filter_map(|(_, record)| record.headers.last("metering-command")?.value.as_deref());
     assert_eq!(Vec::from_iter(ids), [b"first"]);
     assert_eq!(streams_metering::inspect::WRITTEN_HEADER, "metering-written");
+}
+
+#[test]
+fn the_marks_of_the_new_rules_keep_their_format() {
+    let mut service = Service::subscribed(per_unit("1"));
+    service.send(&units("a", "01-02", -1));
+    let records = broker_of(&service.driver).read_committed("billing-metering-by-id-repartition");
+    assert!(records[0].1.headers.last("metering-new-rules").is_some());
+    service.command("01-03", &crate::cases::grant("01-03", 1, json!({})));
+    let rows = service
+        .driver
+        .key_values::<Vec<u8>, Vec<u8>>("metering-ledger")
+        .unwrap();
+    assert!(
+        rows.iter()
+            .any(|(_, row)| row.value.ends_with(br#""alerted":null,"pays_whole_units":true}]}"#))
+    );
 }
 
 #[test]

@@ -8,7 +8,7 @@ use streams_app::App;
 use streams_billing::Billing;
 use streams_core::murmur2::partition_for_key;
 use streams_dsl::ProcessingOrder;
-use streams_metering::Time;
+use streams_metering::{Metering, Time};
 use streams_testkit::{ChildApp, RunningApp};
 
 use super::service::{self, APRIL, FEBRUARY, Input, MARCH, Outputs, PARTITIONS, REPARTITION_TOPICS, Service, time_ms};
@@ -22,8 +22,8 @@ const CORRECTION_MS: i64 = LATE_EVENT_MS + 5_000;
 /// All periods are final by then, and all pending usage is rejected.
 const END_MS: i64 = time_ms(APRIL + 60, 0);
 
-pub(crate) fn app() -> App {
-    let app = service::app().defaults(|config| config.processing_order(ProcessingOrder::LogTime));
+pub(crate) fn app(upgrade: fn(Metering) -> Metering) -> App {
+    let app = service::app(upgrade).defaults(|config| config.processing_order(ProcessingOrder::LogTime));
     app.extend::<Billing>()
 }
 

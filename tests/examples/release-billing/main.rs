@@ -33,7 +33,7 @@ fn main() -> ExitCode {
         [command, directory] if command == "write-import" => {
             imported::write(ChildApp::new(std::env::current_exe().unwrap()), Path::new(directory));
         }
-        _ => return log_time::app().run(),
+        _ => return log_time::app(std::convert::identity).run(),
     }
     ExitCode::SUCCESS
 }

@@ -27,7 +27,7 @@ fn main() -> ExitCode {
             };
             fixture.write(Path::new(directory));
         }
-        _ => return service::app().run(),
+        _ => return service::app(std::convert::identity).run(),
     }
     ExitCode::SUCCESS
 }

@@ -37,8 +37,8 @@ pub(crate) const fn time_ms(day: i64, minute: i64) -> i64 {
     1_735_689_600_000 + day * DAY_MS + minute * MINUTE_MS
 }
 
-/// Returns the service. Its topics start with its application id.
-pub(crate) fn app() -> App {
+/// Returns the service. Its topics start with its application id. `upgrade` adds the calls that the releases lack.
+pub(crate) fn app(upgrade: fn(Metering) -> Metering) -> App {
     let id = std::env::var("STREAMS_APPLICATION_ID").unwrap_or_else(|_| FIXTURE_ID.to_owned());
     let (builder, topic) = (StreamsBuilder::new(), |name: &str| format!("{id}-{name}"));
     let metering = Metering::new()
@@ -51,7 +51,7 @@ pub(crate) fn app() -> App {
         .meter(Meter::latest("stored", "gb").of_type("storage"))
         .meter(Meter::level("seats", "change").of_type("seat"))
         .meter(Meter::sum("volume", "amount").of_type("payment"));
-    let metered = metering.attach::<CloudEvent>(&builder, &topic("usage"), &topic("accounts"));
+    let metered = upgrade(metering).attach::<CloudEvent>(&builder, &topic("usage"), &topic("accounts"));
     let metered = metered.unwrap();
     metered.statements.to(topic("statements").as_str());
     metered.alerts.to(topic("alerts").as_str());

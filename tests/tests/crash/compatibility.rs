@@ -24,6 +24,10 @@ mod operators;
 mod restored;
 #[path = "compatibility/resume.rs"]
 mod resume;
+#[path = "compatibility/rules.rs"]
+pub(crate) mod rules;
+#[path = "compatibility/rules_date.rs"]
+mod rules_date;
 #[path = "../../examples/release-metering/service.rs"]
 mod service;
 #[path = "compatibility/upgrade.rs"]

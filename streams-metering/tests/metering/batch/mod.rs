@@ -39,7 +39,7 @@ fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &
     let meters = meters
         .chain([Meter::count("count")])
         .filter(|meter| history.meters.contains(&meter.name()));
-    let meters = meters.map(|meter| meter.group_by(["group"]));
+    let meters = meters.map(|meter| meter.group_by(["group"]).allowing_negative());
     let metering = slice_facts(
         Metering::new()
             .grace(DAY)
@@ -77,6 +77,7 @@ fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &
             false => service.driver.with_backlog(|driver| pipe(driver, inputs)).unwrap(),
         }
         *explained += views::explain_all(&mut service);
+        crate::calculations::check_all(&mut service);
     }
     views::check_pending(&mut service);
     service.pass("2027-09-01T00:00:00Z");
@@ -189,7 +190,7 @@ fn check(seed: u64) -> [usize; 3] {
         let left = rows
             .iter()
             .map(|(key, _)| key)
-            .find(|key| key.starts_with(b"c") && b"bfinoprst".contains(&key[3]));
+            .find(|key| key.starts_with(b"c") && b"bfiknoprst".contains(&key[3]));
         assert_eq!(left, None);
     }
     if let Some(plain) = first.filter(|_| !history.has_negative_usage) {

@@ -20,9 +20,12 @@ use tempfile::TempDir;
 
 use crate::application::LIMIT;
 use crate::compatibility::log_time;
+use crate::compatibility::rules::with_new_rules;
 
 const APP: &str = "aged::service::app";
 const CUSTOMERS: [&str; 4] = ["c0", "c1", "c2", "c3"];
+/// A variable for a billing service that has run on a release.
+pub(super) const UPGRADED: &str = "UPGRADED";
 const INPUT: &str = "meter-usage";
 
 #[derive(Clone, Copy, Debug, PartialEq, serde::Deserialize)]
@@ -38,7 +41,8 @@ pub(super) enum Kind {
 impl Kind {
     fn app(self, id: &str) -> App {
         let app = match self {
-            Kind::Billing => log_time::app(),
+            Kind::Billing if std::env::var_os(UPGRADED).is_some() => log_time::app(with_new_rules),
+            Kind::Billing => log_time::app(std::convert::identity),
             _ => {
                 let builder = StreamsBuilder::new();
                 let events = builder.stream::<String, String>(INPUT);
@@ -194,7 +198,9 @@ impl Service {
     /// Runs `reconcile`, which writes back the statements that retention has removed.
     pub(super) fn reconcile(&self) {
         let run = |words: &str| self.start(self.program().env("COMMAND", format!("billing {words}")), "reconcile");
-        let mut dry_run = run("reconcile");
+        let invoiced = self.disks.path().join("invoiced.json");
+        std::fs::write(&invoiced, "[]").unwrap();
+        let mut dry_run = run(&format!("reconcile --invoiced {}", invoiced.display()));
         dry_run.wait_for_log("reconcile --apply");
         let log = dry_run.log();
         let apply = log.lines().find(|line| line.contains("reconcile --apply")).unwrap();
@@ -314,7 +320,7 @@ impl Service {
 fn subscription(customer: &str) -> NewRecord {
     let charges = ["tokens", "calls"].map(|meter| json!({"meter": meter, "price": {"per_unit": "0.5"}}));
     let command = json!({
-        "customer": customer, "action": "subscribe", "at": Time(now_ms() - 70 * 86_400_000),
+        "customer": customer, "action": "subscribe", "at": Time(now_ms() - 69 * 86_400_000),
         "schedule": {"anchor": "2025-01-01", "zone": "UTC", "unit": "month"},
         "plan": {"name": "plain", "version": 1, "currency": "EUR", "charges": charges},
     });

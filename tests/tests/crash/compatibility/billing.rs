@@ -18,6 +18,7 @@ use super::log_time::{self, CUTOVER_MS};
 use super::metering::{
     assert_extends, kill_after_first_statement, produce, released_outputs, restored_records, run_and_count_restored,
 };
+use super::rules::with_new_rules;
 use super::service::{FIXTURE_ID, LIMIT, REPARTITION_TOPICS, Service, broker_options};
 use super::unpack_file;
 
@@ -66,7 +67,7 @@ impl Release {
 fn current_service() {
     if is_child_of_test(CHILD) {
         let address: SocketAddr = std::env::var(ADDRESS_VARIABLE).unwrap().parse().unwrap();
-        run_and_count_restored(log_time::app().listen(address));
+        run_and_count_restored(log_time::app(with_new_rules).listen(address));
     }
 }
 
@@ -83,7 +84,7 @@ fn current_command() {
     if is_child_of_test(COMMAND_CHILD) {
         let words = std::env::var("WORDS").unwrap();
         let matches = Billing::augment_args(AppArgs::command()).get_matches_from(words.split(' '));
-        let app = Billing::from_arg_matches(&matches).unwrap().apply(log_time::app());
+        let app = Billing::from_arg_matches(&matches).unwrap().apply(log_time::app(with_new_rules));
         let expected: u8 = std::env::var("EXIT_CODE").unwrap().parse().unwrap();
         assert_eq!(
             app.args(AppArgs::default()).try_run().unwrap(),
@@ -265,7 +266,7 @@ fn continue_from_fixture(release: Release, start: Start) -> u64 {
 
     let (program, address) = current_program();
     if start == Start::Savepoint {
-        restore_savepoint(log_time::app(), &service, &stored);
+        restore_savepoint(log_time::app(with_new_rules), &service, &stored);
     }
     let mut app = service.start(program, &start.state_dir(&stored));
     log_time::wait_for_timers(&service, &mut app);

@@ -12,6 +12,7 @@ use streams_metering::Decimal;
 use streams_testkit::{ChildApp, Exit, Kafka, RunningApp, is_child_of_test};
 use tempfile::TempDir;
 
+use super::rules::with_new_rules;
 use super::service::{self, FIXTURE_ID, Input, Outputs, Service, broker_options, input};
 use super::{fixture_text, unpack_file};
 
@@ -37,7 +38,7 @@ impl StateRestoreListener for CountRestored {
 #[ignore = "run by continues_with_the_disk"]
 fn current_service() {
     if is_child_of_test(CHILD) {
-        run_and_count_restored(service::app());
+        run_and_count_restored(service::app(with_new_rules));
     }
 }
 

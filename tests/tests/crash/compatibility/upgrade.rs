@@ -125,6 +125,12 @@ fn from_4ab159bd_with_billing() {
     super::billing::upgrade_under_load(&program("release-billing-4ab159bd"));
 }
 
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_4ab159bd_with_records_that_the_new_rules_reject() {
+    super::rules::upgrade(&program("release-billing-4ab159bd"));
+}
+
 /// The oldest member leads the group: first the current code, then the release.
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]

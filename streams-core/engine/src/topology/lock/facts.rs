@@ -167,9 +167,11 @@ impl FactCollector<'_> {
         for (name, text) in definition.factory.definitions() {
             // A fact is one line, and its name ends at the first ` =`.
             let name = name.escape_debug().to_string().replace('=', "\\u{3d}");
+            // 0.1.5 does not start if a definition that it does not know is missing, and a rollback to it must be possible.
+            let prefix = if name.starts_with("rules.") { "" } else { "definition." };
             put(
                 &mut facts,
-                &format!("definition.{name}"),
+                &format!("{prefix}{name}"),
                 text.replace(char::is_control, " "),
             );
         }

@@ -51,8 +51,34 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
              `streams migrate`, run with the version that has the upcaster, finds no such values in any deployment. \
              This change is then safe",
         )),
-        _ => super::layouts::rule(fact, old, new),
+        _ => of_metering(fact, old, new).or_else(|| super::layouts::rule(fact, old, new)),
     }
+}
+
+/// Returns the rule for a fact of a metering pipeline that a replay would apply to records which were billed without it.
+fn of_metering(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
+    const UPGRADED: &str = "rules.upgraded";
+    let advice = if fact == UPGRADED && old.contains_key(fact) {
+        "a replay would bill earlier records by the new rules; keep the call of `Metering::new_rules_from`"
+    } else if let Some(meter) = fact.strip_prefix("rules.allows-negative.") {
+        // Until the new rules begin, every meter accepts negative values.
+        let is_upgrade = new.contains_key(UPGRADED) && !old.contains_key(UPGRADED);
+        if is_upgrade || !old.contains_key(&format!("definition.meter.{meter}")) {
+            return None;
+        }
+        "a replay would treat the earlier negative values differently; keep the meter, and add the new one under another \
+         name (docs/guide, \"Changing a meter\")"
+    } else if fact.starts_with("definition.meter.") && !old.contains_key(fact) {
+        // The first releases did not record their meters.
+        let has_meters = old.keys().any(|known| known.starts_with("definition.meter."));
+        if !has_meters || new.get(fact)?.contains(".starting_at(") {
+            return None;
+        }
+        "a replay would count earlier events too; give the new meter `.starting_at(TIME)` with a time after the rollout"
+    } else {
+        return None;
+    };
+    Some((NeedsReset, advice))
 }
 
 /// Returns whether a store cannot use the rows of one that it otherwise resembles, by the facts that not every lock has.
