@@ -190,7 +190,7 @@ fn behind_a_proxy_the_page_asks_for_the_scope_and_survives_bad_responses() -> Re
         browser.wait_until("document.title.startsWith('NO RESPONSE')")?;
         assert!(!browser.shows("body", "<html>|bearer token")?);
         drop(fault);
-        browser.wait_until("document.title.startsWith('RUNNING') && !document.querySelector('.stale')")?;
+        browser.wait_until("document.title.startsWith('DROPPED RECORDS') && !document.querySelector('.stale')")?;
     }
 
     let revoked = proxy.inject("status.json", Fault::Status(401));
@@ -201,7 +201,7 @@ fn behind_a_proxy_the_page_asks_for_the_scope_and_survives_bad_responses() -> Re
     browser.wait_for("#findings", "Runbook: Poison pill")?;
     assert!(!browser.shows("#rows", ".")?);
 
-    browser.follow("#findings a")?;
+    browser.follow("#findings .warning a")?;
     browser.wait_until("Math.abs(document.getElementById('poison-pill').getBoundingClientRect().top) < 2")?;
     let prose = "[...document.querySelectorAll('p, td')].map((it) => it.innerText)";
     let unrendered = format!(r"{prose}.filter((text) => /`|\*\*|\]\(|<!--|^[#|>]/.test(text))");
