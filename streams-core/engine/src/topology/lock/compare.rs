@@ -156,6 +156,16 @@ impl Found {
             }
         }
         for name in &pairs.removed {
+            // One store has the revised windows. Each further one has the results of a step, and is named by its position.
+            if let Some(revised) = old.get(name).and_then(|facts| facts.get("revises"))
+                && new.values().filter(|it| it.get("revises") == Some(revised)).count() > 1
+            {
+                self.add(
+                    LockVerdict::NeedsReset,
+                    format!("the revisions of `{revised}` pass fewer joins, because `{name}` is removed"),
+                    "their old results would not be the ones that were emitted; keep the join, and let it ignore its table",
+                );
+            }
             let changelog = old.get(name).and_then(|facts| facts.get("changelog"));
             let topic = changelog.map_or("off", String::as_str);
             let check = if old.get(name).is_some_and(|facts| holds_results(facts)) {

@@ -2,6 +2,7 @@
 
 use streams_core::test_driver::{Deploy, OnOwed, deploy};
 use streams_dsl::Revised;
+use streams_dsl::lock::{LockVerdict, TopologyLock};
 
 use super::*;
 
@@ -37,11 +38,20 @@ fn a_price_that_changes_after_the_invoice_does_not_change_the_old_amount() {
 }
 
 #[test]
-fn a_second_table_can_be_joined() {
-    let mut driver = start(&defaults(), |b| {
-        let net = priced(sums(&b.stream("in")).with_revisions(DAY), &prices(b, 30 * DAY));
-        send_both(&priced(net, &b.table("other").latest()));
-    });
+fn a_second_table_can_be_joined_but_not_removed_again() {
+    let version = |has_both: bool| {
+        move |b: &StreamsBuilder| {
+            let net = priced(sums(&b.stream("in")).with_revisions(DAY), &prices(b, 30 * DAY));
+            let other = b.table("other").latest();
+            send_both(&if has_both { priced(net, &other) } else { net });
+        }
+    };
+    let lock = |has_both| TopologyLock::of(&built(version(has_both))).unwrap();
+    let report = lock(false).compare(&lock(true));
+    assert_eq!(report.verdict(), Some(LockVerdict::NeedsReset));
+    assert!(report.to_string().contains("pass fewer joins"), "{report}");
+
+    let mut driver = start(&defaults(), version(true));
     pipe(&mut driver, "prices", "acme", 3, time(0, 0));
     pipe(&mut driver, "other", "acme", 10, time(0, 0));
     send_late_usage(&mut driver);
