@@ -2,8 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use streams_core::dead_letters::FailedRecord;
-
 /// Why a difference is not verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Doubt {
@@ -92,8 +90,8 @@ impl Doubts {
 pub(super) struct Losses(BTreeMap<(i64, Option<Vec<u8>>), u64>);
 
 impl Losses {
-    pub(super) fn add_recomputed(&mut self, letter: FailedRecord) {
-        *self.0.entry((letter.timestamp_ms, letter.key)).or_default() += 1;
+    pub(super) fn add_recomputed(&mut self, time_ms: i64, key: Option<Vec<u8>>) {
+        *self.0.entry((time_ms, key)).or_default() += 1;
     }
 
     /// Call it after all losses of the run were added. A late record that a `late` stream has taken has no key.

@@ -137,7 +137,10 @@ pub(super) fn dropped_ms(reader: &Reader<'_>, outputs: &[Output]) -> Result<Opti
     let own = reader.temporary.outputs.get(&live).cloned();
     let own = own.unwrap_or_else(|| dropped_records_topic(&reader.temporary.id));
     let late = outputs.iter().filter(|output| output.results.are_dropped);
-    let late = Vec::from_iter(late.map(|output| &*output.topic));
+    let late = Vec::from_iter(
+        late.filter_map(|output| reader.temporary.outputs.get_key_value(&output.topic))
+            .map(|(live, own)| (&**live, &**own)),
+    );
     earliest_loss_ms(&live, &own, &late, |topic, visit| {
         reader.temporary.check_signals()?;
         if !offsets_of(reader.inspector, topic)?.is_empty() {
@@ -147,11 +150,11 @@ pub(super) fn dropped_ms(reader: &Reader<'_>, outputs: &[Output]) -> Result<Opti
     })
 }
 
-/// Compares two dead-letter topics. `late` has the live outputs of `late` streams, and `scan` visits the records of a topic.
+/// Compares two dead-letter topics. `late` has the live and the own output of each `late` stream, and `scan` visits the records of a topic.
 fn earliest_loss_ms(
     live: &str,
     own: &str,
-    late: &[&str],
+    late: &[(&str, &str)],
     scan: impl Fn(&str, &mut dyn FnMut(ReadRecord)) -> Result<(), BoxError>,
 ) -> Result<Option<i64>, BoxError> {
     let each_loss = |topic: &str, visit: &mut dyn FnMut(FailedRecord)| {
@@ -169,11 +172,20 @@ fn earliest_loss_ms(
         })
     };
     let mut losses = Losses::default();
-    each_loss(own, &mut |letter| losses.add_recomputed(letter))?;
+    each_loss(own, &mut |letter| {
+        losses.add_recomputed(letter.timestamp_ms, letter.key)
+    })?;
     if losses.earliest_ms().is_some() {
         each_loss(live, &mut |letter| losses.remove_live(letter.timestamp_ms, letter.key))?;
-        for topic in late {
-            scan(topic, &mut |record| losses.remove_live(record.timestamp_ms, None))?;
+        for (live, own) in late {
+            // The stream has a record for each missed window, so its timestamps alone could stand for another key's.
+            scan(own, &mut |record| {
+                losses.add_recomputed(record.timestamp_ms, record.key)
+            })?;
+            scan(live, &mut |record| {
+                losses.remove_live(record.timestamp_ms, record.key);
+                losses.remove_live(record.timestamp_ms, None);
+            })?;
         }
     }
     Ok(losses.earliest_ms())
@@ -216,6 +228,29 @@ mod tests {
             Ok(())
         });
         found.unwrap()
+    }
+
+    #[test]
+    fn the_missed_windows_of_one_key_hide_no_late_record_of_another() {
+        let earliest = |live: &[&str], own: &[&str]| {
+            let found = earliest_loss_ms("live", "own", &[("late", "own-late")], |topic, visit| {
+                for key in if topic.starts_with("own") { own } else { live } {
+                    match topic {
+                        "own" => visit(ReadRecord {
+                            key: None,
+                            ..letter("in", "7", 15)
+                        }),
+                        "live" => {}
+                        _ => (0..2).for_each(|_| visit(record(Some(key), 15, &[]))),
+                    }
+                }
+                Ok(())
+            });
+            found.unwrap()
+        };
+        assert_eq!(earliest(&["ann"], &["ann"]), None);
+        assert_eq!(earliest(&["ann"], &["ann", "bob"]), Some(15));
+        assert_eq!(earliest(&["ann"], &["bob"]), Some(15));
     }
 
     #[test]
