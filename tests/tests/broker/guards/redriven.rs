@@ -79,6 +79,7 @@ fn bill_by_price(builder: &StreamsBuilder, id: &str) {
 }
 
 #[test]
+#[ignore = "run by cargo xtask nightly slow"]
 fn reprocess_and_explain_count_a_record_that_was_redriven_after_a_repartition() {
     let app = Service::new(bill_by_price).with_dead_letters();
     let wait_for_letters = |count| {
@@ -174,6 +175,7 @@ fn count_with_grace(builder: &StreamsBuilder, id: &str, grace: Duration) {
 }
 
 #[test]
+#[ignore = "run by cargo xtask nightly slow"]
 fn a_record_that_is_late_only_in_a_comparison_gives_no_correction() {
     let app = Service::new(|builder, id| count_with_grace(builder, id, HOUR)).with_side_topic();
     // The application counts the minute 171 and not the minute 2. With less grace, both are late.

@@ -24,6 +24,10 @@ fn a_reject_is_not_a_drop_and_a_replay_leaves_no_topic() {
     bill.send("tokens", [bill.day(-100)], 5);
     let unreadable = NewRecord::new("acme", "no event");
     bill.kafka.produce(&bill.topic("usage"), [unreadable]).unwrap();
+    // Another application has lost an event. Its copy has a new id here, so that no deduplication hides a second count.
+    let route = r#"{"application":"other","pass":7,"number":0,"offset":1,"route":{}}"#;
+    let copy = program::event("acme", "tokens", bill.day(28), 9).header("__streams.redrive", route);
+    bill.kafka.produce(&bill.topic("usage"), [copy]).unwrap();
     bill.serve("", &[20, 9]);
     assert_eq!(bill.kafka.collect(&bill.topic("rejects")).unwrap().len(), 2);
     let drops = format!("{}-dropped-records", bill.id);
