@@ -46,13 +46,24 @@ impl Pipeline {
     }
 }
 
-/// Adds the date to the task's offsets. Fails if the task has an earlier release's state, and the code has no date.
+/// Adds the date to the task's offsets. Fails if the task has an earlier release's state and the code has no date, or if
+/// it has recorded another date.
 pub(super) fn record(cx: &mut TaskContext, settings: &Metering) -> Fallible {
     let date = settings.new_rules_from.unwrap_or_default();
     let clock = operator::operator_time(cx, MetadataKey::MeteringRulesFrom.text());
     if date == Time(0) && operator::observed(cx, clock) < 0 && cx.stream_time_ms() >= 0 {
         streams_core::external::report_fatal(NO_DATE.to_owned());
         return Err(NO_DATE.into());
+    }
+    // The entry can only grow, so a time that has not come yet can be postponed, but not brought forward.
+    let recorded = Time(operator::observed(cx, clock));
+    if recorded >= Time(0) && recorded != date && !(Time(cx.now_ms())..date).contains(&recorded) {
+        let message = format!(
+            "metering has recorded that the new billing rules begin at {recorded}, and another time could change its \
+             statements; revert the change to `Metering::new_rules_from`"
+        );
+        streams_core::external::report_fatal(message.clone());
+        return Err(message.into());
     }
     operator::advance_clock(cx, clock, date.0);
     Ok(())

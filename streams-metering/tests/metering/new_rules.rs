@@ -162,3 +162,20 @@ fn a_limit_from_before_the_upgrade_stays() {
         }
     }
 }
+
+#[test]
+fn a_time_that_has_passed_cannot_be_changed() {
+    // The driver's wall clock is in 2030.
+    for (old, new, is_accepted) in [
+        ("04-10", "04-10", true),
+        ("04-10", "04-20", false),
+        ("04-10", "04-01", false),
+        ("2031-01-01T00:00:00Z", "2032-01-01T00:00:00Z", true),
+    ] {
+        let mut service = Service::partitioned(upgraded(old), ProcessingOrder::EventTime, 1);
+        service.send(&units("a", "04-15", 1));
+        let error = service.driver.restart_with(topology(upgraded(new))).err();
+        assert_eq!(error.is_none(), is_accepted, "{old} to {new}: {error:?}");
+        assert!(error.is_none_or(|error| error.to_string().contains("new_rules_from")));
+    }
+}

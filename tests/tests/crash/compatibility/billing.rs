@@ -84,7 +84,9 @@ fn current_command() {
     if is_child_of_test(COMMAND_CHILD) {
         let words = std::env::var("WORDS").unwrap();
         let matches = Billing::augment_args(AppArgs::command()).get_matches_from(words.split(' '));
-        let app = Billing::from_arg_matches(&matches).unwrap().apply(log_time::app(with_new_rules));
+        let app = Billing::from_arg_matches(&matches)
+            .unwrap()
+            .apply(log_time::app(with_new_rules));
         let expected: u8 = std::env::var("EXIT_CODE").unwrap().parse().unwrap();
         assert_eq!(
             app.args(AppArgs::default()).try_run().unwrap(),
