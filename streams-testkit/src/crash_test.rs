@@ -42,8 +42,9 @@ use crate::{SEED_VARIABLE, Seeded};
 /// The events are a backlog that is in the topics before the application starts, as with `--events`. In log-time order, they are
 /// history. The end of the file closes no window.
 ///
-/// The settings are those of [`App::test_driver`], and extensions apply with their default flags. The record cache is off, so
-/// that each update of a table can be compared.
+/// The settings are those of [`App::test_driver`], and extensions apply with their default flags. The simulator's odd seeds
+/// run with the record cache, unless the application turns it off. A cache omits updates, so those seeds compare a table's changelog
+/// instead of its updates. The other seeds, and the test on Kafka, compare every update.
 ///
 /// Every output, including the dead letters, must have the same records as in the undisturbed run, in any order. Under
 /// at-least-once a record may be repeated. Under at-most-once, which only the simulator supports, it may be missing.
@@ -146,6 +147,9 @@ impl CrashTest {
         .start_ms(subject.start_ms);
         for (topic, compare) in &subject.comparisons {
             simulation = simulation.compare_topic(topic, *compare);
+        }
+        if subject.has_cache {
+            simulation = simulation.cache_in_odd_seeds(subject.updated_outputs());
         }
         let report = simulation.run(seeds).map_err(|failure| explain(&failure))?;
         if !report.faults.contains_key(LOST_DISK) {

@@ -6,6 +6,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use streams_app::App;
 use streams_app::internal::AppUnderTest;
 use streams_core::config::{GroupProtocol, ProcessingOrder, StreamsConfig};
+use streams_core::inspect::{Lineage, ResultKind};
 use streams_core::topology::{InternalTopicDefaults, Topology, TopologyPlan, plan_of, stores_of};
 
 use super::{CrashTestError, Options};
@@ -30,6 +31,8 @@ pub(super) struct Subject {
     pub(super) comparisons: BTreeMap<String, Compare>,
     /// A wall-clock time that no input is ahead of.
     pub(super) start_ms: i64,
+    /// Whether the application runs with the record cache.
+    pub(super) has_cache: bool,
 }
 
 /// Returns the application with the settings under which its results depend only on the events.
@@ -37,7 +40,6 @@ pub(super) fn under_test(app: App) -> Result<AppUnderTest, CrashTestError> {
     let mut app = AppUnderTest::new(app)?;
     check_changelogs(&app.topology)?;
     let config = &mut app.config;
-    config.statestore_cache_max_bytes = Some(0);
     if config.group_protocol == GroupProtocol::Auto {
         // That is the group of a service. A bounded run would choose another.
         config.group_protocol = GroupProtocol::Classic;
@@ -87,7 +89,9 @@ impl Subject {
                 headers: event.headers,
             });
         }
-        let config = app.config.clone();
+        let mut config = app.config.clone();
+        // The undisturbed run has every update.
+        let has_cache = config.statestore_cache_max_bytes.replace(0) != Some(0);
         let topology = app.topology.with_topics(inputs.iter().map(|input| &*input.topic));
         let topology = topology.with_time_settings(&config);
         let plan = plan_of(&topology, &config.application_id, &InternalTopicDefaults::default());
@@ -114,6 +118,7 @@ impl Subject {
         Ok(Subject {
             start_ms: inputs.iter().map(|input| input.timestamp_ms).fold(now_ms, i64::max),
             comparisons: options.comparisons,
+            has_cache,
             topology,
             config,
             plan,
@@ -125,6 +130,14 @@ impl Subject {
 
     pub(super) fn comparison(&self, topic: &str) -> Compare {
         self.comparisons.get(topic).copied().unwrap_or(Compare::AnyOrder)
+    }
+
+    /// Returns the outputs from which a cache can omit updates.
+    pub(super) fn updated_outputs(&self) -> BTreeSet<String> {
+        let lineage = Lineage::of(&self.topology);
+        let mut outputs = self.outputs.clone();
+        outputs.retain(|topic| lineage.results_in(topic).kind == ResultKind::Updates);
+        outputs
     }
 
     /// Fails if the undisturbed run has written nothing that is compared, or only dead letters.

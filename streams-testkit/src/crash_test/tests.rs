@@ -195,6 +195,38 @@ fn every_seed_finds_state_outside_the_stores_and_names_the_output() {
 }
 
 #[test]
+fn odd_seeds_have_the_applications_cache_and_find_a_total_that_depends_on_it() {
+    let events = file(&usage(200, 1_000));
+    let test = |seed: u64, counts_updates: bool, cache_bytes: i64| {
+        let app = app(|_, usage| {
+            let updates = usage.group_by_key().count("counts").values();
+            updates.filter(|_, count| count % 7 == 0).to("sevenths");
+            let checked = updates.try_map_values(|_, count| match count % 3 {
+                0 => Err::<i64, BoxError>("a third".into()),
+                _ => Ok(*count),
+            });
+            checked.to("checked");
+            if counts_updates {
+                let _ = updates.group_by_key().count("updates");
+            }
+        });
+        let app = app.defaults(move |config| {
+            let config = config.processing_order(ProcessingOrder::Arrival);
+            config.statestore_cache_max_bytes(cache_bytes)
+        });
+        CrashTest::new(app.dead_letters("dead"), events.path()).simulate(seed..seed + 1)
+    };
+    for (seed, counts_updates, cache_bytes) in [(1, false, 1 << 20), (0, true, 1 << 20), (1, true, 0)] {
+        assert_eq!(test(seed, counts_updates, cache_bytes), Ok(()));
+    }
+    let error = test(1, true, 1 << 20).unwrap_err().to_string();
+    assert!(
+        error.contains("updates-changelog") && error.contains("record cache"),
+        "{error}"
+    );
+}
+
+#[test]
 fn state_in_a_closure_is_found() {
     let seen = std::sync::Mutex::new(std::collections::BTreeSet::new());
     let first_only = app(|_, usage| {

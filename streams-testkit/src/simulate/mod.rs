@@ -92,7 +92,7 @@ mod world;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -138,6 +138,8 @@ pub struct Simulation {
     /// The invariants that must hold at the end of each run.
     laws: Vec<Law>,
     pace: Option<Pace>,
+    /// If the odd seeds of a paced simulation have a cache: the outputs from which it can omit updates.
+    cached_outputs: Option<BTreeSet<String>>,
 }
 
 /// Runs a topology with injected faults, once per seed, and compares the output with a fault-free run.
@@ -194,6 +196,7 @@ impl Simulation {
             expected: Vec::new(),
             laws: Vec::new(),
             pace: None,
+            cached_outputs: None,
         }
     }
 

@@ -1,7 +1,7 @@
 //! The runs of a crash test. Its input is a backlog, so that the results do not depend on when a record is written. A backlog
 //! would be done before the first fault, so the threads are throttled, and some kills are timed by their progress.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use streams_core::config::{GroupProtocol, StreamsConfig};
 use streams_core::processor::ErrorHandlers;
@@ -15,6 +15,7 @@ use super::{Compare, InputRecord, Simulation};
 
 /// The name under which a run counts the disks that it has lost between two commits of its work.
 pub(crate) const LOST_DISK: &str = "disk lost in the middle of the input";
+const CACHED: &str = "record cache";
 const KILLED: &str = "killed in the middle of the input";
 /// How long the processing takes without faults, in seconds of virtual time.
 const WORK_SECONDS: u64 = 4;
@@ -98,6 +99,38 @@ impl Simulation {
                 max_task_idle_ms: config.max_task_idle_ms,
             }),
             ..Simulation::new(topology.clone().with_time_settings(config), vec![inputs])
+        }
+    }
+
+    /// Gives the odd seeds a record cache, which can omit updates from `outputs`.
+    pub(crate) fn cache_in_odd_seeds(mut self, outputs: BTreeSet<String>) -> Self {
+        self.cached_outputs = Some(outputs);
+        self
+    }
+
+    /// Sets the cache of a paced run. Every other cache is so small that it evicts rows.
+    pub(super) fn choose_cache(&self, profile: &mut FaultProfile, seed: u64) {
+        profile.cache_bytes = match seed % 4 {
+            1 if self.cached_outputs.is_some() => 1 << 20,
+            3 if self.cached_outputs.is_some() => 1_000,
+            _ => 0,
+        };
+        if profile.cache_bytes > 0 {
+            profile.count(CACHED);
+        }
+    }
+
+    /// Returns how an output or a changelog of a run is compared.
+    pub(super) fn comparison_in_run(&self, topic: &str, has_cache: bool) -> Compare {
+        let compare = self.comparison(topic);
+        let Some(outputs) = self.cached_outputs.as_ref().filter(|_| has_cache) else {
+            return compare;
+        };
+        // After a `filter` or a new key, not even the last update of a key is certain. A cache also decides how many are dropped.
+        let is_cached = outputs.contains(topic) || self.handlers.dead_letter_topic.as_deref() == Some(topic);
+        match is_cached && compare != Compare::Latest {
+            true => Compare::ByLaw,
+            false => compare,
         }
     }
 }

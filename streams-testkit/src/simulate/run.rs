@@ -143,6 +143,7 @@ impl Simulation {
         }
         if scenario.pace.is_some() {
             Pace::shorten(&mut profile);
+            self.choose_cache(&mut profile, seed);
         }
         if self.at_once {
             profile.preload_inputs();
@@ -201,7 +202,8 @@ impl Simulation {
         let expected = replayed.as_ref().unwrap_or(expected);
         if world.failure.is_none() && is_compared {
             let written = Written::of(&world);
-            let compare = |topic: &str| self.comparison(topic);
+            let has_cache = world.profile.cache_bytes > 0;
+            let compare = |topic: &str| self.comparison_in_run(topic, has_cache);
             let wrong = match self.guarantee {
                 ProcessingGuarantee::ExactlyOnceV2 => written.difference(expected, compare),
                 guarantee => {

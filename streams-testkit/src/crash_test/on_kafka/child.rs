@@ -79,6 +79,8 @@ pub(super) fn run(app: App) -> ! {
 
 fn process(app: App) -> Result<(), BoxError> {
     let mut app = under_test(app)?;
+    // There is only one run with faults, and it must compare every update.
+    app.config.statestore_cache_max_bytes = Some(0);
     let state_dir = var_os(STATE_DIR).ok_or("the state directory is not set")?;
     app.config = for_test_broker(app.config.clone(), &var(BOOTSTRAP)?)?.state_dir(state_dir);
     let limit = Change::RecordsPerSecond(var(RATE)?.parse().ok());
