@@ -105,7 +105,9 @@ pub(crate) fn add(
             ACCOUNTS_STORE,
             move |stores, in_path, mut query, is_fallback| {
                 // Browsers remove the names `.` and `..` from a path, and proxies may decode a slash in it.
-                let named = if in_path == "-" { query.remove("customer") } else { None };
+                // Standbys are found by the name in the path.
+                let may_name = in_path == "-" && !query.contains_key("max_staleness_ms");
+                let named = if may_name { query.remove("customer") } else { None };
                 let request = Request {
                     stores,
                     pipeline: &pipeline,
