@@ -145,12 +145,7 @@ impl RedrivePlanner<'_> {
         }
         self.check_delivery(ticket, letter, input, &passes)
             .map_err(RedriveDecision::HeldBack)?;
-        if ticket.is_guessed()
-            && !is_skipped
-            && !self
-                .tally
-                .is_accounted_for(letter, ticket.pass, &input.metadata, &passes)
-        {
+        if ticket.is_guessed() && !is_skipped && !self.tally.is_accounted_for(letter, ticket, self.committed) {
             return hold_back(RedriveObstacle::Unattributed);
         }
         Ok(())

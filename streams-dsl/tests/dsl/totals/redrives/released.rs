@@ -240,3 +240,32 @@ fn a_record_below_a_moved_offset_is_sent_once_however_many_passes_have_lost_it()
     let decisions = letters.map(|letter| decide("app", moved.clone(), &mut sent, &letter));
     assert_eq!(decisions, [SENT, RedriveDecision::Sent]);
 }
+
+#[test]
+fn the_drops_of_a_task_account_for_the_letters_of_all_its_inputs() {
+    let (mut letters, mut tally) = (released_letters(), LossTally::default());
+    letters[1].place = TopicPartition::new("prices", 0);
+    letters.iter().for_each(|letter| tally.add(letter));
+    let mut metadata = released_metadata();
+    keep_released_losses(&mut metadata, "app", 2);
+    metadata
+        .entries
+        .extend([("~drop/0_0/failed".into(), 1), ("pass:now".into(), 1)]);
+    let input = CommittedInput {
+        offset: 2,
+        metadata,
+        is_at_end: true,
+    };
+    let mut planner = RedrivePlanner {
+        application_id: "app",
+        filter: &LetterFilter::default(),
+        committed: &letters.iter().map(|it| (it.place.clone(), input.clone())).collect(),
+        topics: &["in".to_owned()].into(),
+        sent: RedriveNotes::default(),
+        tally: &tally,
+    };
+    assert_eq!(
+        planner.plan(&letters[0]).err(),
+        Some(RedriveDecision::HeldBack(RedriveObstacle::Unattributed))
+    );
+}
