@@ -80,6 +80,9 @@ pub(crate) struct Route {
     /// Set by a task whose tables get a copy only because its original may be gone.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) replaces_original: bool,
+    /// Set by a task for a row that the redrive has found to be the last of its key.
+    #[serde(skip)]
+    pub(crate) is_last_row: bool,
 }
 
 /// One path from a source to a store, a sink or a step without children.

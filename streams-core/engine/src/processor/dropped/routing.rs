@@ -366,7 +366,7 @@ pub fn is_owed(cx: &TaskContext, window: Window) -> bool {
 pub fn obsolete_from_ms(cx: &TaskContext, timestamp_ms: i64) -> Option<i64> {
     let route = &cx.drops.routing.delivery.as_ref()?.route;
     // A row of the same time can be the original.
-    Some(timestamp_ms.saturating_add(i64::from(!route.replaces_original)))
+    (!route.is_last_row).then(|| timestamp_ms.saturating_add(i64::from(!route.replaces_original)))
 }
 
 /// Must follow the update of each of a record's windows. If that failed, a redrive sends the record only to this window.

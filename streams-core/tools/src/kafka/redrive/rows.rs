@@ -20,8 +20,8 @@ pub(super) struct LastRows {
 struct Rows {
     /// The offset of the first lost record.
     first_offset: Option<i64>,
-    /// The last value of each key; `None` is a tombstone.
-    values: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// The offset and the value of the last record of each key.
+    values: BTreeMap<Vec<u8>, (i64, Option<Vec<u8>>)>,
 }
 
 impl LastRows {
@@ -55,7 +55,7 @@ impl LastRows {
         if let (Some(_), Some(key)) = (self.obstacle_for(letter, &copy), copy.key) {
             let rows = self.partitions.entry(letter.place.clone()).or_default();
             rows.first_offset = Some(rows.first_offset.unwrap_or(i64::MAX).min(letter.offset));
-            rows.values.insert(key, copy.value);
+            rows.values.insert(key, (letter.offset, copy.value));
         }
     }
 
@@ -80,7 +80,7 @@ impl LastRows {
         clients.read(&starts, |at, record| {
             let rows = self.partitions.get_mut(at).zip(record.key);
             if let Some(value) = rows.and_then(|(rows, key)| rows.values.get_mut(key)) {
-                *value = record.value.map(<[u8]>::to_vec);
+                *value = (record.offset, record.value.map(<[u8]>::to_vec));
             }
             Ok(())
         })
@@ -88,7 +88,9 @@ impl LastRows {
 
     /// Returns why a copy must not be sent, if its key now has another value.
     pub(super) fn check(&self, letter: &FailedRecord, copy: &RedrivenCopy) -> Option<RedriveObstacle> {
-        let last = self.partitions.get(&letter.place)?.values.get(copy.key.as_ref()?)?;
-        self.obstacle_for(letter, copy).filter(|_| *last != copy.value)
+        let (offset, value) = self.partitions.get(&letter.place)?.values.get(copy.key.as_ref()?)?;
+        // A handler can have changed the value of the lost record itself.
+        self.obstacle_for(letter, copy)
+            .filter(|_| *offset != letter.offset && *value != copy.value)
     }
 }

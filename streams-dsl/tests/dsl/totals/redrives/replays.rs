@@ -179,6 +179,30 @@ fn a_table_that_has_lost_a_row_takes_its_copy_unless_it_has_a_newer_one() {
     }
 }
 
+#[test]
+fn the_last_row_of_a_key_is_redriven_although_its_time_is_older() {
+    let mut service = Service::start(|b, _| {
+        b.stream::<String, Option<i64>>("prices")
+            .to_table::<i64>("rows")
+            .to_stream()
+            .to("out")
+    });
+    let mut row = |value: &[u8], time_ms| {
+        service
+            .driver
+            .pipe("prices", Some(b"acme"), Some(value), time_ms, Headers::empty())
+            .unwrap();
+    };
+    row(&3_i64.to_be_bytes(), time(11, 0));
+    row(b"x", time(10, 0));
+    let letter = service.letters().remove(0);
+    let mut copy = plan(&service.driver, &mut service.sent, &letter).unwrap();
+    // This stands for a fixed serde.
+    copy.value = Some(5_i64.to_be_bytes().into());
+    service.send_copy(&letter, &copy);
+    assert_eq!(service.values("out"), [3, 5]);
+}
+
 /// Bills each hour's usage by a table that follows a repartition topic.
 fn priced_after_repartition(b: &StreamsBuilder) {
     let usage = b.stream::<String, i64>("in").select_key(|key, _| key.to_uppercase());

@@ -155,7 +155,10 @@ impl TaskContext {
             return Admission::DeliverAndNote(Box::new(ticket));
         }
         if input.passes.has_lost(&ticket) || input.passes.has_skipped(&ticket, application_id) {
-            return Admission::Deliver(Box::new(ticket.route));
+            return Admission::Deliver(Box::new(Route {
+                is_last_row: ticket.is_row,
+                ..ticket.route
+            }));
         }
         if let Some(losses) = input
             .memory
