@@ -76,6 +76,10 @@ fn an_upgrade_with_an_idle_task_is_no_replay() {
     let target = group_target(&bill.config(), &ClientIds::new(&bill.config(), "test"), 1).unwrap();
     delete_group(&target).unwrap();
     set_offsets(&target, &offsets).unwrap();
+    // The disk and the copy of the offsets would report the missing offset as lost.
+    std::fs::remove_dir_all(bill.disk.path().join(&bill.id)).unwrap();
+    let copy = format!("{}-committed-offsets", bill.id);
+    kafka.topics().delete(&copy).unwrap();
 
     // A reset under the earlier release has left a correction that the ledger does not know.
     let last = kafka.collect(&topic).unwrap().pop().unwrap();
