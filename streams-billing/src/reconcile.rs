@@ -27,7 +27,7 @@ use crate::startup::{ISSUED, wait_for_transactions};
 
 const OTHER_LIST: &str =
     "this list is not that of the dry run, so nothing was issued; run the command without --apply again";
-const NO_INVOICES: &str = "the service has last run on another cluster, where it may have invoiced statements that the topic lacks, so \
+const NO_INVOICES: &str = "the service was moved or reset, and may have invoiced statements on another cluster that the topic lacks, so \
                            their ids could be issued again with other amounts; save the invoiced statements in a file, and run \
                            `reconcile --invoiced FILE`. If you know that the topic has them all, the file can be just []";
 /// The longest wait for the input delay to pass, in milliseconds.
@@ -73,8 +73,8 @@ impl Args {
                         bills, and to correct them, restore a savepoint or reset first"
                 .into());
         }
-        // A service without offsets is on a mirror, or has lost its group.
-        if (committed.needs_reconcile() || committed.is_empty()) && self.invoiced.is_none() {
+        // Only a restore shows on which cluster the service has last run. After a reset, this one may be a mirror.
+        if (committed.needs_reconcile() || !committed.is_restored()) && self.invoiced.is_none() {
             return Err(NO_INVOICES.into());
         }
         // This ends the open transaction of an interrupted run, so the topics then show what that has written.

@@ -71,7 +71,8 @@ fn a_reset_after_a_bad_release_gives_a_correction() {
     bill.export(&url, "--horizon-hours 35", &[20]);
     bill.expect("reconcile", 2, "nothing to reconcile");
     bill.expect("streams reset --apply", 0, "Done");
-    let apply = bill.dry_run("", "new correction-1: 9.00 USD");
+    bill.expect("reconcile", 2, "reconcile --invoiced FILE");
+    let apply = bill.dry_run_without_invoices("", "new correction-1: 9.00 USD");
     bill.expect(&format!("--grace-hours 240 {apply}"), 2, "not that of the dry run");
     // The instance that takes over the customer's task stops too.
     bill.start_two().into_iter().for_each(expect_contradiction);
@@ -142,7 +143,11 @@ fn event_time_order_is_reconciled() {
     bill.expect(&format!("{order} streams reset --apply"), 0, "Done");
     bill.expect(order, 1, CONTRADICTION);
     bill.wait_for_empty_group();
-    bill.expect(&bill.dry_run(order, "new correction-1: 9.00 USD"), 0, "Issued 1 ");
+    bill.expect(
+        &bill.dry_run_without_invoices(order, "new correction-1: 9.00 USD"),
+        0,
+        "Issued 1 ",
+    );
     for (day, tokens) in [(32, 0), (9, 2), (61, 0)] {
         bill.send("tokens", [bill.day(day)], tokens);
     }
@@ -168,7 +173,7 @@ fn a_savepoint_replaces_usage_that_has_expired() {
     assert_eq!(bill.dues(), AGED_DUES[..14]);
 
     bill.wait_for_empty_group();
-    bill.expect("reconcile", 2, "--accept-missing-history");
+    bill.expect(&bill.reconcile_without_invoices(), 2, "--accept-missing-history");
     bill.expect(RESTORE, 0, "");
     bill.serve("", &AGED_DUES);
     bill.expect("verify", 0, "1 equal, 0 different, 0 not verified");

@@ -106,7 +106,7 @@ fn bills_and_the_export_continue_on_another_cluster() {
     end_the_copy(&bill);
     bill.expect("streams savepoint restore --apply", 0, "");
     let missing = format!("MISSING acme/{}/final: 50.00 USD", bill.day(420));
-    bill.expect(&bill.dry_run_without_invoices(&missing), 0, "Start the service");
+    bill.expect(&bill.dry_run_without_invoices("", &missing), 0, "Start the service");
     bill.command(preview(22));
     bill.export(&url, "", &AGED_DUES);
     let statements = bill.statements("statements");
@@ -174,8 +174,8 @@ fn a_lost_cluster_takes_four_commands() {
     let restored = bill.expect("streams savepoint restore --take-over --apply", 0, "Done");
     // Neither a second restore nor a dry run lets the service start.
     bill.expect(RESTORE, 0, "Done");
-    let unchecked = bill.dry_run_without_invoices("MISSING");
-    let (unchecked, _) = unchecked.split_once(" --invoiced").unwrap();
+    let unchecked = bill.dry_run_without_invoices("", "MISSING");
+    let unchecked = &format!("reconcile --apply {}", unchecked.split_once("--apply ").unwrap().1);
     // This would issue the invoiced id for 45, and the repeated event would make it 55.
     for command in ["reconcile", unchecked] {
         bill.expect(command, 2, "reconcile --invoiced FILE");
@@ -248,7 +248,7 @@ fn a_service_that_moves_back_waits_for_reconcile() {
         bill.expect(command, code, text);
         bill.expect("", 3, "reconcile --invoiced");
     }
-    bill.expect(&bill.dry_run_without_invoices(""), 0, "Start the service");
+    bill.expect(&bill.dry_run_without_invoices("", ""), 0, "Start the service");
     bill.cancel(10);
     bill.serve("", &[45]);
 }

@@ -296,14 +296,18 @@ impl<'a> Bill<'a> {
         format!("{flags} reconcile --apply {}", word_after(&output, "--apply "))
     }
 
-    /// Like [`dry_run`](Self::dry_run), after a move whose mirror has every statement.
+    /// Like [`dry_run`](Self::dry_run), after a reset, or a move whose mirror has every statement.
     #[track_caller]
-    pub(super) fn dry_run_without_invoices(&self, text: &str) -> String {
+    pub(super) fn dry_run_without_invoices(&self, flags: &str, text: &str) -> String {
+        let command = format!("{flags} {}", self.reconcile_without_invoices());
+        let output = self.expect(&command, 0, text);
+        format!("{command} --apply {}", word_after(&output, "--apply "))
+    }
+
+    pub(super) fn reconcile_without_invoices(&self) -> String {
         let file = self.disk.path().join("none.json");
         std::fs::write(&file, "[]").unwrap();
-        let flag = format!("--invoiced {}", file.display());
-        let output = self.expect(&format!("reconcile {flag}"), 0, text);
-        format!("reconcile --apply {} {flag}", word_after(&output, "--apply "))
+        format!("reconcile --invoiced {}", file.display())
     }
 
     /// Creates a savepoint, and returns its name.

@@ -192,5 +192,5 @@ fn an_open_transaction_is_no_difference() {
     expect_while_open("verify", 0, "1 equal, 0 different");
     bill.wait_for_empty_group();
     bill.expect("streams reset --apply", 0, "Done");
-    expect_while_open("reconcile", 2, INCOMPLETE);
+    expect_while_open(&bill.reconcile_without_invoices(), 2, INCOMPLETE);
 }
