@@ -1,6 +1,6 @@
 //! What the metadata of a service's committed offsets shows about its past.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use streams_core::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use streams_core::config::ClientIds;
@@ -90,10 +90,18 @@ impl Committed {
         self.offsets.get(&TopicPartition::new(topic, partition)).copied()
     }
 
-    /// Returns the time from which the new rules apply, for each ledger task that this release has run.
-    pub(crate) fn rules_dates(&self) -> impl Iterator<Item = Time> {
-        let tasks = self.of(&self.ledger_topic);
-        tasks.filter_map(|metadata| metadata.entries.get(RULES_FROM).copied().map(Time))
+    /// Returns the times from which the ledger's tasks apply the new rules. There is none until this release has run every task
+    /// that has state, so that a date which one of them refuses can be replaced.
+    pub(crate) fn rules_dates(&self) -> BTreeSet<Time> {
+        let mut dates = BTreeSet::new();
+        for metadata in self.of(&self.ledger_topic) {
+            if let Some(date) = metadata.entries.get(RULES_FROM) {
+                dates.insert(Time(*date));
+            } else if metadata.partition_time_ms >= Some(0) {
+                return BTreeSet::new();
+            }
+        }
+        dates
     }
 
     /// Returns the latest time that the ledger has reached, or `None` if it has had no record.

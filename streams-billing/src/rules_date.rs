@@ -33,7 +33,7 @@ impl Past {
         committed: &Committed,
         inspector: &Inspector,
     ) -> Result<Self, BoxError> {
-        let dates = BTreeSet::from_iter(committed.rules_dates());
+        let dates = committed.rules_dates();
         let Some(mut until) = committed.ledger_time().filter(|_| dates.is_empty()) else {
             return Ok(Past {
                 dates,
@@ -61,9 +61,13 @@ impl Past {
     }
 
     pub(crate) fn check(&self, pipeline: &Pipeline) -> Result<(), AppError> {
-        let Some(problem) = self.problem(pipeline.new_rules_from(), now()) else {
+        let Some(mut problem) = self.problem(pipeline.new_rules_from(), now()) else {
             return Ok(());
         };
+        // Nothing else would show this step of the upgrade before clients are refused.
+        if self.dates.is_empty() && pipeline.limits().next().is_none() {
+            problem.push_str(". If clients call `/allowance?limit=NAME`, also add `.limit(\"NAME\")`");
+        }
         let message = format!("{problem} (docs/guide, \"Run a billing service\")");
         Err(AppError::new(Exit::Invalid, message))
     }
@@ -71,6 +75,10 @@ impl Past {
     fn problem(&self, given: Option<Time>, now: Time) -> Option<String> {
         let call = |date: Time| format!("`.new_rules_from(\"{date}\".parse()?)`");
         if self.dates.contains(&given.unwrap_or_default()) {
+            return None;
+        }
+        // No record has had the new rules yet, so a mistyped date can be corrected.
+        if given.is_some_and(|date| date > now) && self.dates.first().is_some_and(|date| *date > now) {
             return None;
         }
         match self.dates.last() {

@@ -46,25 +46,43 @@ impl Pipeline {
     }
 }
 
-/// Adds the date to the task's offsets. Fails if the task has an earlier release's state and the code has no date, or if
-/// it has recorded another date.
+/// Adds the date to the task's offsets. Fails if a replay with that date could change what the task has billed.
 pub(super) fn record(cx: &mut TaskContext, settings: &Metering) -> Fallible {
     let date = settings.new_rules_from.unwrap_or_default();
     let clock = operator::operator_time(cx, MetadataKey::MeteringRulesFrom.text());
-    if date == Time(0) && operator::observed(cx, clock) < 0 && cx.stream_time_ms() >= 0 {
-        streams_core::external::report_fatal(NO_DATE.to_owned());
-        return Err(NO_DATE.into());
-    }
-    // The entry can only grow, so a time that has not come yet can be postponed, but not brought forward.
     let recorded = Time(operator::observed(cx, clock));
-    if recorded >= Time(0) && recorded != date && !(Time(cx.now_ms())..date).contains(&recorded) {
-        let message = format!(
-            "metering has recorded that the new billing rules begin at {recorded}, and another time could change its \
-             statements; revert the change to `Metering::new_rules_from`"
-        );
+    if let Some(message) = problem(date, recorded, Time(cx.stream_time_ms()), Time(cx.now_ms())) {
         streams_core::external::report_fatal(message.clone());
         return Err(message.into());
     }
+    // A clock only advances, but a date that has not come yet can also be brought forward.
+    if date < recorded {
+        operator::clear_clock(cx, clock);
+    }
     operator::advance_clock(cx, clock, date.0);
     Ok(())
+}
+
+/// `recorded` is negative in the state of an earlier release, and `billed_until` before the task's first record.
+fn problem(date: Time, recorded: Time, billed_until: Time, now: Time) -> Option<String> {
+    if date == recorded || billed_until < Time(0) {
+        return None;
+    }
+    if recorded >= Time(0) {
+        return (recorded.min(date) <= now.min(billed_until)).then(|| {
+            format!(
+                "metering has recorded that the new billing rules begin at {recorded}, and another time could change its \
+                 statements; revert the change to `Metering::new_rules_from`"
+            )
+        });
+    }
+    if date == Time(0) {
+        return Some(NO_DATE.to_owned());
+    }
+    (date <= billed_until).then(|| {
+        format!(
+            "the new billing rules cannot begin at {date}, because an earlier release has billed records up to {billed_until}; \
+             give `new_rules_from` a time after the end of the rollout"
+        )
+    })
 }

@@ -171,6 +171,8 @@ fn a_time_that_has_passed_cannot_be_changed() {
         ("04-10", "04-20", false),
         ("04-10", "04-01", false),
         ("2031-01-01T00:00:00Z", "2032-01-01T00:00:00Z", true),
+        ("2072-01-01T00:00:00Z", "2032-01-01T00:00:00Z", true),
+        ("2072-01-01T00:00:00Z", "04-10", false),
     ] {
         let mut service = Service::partitioned(upgraded(old), ProcessingOrder::EventTime, 1);
         service.send(&units("a", "04-15", 1));

@@ -66,5 +66,9 @@ fn a_released_service_needs_a_date_after_its_records() {
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_released_pipeline_without_billing_needs_a_date() {
-    assert_stops("cc7ad39a", "metering", 1, &[("", "add `.new_rules_from(TIME)`")]);
+    let dates = [
+        ("", "add `.new_rules_from(TIME)`"),
+        ("2000-01-01T00:00:00Z", "cannot begin at 2000"),
+    ];
+    assert_stops("cc7ad39a", "metering", 1, &dates);
 }
