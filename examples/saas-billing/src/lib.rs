@@ -23,7 +23,12 @@ pub fn topology(prefix: &str) -> anyhow::Result<Topology> {
         .meter(tokens("input_tokens"))
         .meter(tokens("output_tokens"))
         .meter(Meter::count("requests").of_type("completion"))
-        .meter(Meter::sum("cloud_cost", "cost").of_type("cloud_cost"))
+        // Credits and refunds have a negative cost.
+        .meter(
+            Meter::sum("cloud_cost", "cost")
+                .of_type("cloud_cost")
+                .allowing_negative(),
+        )
         .limit("quota")
         .grace(6 * HOUR)
         .horizon(70 * DAY)
