@@ -19,7 +19,7 @@ pub const FUZZ_TARGETS: &[Target] = &[
         check: check_invoiced,
         seeds: || {
             let csv = format!("id,body\na,\"{}\"", SAMPLE.replace('"', "\"\""));
-            valid(&[SAMPLE, &csv], |seed| as_json_lines(seed).is_ok())
+            valid(&[SAMPLE, &csv], |seed| as_json(seed).is_ok())
         },
     },
 ];
@@ -66,17 +66,17 @@ fn check(bytes: &[u8]) -> Result<(), String> {
     )
 }
 
-fn as_json_lines(bytes: &[u8]) -> Result<String, BoxError> {
+fn as_json(bytes: &[u8]) -> Result<String, BoxError> {
     let mut lines = Vec::new();
     invoiced::parse(str::from_utf8(bytes)?, &mut |statement| {
         lines.push(serde_json::to_string(&statement)?);
         Ok(())
     })?;
-    Ok(lines.join("\n"))
+    Ok(format!("[{}]", lines.join(",\n")))
 }
 
 fn check_invoiced(bytes: &[u8]) -> Result<(), String> {
-    let Ok(lines) = as_json_lines(bytes) else { return Ok(()) };
-    let again = as_json_lines(lines.as_bytes()).map_err(|error| error.to_string())?;
+    let Ok(lines) = as_json(bytes) else { return Ok(()) };
+    let again = as_json(lines.as_bytes()).map_err(|error| error.to_string())?;
     law(again == lines, "a statement is written back unchanged")
 }
