@@ -44,6 +44,31 @@ fn the_sample_prints_what_the_readme_shows() -> Result<(), BoxError> {
     Ok(())
 }
 
+#[cfg(unix)]
+#[test]
+fn late_usage_gives_the_correction_that_the_readme_shows() -> Result<(), BoxError> {
+    let readme = include_str!("../../../README.md");
+    let (_, block) = readme.split_once("$ echo ").ok_or("no command")?;
+    let (command, rest) = block.split_once("\n…\n").ok_or("no output")?;
+    let (shown, _) = rest.split_once("```").ok_or("no end of the block")?;
+    let script = format!("echo {}", command.replace("cargo run -p invoices --", r#""$0""#));
+    let mut shell = std::process::Command::new("sh");
+    shell.args(["-c", &script, env!("CARGO_BIN_EXE_invoices")]);
+    let output = shell.current_dir("../..").output()?;
+    assert!(output.status.success(), "{output:?}");
+    let printed = String::from_utf8(output.stdout)?;
+    assert!(shown.contains("(corrected)") && printed.ends_with(shown), "{printed}");
+    Ok(())
+}
+
+#[test]
+fn the_readme_shows_the_crash_test() {
+    let call = include_str!("crashes.rs")
+        .lines()
+        .find(|line| line.contains("CrashTest::new"));
+    assert!(call.is_some_and(|call| include_str!("../../../README.md").contains(call.trim())));
+}
+
 #[test]
 fn the_end_of_a_file_closes_the_last_hour() -> Result<(), BoxError> {
     let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_invoices"));
