@@ -44,7 +44,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "CODE")]
     apply: Option<Code>,
     /// The statements that were invoiced, as JSON or as a CSV copy of the export's table. Those that the topic lacks are written back.
-    /// Required on another cluster
+    /// Required on another cluster, and after a reset
     #[arg(long, value_name = "FILE")]
     invoiced: Option<PathBuf>,
     /// Continue although the replay lacks input records that the bills depend on

@@ -25,7 +25,7 @@
 //! Run `UPDATE_TOPOLOGY_LOCK=1 cargo test` to write the file, initially and after each intended change, and commit it.
 //! An incompatible change requires `UPDATE_TOPOLOGY_LOCK=reset`, which confirms that you will reset the application.
 //!
-//! The lockfile does not detect changes inside a serde or a closure, such as new fields of a JSON type. A custom serde
+//! The lockfile does not detect changes inside a serde or a closure, such as another unit of a stored number. A custom serde
 //! can include a schema fingerprint in [`Serde::format`](crate::Serde::format).
 
 #![allow(clippy::test_attr_in_doctest, reason = "the example shows a test of an application")]

@@ -44,7 +44,8 @@ pub struct CalendarWindows {
 }
 
 impl CalendarWindows {
-    /// Creates windows that follow `calendar`, with no grace period.
+    /// Creates windows that follow `calendar`. Also state a [`grace`](Self::grace)
+    /// period, or the start is refused.
     #[must_use]
     pub fn of(calendar: Calendar) -> Self {
         CalendarWindows {

@@ -24,7 +24,7 @@ use super::millis;
 /// assert_eq!(paid_after_order.size_ms(), 600_000);
 /// ```
 ///
-/// Java counterpart: `JoinWindows`. `of` corresponds to `ofTimeDifferenceWithNoGrace`.
+/// Java counterpart: `JoinWindows`. `of` with a grace period of zero corresponds to `ofTimeDifferenceWithNoGrace`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JoinWindows {
     before_ms: i64,
@@ -34,7 +34,8 @@ pub struct JoinWindows {
 }
 
 impl JoinWindows {
-    /// Creates windows that match records at most `difference` apart, in whole milliseconds, with no grace period.
+    /// Creates windows that match records at most `difference` apart, in whole milliseconds. Also state a [`grace`](Self::grace)
+    /// period, or the start is refused.
     #[must_use]
     pub fn of(difference: Duration) -> Self {
         JoinWindows {

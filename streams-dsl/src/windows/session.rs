@@ -18,7 +18,7 @@ use super::{Closing, millis};
 /// assert_eq!(visits.gap_ms(), 1_800_000);
 /// ```
 ///
-/// Java counterpart: `SessionWindows`. `of` corresponds to `ofInactivityGapWithNoGrace`.
+/// Java counterpart: `SessionWindows`. `of` with a grace period of zero corresponds to `ofInactivityGapWithNoGrace`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SessionWindows {
     gap_ms: i64,
@@ -27,7 +27,8 @@ pub struct SessionWindows {
 }
 
 impl SessionWindows {
-    /// Creates session windows with an inactivity gap of `gap`, in whole milliseconds, and no grace period.
+    /// Creates session windows with an inactivity gap of `gap`, in whole milliseconds. Also state a [`grace`](Self::grace)
+    /// period, or the start is refused.
     #[must_use]
     pub fn of(gap: Duration) -> Self {
         SessionWindows {

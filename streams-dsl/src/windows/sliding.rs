@@ -20,7 +20,7 @@ use super::{Closing, millis};
 /// assert_eq!(last_ten_minutes.difference_ms(), 600_000);
 /// ```
 ///
-/// Java counterpart: `SlidingWindows`. `of` corresponds to `ofTimeDifferenceWithNoGrace`.
+/// Java counterpart: `SlidingWindows`. `of` with a grace period of zero corresponds to `ofTimeDifferenceWithNoGrace`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SlidingWindows {
     difference_ms: i64,
@@ -29,7 +29,8 @@ pub struct SlidingWindows {
 }
 
 impl SlidingWindows {
-    /// Creates windows of records at most `difference` apart, in whole milliseconds, with no grace period.
+    /// Creates windows of records at most `difference` apart, in whole milliseconds. Also state a [`grace`](Self::grace)
+    /// period, or the start is refused.
     #[must_use]
     pub fn of(difference: Duration) -> Self {
         SlidingWindows {

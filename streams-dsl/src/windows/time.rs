@@ -26,8 +26,7 @@ use super::{Calendar, Closing, Enumerable, millis};
 /// assert_eq!(sliding_hour.windows_of(3_600_000).count(), 6);
 /// ```
 ///
-/// Java counterpart: `TimeWindows`. `of` corresponds to `ofSizeWithNoGrace`, not to Java's deprecated `of` with its
-/// 24-hour grace period.
+/// Java counterpart: `TimeWindows`. `of` with a grace period of zero corresponds to `ofSizeWithNoGrace`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeWindows {
     size_ms: i64,
@@ -38,7 +37,8 @@ pub struct TimeWindows {
 }
 
 impl TimeWindows {
-    /// Creates tumbling windows of `size`, in whole milliseconds, with no grace period.
+    /// Creates tumbling windows of `size`, in whole milliseconds. Also state a [`grace`](Self::grace)
+    /// period, or the start is refused.
     #[must_use]
     pub fn of(size: Duration) -> Self {
         TimeWindows {

@@ -136,7 +136,7 @@ impl fmt::Debug for ZonePerKey {
 }
 
 impl ZonedWindows {
-    /// Creates daily windows with no grace period.
+    /// Creates daily windows. Also state a [`grace`](Self::grace) period, or the start is refused.
     #[must_use]
     pub fn days() -> Self {
         Self::of(&ZonePerKey(Unit::Day))

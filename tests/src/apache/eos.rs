@@ -1,5 +1,5 @@
 //! The client of Kafka's own exactly-once system test (`EosTestClient` of its 4.2.0 test jar), driven by
-//! `tests/peers/SmokeDriver.java eos`; topology and verification stand in `tests/peers/smoke-topology.md`.
+//! `tests/peers/SmokeDriver.java eos`; its input and checks are in `tests/peers/smoke-topology.md`.
 
 use streams_dsl::{Materialized, StreamsBuilder, Topology, TopologyError};
 

@@ -1,5 +1,5 @@
 //! The client of Kafka's own relational smoke test (`RelationalSmokeTest.App` of its 4.3.1 test jar): articles, comments,
-//! a count and a foreign-key join. Driven by `tests/peers/SmokeDriver.java relational`; topology and verification stand in
+//! a count and a foreign-key join. Driven by `tests/peers/SmokeDriver.java relational`; its input and checks are in
 //! `tests/peers/smoke-topology.md`.
 
 mod rows;

@@ -1,5 +1,5 @@
 //! The client of Kafka's own smoke test (`SmokeTestClient` of its 4.3.1 test jar), driven by
-//! `tests/peers/SmokeDriver.java smoke`; topology and verification stand in `tests/peers/smoke-topology.md`.
+//! `tests/peers/SmokeDriver.java smoke`; its input and checks are in `tests/peers/smoke-topology.md`.
 
 use std::time::Duration;
 
@@ -164,7 +164,7 @@ mod tests {
     #[test]
     fn nodes_and_stores_have_the_names_of_javas_client() -> Result<(), TopologyError> {
         let text = topology()?.describe().to_string();
-        // Of Java's description, one name of each step in tests/peers/smoke-topology.md.
+        // Of Java's description, one name of each step.
         for name in [
             "KSTREAM-SINK-0000000002",
             "KSTREAM-PROCESSOR-0000000004",

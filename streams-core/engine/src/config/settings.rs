@@ -77,10 +77,6 @@ pub enum ProcessingGuarantee {
 /// No update waits for a quiet input in a bounded run, or in a topology with `close_when_idle` or
 /// `close_by_wall_clock`. If that can change a result, `out-of-order-records-total` counts it.
 ///
-/// You can turn the setting off if a separate heartbeat topic closes your windows. Change the setting with a rolling
-/// restart while no sender is delayed. An instance without it would emit overdue results too late for the windows
-/// downstream. Closed windows stay closed.
-///
 /// # Timestamps from the future
 ///
 /// A record is rejected if its event time is more than `max.time.ahead.ms` (5 minutes) ahead of its Kafka timestamp. A
@@ -90,7 +86,7 @@ pub enum ProcessingGuarantee {
 /// It is dropped as `invalid-timestamp`, or goes to the `bad_records` stream if you have one. A table whose source
 /// topic is also its changelog keeps it instead, with a corrected timestamp.
 ///
-/// A versioned table accepts such a row, which then advances no clock. The guide lists two exceptions.
+/// A versioned table accepts such a row, which then advances no clock. The documentation of `scheduled_table` lists two exceptions.
 ///
 /// # Timers and watermarks
 ///

@@ -67,7 +67,7 @@ pub const ORIGINAL_TIMESTAMP_HEADER: &str = "__streams.errors.timestamp";
 /// | a closed window, `suppress`, a cache or a join's buffer | The row that was released. |
 /// | `collect` | Each collected value, in a record of its own. |
 /// | a join of final results | Each of the joined rows, in a record of its own. |
-/// | a processor's timer, punctuation or store | There are none, so a failure stops the application. |
+/// | a processor's timer, punctuation or store | The record, written with the serdes that the task's topics have for its types. Without them, a failure stops the application. |
 ///
 /// A processor with a store can forward what it has kept there, such as the sum of ten earlier records. So only the value
 /// that it was passed, with its timestamp, counts as its input. If the processor never holds a record back, declare

@@ -64,8 +64,7 @@ impl DroppedRecords {
 
     fn advice(&self) -> (&'static str, &'static str) {
         const LATE: &str = "lengthen the grace period or history, and route late records to a topic with `late`";
-        const FAILED: &str =
-            "fix the cause named in the log; `streams dlq list` shows the records if a dead-letter topic is set";
+        const FAILED: &str = "fix the cause named in the log; `streams dlq list` shows the records";
         const NULL: &str = "fix the producer or the step that creates the nulls, or filter them out explicitly";
         match &*self.reason {
             "late" => ("arrived after the grace period", LATE),

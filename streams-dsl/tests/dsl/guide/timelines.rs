@@ -2,7 +2,7 @@
 
 use streams_dsl::{
     Consumed, EmitStrategy, JoinWindows, Joined, KStream, KTable, Materialized, SECOND, SessionWindows, SlidingWindows,
-    StreamsBuilder, Suppressed, TimeWindows, Windowed,
+    StreamsBuilder, TimeWindows, Windowed,
 };
 
 pub(crate) const NAMES: [&str; 8] = [
@@ -129,10 +129,6 @@ fn windows(column: &str, b: &StreamsBuilder) {
         "on update" => (tumbling.count("counts"), half_open),
         "on close" => (
             tumbling.emit_strategy(EmitStrategy::OnWindowClose).count("counts"),
-            half_open,
-        ),
-        "suppressed" => (
-            tumbling.count("counts").suppress(Suppressed::until_window_closes()),
             half_open,
         ),
         "hopping" => (visits.windowed_by(hopping).count("counts"), half_open),
