@@ -202,14 +202,18 @@ fn child_with_outages() {
 
     // The brokers disappear under load. The last instance is closed just before the process exits.
     for fault in [Link::Cut, Link::Silent] {
-        link.set(Link::Open);
         let streams = start(&kafka.listener("NET").unwrap());
         let records = (0..20_000).map(|n| NewRecord::new("k", n.to_string()));
         kafka.produce("in", records).unwrap();
         link.set(fault);
         let began = std::time::Instant::now();
         assert!(streams.close(LIMIT));
-        assert_eq!(native_threads(), [""; 0]);
         println!("{fault:?}: closed in {:?}", began.elapsed());
+        // If the link failed while offsets were being sent, `close` leaves that one producer to end in the background.
+        let threads = native_threads();
+        let clients = threads.iter().filter(|line| line.contains("(rdk:main)"));
+        assert!(clients.count() <= 1, "{threads:?}");
+        link.set(Link::Open);
+        wait_until("the end of all clients", LIMIT, || Ok(native_threads().is_empty())).unwrap();
     }
 }
