@@ -70,6 +70,13 @@ fn comparable(rows: Vec<Vec<String>>, names: &[(&str, &str)]) -> Vec<Vec<String>
                 .filter(|cell| cell.parse::<u64>().is_ok_and(|number| number > 1));
             numbers.for_each(|cell| "n".clone_into(cell));
         }
+        // Unlike Java, an application with state commits the start of an empty input, so that it can notice a later gap.
+        if let [.., offset, _, end, _] = &mut row[..]
+            && header.last().is_some_and(|title| title == "OFFSET-LAG")
+            && [&**offset, &**end] == ["-", "0"]
+        {
+            "0".clone_into(offset);
+        }
     }
     rows.get_mut(1..).unwrap_or_default().sort();
     rows
