@@ -73,20 +73,18 @@ fn replay(service: &mut Service) {
     for topic in service.kind.outputs() {
         service.kafka.create_topic(&format!("{topic}-replay"), 2, &[]).unwrap();
     }
-    let mut commands = ["reprocess --as replay --output-suffix -replay --apply", "reset --apply"].map(str::to_owned);
+    let mut reprocess = "reprocess --as replay --output-suffix -replay --apply".to_owned();
     if service.kind == Kind::Billing {
-        for command in &mut commands {
-            service.command(command, 2, "--accept-missing-history");
-            *command += " --accept-missing-history";
-        }
+        service.command(&reprocess, 2, "--accept-missing-history");
+        reprocess += " --accept-missing-history";
     }
-    let [reprocess, reset] = &commands;
-    service.command(reprocess, 0, "Done");
+    service.command(&reprocess, 0, "Done");
     if service.kind != Kind::Billing {
         let totals = latest_by_key(&service.kafka.collect("meter-totals-replay").unwrap());
         assert_eq!(Vec::from_iter(totals.into_values()), ["3"; 4]);
     }
-    service.command(reset, 0, "Done");
+    service.command("reset --apply", 2, "--accept-missing-history");
+    service.command("reset --apply --accept-missing-history", 0, "Done");
     service.total = events;
     service.run_round("a");
 }
