@@ -3,7 +3,7 @@
 use streams_testkit::wait_until;
 use streams_tests::log_time::now_ms;
 
-use super::{LIMIT, Service, assert_exits, ready, stop};
+use super::{LIMIT, Service, ready, stop};
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
@@ -24,12 +24,7 @@ fn slow_two_instances_roll_over_to_log_time() {
         wait_until("the cut-over", LIMIT, || Ok(now_ms() > cutover_ms + 1_000)).unwrap();
         service.assert_refused("c", "r", "", "previously processing.order=log_time");
         let moved = format!("{LOG_TIME} log.time.cutover={}", cutover_ms + 3_600_000);
-        // The topology is unchanged, so it is a start-up guard that stops this instance.
-        assert_exits(
-            &mut service.spawn("c", "rl", &moved),
-            1,
-            "log.time.cutover cannot change",
-        );
+        service.assert_refused("c", "rl", &moved, "log.time.cutover cannot change");
         service.wait_for_output("rl", &[&a, &b]);
         running = vec![a, b];
     });
