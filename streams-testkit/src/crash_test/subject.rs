@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use streams_app::App;
 use streams_app::internal::AppUnderTest;
 use streams_core::config::{GroupProtocol, ProcessingOrder, StreamsConfig};
-use streams_core::inspect::{Lineage, ResultKind};
+use streams_core::inspect::Lineage;
 use streams_core::topology::{InternalTopicDefaults, Topology, TopologyPlan, plan_of, stores_of};
 
 use super::{CrashTestError, Options};
@@ -136,7 +136,7 @@ impl Subject {
     pub(super) fn updated_outputs(&self) -> BTreeSet<String> {
         let lineage = Lineage::of(&self.topology);
         let mut outputs = self.outputs.clone();
-        outputs.retain(|topic| lineage.results_in(topic).kind == ResultKind::Updates);
+        outputs.retain(|topic| lineage.results_in(topic).has_updates);
         outputs
     }
 

@@ -227,6 +227,22 @@ fn odd_seeds_have_the_applications_cache_and_find_a_total_that_depends_on_it() {
 }
 
 #[test]
+fn a_cache_may_omit_the_updates_that_an_output_merges_with_events() {
+    let app = app(|_, usage| {
+        let updates = usage.group_by_key().count("counts").values();
+        updates.merge(&usage).to("merged");
+        updates.to("shared");
+        usage.to("shared");
+    });
+    let app = app.defaults(|config| {
+        let config = config.processing_order(ProcessingOrder::Arrival);
+        config.statestore_cache_max_bytes(1 << 20)
+    });
+    let events = file(&usage(200, 1_000));
+    assert_eq!(CrashTest::new(app, events.path()).simulate(1..2), Ok(()));
+}
+
+#[test]
 fn state_in_a_closure_is_found() {
     let seen = std::sync::Mutex::new(std::collections::BTreeSet::new());
     let first_only = app(|_, usage| {

@@ -48,6 +48,8 @@ pub enum ResultKind {
 pub struct Results {
     /// Whether they replace each other.
     pub kind: ResultKind,
+    /// Whether any of them are updates, which a cache can omit. They may be merged with events.
+    pub has_updates: bool,
     /// The windows that they are the results of.
     pub windows: Option<Windows>,
     /// The store of those windows, if there is only one.
@@ -102,6 +104,7 @@ impl Results {
             } else {
                 ResultKind::Events
             },
+            has_updates: self.has_updates || other.has_updates,
             windows: self.windows.filter(is_alike),
             are_dropped: self.are_dropped && other.are_dropped,
             store: self.store.filter(|store| other.store.as_ref() == Some(store)),
@@ -265,6 +268,7 @@ impl<'t> Lineage<'t> {
                             Emits::FinalResults => ResultKind::Events,
                             _ => ResultKind::Updates,
                         },
+                        has_updates: !matches!(emits, Emits::FinalResults),
                         windows: windows_of(used.store),
                         store: Some(used.name.to_owned()),
                         are_dropped: false,
@@ -284,6 +288,7 @@ impl<'t> Lineage<'t> {
                 (StoreRole::Rows, _) if kind.is_none() => {
                     return Results {
                         kind: ResultKind::Updates,
+                        has_updates: true,
                         ..Results::default()
                     };
                 }
@@ -293,6 +298,7 @@ impl<'t> Lineage<'t> {
         let upstream = self.results_of_all(parents, path);
         Results {
             kind: kind.unwrap_or(upstream.kind),
+            has_updates: kind.map_or(upstream.has_updates, |kind| kind == ResultKind::Updates),
             are_dropped: are_dropped || upstream.are_dropped,
             ..upstream
         }
