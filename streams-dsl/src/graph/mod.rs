@@ -29,7 +29,7 @@ pub(crate) use node::{
 };
 pub(crate) use revisions::LateLimit;
 pub(crate) use role::{Role, Suppression};
-pub(crate) use streams_core::topology::timing::{Delay, Lookups, Timing};
+pub(crate) use streams_core::topology::timing::{Delay, Forwards, Lookups, Timing};
 pub(crate) use traps::TableLookup;
 
 /// The recorded graph, shared by the builder and all handles.

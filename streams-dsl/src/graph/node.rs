@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::processor::{NodeFactory, SourceFactory};
 use streams_core::topology::WindowAdvance;
-use streams_core::topology::timing::{Delay, Lookups, Timing};
+use streams_core::topology::timing::{Delay, Forwards, Timing};
 use streams_core::topology::{AutoOffsetReset, SinkTopic, StoreDefinition, TopicPattern};
 
 /// A node of the recorded graph.
@@ -199,7 +199,12 @@ pub(crate) struct Processor {
 impl Processor {
     /// Creates a processor that has no store and forwards immediately.
     pub(crate) fn stateless(factory: Arc<dyn NodeFactory>) -> Kind {
-        Self::using(factory, Vec::new(), Timing::immediate(Lookups::None))
+        Self::forwarding(factory, Forwards::Anything)
+    }
+
+    /// Like [`stateless`](Self::stateless), and declares which records keep their keys.
+    pub(crate) fn forwarding(factory: Arc<dyn NodeFactory>, forwards: Forwards) -> Kind {
+        Self::using(factory, Vec::new(), Timing::stateless(forwards))
     }
 
     /// Creates a processor that uses other nodes' stores.

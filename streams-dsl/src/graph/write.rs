@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use streams_core::stores::expiry_store_name;
-use streams_core::topology::timing::{Delay, Versions, add_operator};
+use streams_core::topology::timing::{Delay, Forwards, Versions, add_operator};
 use streams_core::topology::{
     AutoOffsetReset, Editor, SinkTopic, SourceTopic, Topology, TopologyConfig, TopologyError,
 };
@@ -166,7 +166,7 @@ impl Graph {
         match &repartition.filter {
             Some((name, make)) => {
                 let filter = make(self.takes_null_keys_below(id));
-                add_operator(topology, name, parents, filter, Timing::immediate(Lookups::None));
+                add_operator(topology, name, parents, filter, Timing::stateless(Forwards::All));
                 Editor::of(topology).add_sink(&repartition.sink_name, &[name], to, sink);
             }
             None => {

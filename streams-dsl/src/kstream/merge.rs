@@ -1,7 +1,7 @@
 //! `merge`.
 
 use super::KStream;
-use crate::graph::Processor;
+use crate::graph::{Forwards, Processor};
 use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 
@@ -36,7 +36,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             } else {
                 &[self.node]
             };
-            let node = graph.add(name, parents, Processor::stateless(factory));
+            let node = graph.add(name, parents, Processor::forwarding(factory, Forwards::All));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.merge = true;
             }

@@ -43,7 +43,7 @@ use std::sync::Arc;
 use streams_core::processor::NodeFactory;
 use streams_core::serde::SharedSerde;
 
-use crate::graph::{Kind, NodeId, Processor, Shared};
+use crate::graph::{Forwards, Kind, NodeId, Processor, Shared};
 use crate::names::NameKind;
 
 pub use drop_duplicates::DuplicatesWithin;
@@ -136,7 +136,12 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     ) -> KStream<K2, V2> {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(step, None);
-            let node = graph.add(name, &[self.node], Processor::stateless(factory));
+            let forwards = match step {
+                NameKind::MapValues | NameKind::Peek => Forwards::All,
+                NameKind::Filter | NameKind::Branch => Forwards::Selected,
+                _ => Forwards::Anything,
+            };
+            let node = graph.add(name, &[self.node], Processor::forwarding(factory, forwards));
             let changes_key = matches!(step, NameKind::Map | NameKind::FlatMap | NameKind::SelectKey);
             graph.key_changes.extend(changes_key.then_some(node));
             if let Some(added) = graph.node_mut(node) {

@@ -7,7 +7,7 @@ use streams_core::Record;
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, ReadAhead, TaskContext, Upcoming, operator};
 
 use super::{KStream, Keys};
-use crate::graph::Processor;
+use crate::graph::{Forwards, Processor};
 use crate::names::NameKind;
 use crate::node::{PassThrough, factory};
 
@@ -116,7 +116,11 @@ impl<K: 'static, V: 'static> BranchedKStream<K, V> {
                 Some(&format!("{}{own}", graph.name(self.stream.node))),
             );
             let factory = factory::<K, V, K, V, _>(PassThrough);
-            graph.add(full_name, &[self.stream.node], Processor::stateless(factory))
+            graph.add(
+                full_name,
+                &[self.stream.node],
+                Processor::forwarding(factory, Forwards::All),
+            )
         });
         self.branches.lock().unwrap_or_else(PoisonError::into_inner).push(takes);
         self.stream

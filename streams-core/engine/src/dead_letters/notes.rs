@@ -90,6 +90,11 @@ impl RedriveNotes {
         is_sent || self.holds("", &place, letter.offset)
     }
 
+    /// Returns whether a task has processed any copy of a repartitioned record.
+    pub(crate) fn has_deliveries(&self) -> bool {
+        !self.deliveries.is_empty()
+    }
+
     /// Returns the first time after `after_ms` at which a task has processed a copy of a repartitioned record.
     pub(crate) fn next_delivery_ms(&self, record_id: u64, after_ms: i64) -> Option<i64> {
         let later = (record_id, after_ms.checked_add(1)?)..=(record_id, i64::MAX);

@@ -44,9 +44,25 @@ pub(crate) struct Ticket {
     /// Whether only tables lack the record, so that a later one with its key makes it obsolete.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_row: bool,
+    /// Whether a table with the record's key lacks it, so that a redrive must look for a later record.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) fills_table: bool,
+    /// What a redrive has found. Those tables skip the copy.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) later: Option<LaterRecord>,
     /// Set in a copy if the record has an earlier one, from another pass that lost it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_second_copy: bool,
+}
+
+/// What follows a lost record in its topic, with the same key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LaterRecord {
+    /// Only records with a value.
+    Value,
+    /// At least one without.
+    Tombstone,
 }
 
 /// Where a record is missing. The default is everywhere, for a record that its source could not read.

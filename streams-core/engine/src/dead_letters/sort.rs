@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::generation::{generation_of, place_in_generation};
 use super::passes::{Passes, awaits_copies, has_passes, pass_id, predates_passes, released_pass};
-use super::route::{COPY_HEADER, ROUTE_HEADER, Route, Ticket, Unrouted, window_span};
+use super::route::{COPY_HEADER, LaterRecord, ROUTE_HEADER, Route, Ticket, Unrouted, window_span};
 use super::{
     DETAIL_HEADERS, DropReason, ErrorStage, FailedRecord, GENERATION_HEADER, LetterFilter, LossTally, RESTORE_HEADER,
     RedriveNotes, RedriveObstacle, filter_takes,
@@ -61,6 +61,19 @@ pub struct RedrivenCopy {
     pub scope: String,
     /// Whether only tables lack the record, so that a later one with its key makes it obsolete.
     pub is_row: bool,
+    /// Whether a table with its key lacks the record. The copy must then be [marked](Self::mark_outdated) if that key has a later one.
+    pub fills_table: bool,
+}
+
+impl RedrivenCopy {
+    /// Makes the tables with the record's key skip the copy. The other branches still get it.
+    pub fn mark_outdated(&mut self, later: LaterRecord) {
+        if let Some(Ok(mut ticket)) = Ticket::of(&self.headers, COPY_HEADER) {
+            ticket.later = ticket.later.max(Some(later));
+            self.headers.remove(COPY_HEADER);
+            self.headers.add(COPY_HEADER, Some(&ticket.encode()));
+        }
+    }
 }
 
 /// A planner that decides on each dead-letter record and tracks those that are sent.
@@ -209,10 +222,10 @@ impl RedrivePlanner<'_> {
             offset: letter.offset,
             generation: generation_of(letter).unwrap_or(0),
             index: crc32fast::hash(&serde_json::to_vec(&route).unwrap_or_default()),
+            // Any table that reads the topic lacks such a record.
+            fills_table: route.is_everywhere(),
             route,
-            input: None,
-            is_row: false,
-            is_second_copy: false,
+            ..Ticket::default()
         }
     }
 }
@@ -258,6 +271,7 @@ fn copy_of(mut ticket: Ticket, letter: &FailedRecord) -> RedrivenCopy {
         headers,
         scope: ticket.scope(),
         is_row: ticket.is_row,
+        fills_table: ticket.fills_table,
     }
 }
 

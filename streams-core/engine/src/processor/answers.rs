@@ -102,9 +102,18 @@ impl<A: Send + 'static> Answers<A> {
             .outcomes
             .borrow_mut()
             .remove(&(Arc::clone(&at.topic), at.offset));
+        let outcome = match outcome {
+            None => cx.kept_answer(node)?.map(Ok),
+            outcome => outcome,
+        };
         match outcome {
-            Some(Ok(None)) => go_on(cx, None),
-            Some(Ok(Some(answer))) if answer.is::<A>() => go_on(cx, answer.downcast_ref()),
+            Some(Ok(answer)) if answer.as_deref().is_none_or(<dyn Any>::is::<A>) => {
+                go_on(cx, answer.as_deref().and_then(<dyn Any>::downcast_ref))?;
+                if cx.is_routing() {
+                    cx.keep_answer(node, answer);
+                }
+                Ok(())
+            }
             Some(Err(error)) => operator::user_code_failed(cx, node, error),
             _ => Err(bug(format!(
                 "{}-{} at offset {} reached `{node}` without the result of its call",

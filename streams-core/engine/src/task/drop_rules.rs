@@ -9,7 +9,7 @@ use crate::processor::dropped::loss::DropRules;
 use crate::processor::dropped::routing::graph::{Fills, Graph, Rerun, Step, kind_of};
 use crate::record::GLOBAL_TASK;
 use crate::topics::Topics;
-use crate::topology::timing::{Buffer, Delay, Lookups};
+use crate::topology::timing::{Buffer, Delay, Forwards, Lookups};
 use crate::topology::{NodeDefinition, NodeKind, Topology, is_generated, makes_table, nodes_of, written_topic};
 
 pub(super) fn drop_rules(topology: &Topology, topics: &Topics, task: TaskId) -> DropRules {
@@ -86,6 +86,10 @@ fn step_of(topology: &Topology, node: &NodeDefinition) -> Step {
         has_store: !node.stores.is_empty(),
         is_processor: is_operator && timing.lookups == Lookups::Unknown,
         takes_late: timing.delay == Delay::DroppedRecords,
+        forwards: match node.kind {
+            NodeKind::Source { .. } => Forwards::All,
+            _ => timing.forwards,
+        },
         fills: match makes_table(node) {
             true if timing.versions.is_some() => Some(Fills::Versions),
             true => Some(Fills::Rows),

@@ -148,6 +148,9 @@ impl Task {
                 metadata.set_buffered_bytes(reorder.bytes());
             }
             queue.lineage.accepted.add_to(metadata);
+            self.cx.save_repeats(&queue.topic_partition, metadata);
+            // The marks of many changelogs would leave no room for it.
+            self.purge.report_minimum(&self.cx, metadata);
             self.mark_changelogs(metadata, &|_| None);
             if let Some(order) = self.order.as_ref().filter(|_| claim.is_none()) {
                 order.describe_input(&self.queues, queue, metadata);

@@ -171,6 +171,7 @@ impl Task {
             let application_id = operator::topics(&cx).application_id();
             let passes = Passes::open(&metadata, application_id, input.start_offset, now_ms);
             cx.add_routed_input(&input.topic_partition.topic, passes, queue.is_repartition);
+            cx.restore_repeats(&input.topic_partition, &metadata);
             // A redrive waits for this commit, which shows that no earlier release reads the partition.
             queue.start_is_uncommitted |= predates_passes(&metadata);
         }

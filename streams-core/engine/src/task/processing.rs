@@ -123,10 +123,7 @@ impl Task {
         self.cx.with_next_repeat(|cx, repeat| {
             let mut queues = self.queues.iter();
             let queue = queues.find(|queue| queue.topic_partition.topic == repeat.topic);
-            // Calls are made only for queued records, so such a loss keeps its dead letter.
-            let Some(queue) = queue.filter(|_| self.calls.is_empty()) else {
-                return Ok(());
-            };
+            let queue = queue.ok_or_else(no_source)?;
             let source = self.sources.get(queue.source).ok_or_else(no_source)?;
             let raw = RawRecord {
                 record: &repeat.batch.get(0).ok_or_else(no_record)?,

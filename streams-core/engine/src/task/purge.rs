@@ -4,6 +4,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use streams_state::StoreKind;
+
 use super::{Task, TaskInput};
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, MetadataKey};
@@ -51,6 +53,19 @@ impl ChangelogPurge {
                     needed_ms.saturating_sub(self.margin_ms),
                 );
             }
+        }
+    }
+
+    /// Adds the earliest of those times, for a commit without room for all. A store without a time needs all its windows.
+    pub(super) fn report_minimum(&self, cx: &TaskContext, metadata: &mut CommitMetadata) {
+        let mut needed_ms = i64::MAX;
+        for (_, spec) in cx.state.specs() {
+            if matches!(spec.kind, StoreKind::Window { .. } | StoreKind::Session { .. }) {
+                needed_ms = needed_ms.min(self.needed_from_ms.get(&*spec.name).copied().unwrap_or(0));
+            }
+        }
+        if needed_ms > self.margin_ms && needed_ms < i64::MAX {
+            metadata.set_if_they_fit(&[(MetadataKey::KeptFrom.text(), needed_ms.saturating_sub(self.margin_ms))]);
         }
     }
 

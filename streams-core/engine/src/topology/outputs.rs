@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyError, written_topic};
 use crate::dead_letters::RedriveNotes;
+use crate::processor::dropped::routing::repeats::SavedRepeats;
 
 /// How a run differs from the live application whose input it reads.
 #[derive(Clone, Debug, Default)]
@@ -13,6 +14,7 @@ pub struct ReplayOptions {
     pub redrives: Arc<RedriveNotes>,
     /// Whether a late record that a `late` stream or a join takes has a dead letter too, with only its place and time.
     pub lists_late_records: bool,
+    pub(crate) repeats: Arc<SavedRepeats>,
 }
 
 /// Returns the options of a run with this topology.

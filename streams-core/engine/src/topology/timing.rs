@@ -31,6 +31,19 @@ pub struct Timing {
     pub immediate_stores: Vec<Arc<str>>,
     /// The versioned table that it writes.
     pub versions: Option<Versions>,
+    /// Which of its records it passes on under their own keys.
+    pub forwards: Forwards,
+}
+
+/// Whether a key's later record reaches a node's children whenever an earlier one does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Forwards {
+    /// Each record has one result, with its key.
+    All,
+    /// It passes on some of the records unchanged.
+    Selected,
+    /// Its results can have other keys, or depend on other records.
+    Anything,
 }
 
 /// How a node's windows become final results.
@@ -125,6 +138,16 @@ impl Timing {
             awaited_clocks: Vec::new(),
             immediate_stores: Vec::new(),
             versions: None,
+            forwards: Forwards::Anything,
+        }
+    }
+
+    /// Describes a node without stores.
+    #[must_use]
+    pub fn stateless(forwards: Forwards) -> Self {
+        Timing {
+            forwards,
+            ..Timing::immediate(Lookups::None)
         }
     }
 

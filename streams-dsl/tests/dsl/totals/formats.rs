@@ -66,3 +66,27 @@ fn a_repartitioned_future_row_keeps_its_format() {
     assert_eq!(header.value.as_deref(), Some(&time(96, 0).to_be_bytes()[..]));
     assert_eq!(record.timestamp_ms, time(72, 0));
 }
+
+#[test]
+fn standbys_get_one_time_for_all_stores_if_theirs_do_not_fit() {
+    let name = |number: u32| format!("{}{number}", "s".repeat(150));
+    let kept = |stores: u32| {
+        let mut driver = start(&defaults(), |b| {
+            let usage = b.stream("in");
+            for number in 0..stores {
+                units(&final_sums(hours(&usage, number), &name(number))).to("out");
+            }
+        });
+        pipe(&mut driver, "in", "acme", 7, time(10, 10));
+        let (_, text) = broker_of(&driver).committed(&TopicPartition::new("in", 0)).unwrap();
+        let metadata = CommitMetadata::decode(text).unwrap();
+        let times = [0, stores - 1].map(|number| metadata.kept_from_ms(&name(number)).unwrap());
+        (times, entry(&driver, "in", "kept:"))
+    };
+    let ([first_ms, _], alone) = kept(1);
+    assert_eq!(alone, None);
+    // The last store has the longest grace period.
+    let ([for_first_ms, for_last_ms], alone) = kept(4);
+    assert_eq!((for_first_ms, alone), (for_last_ms, Some(for_last_ms)));
+    assert_eq!(for_last_ms, first_ms - 180 * MINUTE_MS);
+}

@@ -4,7 +4,9 @@ mod branches;
 mod edits;
 mod late;
 mod released;
+mod repeats;
 mod replays;
+mod rows;
 
 use std::collections::{BTreeMap, BTreeSet};
 

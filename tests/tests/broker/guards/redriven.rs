@@ -158,6 +158,36 @@ fn a_copy_replaces_no_later_record_in_a_table_or_a_compacted_topic() {
     }
 }
 
+#[test]
+fn a_redriven_row_reaches_a_sibling_but_does_not_bring_a_deleted_key_back() {
+    static PARSES: AtomicBool = AtomicBool::new(false);
+    let app = Service::new(|builder, id| {
+        let (input, output) = (format!("{id}.in"), format!("{id}.out"));
+        let plans = builder.stream::<String, Option<String>>(&input);
+        let plans = plans.try_map_values(|_, plan| match plan {
+            Some(_) if !PARSES.load(Ordering::Relaxed) => Err("unknown plan".into()),
+            _ => Ok(plan.as_ref().map(|_| 1_i64)),
+        });
+        plans.to_table::<i64>("plans").to_stream().to(&output);
+        plans.select_key(|key, _| format!("audit-{key}")).to(&output);
+    });
+    let app = app.with_dead_letters();
+    let gold = Some("gold");
+    app.produce(
+        "in",
+        &[("acme", gold, 1_000), ("zeta", gold, 1_000), ("acme", None, 2_000)],
+    );
+    finish(&app, &app.start(), 2);
+    PARSES.store(true, Ordering::Relaxed);
+    assert_warns(app.own("dlq redrive --apply"), "2 records redriven");
+    finish(&app, &app.start(), 5);
+    let written = app.kafka().collect(app.name("out")).unwrap();
+    let rows = written.iter().filter(|record| record.value.is_some());
+    let mut keys = Vec::from_iter(rows.map(|record| str::from_utf8(record.key.as_deref().unwrap()).unwrap()));
+    keys.sort_unstable();
+    assert_eq!(keys, ["audit-acme", "audit-zeta", "zeta"]);
+}
+
 /// Counts by the hour. The records that miss their window go to `side`.
 fn count_with_grace(builder: &StreamsBuilder, id: &str, grace: Duration) {
     let input = builder.stream::<String, String>(&format!("{id}.in"));

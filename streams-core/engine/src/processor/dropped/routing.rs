@@ -6,13 +6,13 @@ pub(crate) mod copies;
 mod delivery;
 pub(crate) mod graph;
 pub(in crate::processor) mod hop;
-mod repeats;
+pub(crate) mod repeats;
 mod trace;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use self::copies::Input;
+use self::copies::{Input, later_record};
 use self::delivery::Delivery;
 use self::graph::{Graph, Paths};
 use self::repeats::Repeats;
@@ -278,7 +278,8 @@ impl TaskContext {
                 if index == routes.len() {
                     routes.push(loss);
                 }
-                self.add_ticket(&mut letter, author, index, route)
+                let node = traces.get(trace).and_then(|trace| trace.returned.first().copied());
+                self.add_ticket(&mut letter, author, index, node, route)
             });
             if let Some((outlet, place)) = outlet {
                 self.queue_bad_record(outlet, place, letter);
@@ -289,19 +290,25 @@ impl TaskContext {
             }
             self.emit_dead_letter(&letter)?;
         }
+        self.drops.routing.repeats.answers.clear();
         Ok(())
     }
 
+    /// `node` has lost the record, unless the source has.
     fn add_ticket(
         &mut self,
         letter: &mut DeadLetter,
         author: Author,
         index: usize,
+        node: Option<usize>,
         route: Route,
     ) -> Result<(), RedriveObstacle> {
         let application = operator::topics(self).application_id().to_owned();
         let source = self.drops.rules.sources.get(&self.current.topic);
-        let is_row = route.is_everywhere() && source.is_some_and(|it| self.drops.routing.graph.reads_only_rows(it));
+        let graph = &self.drops.routing.graph;
+        let is_row = route.is_everywhere() && source.is_some_and(|it| graph.reads_only_rows(it));
+        let node = node.or_else(|| graph.number_of(source?));
+        let fills_table = node.is_some_and(|node| graph.leads_to_rows(node));
         let input = self.drops.routing.inputs.get_mut(&self.current.topic);
         let (Some(input), Some((batch, at))) = (input, &self.current.raw) else {
             return Err(RedriveObstacle::PartlyProcessed);
@@ -322,6 +329,9 @@ impl TaskContext {
             index: (self.drops.routing.repeats).index_of(u32::try_from(index).unwrap_or(u32::MAX)),
             route,
             is_row,
+            fills_table,
+            // A copy that is lost again is behind that record in its topic.
+            later: later_record(batch, *at),
             is_second_copy: false,
             input: (author == Author::Library && !is_input).then(|| Row {
                 key: key.map(|bytes| Bytes(bytes.to_vec())),

@@ -122,6 +122,7 @@ keys! {
     /// `<store>`: that time. Alone, or with `@`: see `KeptMarks`.
     PurgeTime = "purge-time:",
     /// `<store>`: the task has dropped the windows that start, and the sessions that end, before this time. So can a standby.
+    /// Alone, in place of those that do not fit: the earliest time of all stores.
     KeptFrom = "kept:",
     /// The id of the topic that has a copy of the offset.
     Copied = "copy:",
@@ -183,6 +184,10 @@ keys! {
     Pass = "pass:",
     /// `<store>`, or a node's own name: the application reads the stream of its late records.
     ReadsLate = "late-read:",
+    /// The time of the first redrive that a reprocessing run has yet to repeat.
+    RepeatTime = "repeat-time:",
+    /// A checksum of all those redrives.
+    Repeats = "repeats:",
 }
 
 impl MetadataKey {
@@ -233,7 +238,7 @@ mod tests {
             @key @writer @last @index @bytes @read @held @written @history cutover: ~drop/ ~drop-at/ ~problem/ \
             ~problem-at/ ~late/ ~dedupe/ log: purge: purge-time: kept: copy: commit: checked: retired: sink: topic: \
             history: restored: restored-from: generation: unreconciled: rows: input: ~usage ~compared ~horizon ~shorter ~grown \
-            ~set-horizon ~set-grace ~set-rule ~rules-from replayed: lost: pass: late-read:";
+            ~set-horizon ~set-grace ~set-rule ~rules-from replayed: lost: pass: late-read: repeat-time: repeats:";
         let texts = Vec::from_iter(MetadataKey::ALL.iter().map(|key| key.text()));
         assert_eq!(texts.join(" "), released);
     }

@@ -67,7 +67,8 @@ impl CommitMetadata {
 
     /// Returns the time from which a standby must keep the windows of a store. Without one, it must keep them all.
     pub fn kept_from_ms(&self, store: &str) -> Option<i64> {
-        self.entries.get(&*MetadataKey::KeptFrom.with(store)).copied()
+        let own = self.entries.get(&*MetadataKey::KeptFrom.with(store));
+        own.or_else(|| self.entries.get(MetadataKey::KeptFrom.text())).copied()
     }
 
     /// Runs `add` on the metadata without the entries for tools, then restores those that fit. Processing does not need them.
@@ -92,6 +93,10 @@ impl CommitMetadata {
             if Self::encoded_length(keys.map(|key| &**key)) <= Self::MAX_CHARACTERS {
                 self.entries.append(&mut reports);
             }
+        }
+        let names_store = |key: &Arc<str>| MetadataKey::KeptFrom.suffix_of(key).is_some_and(|it| !it.is_empty());
+        if self.entries.keys().any(names_store) {
+            self.entries.remove(MetadataKey::KeptFrom.text());
         }
     }
 }

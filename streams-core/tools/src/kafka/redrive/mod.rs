@@ -165,10 +165,7 @@ impl Redrive {
         };
         let rows = letters.last_rows(planner.clone())?;
         letters.for_each(|letter| {
-            let check = |copy| match rows.check(letter, &copy) {
-                Some(obstacle) => Err(RedriveDecision::HeldBack(obstacle)),
-                None => Ok(copy),
-            };
+            let check = |copy| rows.check(letter, copy).map_err(RedriveDecision::HeldBack);
             let copy = match planner.plan(letter).and_then(check) {
                 Ok(copy) => copy,
                 Err(fate) => {

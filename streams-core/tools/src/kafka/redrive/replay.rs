@@ -13,13 +13,15 @@ use crate::redrive_notes::{ALL_OFFSETS, Note, Originals};
 use crate::runtime::Ranges;
 use crate::topology::{Topology, repartition_topic_names, replay_options};
 
-/// Makes a replay of the live application's input repeat the redrives of repartitioned records.
+/// Makes a replay of the live application's input repeat the redrives of repartitioned records. Those that the topology already
+/// has are kept.
 #[must_use]
 pub fn with_live_redrives(mut topology: Topology, live: &StreamsConfig) -> Topology {
     if repartition_topic_names(&topology).next().is_none() {
         return topology;
     }
-    let (topic, mut notes) = (live.effective_dead_letter_topic(), RedriveNotes::default());
+    let topic = live.effective_dead_letter_topic();
+    let mut notes = RedriveNotes::clone(&replay_options(&mut topology).redrives);
     let read = Clients::new(live, "redrive").and_then(|clients| {
         clients.read(&clients.behind(&[&topic], &[])?, |_, record| {
             notes.read(&record.headers.collect());

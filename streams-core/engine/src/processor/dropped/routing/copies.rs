@@ -15,7 +15,7 @@ use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::dead_letters::generation::with_generation;
 use crate::dead_letters::passes::Passes;
-use crate::dead_letters::route::{COPY_HEADER, End, Resume, Route, Ticket};
+use crate::dead_letters::route::{COPY_HEADER, End, LaterRecord, Resume, Route, Ticket};
 use crate::dead_letters::{DeadLetter, DropReason, RedriveNotes, RedriveObstacle};
 use crate::error::ProcessResult;
 use crate::fetch::PartitionBatch;
@@ -100,6 +100,16 @@ pub(crate) fn is_copy(batch: &PartitionBatch, index: usize) -> bool {
     batch.headers(index).any(|(name, _)| name == COPY_HEADER)
 }
 
+fn ticket_of(batch: &PartitionBatch, index: usize) -> Option<Ticket> {
+    let (_, value) = batch.headers(index).filter(|(name, _)| *name == COPY_HEADER).last()?;
+    Ticket::decode(value?).ok()
+}
+
+/// Returns the later record with its key, if this is a copy and its redrive has found one.
+pub(super) fn later_record(batch: &PartitionBatch, index: usize) -> Option<LaterRecord> {
+    ticket_of(batch, index)?.later
+}
+
 impl TaskContext {
     pub(crate) fn add_routed_input(&mut self, topic: &Arc<str>, passes: Passes, is_repartition: bool) {
         let memory = (!is_repartition).then(|| Memory {
@@ -142,8 +152,7 @@ impl TaskContext {
         let Some(input) = self.drops.routing.inputs.get(topic) else {
             return Admission::Deliver(Box::default());
         };
-        let header = batch.headers(index).filter(|(name, _)| *name == COPY_HEADER).last();
-        let Ok(ticket) = Ticket::decode(header.and_then(|(_, value)| value).unwrap_or_default()) else {
+        let Some(ticket) = ticket_of(batch, index) else {
             return Admission::Malformed;
         };
         let application_id = operator::topics(self).application_id();
@@ -280,7 +289,12 @@ impl TaskContext {
         let Some(paths) = self.paths_of(&Arc::clone(&self.current.topic)) else {
             return process(self);
         };
-        let delivery = Delivery::new(route.clone(), &self.drops.routing.graph, &paths);
+        let mut delivery = Delivery::new(route.clone(), &self.drops.routing.graph, &paths);
+        delivery.later = self
+            .current
+            .raw
+            .as_ref()
+            .and_then(|(batch, at)| later_record(batch, *at));
         let (has_targets, missing) = (!delivery.targets.is_empty(), delivery.missing.clone());
         (self.drops.routing.delivery, self.drops.routing.is_active) = (Some(delivery), true);
         if !has_targets {

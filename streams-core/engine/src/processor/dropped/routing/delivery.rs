@@ -1,12 +1,13 @@
 //! Keeps a redriven copy on its route.
 
 use super::graph::{Graph, Path, Paths, Rerun};
-use crate::dead_letters::route::{End, Route};
+use crate::dead_letters::route::{End, LaterRecord, Route};
 
 /// The copy that is being processed.
 #[derive(Debug)]
 pub(super) struct Delivery {
     pub(super) route: Route,
+    pub(super) later: Option<LaterRecord>,
     /// The paths of the route. Everything after their last nodes receives the copy.
     pub(super) targets: Vec<Path>,
     /// The ends of the route that this topology has no safe path to.
@@ -68,6 +69,7 @@ impl Delivery {
             target_depth: route.is_everywhere().then_some(0),
             path: start.to_vec(),
             route,
+            later: None,
             targets,
             missing,
             split_depth: None,
@@ -81,6 +83,11 @@ impl Delivery {
     /// Returns whether the running node is the one that the route leads to.
     pub(super) fn is_at_target(&self) -> bool {
         self.target_depth == Some(self.path.len())
+    }
+
+    /// Returns the key's later record, if it has come as far as the copy.
+    pub(super) fn later_here(&self, graph: &Graph) -> Option<LaterRecord> {
+        self.later.filter(|later| graph.has_passed(*later, &self.path))
     }
 
     /// Returns the children of the running node that are on the route.

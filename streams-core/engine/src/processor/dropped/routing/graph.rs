@@ -6,8 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::dead_letters::route::{End, Nth, Route, Unrouted};
+use crate::dead_letters::route::{End, LaterRecord, Nth, Route, Unrouted};
 use crate::topology::is_generated;
+use crate::topology::timing::Forwards;
 
 /// The nodes from a source's child on, as indexes in the topology.
 pub(super) type Path = Vec<usize>;
@@ -42,6 +43,7 @@ pub(crate) struct Step {
     pub(crate) is_processor: bool,
     /// Whether it receives its parent's late records.
     pub(crate) takes_late: bool,
+    pub(crate) forwards: Forwards,
     /// Set if its records only become the rows of tables.
     pub(crate) fills: Option<Fills>,
 }
@@ -131,6 +133,32 @@ impl Graph {
             .filter(|step| !step.takes_late)
             .peekable();
         children.peek().is_some() && children.all(|step| step.fills == Some(Fills::Rows))
+    }
+
+    /// Returns whether a node's records can become the rows of a table, under their own keys.
+    pub(super) fn leads_to_rows(&self, node: usize) -> bool {
+        let (mut pending, mut seen) = (vec![node], BTreeSet::new());
+        while let Some(step) = pending.pop().and_then(|node| self.step(node)) {
+            if matches!(step.fills, Some(Fills::Rows | Fills::Repartition)) {
+                return true;
+            }
+            if step.forwards != Forwards::Anything {
+                pending.extend(step.children.iter().filter(|child| seen.insert(**child)));
+            }
+        }
+        false
+    }
+
+    /// Returns whether a key's later record has passed these nodes too.
+    pub(super) fn has_passed(&self, later: LaterRecord, nodes: &[usize]) -> bool {
+        nodes
+            .iter()
+            .all(|node| match self.step(*node).map(|step| step.forwards) {
+                Some(Forwards::All) => true,
+                // The table may keep one kind of the topic's records. It must not take back a key that the topic has deleted.
+                Some(Forwards::Selected) => later == LaterRecord::Tombstone,
+                Some(Forwards::Anything) | None => false,
+            })
     }
 
     /// Returns whether a node upstream may be one that must not run again.

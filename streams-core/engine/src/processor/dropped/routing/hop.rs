@@ -1,12 +1,15 @@
 //! What happens between two nodes while a record is redriven, or after it was lost somewhere.
 
 use std::cell::Cell;
+use std::sync::Arc;
 
+use super::super::loss::{Loss, lose};
 use super::super::released::{Origin, RowBytes};
 use super::super::serdes::{bytes_by_type, read_by_type};
 use super::delivery::Visits;
 use super::graph::Fills;
 use super::trace::{Capture, Start};
+use crate::dead_letters::DropReason;
 use crate::dead_letters::route::{Bytes, COPY_HEADER, Row, Ticket};
 use crate::error::ProcessResult;
 use crate::processor::{AnyNode, Downstream, TaskContext};
@@ -109,6 +112,7 @@ impl TaskContext {
         }
         let (mut ticket, mut headers) = (Ticket::default(), headers.clone());
         ticket.route.replaces_original = delivery.route.replaces_original;
+        ticket.later = delivery.later_here(&routing.graph);
         headers.add(COPY_HEADER, Some(&ticket.encode()));
         Some(headers)
     }
@@ -116,8 +120,14 @@ impl TaskContext {
     fn enter_node(&mut self, node: usize, typed: &Typed<'_>) -> ProcessResult {
         let is_part = matches!(self.drops.origin, Origin::Part { .. });
         let routing = &mut self.drops.routing;
-        let mut visits = Visits::default();
+        let (mut visits, mut newer_table) = (Visits::default(), None);
         if let Some(delivery) = &mut routing.delivery {
+            let table = routing.graph.step(node).filter(|step| step.fills == Some(Fills::Rows));
+            if let Some(table) = table
+                && delivery.later_here(&routing.graph).is_some()
+            {
+                newer_table = Some(Arc::clone(&table.name));
+            }
             let Some(entered) = delivery.enter(&routing.graph, node, is_part) else {
                 return Ok(());
             };
@@ -127,9 +137,10 @@ impl TaskContext {
         // A window knows which of its windows lack the record. Another step would store it, or join it, a second time.
         let is_late = (routing.delivery.as_ref())
             .is_some_and(|it| it.is_at_target() && it.route.late.is_some() && it.route.windows.is_none());
-        let processed = match is_late {
-            true => self.forward_as_late(node, typed),
-            false => (typed.process)(self),
+        let processed = match newer_table {
+            Some(table) => lose(self, Loss::new(&table, DropReason::Outdated)),
+            None if is_late => self.forward_as_late(node, typed),
+            None => (typed.process)(self),
         };
         if let Some(delivery) = &mut self.drops.routing.delivery {
             delivery.leave(visits);
