@@ -17,16 +17,36 @@ const UNRECONCILED: &str = MetadataKey::Unreconciled.text();
 
 /// Lets a service start that a restore has moved to this cluster. `offsets` are those that `reconcile` has started from.
 pub(crate) fn mark_reconciled(config: &StreamsConfig, offsets: Vec<GroupOffset>) -> Result<(), BoxError> {
-    let target = group_target(config, &ClientIds::new(config, "billing"), 1)?;
     // One request for each keeps it within the brokers' size limit.
     for mut offset in offsets {
         let mut metadata = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
         if metadata.entries.remove(UNRECONCILED).is_some() {
             offset.metadata = metadata.encode()?;
-            if set_offsets(&target, &[offset])? == EmptyGroupOutcome::HasMembers {
-                return Err("an instance is running; stop it, and run `reconcile` again".into());
-            }
+            commit(config, &[offset])?;
         }
+    }
+    Ok(())
+}
+
+/// Lets a service start that has statements, but no offsets. It gets those of a reset to `starts`.
+pub(crate) fn mark_start(config: &StreamsConfig, starts: BTreeMap<TopicPartition, i64>) -> Result<(), BoxError> {
+    let mut metadata = CommitMetadata::default();
+    metadata.account_for_stores();
+    let metadata = metadata.encode()?;
+    let offsets = starts.into_iter().map(|(at, offset)| GroupOffset {
+        topic: at.topic.to_string(),
+        partition: at.partition,
+        offset,
+        leader_epoch: -1,
+        metadata: metadata.clone(),
+    });
+    commit(config, &Vec::from_iter(offsets))
+}
+
+fn commit(config: &StreamsConfig, offsets: &[GroupOffset]) -> Result<(), BoxError> {
+    let target = group_target(config, &ClientIds::new(config, "billing"), 1)?;
+    if set_offsets(&target, offsets)? == EmptyGroupOutcome::HasMembers {
+        return Err("an instance is running; stop it, and run `reconcile` again".into());
     }
     Ok(())
 }
@@ -81,7 +101,7 @@ impl Committed {
         })
     }
 
-    /// Returns whether the service has neither run on this cluster, nor been restored or reset there.
+    /// Returns whether the service has neither run on this cluster, nor been restored, reset or reconciled there.
     pub(crate) fn is_empty(&self) -> bool {
         self.offsets.is_empty()
     }

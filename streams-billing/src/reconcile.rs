@@ -4,10 +4,12 @@ mod comparison;
 mod list;
 mod writer;
 
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use streams_core::kafka::admin::OffsetSpec;
 use streams_core::kafka::inspect::InspectError;
 use streams_core::kafka::upgrade::Clients;
 use streams_core::progress_bar::progress_bars;
@@ -20,10 +22,10 @@ use streams_metering::inspect::LEDGER_INPUT;
 use self::comparison::{Comparison, Statements};
 use self::list::{Code, List};
 use self::writer::Writer;
-use crate::committed::{Committed, Standing, mark_reconciled};
+use crate::committed::{Committed, Standing, mark_reconciled, mark_start};
 use crate::replay::{Goal, Replay, cutover};
 use crate::service::{Service, now};
-use crate::startup::{ISSUED, wait_for_transactions};
+use crate::startup::{ISSUED, check_no_state, log_offsets, wait_for_transactions};
 
 const OTHER_LIST: &str =
     "this list is not that of the dry run, so nothing was issued; run the command without --apply again";
@@ -33,7 +35,7 @@ const NO_INVOICES: &str = "the service was moved or reset, and may have invoiced
 /// The longest wait for the input delay to pass, in milliseconds.
 const DELAY_WAIT_MS: i64 = 60_000;
 
-/// After a restore or a reset, list where the replay differs from the issued statements. Dry run unless --apply is given
+/// After a restore, a reset or a move, list where the replay differs from the issued statements. Dry run unless --apply is given
 ///
 /// Stop the service first. Issued statements stand: --apply issues each difference as a correction with a new id. If it is
 /// interrupted, start again with the dry run.
@@ -73,6 +75,14 @@ impl Args {
                         bills, and to correct them, restore a savepoint or reset first"
                 .into());
         }
+        // These are read before the replay, so that the service stops if retention deletes input in the meantime.
+        let mut starts = BTreeMap::new();
+        if offsets.is_empty() {
+            check_no_state(service.config)?;
+            for topic in service.pipeline.topics() {
+                starts.extend(log_offsets(service.config, topic, OffsetSpec::Earliest)?);
+            }
+        }
         // Only a restore shows on which cluster the service has last run. After a reset, this one may be a mirror.
         if (committed.needs_reconcile() || !committed.is_restored()) && self.invoiced.is_none() {
             return Err(NO_INVOICES.into());
@@ -95,7 +105,8 @@ impl Args {
             .into());
         }
         let mut list = List::default();
-        (list.has_moved, list.knows_invoices) = (committed.needs_reconcile(), invoiced.count() > 0);
+        list.has_moved = committed.needs_reconcile() || offsets.is_empty();
+        list.knows_invoices = invoiced.count() > 0;
         replay.run(|_| {
             let mut comparison = Comparison::read(service, &tasks, &replay, invoiced, end)?;
             comparison.for_each(|settlement| Ok(list.report(settlement, out)?))?;
@@ -111,7 +122,11 @@ impl Args {
             writer.commit()
         })?;
         if (self.apply.is_some() || list.is_settled()) && clients.group_now()?.offsets == offsets {
-            mark_reconciled(service.config, offsets)?;
+            if offsets.is_empty() {
+                mark_start(service.config, starts)?;
+            } else {
+                mark_reconciled(service.config, offsets)?;
+            }
         }
         list.summarize(self, end, out)?;
         Ok(list.unknown == 0)

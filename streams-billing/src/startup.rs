@@ -1,5 +1,7 @@
 //! Checks that an instance may start, and passes the issued statements to those of its tasks that may be behind them.
 
+use std::collections::BTreeMap;
+
 use streams_app::{AppError, Exit};
 use streams_core::config::ClientIds;
 use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
@@ -9,7 +11,7 @@ use streams_core::kafka::properties::ClientProperties;
 use streams_core::topics::alter_command;
 use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig, TopicPartition};
 use streams_metering::Time;
-use streams_metering::inspect::{Issued, Pipeline, RunMode};
+use streams_metering::inspect::{ACCOUNTS_STORE, Issued, Pipeline, RunMode};
 
 use crate::committed::{Committed, Standing};
 use crate::issued::{RawStatement, approvals, scan_records};
@@ -22,6 +24,12 @@ pub(crate) const ISSUED: &str = "issued statements";
 const UNRECONCILED: &str = "the service was restored from another cluster, whose last statements the mirror may lack, so it \
                             could issue an id again with another amount; save the invoiced statements in a file, and run \
                             `reconcile --invoiced FILE`";
+const NO_OFFSETS: &str = "the service has no offsets on this cluster, but its topic has statements. A mirror may lack the last ones, \
+                          so it could issue an id again with another amount; save the invoiced statements in a file, and run \
+                          `reconcile --invoiced FILE`. If the topic has them all, the file can be just []";
+const LOST_GROUP: &str = "the service has state on this cluster, but no offsets, so it would count usage again. If its group was \
+                          deleted or has expired, run `streams restore-offsets`. If the state is a mirror's copy, restore a \
+                          savepoint, or delete the internal topics";
 const APPEND_TIME: (&str, &str) = ("message.timestamp.type", "LogAppendTime");
 
 /// Fails if a new service would run in log time on timestamps that the senders set.
@@ -57,16 +65,13 @@ fn unstamped_inputs<'p>(
     if !Committed::read(config)?.is_empty() {
         return Ok(Vec::new());
     }
-    let admin = admin(config)?;
     // A service with statements is not new. Its inputs are a mirror's copies, which keep the original timestamps.
-    if let Some(topic) = statements {
-        let partitions = partitions_of(&Inspector::new(config)?, topic)?;
-        let ends = || admin.list_offsets(&partitions, OffsetSpec::Latest, Isolation::ReadUncommitted, TIMEOUT_MS);
-        if !partitions.is_empty() && ends()?.iter().any(|(_, end)| end.offset > 0) {
-            return Ok(Vec::new());
-        }
+    if let Some(topic) = statements
+        && was_written(config, topic)?
+    {
+        return Ok(Vec::new());
     }
-    let (mut found, (key, wanted)) = (Vec::new(), APPEND_TIME);
+    let (admin, mut found, (key, wanted)) = (admin(config)?, Vec::new(), APPEND_TIME);
     for topic in pipeline.topics() {
         let configs = match admin.describe_configs(topic, TIMEOUT_MS) {
             // The instance reports both.
@@ -79,6 +84,34 @@ fn unstamped_inputs<'p>(
         }
     }
     Ok(found)
+}
+
+fn was_written(config: &StreamsConfig, topic: &str) -> Result<bool, BoxError> {
+    Ok(log_offsets(config, topic, OffsetSpec::Latest)?
+        .values()
+        .any(|end| *end > 0))
+}
+
+/// Returns where the partitions of a topic start or end. A missing topic has none.
+pub(crate) fn log_offsets(
+    config: &StreamsConfig,
+    topic: &str,
+    which: OffsetSpec,
+) -> Result<BTreeMap<TopicPartition, i64>, BoxError> {
+    let partitions = partitions_of(&Inspector::new(config)?, topic)?;
+    if partitions.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let listed = admin(config)?.list_offsets(&partitions, which, Isolation::ReadUncommitted, TIMEOUT_MS)?;
+    Ok(listed.into_iter().map(|(at, found)| (at, found.offset)).collect())
+}
+
+/// Fails if a service without offsets has state, to which a replay of its input would add.
+pub(crate) fn check_no_state(config: &StreamsConfig) -> Result<(), BoxError> {
+    if was_written(config, &format!("{}-{ACCOUNTS_STORE}-changelog", config.application_id))? {
+        return Err(LOST_GROUP.into());
+    }
+    Ok(())
 }
 
 pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
@@ -100,12 +133,14 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
     let mut approvals = approvals(&inspector, pipeline)?;
     approvals.retain(|_, approval| !tasks.is_current(&approval.customer));
     let mut issued = Issued::new(&config.application_id, now(), approvals.into_values());
+    let mut has_statements = false;
     // For an empty topic, this needs only Describe.
     let read = scan_records(&inspector, topic, |record| {
         let Ok(raw) = RawStatement::read(record.value, Time(record.timestamp_ms)) else {
             return Ok(());
         };
         past.add(&raw);
+        has_statements = true;
         if !tasks.is_current(&raw.customer)
             && let Ok(statement) = raw.parse()
         {
@@ -114,8 +149,14 @@ pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option
         Ok(())
     });
     let Err(error) = read else {
+        past.check(pipeline)?;
+        // A reset and a restore leave offsets. So has another instance of a new service, if it has just written the first statements.
+        if has_statements && Committed::read(config)?.is_empty() {
+            check_no_state(config)?;
+            return Err(NO_OFFSETS.into());
+        }
         pipeline.compare_with(issued);
-        return Ok(past.check(pipeline)?);
+        return Ok(());
     };
     if admin(config)?
         .forbidden(TopicOperation::Read, &[topic], TIMEOUT_MS)?

@@ -66,6 +66,9 @@ fn each_mistake_of_a_move_stops_the_service() {
         copy(&bill, &other, copied);
         end_the_copy(&bill);
         let before = bill.statements("statements");
+        bill.expect(flags, 3, "reconcile --invoiced FILE");
+        // With the offsets of a reset, the service starts, and compares the statements itself.
+        bill.expect(&format!("{flags} streams reset --apply"), 0, "Done");
         // A supervisor starts it again.
         for _ in 0..2 {
             bill.expect(flags, 1, "Issued statements stand");
@@ -79,6 +82,11 @@ fn each_mistake_of_a_move_stops_the_service() {
     bill.create_topics(&[]);
     copy(&bill, &other, &ALL);
     end_the_copy(&bill);
+    bill.expect(
+        &bill.dry_run_without_invoices(&cutover, ""),
+        0,
+        "Issued 0 correction(s) and 0 missing",
+    );
     bill.serve(&cutover, &AGED_DUES);
     bill.expect("verify", 0, "15 equal, 0 different");
 }
@@ -205,6 +213,46 @@ fn a_lost_cluster_takes_four_commands() {
     std::fs::write(&file, std::fs::read_to_string(&file).unwrap().replace("50.00", "51.00")).unwrap();
     bill.expect(RESTORE, 0, "Done");
     bill.expect(&format!("reconcile --invoiced {file}"), 2, "was invoiced for 51.00");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_mirror_without_a_savepoint_waits_for_reconcile() {
+    let mut bill = Bill::subscribed(broker(), 40, 30);
+    bill.send("tokens", [bill.day(31)], 25);
+    bill.serve("", &[30]);
+    // The mirror misses an event for 5, and the second statement.
+    let [usage, statements] = ["usage", "statements"].map(|name| broker().collect(&bill.topic(name)).unwrap());
+    bill.send("tokens", [bill.day(32)], 5);
+    bill.cancel(40);
+    bill.serve("", &[30, 40]);
+    let (accounts, invoiced) = (
+        broker().collect(&bill.topic("accounts")).unwrap(),
+        bill.statements("statements"),
+    );
+    for name in ALL.into_iter().chain(["rejects"]) {
+        broker().topics().delete(&bill.topic(name)).unwrap();
+    }
+    bill.id = unique("mirror");
+    bill.create_topics(&[]);
+    for (name, records) in [("usage", usage), ("accounts", accounts), ("statements", statements)] {
+        broker()
+            .produce(&bill.topic(name), records.into_iter().map(copy_of))
+            .unwrap();
+    }
+    end_the_copy(&bill);
+    let file = bill.disk.path().join("invoiced.json");
+    std::fs::write(&file, json!(invoiced).to_string()).unwrap();
+
+    // It would issue the invoiced id for 35.
+    let refusal = bill.expect("", 3, "has no offsets on this cluster");
+    let reconcile = next_command(&refusal).replace("FILE", &file.display().to_string());
+    let list = bill.expect(&reconcile, 0, "new correction-1: -5.00 USD");
+    bill.expect("", 3, "has no offsets on this cluster");
+    bill.expect(next_command(&list), 0, "Start the service");
+    bill.serve("", &[30, 40, -5]);
+    bill.send("tokens", [bill.day(32)], 5);
+    bill.serve("", &[30, 40, -5, 5]);
 }
 
 #[test]

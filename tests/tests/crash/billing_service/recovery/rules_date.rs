@@ -90,6 +90,7 @@ fn a_new_service_never_needs_a_date() {
         bill.serve("", &[27]);
     }
     mirror(&mut bill, &other);
+    bill.expect(&bill.dry_run_without_invoices("", ""), 0, "Start the service");
     bill.serve("", &[27]);
     bill.expect("verify", 0, "1 equal, 0 different");
 }
@@ -138,6 +139,7 @@ fn earlier_records_keep_their_rules() {
     }
     mirror(&mut bill, &other);
     end_the_copy(&bill);
+    bill.expect(&bill.dry_run_without_invoices(in_log_time, ""), 0, "Start the service");
     replay(&bill, in_log_time);
 }
 
