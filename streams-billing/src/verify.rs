@@ -289,9 +289,6 @@ fn report(
     let is_unsorted = too_old.first.is_some() && cutover.is_some();
     let periods = found.periods.len();
     let equal = periods - found.suspects.len() + by_sum + explained;
-    write(format!(
-        "Compared {periods} period(s) up to {end}: {equal} equal, {different} different, {unknown} not verified."
-    ))?;
     if periods == 0 {
         write(
             "NOTHING WAS COMPARED: no final statement or correction was issued or recomputed in that time.".to_owned(),
@@ -300,7 +297,9 @@ fn report(
             write(format!("NOT BILLED: the replay has rejected records, such as {first}"))?;
         }
     }
-    // No replay can repeat a change of the service's settings, but a savepoint can replace expired input.
-    let lacks_input = unknown > 0 && !replay.lost.is_empty();
-    Ok(equal > 0 && different == 0 && !is_unsorted && !lacks_input)
+    write(format!(
+        "Compared {periods} period(s) up to {end}: {equal} equal, {different} different, {unknown} not verified."
+    ))?;
+    // An unverified period does not match its replay. Its excuse could hide a wrong bill.
+    Ok(equal > 0 && different == 0 && unknown == 0 && !is_unsorted)
 }

@@ -230,7 +230,11 @@ fn verify_fails_if_it_compares_nothing() {
     broker()
         .wait_until(&service.topic("rejects"), LIMIT, |all| !all.is_empty())
         .unwrap();
-    expect(&service, &["verify".to_owned()], 1, "NOTHING WAS COMPARED");
+    let report = expect(&service, &["verify".to_owned()], 1, "NOTHING WAS COMPARED");
+    assert!(
+        report.find("0 not verified.") > report.find("NOT BILLED: the replay"),
+        "{report}"
+    );
     expect(
         &service,
         &history(&service, b""),

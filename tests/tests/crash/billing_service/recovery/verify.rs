@@ -50,7 +50,7 @@ fn a_longer_horizon_is_no_difference() {
     bill.serve("", &[20, 20, 2]);
     bill.expect(&format!("{longer} verify"), 1, "1 equal, 1 different");
     bill.serve(longer, &[20, 20, 2]);
-    bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
+    bill.expect(&format!("{longer} verify"), 1, "1 equal, 0 different, 1 not verified");
     verify_the_next_period(&bill, longer, &[20, 20, 2]);
 }
 
@@ -61,13 +61,13 @@ fn another_grace_period_is_no_difference() {
     bill.send("tokens", [bill.day(59)], 9);
     bill.serve(longer, &[20]);
     bill.serve("", &[20]);
-    bill.expect("verify", 0, "1 equal, 0 different, 1 not verified");
+    bill.expect("verify", 1, "1 equal, 0 different, 1 not verified");
     // A command makes the account use the new grace period.
     bill.command(json!({"action": "grant", "id": "g", "amount": 0}));
     bill.serve("", &[20, 29]);
     bill.expect("verify", 0, "2 equal, 0 different");
     bill.serve(longer, &[20, 29]);
-    bill.expect(&format!("{longer} verify"), 0, "1 equal, 0 different, 1 not verified");
+    bill.expect(&format!("{longer} verify"), 1, "1 equal, 0 different, 1 not verified");
     bill.serve("", &[20, 29]);
     verify_the_next_period(&bill, "", &[20, 29]);
 }
