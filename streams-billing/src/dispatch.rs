@@ -5,7 +5,9 @@ use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
 
 use streams_app::http::internal::add_finding;
-use streams_app::internal::{change_config, check_topics, command_flag, file_reader, keep_stored_order};
+use streams_app::internal::{
+    change_config, check_topics, command_flag, file_reader, has_rolling_deploys, keep_stored_order,
+};
 use streams_app::{App, AppError, Exit};
 use streams_core::kafka::inspect::Inspector;
 use streams_core::topology::{NodeKind, SinkTopic, nodes_of};
@@ -13,7 +15,7 @@ use streams_dsl::{BoxError, Topology};
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
 use crate::service::{Service, TIMEOUT_MS};
-use crate::{api, explain, export, import, reconcile, startup, verify};
+use crate::{api, explain, export, import, new_meters, reconcile, startup, verify};
 
 #[derive(Clone, Default, clap::Args)]
 #[group(id = "billing-service")]
@@ -38,7 +40,7 @@ enum Command {
     ///
     /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
     /// release would do to the bills. Exits with 1 if there is a difference, if it has compared nothing, or if
-    /// it lacks the input of a period.
+    /// it cannot verify a period.
     Verify(verify::Args),
     Import(import::Args),
     Reconcile(reconcile::Args),
@@ -113,6 +115,11 @@ fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
     if let Some(topic) = &topic {
         app = command_flag(app, format!("--also-reads={topic}"));
         app = command_flag(app, "--reconciles".to_owned());
+    }
+    // Only rolling deploys record the meters of the running release.
+    if let Some(topology) = app.topology().filter(|_| has_rolling_deploys(&app)).cloned() {
+        let pipeline = pipeline.clone();
+        app = check_topics(app, move |config| new_meters::check(config, &topology, &pipeline));
     }
     let (checked, statements) = (pipeline.clone(), topic.clone());
     app = check_topics(app, move |config| {

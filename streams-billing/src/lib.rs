@@ -50,6 +50,8 @@ mod import;
 mod invoiced;
 #[cfg(feature = "kafka")]
 mod issued;
+#[cfg(feature = "kafka")]
+mod new_meters;
 mod order;
 #[cfg(feature = "kafka")]
 mod reconcile;

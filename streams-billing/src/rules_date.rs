@@ -41,11 +41,7 @@ impl Past {
             });
         };
         if pipeline.new_rules_from().is_some_and(|date| date <= now()) {
-            until = until.max(last_processed(pipeline, committed, inspector)?);
-            // The instances of a restored service are this release's.
-            if committed.tasks(inspector)?.standing() != Standing::Behind && is_running(config)? {
-                until = until.max(now());
-            }
+            until = until.max(processed_until(config, pipeline, committed, inspector)?);
         }
         Ok(Past {
             dates,
@@ -129,8 +125,14 @@ pub(crate) fn check_replay(service: &Service<'_>) -> Result<(), BoxError> {
     Ok(past.check(service.pipeline)?)
 }
 
-/// Returns the timestamp of the last processed input. It decides a record's rules, and in history it is far ahead of the ledger.
-fn last_processed(pipeline: &Pipeline, committed: &Committed, inspector: &Inspector) -> Result<Time, BoxError> {
+/// Returns the timestamp of the last processed input, or the present if the previous release still runs. The timestamp decides a
+/// record's rules, and in history it is far ahead of the ledger.
+pub(crate) fn processed_until(
+    config: &StreamsConfig,
+    pipeline: &Pipeline,
+    committed: &Committed,
+    inspector: &Inspector,
+) -> Result<Time, BoxError> {
     let mut last = Time(0);
     for topic in pipeline.topics() {
         let tail = |partition, _| {
@@ -139,6 +141,10 @@ fn last_processed(pipeline: &Pipeline, committed: &Committed, inspector: &Inspec
         };
         inspector.scan(topic, tail, |_, record| last = last.max(Time(record.timestamp_ms)))?;
     }
+    // The instances of a restored service are this release's.
+    if committed.tasks(inspector)?.standing() != Standing::Behind && is_running(config)? {
+        last = last.max(now());
+    }
     Ok(last)
 }
 
@@ -146,5 +152,33 @@ fn is_running(config: &StreamsConfig) -> Result<bool, BoxError> {
     match Clients::new(config, "billing")?.group_now() {
         Err(UpgradeError::Live { .. }) => Ok(true),
         group => Ok(group.map(|_| false)?),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_future_date_can_be_corrected_to_a_future_date() {
+        let now = Time(100);
+        for (recorded, given, is_accepted) in [
+            (&[200][..], Some(300), true),
+            (&[200], Some(101), true),
+            // Some tasks have committed an earlier correction.
+            (&[200, 300], Some(400), true),
+            (&[200], Some(100), false),
+            (&[200], None, false),
+            (&[100], Some(300), false),
+            (&[50, 200], Some(300), false),
+            (&[0], Some(300), false),
+        ] {
+            let past = Past {
+                dates: recorded.iter().copied().map(Time).collect(),
+                earlier_until: Some(Time(10)),
+            };
+            let problem = past.problem(given.map(Time), now);
+            assert_eq!(problem.is_none(), is_accepted, "{recorded:?} to {given:?}: {problem:?}");
+        }
     }
 }

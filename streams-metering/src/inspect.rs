@@ -147,6 +147,12 @@ impl Pipeline {
         self.settings.meters.iter().map(Meter::name)
     }
 
+    /// Returns the start of a meter, if it has one.
+    #[must_use]
+    pub fn meter_start(&self, meter: &str) -> Option<Time> {
+        self.settings.meters.iter().find(|it| it.name() == meter)?.starts
+    }
+
     /// Returns the names of the declared limits.
     pub fn limits(&self) -> impl Iterator<Item = &str> {
         self.settings.limits.iter().map(String::as_str)

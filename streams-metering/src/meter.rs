@@ -36,7 +36,7 @@ pub struct Meter {
     types: Vec<String>,
     filters: Vec<Arc<dyn Fn(&Event) -> bool + Send + Sync>>,
     dimensions: Vec<String>,
-    starts: Option<Time>,
+    pub(crate) starts: Option<Time>,
     retires: Option<Time>,
     is_optional: bool,
     allows_negative: bool,

@@ -41,7 +41,7 @@ pub(crate) struct Options {
     pub(super) until: Option<RunUntil>,
     /// Further hidden flags for `streams` commands.
     pub(crate) command_flags: Vec<String>,
-    pub(super) has_no_rolling_deploys: bool,
+    pub(crate) has_no_rolling_deploys: bool,
 }
 
 /// Work that runs alongside the topology, such as an outbox relay or a second `KafkaStreams`. See [`App::companion`].

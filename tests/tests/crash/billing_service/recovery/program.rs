@@ -31,6 +31,9 @@ struct Flags {
     grace_hours: u32,
     #[arg(long)]
     new_rules_from: Option<Time>,
+    /// Add a meter with this start.
+    #[arg(long)]
+    calls_from: Option<Time>,
     /// Skip the records that a processor fails on.
     #[arg(long)]
     lenient: bool,
@@ -60,6 +63,9 @@ fn app() {
         .max_backdating(500 * DAY, Time(0));
     if let Some(date) = flags.new_rules_from {
         metering = metering.new_rules_from(date);
+    }
+    if let Some(start) = flags.calls_from {
+        metering = metering.meter(Meter::count("calls").starting_at(start));
     }
     let metered = metering
         .attach::<CloudEvent>(&builder, &topic(&flags.usage), &topic("accounts"))

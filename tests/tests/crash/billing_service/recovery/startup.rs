@@ -143,3 +143,36 @@ fn an_open_transaction_hides_no_statement() {
     expect_contradiction(running);
     assert_eq!(bill.dues(), [20]);
 }
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_lost_group_is_restored_instead_of_reconciled() {
+    let bill = Bill::subscribed(broker(), 10, 60);
+    bill.send("tokens", [bill.day(1)], 7);
+    bill.cancel(10);
+    bill.serve("", &[27]);
+    bill.wait_for_empty_group();
+    delete_group(&group_target(&bill.config(), &ClientIds::new(&bill.config(), "test"), 1).unwrap()).unwrap();
+    bill.expect("", 3, "`streams restore-offsets`");
+    bill.expect(&bill.reconcile_without_invoices(), 2, "`streams restore-offsets`");
+    bill.expect("streams restore-offsets --apply", 0, "");
+    bill.serve("", &[27]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_new_meter_starts_after_the_processed_events() {
+    let (bill, exact) = (Bill::subscribed(broker(), 10, 60), "--set=max.time.ahead.ms=0");
+    bill.send("tokens", [bill.day(1)], 7);
+    bill.serve(exact, &[]);
+    bill.wait_for_empty_group();
+    let refusal = "the new meter \"calls\" cannot start at";
+    bill.expect(&format!("{exact} --calls-from {}", bill.day(1)), 2, refusal);
+    // By default, an event's time can be five minutes ahead.
+    let added = format!("--calls-from {}", Time(now_ms()));
+    bill.expect(&added, 2, refusal);
+    // At the restart, the service has passed the start, but the meter is no longer new.
+    for _ in 0..2 {
+        bill.serve(&format!("{exact} {added}"), &[]);
+    }
+}
