@@ -155,7 +155,11 @@ fn bad_event_is_rejected_with_cause_and_can_be_resent() {
         (with("subject", json!(null)), "`subject`"),
         (with("time", "2026-01-02T00:00:00".into()), "with an offset"),
         (with("time", "1969-12-31T00:00:00Z".into()), "from 1970"),
-        (with("time", "2029-01-01T00:00:00Z".into()), "max.time.ahead.ms"),
+        // The customer page recognizes this text.
+        (
+            with("time", "2029-01-01T00:00:00Z".into()),
+            "the event time 1861920000000 is more than max.time.ahead.ms (300000) after 1767312000000,",
+        ),
         (with("type", "ping".into()), "no meter"),
         (with("type", "metering.void".into()), "missing field `original`"),
         (with("data", "text".into()), "needs \"units\""),

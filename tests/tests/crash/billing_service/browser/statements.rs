@@ -74,6 +74,10 @@ fn the_page_explains_corrections_and_survives_failures() -> Result<()> {
             "basic, version 1, until .*pro, version 1, from .*Fee from .*: 62 × .* days.*Due so far",
         ),
         ("#rejects", "=<img src=x>.ü from acme"),
+        (
+            "#rejects",
+            "its time, 20[0-9-]+ [0-9:]+, is more than 5 minutes after it was sent, at 20[0-9-]+ [0-9:]+;",
+        ),
         ("#rejects", "conflict.*first from acme.*offset"),
         ("#duplicates", "first from acme.*counts once"),
     ] {
