@@ -109,6 +109,26 @@ fn the_lists_are_bounded_and_create_no_account() {
 }
 
 #[test]
+fn the_calculations_of_a_large_statement_keep_their_format() {
+    let mut steps = vec![april(json!({}))];
+    for number in 0..1_200 {
+        let data = json!({"units": 2, "model": format!("{number:0200}")});
+        steps.push(("04-02", event(&number.to_string(), "04-02", data)));
+    }
+    let (mut service, mut text) = (live(&steps, "05-09"), String::new());
+    for (key, row) in service.driver.key_values::<Vec<u8>, Vec<u8>>(LEDGER_STORE).unwrap() {
+        if key.starts_with(b"acme\0k") {
+            // The calculations differ only in the indexes of their lines.
+            let (start, end) = (&row.value[..100], &row.value[row.value.len() - 50..]);
+            let [key, start, end] = [&key[..], start, end].map(<[u8]>::escape_ascii);
+            writeln!(text, "{key} => {} bytes: {start} … {end}", row.value.len()).unwrap();
+        }
+    }
+    assert!(text.lines().count() > 1, "{text}");
+    expect_test::expect_file!["format-2-calculations.txt"].assert_eq(&text);
+}
+
+#[test]
 fn remarks_and_lists_keep_their_format() {
     let steps = [
         april(json!({"fee": 2})),

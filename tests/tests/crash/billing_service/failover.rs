@@ -56,3 +56,44 @@ fn standby_serves_queries_while_the_owner_is_dead() {
     took_over.unwrap();
     wait_for_response(&address, ROUTE, is_counted);
 }
+
+#[test]
+fn a_partial_list_has_the_customers_of_the_living_instance() {
+    let service = Service::new();
+    // The dead instance keeps its tasks until its session ends.
+    let start = |name| service.start(name, |app| app.arg("--set=consumer.session.timeout.ms=45000"));
+    let [(mut doomed, other), (_survivor, address)] = ["a", "b"].map(start);
+    // These two are in different partitions.
+    let (names, plan) = ([ODD, "acme"], sample::pay_as_you_go());
+    service.send(
+        "accounts",
+        names.map(|name| subscription(name, service.last_month, &plan)),
+    );
+    let list = |query: &str| {
+        let (head, body) = get(&address, &format!("/billing/customers{query}"));
+        (head, body.parse::<Value>().unwrap())
+    };
+    let host = |key: &str| {
+        let (_, body) = get(&address, &format!("/stores/metering-accounts?key={key}"));
+        body.parse::<Value>().unwrap()["source"]["host"].clone()
+    };
+    let mut living = None;
+    wait_until("a customer on each instance", LIMIT, || {
+        let hosts = [ODD_IN_URL, "acme"].map(host);
+        living = hosts.iter().position(|host| *host == address);
+        Ok(living.is_some() && hosts.contains(&json!(other)) && list("").1["customers"] == json!(names))
+    })
+    .unwrap();
+    assert_eq!(list("?partial=true").1["complete"], true);
+
+    assert_eq!(doomed.kill().unwrap(), Exit::Signal(9));
+    let (head, partial) = list("?partial=true");
+    assert!(
+        head.contains(" 200 ") && partial["complete"] == false,
+        "{head}\n{partial}"
+    );
+    assert_eq!(partial["customers"], json!([names[living.unwrap()]]));
+    assert_documented(&partial, ("/billing/customers", "get"), 200);
+    let (head, _) = list("");
+    assert!(head.contains(" 503 "), "{head}");
+}
