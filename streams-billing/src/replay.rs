@@ -10,6 +10,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use streams_core::config;
 use streams_core::dead_letters::dropped_records_topic;
 use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart};
+use streams_core::kafka::redrive::with_live_redrives;
 use streams_core::kafka::reset::Reset;
 use streams_core::kafka::{INTERRUPTED, StopSignals, exit_now};
 use streams_core::progress_bar::{ProgressBar, progress_bars};
@@ -165,7 +166,8 @@ impl Replay {
         let state = state.map_err(|error| format!("cannot create a temporary directory: {error}; set TMPDIR"))?;
         let mut config = service.config.clone().state_dir(state.path()).num_standby_replicas(0);
         (config.application_server, config.errors_dead_letter_queue_topic_name) = (None, None);
-        let topology = service.pipeline.alone(&service.statements)?;
+        // The notes of redrives are in the dead-letter topic, which the replay's own settings lack.
+        let topology = with_live_redrives(service.pipeline.alone(&service.statements)?, service.config);
         let too_old = Arc::new(Mutex::new(TooOld::default()));
         let first_reject = Arc::new(OnceLock::new());
         let (observed, first) = (Arc::clone(&too_old), Arc::clone(&first_reject));
