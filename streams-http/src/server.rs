@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::serve::ListenerExt;
+#[cfg(feature = "kafka")]
 use streams_core::kafka::{control_handle, queried_stores};
 use streams_core::operations::Operations;
 use streams_core::query::LocalStores;

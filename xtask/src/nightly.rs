@@ -50,6 +50,8 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let others = vec![
         // The standalone command enables fewer features of the other crates than an application does.
         Invocation::new(["clippy", "-p", "streams-cli", "--", "-D", "warnings"]),
+        // The fuzzer uses the optional crates without Kafka.
+        Invocation::new(["clippy", "-p", "streams-fuzz", "--", "-D", "warnings"]),
         without_cpp.args(["--", "-D", "warnings"]),
         Invocation::new(["test", "-p", "xtask", "features::", "--", "--ignored"]),
     ];
