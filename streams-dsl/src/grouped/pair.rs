@@ -10,10 +10,12 @@ pub(crate) struct PairSerde<K, I>(pub(crate) SharedSerde<K>, pub(crate) SharedSe
 impl<K: 'static, I: 'static> PairSerde<K, I> {
     /// Appends the bytes that all rows of `key` start with.
     pub(super) fn prefix(&self, topic: &str, key: &K, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        let mut bytes = Vec::new();
-        let is_present = self.0.serialize(topic, key, &mut bytes)?;
-        out.extend_from_slice(&u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes());
-        out.append(&mut bytes);
+        let start = out.len();
+        out.extend_from_slice(&[0; 4]);
+        let is_present = self.0.serialize(topic, key, out)?;
+        if let Some((length, bytes)) = out.get_mut(start..).and_then(<[u8]>::split_first_chunk_mut::<4>) {
+            *length = u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes();
+        }
         Ok(is_present)
     }
 

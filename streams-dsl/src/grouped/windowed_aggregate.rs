@@ -1,13 +1,14 @@
 //! `aggregate` in windows, and the node that `count` and `reduce` use too.
 
 use std::cell::Cell;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{
     Counter, Downstream, DropReason, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator,
     upcoming_key,
 };
-use streams_core::stores::{ClosedWindows, WindowLayout, expect_final_results, first_window_end_ms};
+use streams_core::stores::{ClosedWindows, SharedScans, WindowLayout, expect_final_results, first_window_end_ms};
 use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
 
 use super::adder::{Adder, TryAdd};
@@ -155,11 +156,13 @@ where
             None => last_closed_end_ms(windows, time_ms.max(earlier_ms)),
         };
         operator::add_late_cutoff(builder.context(), node.clocks.observed, cutoff);
+        let scans = builder.shared::<SharedScans>(&seed.store);
         Ok(
             node.finish(builder, windows.latest_ms(), |node| WindowedAggregate::<K, V, A, F> {
                 node,
                 windows,
                 first_end_ms: Cell::new(None),
+                scans,
             }),
         )
     })
@@ -185,6 +188,8 @@ struct WindowedAggregate<K: 'static, V, A, F> {
     windows: FixedWindows,
     /// The earliest end of an open window, or `i64::MAX` if there is none. `None` until the store has been read.
     first_end_ms: Cell<Option<i64>>,
+    /// The scans with which a `collect` reads the values of the results. They arrive in key order.
+    scans: Rc<SharedScans>,
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F> Downstream<K, V> for WindowedAggregate<K, V, A, F>
@@ -327,12 +332,13 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for WindowedAggr
         let node = &self.node;
         node.meter.emit_finals(|| {
             let mut rows = ClosedWindows::take(&node.store, cx, from_ms, to_ms)?;
-            node.forward_finals(cx, headers, |cx| {
+            let next = |cx: &mut TaskContext| {
                 rows.read_ahead(&node.store, cx, &|ahead, key| {
                     node.children.read_ahead(ahead, upcoming_key(key, key.window.start_ms));
                 })?;
                 rows.next_row(&node.store, cx)
-            })
+            };
+            self.scans.during(|| node.forward_finals(cx, headers, next))
         })
     }
 }

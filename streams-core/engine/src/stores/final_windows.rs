@@ -24,6 +24,10 @@ pub(super) struct FinalWindows {
     /// The cache slots of the windows that await emission, by start. They are valid after the store's `cached_after_ms`. Empty if
     /// a `suppress` emits the results.
     slots: BTreeMap<i64, Vec<u32>>,
+    /// Like `slots`, for the windows that have closed and not expired.
+    closed: BTreeMap<i64, Vec<u32>>,
+    /// The rows of earlier windows have expired and left the cache.
+    expired_before_ms: i64,
 }
 
 impl FinalWindows {
@@ -31,11 +35,13 @@ impl FinalWindows {
         self.slots.entry(start_ms).or_default().push(at);
     }
 
-    /// Removes the windows that start up to `to_ms`, and returns the slots of each one from `from_ms` on.
-    fn close(&mut self, from_ms: i64, to_ms: i64) -> Vec<Vec<u32>> {
-        let open = self.slots.split_off(&to_ms.saturating_add(1));
-        let mut closed = std::mem::replace(&mut self.slots, open);
-        closed.split_off(&from_ms).into_values().collect()
+    /// Closes the windows that start up to `to_ms`, and forgets those whose slots are no longer valid.
+    fn close(&mut self, to_ms: i64, cached_after_ms: i64) {
+        while let Some(window) = self.slots.first_entry().filter(|window| *window.key() <= to_ms) {
+            let (start_ms, mut slots) = window.remove_entry();
+            self.closed.entry(start_ms).or_default().append(&mut slots);
+        }
+        self.closed = self.closed.split_off(&cached_after_ms.saturating_add(1));
     }
 }
 
@@ -49,6 +55,8 @@ pub fn expect_final_results<K: 'static, V: 'static>(store: &TypedStore<WindowLay
     store.final_windows.replace(store.is_cached().then(|| FinalWindows {
         written_until_ms: -1,
         slots: BTreeMap::new(),
+        closed: BTreeMap::new(),
+        expired_before_ms: 0,
     }));
 }
 
@@ -80,6 +88,17 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let live_from_ms = cx.outlived(|cx| self.live_from(cx)).unwrap_or(0);
         let first_open_ms = windows.slots.keys().next().copied().unwrap_or(i64::MAX);
         stored_until_ms.saturating_add(1)..live_from_ms.min(first_open_ms)
+    }
+
+    /// Returns the cache slots of the windows that expire now, or `None` if the whole cache must be searched for them.
+    pub(super) fn take_expired_slots(&self, cx: &TaskContext, live_from_ms: i64) -> Option<Vec<u32>> {
+        let mut windows = self.final_windows.borrow_mut();
+        let windows = windows.as_mut().filter(|_| self.deferral.get().is_none())?;
+        let from_ms = std::mem::replace(&mut windows.expired_before_ms, live_from_ms);
+        let live = windows.closed.split_off(&live_from_ms);
+        let expired = std::mem::replace(&mut windows.closed, live);
+        self.has_cached_all_from(cx, from_ms)
+            .then(|| expired.into_values().flatten().collect())
     }
 
     fn has_cached_all_from(&self, cx: &TaskContext, start_ms: i64) -> bool {
@@ -148,12 +167,17 @@ impl ClosedWindows {
         from_ms: i64,
         to_ms: i64,
     ) -> ProcessResult<Self> {
-        let closed = store
-            .final_windows
-            .borrow_mut()
-            .as_mut()
-            .map(|windows| windows.close(from_ms, to_ms));
-        let Some(closed) = closed.filter(|_| store.has_cached_all_from(cx, from_ms.max(0))) else {
+        if let Some(windows) = &mut *store.final_windows.borrow_mut() {
+            windows.close(to_ms, store.cached_after_ms.get());
+        }
+        let windows = store.final_windows.borrow();
+        let Some(closed) = windows
+            .as_ref()
+            .filter(|_| store.has_cached_all_from(cx, from_ms.max(0)))
+            .map(|windows| windows.closed.range(from_ms..))
+        else {
+            // A scan writes the dirty rows, which are noted there.
+            drop(windows);
             return Ok(Self::of(
                 Vec::new(),
                 Vec::new(),
@@ -164,7 +188,7 @@ impl ClosedWindows {
         let cache = store.cache.borrow();
         let key_of = |at| cache.slot(at).map_or(&[][..], |slot| &slot.key);
         let (mut bytes, mut rows, mut value) = (Vec::new(), Vec::new(), Vec::new());
-        for slots in &closed {
+        for (_, slots) in closed.take_while(|(start_ms, _)| **start_ms <= to_ms) {
             for at in in_key_order(slots, &key_of) {
                 let Some(slot) = cache.slot(at).filter(|slot| !matches!(slot.held, Held::Out)) else {
                     return Err(store.base.row_not_returned(cx));
@@ -266,4 +290,60 @@ fn append(buffer: &mut Vec<u8>, bytes: &[u8]) -> Range<usize> {
     let start = buffer.len();
     buffer.extend_from_slice(bytes);
     start..buffer.len()
+}
+
+#[cfg(test)]
+mod tests {
+    use streams_state::StoreSpec;
+
+    use super::*;
+    use crate::serde::DefaultSerde;
+    use crate::stores::tests::{builder, context};
+    use crate::stores::{ManagedStore, StoreOptions, WindowStore};
+    use crate::{Record, Window};
+
+    /// The width of the store's time buckets.
+    const SIZE_MS: i64 = 60_000;
+
+    /// Returns a store with three keys in each of five windows. Four are closed, and all are committed.
+    fn filled() -> ProcessResult<(WindowStore<i64, i64>, TaskContext)> {
+        let mut cx = context(StoreSpec::window("s", SIZE_MS, false));
+        let options = StoreOptions {
+            caching: true,
+            timestamped: true,
+        };
+        let layout = WindowLayout::new(i64::shared(), SIZE_MS);
+        let store = WindowStore::new(builder(&cx, 1 << 20, None), layout, i64::shared(), options);
+        store.open(&mut cx);
+        expect_final_results(&store);
+        for row in 0..15 {
+            let key = Windowed::new(row % 3, Window::of_size(row / 3 * SIZE_MS, SIZE_MS));
+            store.put(&mut cx, &key, Some(row), Record::new(&(), &(), 0))?;
+        }
+        ClosedWindows::take(&store, &mut cx, 0, 3 * SIZE_MS)?;
+        store.flush(&mut cx)?;
+        Ok((store, cx))
+    }
+
+    #[test]
+    fn an_expiry_visits_only_the_slots_that_expire() -> ProcessResult {
+        let (store, mut cx) = filled()?;
+        let row_bytes = store.cached_bytes() / 15;
+        store.expire(&mut cx, SIZE_MS)?;
+        assert_eq!(store.cached_bytes(), 12 * row_bytes);
+        let slots = store.take_expired_slots(&cx, 3 * SIZE_MS);
+        assert_eq!(slots.map(|slots| slots.len()), Some(6));
+        Ok(())
+    }
+
+    #[test]
+    fn rows_that_were_evicted_and_read_again_expire_from_the_cache() -> ProcessResult {
+        let (store, mut cx) = filled()?;
+        let row_bytes = store.cached_bytes() / 15;
+        store.trim(11 * row_bytes);
+        store.get(&mut cx, &Windowed::new(0, Window::of_size(0, SIZE_MS)))?;
+        store.expire(&mut cx, 2 * SIZE_MS)?;
+        assert_eq!(store.cached_bytes(), 9 * row_bytes);
+        Ok(())
+    }
 }

@@ -183,13 +183,29 @@ where
         while let Some((end_ms, start_ms, key)) = self.take_entry(last_end_ms) {
             self.lookahead.borrow_mut().pop();
             let identity = self.store.layout.identity(&key, Window::new(start_ms, end_ms));
-            let (row, _) = self
+            let row = self
                 .store
                 .read_bytes(cx, &identity, |store, cx, bytes| store.decode_value(cx, bytes))?;
             let Some(row) = row else { continue };
             let key = self.store.layout.decode(&self.store.base.topic, &identity);
             let key = key.map_err(|source| self.store.unreadable(cx, &source))?;
             return Ok(Some((key, row)));
+        }
+        Ok(None)
+    }
+
+    /// Like [`take_first`](Self::take_first), without the row. A row that is in the cache is then not read from the storage.
+    ///
+    /// # Errors
+    /// Fails if its row cannot be read.
+    pub fn take_first_key(&self, cx: &mut TaskContext, last_end_ms: i64) -> ProcessResult<Option<Windowed<K>>> {
+        while let Some((end_ms, start_ms, key)) = self.take_entry(last_end_ms) {
+            let identity = self.store.layout.identity(&key, Window::new(start_ms, end_ms));
+            let key = self.store.layout.decode(&self.store.base.topic, &identity);
+            let key = key.map_err(|source| self.store.unreadable(cx, &source))?;
+            if self.store.read(cx, &key, |row| row.is_some())? {
+                return Ok(Some(key));
+            }
         }
         Ok(None)
     }

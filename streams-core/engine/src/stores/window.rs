@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::cache::{Cache, Slot};
 use super::layout::{Layout, WindowLayout};
 use super::managed::ValueAndTimestamp;
 use super::recent_rows::RecentRows;
@@ -100,12 +101,23 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             return false;
         }
         time_ms > self.cached_after_ms.get()
-            || (self.layout.has_sessions() && self.cache.borrow().sessions.rules_out(key))
+            || (self.has_index.get()
+                && (self.layout.index_entry(key))
+                    .is_some_and(|(key, window)| self.cache.borrow().sessions.rules_out(key, window)))
     }
 
-    /// Returns whether written rows must be added to the session index.
-    pub(super) fn lists_sessions(&self, cx: &TaskContext) -> bool {
-        self.layout.has_sessions() && self.own_writes.are_all(cx)
+    /// Returns whether the cache's index of windows follows the store's rows.
+    pub(super) fn is_indexed(&self, cx: &TaskContext) -> bool {
+        self.has_index.get() && self.own_writes.are_all(cx)
+    }
+
+    /// Updates that index after a write to a slot.
+    #[inline]
+    pub(super) fn update_index(&self, cx: &TaskContext, cache: &mut Cache<V>, at: u32) {
+        if self.is_indexed(cx) {
+            let is_null = |value: &V| self.value_serde.is_null(value);
+            self.charging(cache, |cache| cache.update_index(at, &self.layout, is_null));
+        }
     }
 
     /// Records a write of the row with this identity.
@@ -131,8 +143,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .map_err(|source| Error::state(task, source))?;
         if buckets > 0 {
             // These are never read again, and would fill the cache and its index.
+            let slots = self.take_expired_slots(cx, live_from_ms);
+            let is_expired = |key: &[u8]| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms);
             self.charging(&mut self.cache.borrow_mut(), |cache| {
-                cache.forget(|key| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms));
+                match slots {
+                    Some(slots) => forget_slots(cache, &slots, is_expired),
+                    None => cache.forget(is_expired),
+                }
                 cache.sessions.keep_from(live_from_ms);
             });
             self.cached_after_ms
@@ -157,6 +174,17 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         match live_from_ms {
             Some(time) if time > 0 => self.expire(cx, time).map(|_| ()),
             _ => Ok(()),
+        }
+    }
+}
+
+/// Like [`Cache::forget`], among some slots.
+fn forget_slots<V>(cache: &mut Cache<V>, slots: &[u32], is_expired: impl Fn(&[u8]) -> bool) {
+    // A free slot has no key.
+    let goes = |slot: &Slot<V>| !slot.key.is_empty() && slot.context.is_none() && is_expired(&slot.key);
+    for at in slots {
+        if cache.slot(*at).is_some_and(goes) {
+            cache.remove(*at);
         }
     }
 }

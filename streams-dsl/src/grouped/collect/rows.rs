@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::codec::MetadataKey;
 use streams_core::processor::{NodeBuilder, TaskContext};
-use streams_core::stores::{Layout, TypedStore, WindowEnds, WindowStore, values_between};
+use streams_core::stores::{Layout, SharedScans, TypedStore, WindowEnds, WindowStore, values_in_windows};
 use streams_core::topology::TopologyError;
 use streams_core::{ProcessResult, Record, Window, Windowed};
 
@@ -116,7 +116,8 @@ impl ValueStore {
         };
         let store = builder.store(&self.name)?;
         let rows = PaneRows::<K, V> { store, panes };
-        Ok(Box::new(move |cx, closed| rows.read(cx, &closed.key, closed.window)))
+        let scans = builder.shared::<SharedScans>(counts);
+        Ok(Box::new(move |cx, closed| rows.read(cx, &scans, closed)))
     }
 }
 
@@ -205,20 +206,15 @@ impl<K: Clone + 'static, V: 'static> PaneRows<K, V> {
         Ok(free)
     }
 
-    fn read(&self, cx: &mut TaskContext, key: &K, window: Window) -> ProcessResult<Values<V>> {
-        let PaneRows { store, panes } = self;
+    fn read(&self, cx: &mut TaskContext, scans: &SharedScans, closed: &Windowed<K>) -> ProcessResult<Values<V>> {
+        let (PaneRows { store, panes }, window) = (self, closed.window);
         let last_ms = match panes.overlap {
             Overlap::Advance(_) => window.end_ms - 1,
             Overlap::Sliding => window.end_ms,
         };
-        let [from, to] = bounds(key, window.start_ms, last_ms);
-        let (first_pane, last_pane) = (panes.start_ms(window.start_ms), panes.start_ms(last_ms));
-        let first = values_between(store, cx, &from, &to, first_pane)?;
-        if first_pane == last_pane {
-            return Ok(Box::new(first.fuse()));
-        }
-        let last = values_between(store, cx, &from, &to, last_pane)?;
-        Ok(Box::new(first.chain(last).fuse()))
+        let keys = bounds(&closed.key, window.start_ms, last_ms);
+        let starts_ms = [panes.start_ms(window.start_ms), panes.start_ms(last_ms)];
+        Ok(Box::new(values_in_windows(store, cx, scans, &keys, starts_ms)?))
     }
 }
 

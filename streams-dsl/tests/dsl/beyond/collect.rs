@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use streams_core::metrics::RecordingLevel;
+use streams_core::metrics::meters::{Recording, StoreOp};
+use streams_core::test_driver::core_of;
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run, session, window};
 use streams_dsl::{WindowValues, Zoned, ZonedWindows};
@@ -156,6 +159,76 @@ fn the_values_of_closed_sessions_are_deleted() {
         // The last closed session and the open one remain.
         let logged = driver.read_all("app-lists-values-changelog");
         assert_eq!(logged.iter().filter(|row| row.value.is_none()).count(), 12, "{order:?}");
+    }
+}
+
+/// Starts a driver that counts the operations of its stores.
+pub(super) fn counting(build: impl FnOnce(&StreamsBuilder)) -> TopologyTestDriver {
+    let mut options = options();
+    options.settings.recording = Recording {
+        level: RecordingLevel::Debug,
+        clock_ns: Some(|| 0),
+    };
+    start(ProcessingOrder::Arrival, options, build)
+}
+
+pub(super) fn operations(driver: &TopologyTestDriver, store: &str, op: StoreOp) -> u64 {
+    let mut count = 0;
+    for (_, meters) in core_of(driver).task_meters() {
+        for meter in meters.stores().iter().filter(|meter| &*meter.store == store) {
+            count += meter.op_ns(op).unwrap().count();
+        }
+    }
+    count
+}
+
+#[test]
+fn the_keys_of_a_window_share_their_scans() {
+    let mut driver = counting(|b| {
+        let hops = TimeWindows::of(ms(120)).advance_by(ms(10)).grace(Duration::ZERO);
+        let windows = b.stream::<String, i64>("in").group_by_key().windowed_by(hops);
+        windows.collect(|_, values| values.sum::<i64>(), "lists").to("out");
+    });
+    // The keys have two lengths, so the results are not in the order of the rows.
+    let keys = Vec::from_iter((0..50).map(|key| key.to_string()));
+    let records = Vec::from_iter((0..240).zip(keys.iter().cycle()).map(|(n, key)| (key.as_str(), n, n)));
+    send(&mut driver, &records);
+    send(&mut driver, &[("end", 0, 1_000)]);
+    let sums = TestOutput::<Vec<u8>, i64>::of("out")
+        .read_values_to_list(&mut driver)
+        .unwrap();
+    assert_eq!(sums.iter().sum::<i64>(), 12 * (0..240).sum::<i64>());
+    // There are 35 windows, each in up to two panes.
+    let scans = operations(&driver, "lists-values", StoreOp::Range);
+    assert!(
+        (35..=35 * 2 * 2).contains(&scans),
+        "{scans} scans for {} results",
+        sums.len()
+    );
+    assert_eq!(operations(&driver, "lists-values", StoreOp::Fetch), 0);
+}
+
+#[test]
+fn a_short_session_that_is_read_to_its_end_is_scanned_once() {
+    for (values, taken, scans) in [(3, usize::MAX, 9), (3, 1, 17), (40, usize::MAX, 17)] {
+        let mut driver = counting(|b| {
+            let gaps = SessionWindows::of(ms(10)).grace(Duration::ZERO);
+            let sessions = b.stream::<String, i64>("in").group_by_key().windowed_by(gaps);
+            sessions
+                .collect(move |_, values| values.take(taken).sum::<i64>(), "lists")
+                .to("out");
+        });
+        for second in 0..10 {
+            let records = (0..values).map(|n| ("a", n, second * 1_000 + n / 2));
+            send(&mut driver, &Vec::from_iter(records));
+        }
+        assert_eq!(operations(&driver, "lists-values", StoreOp::Range), scans);
+        assert_eq!(operations(&driver, "lists-values", StoreOp::Get), 0);
+        // Nine sessions have closed, and the last of them keeps its values.
+        let logged = driver.read_all("app-lists-values-changelog");
+        let (written, deleted): (Vec<_>, Vec<_>) = logged.iter().partition(|row| row.value.is_some());
+        let expected = written.iter().take(8 * usize::try_from(values).unwrap());
+        assert!(expected.map(|row| &row.key).eq(deleted.iter().map(|row| &row.key)));
     }
 }
 
