@@ -2,10 +2,12 @@
 
 mod leaders;
 
+use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core::error::catch_user;
 use streams_core::processor::{FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, operator};
 use streams_core::serde::{DefaultSerde, List, Part, PartOfValue, Serde, SerdeError, SharedSerde};
 use streams_core::stores::prefix_scan_from;
@@ -137,7 +139,7 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
     /// `rank` returns a row's score and its id, such as the customer. Equal scores are ordered by the bytes of their ids,
     /// and rows with the same score and id count as copies of each other. `rank` must always give the same result for a value.
     ///
-    /// The store `<name>-ranks` holds all rows in order, so an update reads `n` of them however large the group is.
+    /// The store `<name>-ranks` holds all rows in order, so an update reads at most `n` of them however large the group is.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -189,10 +191,12 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
             n,
             store,
             keys: pair(),
+            value: Arc::clone(&self.value),
             rank: Box::new(rank),
         });
         let rank = move || Rank {
             ranking: Arc::clone(&ranking),
+            topic: None,
             recent: RecentGroups::default(),
         };
         let tops = changes.process_values_with(rank, connect);
@@ -209,12 +213,15 @@ struct Ranking<K, V, I> {
     /// Maps a group, an inverted score and an id to [`Copies`].
     store: String,
     keys: PairSerde<K, (i64, I)>,
+    value: SharedSerde<V>,
     rank: RankOf<V, I>,
 }
 
 struct Rank<K, V, I> {
     ranking: Arc<Ranking<K, V, I>>,
-    recent: RecentGroups,
+    /// The changelog of the ranks, from the first record on.
+    topic: Option<String>,
+    recent: RecentGroups<V>,
 }
 
 /// Maps scores to numbers whose big-endian bytes are in descending order of the scores, and back.
@@ -237,68 +244,80 @@ impl<K: Clone + 'static, V: Clone + 'static, I: 'static> FixedKeyProcessor<K, Ch
             let value = value.as_ref()?;
             Some(((ranking.rank)(value), value, step))
         });
-        let topic = operator::topics(cx).internal(&format!("{}-changelog", ranking.store));
+        let changelog = || operator::topics(cx).internal(&format!("{}-changelog", ranking.store));
+        let topic: &str = self.topic.get_or_insert_with(changelog);
         let mut prefix = Vec::new();
-        if !ranking.keys.prefix(&topic, record.key(), &mut prefix)? {
+        if !ranking.keys.prefix(topic, record.key(), &mut prefix)? {
             return Ok(());
         }
         let (mut leaders, mut highest_changed) = (self.recent.take(&prefix), i64::MIN);
         for ((score, id), value, step) in steps.into_iter().flatten() {
             let key = (record.key().clone(), (invert(score), id));
-            let before = ranks.get(cx, &key)?.map_or(0, |row| row.value.number);
-            let (number, of) = (before.saturating_add_signed(step), Some(value.clone()));
-            ranks.put(
-                cx,
-                &key,
-                (number > 0).then_some(Part { number, of }),
-                record.as_record(),
-            )?;
-            leaders.note(ranking.leader(&topic, &key, number)?);
+            let bytes = ranking.key_bytes(topic, &key)?;
+            let before = match leaders.copies(&bytes) {
+                Some(copies) => u32::try_from(copies)?,
+                None => ranks.read(cx, &key, |row| row.map_or(0, |(row, _)| row.number))?,
+            };
+            let number = before.saturating_add_signed(step);
+            let row = (number > 0).then(|| Part {
+                number,
+                of: Some(value.clone()),
+            });
+            ranks.put(cx, &key, row, record.as_record())?;
+            leaders.note(Leader::new(bytes, score, usize::try_from(number)?));
             highest_changed = highest_changed.max(score);
         }
-        let (mut scanned, topic) = (Vec::new(), &topic);
+        let mut scanned = BTreeMap::new();
         let values = &mut scanned;
         let nth_score = leaders.nth_score(ranking.n, |from| {
             // Moved in, so that the iterator can keep it.
             let values = { values };
             Ok(prefix_scan_from(&ranks, cx, &prefix, from)?.map(move |row| {
                 let (key, row) = row?;
-                values.push(row.value.of);
-                ranking.leader(topic, &key, row.value.number)
+                let ((_, (inverted, _)), bytes) = (&key, ranking.key_bytes(topic, &key)?);
+                values.insert(bytes.clone(), row.value.of);
+                Ok(Leader::new(
+                    bytes,
+                    invert(*inverted),
+                    usize::try_from(row.value.number)?,
+                ))
             }))
         })?;
         if nth_score.is_some_and(|score| highest_changed < score) {
             self.recent.put_back(prefix, leaders);
             return Ok(());
         }
-        let known = leaders.rows.len() - scanned.len();
-        let (mut top, mut scanned) = (Vec::new(), scanned.into_iter());
-        for (at, leader) in leaders.rows.iter().enumerate() {
-            let value = match at < known {
-                true => {
-                    let key = ranking.keys.deserialize(topic, Some(&leader.key))?;
-                    ranks.get(cx, &key)?.and_then(|row| row.value.of)
-                }
-                false => scanned.next().flatten(),
-            };
-            top.extend(std::iter::repeat_n(value, leader.copies.min(ranking.n - top.len())).flatten());
-            if top.len() == ranking.n {
-                break;
+        let read = |bytes: &[u8]| {
+            if let Some(value) = scanned.remove(bytes) {
+                return Ok(value);
             }
-        }
+            let key = ranking.keys.deserialize(topic, Some(bytes))?;
+            Ok(ranks.get(cx, &key)?.and_then(|row| row.value.of))
+        };
+        let top = leaders.top(ranking.n, read, |value| ranking.heap_bytes(topic, value))?;
         self.recent.put_back(prefix, leaders);
         Ok(cx.forward(record.with_value(&(!top.is_empty()).then_some(Top(top))))?)
     }
 }
 
-impl<K: 'static, V, I: 'static> Ranking<K, V, I> {
-    fn leader(&self, topic: &str, key: &(K, (i64, I)), copies: u32) -> Result<Leader, BoxError> {
-        let ((_, (inverted, _)), mut bytes) = (key, Vec::new());
+impl<K: 'static, V: 'static, I: 'static> Ranking<K, V, I> {
+    fn key_bytes(&self, topic: &str, key: &(K, (i64, I))) -> Result<Vec<u8>, SerdeError> {
+        // Most keys then need a single allocation.
+        let mut bytes = Vec::with_capacity(128);
         self.keys.serialize(topic, key, &mut bytes)?;
-        Ok(Leader {
-            key: bytes,
-            score: invert(*inverted),
-            copies: usize::try_from(copies)?,
-        })
+        Ok(bytes)
+    }
+
+    /// Estimates the memory of a value as the caches do. A value for which that fails is too large to keep.
+    fn heap_bytes(&self, topic: &str, value: &V) -> usize {
+        let estimate = catch_user(|| {
+            if let Some(bytes) = self.value.heap_bytes(value) {
+                return Some(bytes);
+            }
+            let mut bytes = Vec::new();
+            self.value.serialize(topic, value, &mut bytes).ok()?;
+            Some(4 * bytes.len())
+        });
+        estimate.ok().flatten().unwrap_or(usize::MAX)
     }
 }

@@ -4,9 +4,13 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use streams_core::metrics::meters::StoreOp;
 use streams_dsl::Top;
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run, window};
+
+use super::collect::{counting, operations};
+use super::orders::send;
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 32, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
@@ -62,6 +66,32 @@ fn a_large_group_is_ranked_while_its_highest_rows_are_deleted() -> Result<(), Bo
         let found = output.read_values_to_list(&mut driver)?.pop();
         assert_eq!(found, Some((row > 0).then_some(Top(expected))));
     }
+    Ok(())
+}
+
+#[test]
+fn an_update_reads_only_its_own_rows() -> Result<(), BoxError> {
+    let mut driver = counting(|b| {
+        let table = b.table::<String, i64>("in");
+        let grouped = table.group_by(|_, score| ("all".to_owned(), *score));
+        grouped.top_n(10, |score| (*score, ()), "top").to_stream().to("out");
+    });
+    let keys = Vec::from_iter((0..200).map(|row| row.to_string()));
+    let rows = Vec::from_iter(keys.iter().zip(1_000..).map(|(key, score)| (key.as_str(), score, 0)));
+    send(&mut driver, &rows);
+    let reads =
+        |driver: &TopologyTestDriver| [StoreOp::Get, StoreOp::PrefixScan].map(|op| operations(driver, "top-ranks", op));
+    // Far below the top, the old and the new row are read. Within it, only the new value is.
+    for (key, score, gets) in [("0", 1, 2), ("195", 2_000, 1), ("1", 3_000, 2)] {
+        let [gets_before, scans_before] = reads(&driver);
+        send(&mut driver, &[(key, score, 0)]);
+        assert_eq!(reads(&driver), [gets_before + gets, scans_before], "{key}");
+    }
+    let last = TestOutput::<String, Top<i64>>::of("out")
+        .read_values_to_list(&mut driver)?
+        .pop();
+    let expected = vec![3_000, 2_000, 1_199, 1_198, 1_197, 1_196, 1_194, 1_193, 1_192, 1_191];
+    assert_eq!(last, Some(Top(expected)));
     Ok(())
 }
 
