@@ -136,11 +136,12 @@ fn issued_lines(request: &Request<'_>, statement: &Statement, page: usize) -> Vi
 fn unbilled(entries: Vec<RecentReject>, reason: &str) -> Vec<Value> {
     let mut shown = Vec::new();
     for entry in entries {
+        let ahead = entry.time_ahead();
         let id = entry.id.unwrap_or_default();
         let [source, id] = [id.source, id.id].map(|text| Some(text).filter(|text| !text.is_empty()));
         shown.push(json!({
             "time": entry.time, "reason": entry.reason.map_or(json!(reason), |own| json!(own)),
-            "message": entry.message, "origin": entry.origin, "source": source, "id": id,
+            "message": entry.message, "origin": entry.origin, "source": source, "id": id, "ahead": ahead,
         }));
     }
     shown

@@ -32,6 +32,33 @@ pub struct RecentReject {
     pub id: Option<RecordId>,
 }
 
+/// The times of a record that was rejected because it is from the future.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+pub struct TimeAhead {
+    /// The time that it states.
+    pub time: Time,
+    /// When it was written.
+    pub written: Time,
+    /// The value of `max.time.ahead.ms`.
+    pub limit_ms: i64,
+}
+
+impl RecentReject {
+    /// Returns the times if the record was from the future. Rows store them only in the engine's message.
+    #[must_use]
+    pub fn time_ahead(&self) -> Option<TimeAhead> {
+        let (_, rest) = self.message.split_once("the event time ")?;
+        let (time, rest) = rest.split_once(" is more than max.time.ahead.ms (")?;
+        let (limit_ms, rest) = rest.split_once(") after ")?;
+        let (written, _) = rest.split_once(',')?;
+        Some(TimeAhead {
+            time: Time(time.parse().ok()?),
+            written: Time(written.parse().ok()?),
+            limit_ms: limit_ms.parse().ok()?,
+        })
+    }
+}
+
 /// A list in [`Table::Recent`]. Its first row counts the entries, which take turns in the others. An entry thus costs one
 /// small write, even in a flood of retries.
 #[derive(Clone, Copy)]

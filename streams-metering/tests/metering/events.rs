@@ -155,7 +155,6 @@ fn bad_event_is_rejected_with_cause_and_can_be_resent() {
         (with("subject", json!(null)), "`subject`"),
         (with("time", "2026-01-02T00:00:00".into()), "with an offset"),
         (with("time", "1969-12-31T00:00:00Z".into()), "from 1970"),
-        // The customer page recognizes this text.
         (
             with("time", "2029-01-01T00:00:00Z".into()),
             "the event time 1861920000000 is more than max.time.ahead.ms (300000) after 1767312000000,",
@@ -267,4 +266,16 @@ fn an_invalid_definition_is_an_error() {
     assert!(error(Metering::new()).contains("no meter"));
     assert!(error(counting().meter(Meter::sum("calls", "n"))).contains("rename one"));
     assert!(error(counting().horizon(HOUR)).contains("longer than the grace period"));
+}
+
+#[test]
+fn a_reject_from_the_future_has_its_times() {
+    let mut service = Service::subscribed(per_unit("1"));
+    for event in [units("a", "03-01", 1), units("b", "01-02", -1)] {
+        service.write("usage", time("01-02"), event.to_string().as_bytes(), Headers::empty());
+    }
+    let rejects = service.inspect("acme", |account| account.rejects().unwrap());
+    let ahead = Vec::from_iter(rejects.iter().filter_map(inspect::RecentReject::time_ahead));
+    let expected = json!([{"time": time("03-01"), "written": time("01-02"), "limit_ms": 300_000}]);
+    assert_eq!((rejects.len(), json!(ahead)), (2, expected));
 }

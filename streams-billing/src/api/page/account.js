@@ -77,12 +77,8 @@ export function credits(bill, now, { clock }) {
   ]);
 }
 
-/** The engine's reason for a time in the future. It is stored and emitted with milliseconds. */
-const FUTURE = /the event time (\d{1,15}) is more than max\.time\.ahead\.ms \((\d+)\) after (\d{1,15}),/;
-
-function inWords(message, clock) {
-  const [, time, limit, written] = FUTURE.exec(message)?.map(Number) ?? [];
-  if (time === undefined) return message;
+/** Explains the reject of a record from the future. */
+function inWords({ time, written, limit_ms: limit }, clock) {
   const units = [["hour", 3_600_000], ["minute", 60_000]];
   const [unit, size] = units.find(([, size]) => limit >= size && limit % size === 0) ?? ["second", 1000];
   const ahead = `${limit / size} ${unit}${limit === size ? "" : "s"}`;
@@ -93,9 +89,9 @@ function inWords(message, clock) {
 export function unbilled(entries, empty, { clock }) {
   const tone = ({ reason }) => (reason === "duplicate" ? "quiet" : "warning");
   const time = (it) => h("span", {}, isDated(it.time) ? clock.at(it.time) : "in history", h("small", {}, badge(it.reason.replace("_", " "), tone(it))));
-  const details = ({ id, source, message, origin }) => h("span", {},
+  const details = ({ id, source, message, ahead, origin }) => h("span", {},
     (id ?? source) && h("div", {}, h("b", {}, id ?? "Without an ID"), source && ` from ${source}`),
-    inWords(message, clock),
+    ahead ? inWords(ahead, clock) : message,
     origin && h("small", {}, `${origin.topic}, partition ${origin.partition}, offset ${origin.offset}`));
   return table(entries, empty, [[`Time (${clock.zone})`, time, "time"], ["ID and reason", details, "text"]]);
 }
