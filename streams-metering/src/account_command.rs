@@ -1,13 +1,15 @@
 //! The commands of the accounts topic, with all their options.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::Value;
+use serde_json::value::RawValue;
 use streams_core::text::without_byte_order_mark;
 use streams_dsl::{DefaultSerde, Json};
 
+use crate::cloud_events::from_json;
 use crate::error::{check_name, ensure};
 use crate::plan::minor_unit_places;
 use crate::rules::Rules;
@@ -258,10 +260,12 @@ impl AccountCommand {
     /// Reads a command whose times must be valid under `rules`.
     pub(crate) fn parse_by(json: &[u8], rules: Rules) -> Result<Self, Error> {
         let command = Self::parse(json)?;
-        let fields = serde_json::from_slice::<Value>(without_byte_order_mark(json)).unwrap_or_default();
+        let fields: BTreeMap<String, &RawValue> = from_json(without_byte_order_mark(json)).unwrap_or_default();
         for name in TIME_FIELDS {
-            if let Some(text) = fields.get(name).and_then(Value::as_str) {
-                Time::parse_exactly(text, rules)
+            if let Some(field) = fields.get(name)
+                && let Ok(text) = serde_json::from_str::<String>(field.get())
+            {
+                Time::parse_exactly(&text, rules)
                     .map_err(|error| Error(format!("invalid command: `{name}`: {error}")))?;
             }
         }
@@ -276,7 +280,7 @@ impl AccountCommand {
             "the command has {bytes} bytes; use at most {MAX_BYTES}"
         );
         let json = without_byte_order_mark(json);
-        let mut error = match serde_json::from_slice(json) {
+        let mut error = match from_json(json) {
             Ok(command) => return Ok(command),
             Err(error) => error,
         };

@@ -125,10 +125,13 @@ fn envelope<'a>(value: &'a [u8], headers: &Headers) -> Result<Envelope<'a>, Erro
     })
 }
 
+/// Like [`serde_json::from_slice`], but validates UTF-8 once instead of string by string.
+pub(crate) fn from_json<'a, T: Deserialize<'a>>(json: &'a [u8]) -> serde_json::Result<T> {
+    str::from_utf8(json).map_or_else(|_| serde_json::from_slice(json), serde_json::from_str)
+}
+
 fn parse<'a, T: Deserialize<'a>>(json: &'a [u8], what: &str) -> Result<T, Error> {
-    // Text is validated once, instead of string by string.
-    let parsed = str::from_utf8(json).map_or_else(|_| serde_json::from_slice(json), serde_json::from_str);
-    parsed.map_err(|error| {
+    from_json(json).map_err(|error| {
         // Tracking the path is slow, so only a failure is parsed that way.
         match serde_path_to_error::deserialize::<_, T>(&mut serde_json::Deserializer::from_slice(json)) {
             Err(located) if error.is_data() && located.path().iter().next().is_some() => {

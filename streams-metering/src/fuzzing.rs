@@ -136,6 +136,7 @@ fn received(
         &origin(),
         &details,
         Rules::Current,
+        None,
     );
     measured.map_or_else(
         || Received::Detailed(Box::new(message), origin(), details),
@@ -225,7 +226,7 @@ fn repeats_facts(mut writer: PageWriter, mut plain: &[u8]) -> binary::Result<boo
         plain = rest;
     }
     let page = writer.finish();
-    let actual = expand(&page)?.into_owned();
+    let actual = expand(&page)?;
     Ok(actual == expected)
 }
 

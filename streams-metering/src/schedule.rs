@@ -148,8 +148,23 @@ impl Schedule {
     /// Returns the period that contains `time`.
     #[must_use]
     pub fn period_of(&self, time: Time) -> Range<Time> {
-        let index = period_index(self, time);
-        period_boundary(self, index)..period_boundary(self, index + 1)
+        self.locate(time).1
+    }
+
+    /// Returns the index and the range of the period that contains `time`.
+    fn locate(&self, time: Time) -> (i64, Range<Time>) {
+        let time = time.clamp(Time(0), Time::MAX.just_before());
+        let mut index = (time.0 - period_boundary(self, 0).0) / self.typical_ms();
+        let mut period = period_boundary(self, index)..period_boundary(self, index + 1);
+        while period.start > time {
+            index -= 1;
+            period = period_boundary(self, index)..period.start;
+        }
+        while period.end <= time {
+            index += 1;
+            period = period.end..period_boundary(self, index + 1);
+        }
+        (index, period)
     }
 
     /// Returns the mean length of a period.
@@ -177,15 +192,7 @@ pub fn period_boundary(schedule: &Schedule, index: i64) -> Time {
 /// Returns the index of the period that contains `time`.
 #[must_use]
 pub fn period_index(schedule: &Schedule, time: Time) -> i64 {
-    let time = time.clamp(Time(0), Time::MAX.just_before());
-    let mut index = (time.0 - period_boundary(schedule, 0).0) / schedule.typical_ms();
-    while period_boundary(schedule, index) > time {
-        index -= 1;
-    }
-    while period_boundary(schedule, index + 1) <= time {
-        index += 1;
-    }
-    index
+    schedule.locate(time).0
 }
 
 /// Returns the local days of `part` and of the period in which it starts, to prorate by days.

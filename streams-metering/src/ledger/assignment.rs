@@ -55,15 +55,22 @@ impl Selectors {
 
     /// Returns the charges that are in force at `time`.
     fn at(contract: &Contract, time: Time) -> Self {
-        let periods = Assignment::at(contract, "", time).0.into_iter();
-        Selectors(periods.flat_map(|(_, charges)| charges.0).collect())
+        let charges = charges_at(contract, time).into_iter();
+        Selectors(charges.map(|(meter, when)| (meter.clone(), when.clone())).collect())
     }
+}
+
+/// Returns what [`Selectors::at`] copies.
+fn charges_at(contract: &Contract, time: Time) -> Vec<(&String, &Group)> {
+    let spans = contract.by_precedence(time);
+    let charges = spans.iter().flat_map(|span| &span.plan_at(time).plan.charges);
+    charges.map(|charge| (&charge.meter, &charge.when)).collect()
 }
 
 /// Returns the range around `time` in which no period, plan or grant changes, and what covers it.
 pub(super) fn coverage(contract: &Contract, time: Time) -> Fallible<(Range<Time>, Coverage)> {
     let (segment, is_covered) = contract.segment(time);
-    let charges = crc32fast::hash(&encode(&Selectors::at(contract, time))?).to_be_bytes();
+    let charges = crc32fast::hash(&encode(&charges_at(contract, time))?).to_be_bytes();
     Ok((segment, Coverage { is_covered, charges }))
 }
 

@@ -1,10 +1,12 @@
 //! One account during one record, timer or query. Its progress and its contract are read at most once, and written once.
 
-use std::rc::Rc;
+use std::cell::RefCell;
+use std::sync::{Arc, Weak};
 
 use serde::{Deserialize, Serialize};
 use streams_dsl::Timer;
 
+use super::contract::ParsedContracts;
 use super::head::Head;
 use super::remarks::Cause;
 use super::rows::{Rows, Table, Tables};
@@ -72,9 +74,10 @@ pub(super) struct Book<'a> {
     pub(super) ids: Vec<(Origin, RecordId)>,
     pub(super) cause: Option<Cause>,
     pub(super) memo: Option<&'a mut Memo>,
+    pub(super) contracts: Option<&'a RefCell<ParsedContracts>>,
     // Most events need neither of these.
     progress: Option<Loaded<Progress>>,
-    contract: Option<Loaded<Rc<Contract>>>,
+    contract: Option<Loaded<Arc<Contract>>>,
 }
 
 impl<T: Clone> Loaded<T> {
@@ -95,7 +98,7 @@ impl<T: Clone> Loaded<T> {
 impl<'a> Book<'a> {
     pub(super) fn open(rows: &'a mut dyn Rows, settings: &'a Metering, customer: &'a str, head: &'a mut Head) -> Self {
         Book {
-            tables: Tables::new(rows, customer),
+            tables: Tables::new(rows, customer, head.known.empty),
             settings,
             customer,
             head,
@@ -107,6 +110,7 @@ impl<'a> Book<'a> {
             ids: Vec::new(),
             cause: None,
             memo: None,
+            contracts: None,
             progress: None,
             contract: None,
         }
@@ -127,25 +131,38 @@ impl<'a> Book<'a> {
         Loaded::get(&mut self.progress, read)
     }
 
-    pub(super) fn contract(&mut self) -> Fallible<Rc<Contract>> {
+    pub(super) fn contract(&mut self) -> Fallible<Arc<Contract>> {
         self.current_contract().cloned()
     }
 
     pub(super) fn set_contract(&mut self, contract: Contract) -> Fallible {
-        *self.current_contract()? = Rc::new(contract);
+        *self.current_contract()? = Arc::new(contract);
         Ok(())
     }
 
-    fn current_contract(&mut self) -> Fallible<&mut Rc<Contract>> {
-        Loaded::get(&mut self.contract, || contract::read(&mut self.tables).map(Rc::new))
+    fn current_contract(&mut self) -> Fallible<&mut Arc<Contract>> {
+        Loaded::get(&mut self.contract, || {
+            if let Some(known) = self.head.known.contract.upgrade() {
+                return Ok(known);
+            }
+            let stored = contract::read(&mut self.tables, self.contracts)?;
+            self.head.known.contract = Arc::downgrade(&stored);
+            Ok(stored)
+        })
     }
 
     /// Writes what has changed, and sets the account's timer to the first time that the progress names. Returns the output.
     pub(super) fn save(&mut self) -> Fallible<Vec<Output>> {
         if let Some(Loaded { stored, current }) = self.contract.take()
-            && !Rc::ptr_eq(&stored, &current)
+            && !Arc::ptr_eq(&stored, &current)
+            && stored != current
         {
-            contract::write(&mut self.tables, &stored, &current)?;
+            let first = contract::write(&mut self.tables, &stored, &current)?;
+            // The next change gets the contract as its rows have it, whether or not this head stays cached.
+            self.head.known.contract = match first.zip(self.contracts) {
+                Some((json, contracts)) => Arc::downgrade(&contracts.borrow_mut().get(json)?),
+                None => Weak::new(),
+            };
         }
         if let Some(Loaded { stored, mut current }) = self.progress.take()
             && current != stored
@@ -163,6 +180,7 @@ impl<'a> Book<'a> {
                 self.tables.put(&self.tables.key(Table::Progress, &[]), &current)?;
             }
         }
+        self.head.known.empty = self.tables.empty;
         Ok(std::mem::take(&mut self.output))
     }
 }

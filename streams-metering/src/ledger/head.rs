@@ -1,12 +1,15 @@
 //! The row that each event changes.
 
+use std::sync::Weak;
+
 use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
 
+use super::rows::TableSet;
 use super::slices::Current;
 use crate::Time;
 use crate::pipeline::wire::Binary;
-use crate::rating::Headroom;
+use crate::rating::{Contract, Headroom};
 
 /// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::pipeline::ACCOUNTS_STORE).
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -19,8 +22,37 @@ pub(crate) struct Head {
     pub(super) final_until: Time,
     /// The earliest change that waits for its correction, or `Time::MAX` if only counts have changed.
     pub(super) changed_from: Option<Time>,
+    #[serde(skip)]
+    pub(super) known: Known,
     /// It must come last, because its end is optional.
     pub(super) headroom: Headroom,
+}
+
+/// What a cached head knows about the account's other rows, which saves scans. It is not stored, so it ends with the cache
+/// entry: at an eviction, an abort or a restore.
+#[derive(Clone, Default)]
+pub(super) struct Known {
+    /// Tables that have no rows.
+    pub(super) empty: TableSet,
+    /// The stored contract, while the task [keeps](super::contract::ParsedContracts) it.
+    pub(super) contract: Weak<Contract>,
+    /// No period that starts at this time or later has a row.
+    pub(super) no_periods_from: Option<Time>,
+}
+
+impl Head {
+    /// Creates the head of a customer without any rows.
+    pub(super) fn of_new_account() -> Box<Self> {
+        let mut head = Box::<Self>::default();
+        head.known.empty = TableSet::ALL;
+        head
+    }
+
+    /// Drops all that is not stored. A change that fails may have written only some of its rows.
+    pub(super) fn forget(&mut self) {
+        self.known = Known::default();
+        self.slices.forget();
+    }
 }
 
 /// A row of [`ACCOUNTS_STORE`](crate::pipeline::ACCOUNTS_STORE).

@@ -36,6 +36,8 @@ mod settle;
 mod slices;
 mod statements;
 mod subscriptions;
+#[cfg(test)]
+mod tests;
 mod unbilled;
 mod update;
 mod usage;
@@ -60,6 +62,7 @@ use self::assignment::KnownSelectors;
 pub use self::assignment::{UnpricedObserver, UnpricedReading};
 pub use self::bills::{ClosedPeriod, ExplainedLines, OpenBill, PlanInForce, StatementSummary, Workings};
 pub(crate) use self::command_ids::CommandId;
+use self::contract::ParsedContracts;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
 use self::guard::Guard;
 pub use self::guard::{COMPARED, compared_mark};
@@ -195,6 +198,7 @@ struct Handles {
     billed: metrics::Counter,
     pending: Pending,
     charges: KnownSelectors,
+    contracts: RefCell<ParsedContracts>,
 }
 
 pub(crate) struct Ledger {
@@ -224,6 +228,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             billed: counter("billed"),
             pending: Pending::default(),
             charges: KnownSelectors::default(),
+            contracts: RefCell::default(),
         });
         self.stores = Some(Rc::clone(&stores));
         let (shared, settings, timers) = (Rc::clone(&stores), Arc::clone(&self.settings), cx.timers(TIMERS_STORE)?);

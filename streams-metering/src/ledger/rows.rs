@@ -65,6 +65,26 @@ pub(super) enum Table {
     PastGrants = b'x',
 }
 
+/// A set of tables, by their bytes.
+#[derive(Clone, Copy, Default)]
+pub(super) struct TableSet(u32);
+
+impl TableSet {
+    pub(super) const ALL: TableSet = TableSet(u32::MAX);
+
+    fn bit(table: u8) -> u32 {
+        1 << (u32::from(table) % u32::BITS)
+    }
+
+    fn contains(self, table: u8) -> bool {
+        self.0 & Self::bit(table) != 0
+    }
+
+    fn remove(&mut self, table: u8) {
+        self.0 &= !Self::bit(table);
+    }
+}
+
 pub(crate) type Keys = (RangeInclusive<Vec<u8>>, Direction);
 pub(crate) type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Fallible<bool>;
 
@@ -141,16 +161,25 @@ pub(super) fn time_key(time: Time) -> [u8; 8] {
 pub(super) struct Tables<'a> {
     rows: &'a mut dyn Rows,
     customer: &'a str,
+    /// Tables that are known to have no rows, and so are not scanned.
+    pub(super) empty: TableSet,
 }
 
 impl<'a> Tables<'a> {
-    pub(super) fn new(rows: &'a mut dyn Rows, customer: &'a str) -> Self {
-        Tables { rows, customer }
+    pub(super) fn new(rows: &'a mut dyn Rows, customer: &'a str, empty: TableSet) -> Self {
+        Tables { rows, customer, empty }
+    }
+
+    fn note_write(&mut self, key: &[u8]) {
+        if let Some([0, table, ..]) = key.strip_prefix(self.customer.as_bytes()) {
+            self.empty.remove(*table);
+        }
     }
 
     /// Returns a key. A customer's name has no zero byte.
     pub(super) fn key(&self, table: Table, parts: &[&[u8]]) -> Vec<u8> {
-        let mut key = Vec::with_capacity(self.customer.len() + 24);
+        let length: usize = parts.iter().map(|part| part.len()).sum();
+        let mut key = Vec::with_capacity(self.customer.len() + 2 + length);
         key.extend_from_slice(self.customer.as_bytes());
         key.extend([0, table as u8]);
         parts.iter().for_each(|part| key.extend_from_slice(part));
@@ -163,11 +192,13 @@ impl<'a> Tables<'a> {
 
     /// `None` deletes the row.
     pub(super) fn put_bytes(&mut self, key: &Vec<u8>, value: Option<Vec<u8>>) -> Fallible {
+        self.note_write(key);
         self.rows.put(key, value)
     }
 
     /// Writes a row that is not worth caching.
     pub(super) fn put_uncached(&mut self, key: &Vec<u8>, value: Vec<u8>) -> Fallible {
+        self.note_write(key);
         self.rows.put_uncached(key, value)
     }
 
@@ -176,7 +207,7 @@ impl<'a> Tables<'a> {
     }
 
     pub(super) fn put<T: Serialize>(&mut self, key: &Vec<u8>, value: &T) -> Fallible {
-        self.rows.put(key, Some(postcard::to_vec(value)?))
+        self.put_bytes(key, Some(binary::encode(value)?))
     }
 
     /// Visits the rows from the key `from` to the last one that starts with `through`, with the part of each key after its
@@ -188,6 +219,9 @@ impl<'a> Tables<'a> {
         direction: Direction,
         mut visit: impl FnMut(&[u8], &[u8]) -> Fallible<bool>,
     ) -> Fallible {
+        if self.empty.contains(table as u8) {
+            return Ok(());
+        }
         // No key continues with more than a digest's length of these bytes, because text has none.
         let keys = self.key(table, &[from])..=self.key(table, &[through, &[u8::MAX; 24]]);
         let skipped = self.customer.len() + 2;
@@ -201,6 +235,9 @@ impl<'a> Tables<'a> {
         tables: RangeInclusive<Table>,
         mut visit: impl FnMut(&[u8]) -> Fallible,
     ) -> Fallible {
+        if (*tables.start() as u8..=*tables.end() as u8).all(|table| self.empty.contains(table)) {
+            return Ok(());
+        }
         let keys = self.key(*tables.start(), &[])..=self.key(*tables.end(), &[&[u8::MAX]]);
         self.rows
             .scan((keys, Direction::Forward), &mut |_, value| visit(value).map(|()| true))

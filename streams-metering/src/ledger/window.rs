@@ -196,6 +196,9 @@ impl Book<'_> {
 
     /// Returns the rows of the periods that start at `from` or later.
     pub(super) fn period_rows(&mut self, from: Time) -> Fallible<Vec<PeriodRow>> {
+        if self.head.known.no_periods_from.is_some_and(|limit| limit <= from) {
+            return Ok(Vec::new());
+        }
         let mut rows = Vec::<(Vec<u8>, Vec<u8>)>::new();
         self.tables.scan(
             Table::Periods,
@@ -209,13 +212,27 @@ impl Book<'_> {
                 Ok(true)
             },
         )?;
-        // Decoding ignores the last parts of a row that has shrunk.
-        rows.iter().map(|(_, bytes)| Ok(binary::decode(bytes)?)).collect()
+        self.head.known.no_periods_from = Some(from);
+        let mut periods = Vec::with_capacity(rows.len());
+        for (_, bytes) in &rows {
+            // Decoding ignores the last parts of a row that has shrunk.
+            let row = binary::decode(bytes)?;
+            self.note_period_row(&row);
+            periods.push(row);
+        }
+        Ok(periods)
+    }
+
+    fn note_period_row(&mut self, row: &PeriodRow) {
+        if let Some(limit) = &mut self.head.known.no_periods_from {
+            *limit = row.start.max(Time(0)).just_after().max(*limit);
+        }
     }
 
     /// Stores a row in parts of about 256 KiB, because it can have any number of draws.
     pub(super) fn put_period_row(&mut self, row: &PeriodRow) -> Fallible {
-        let (bytes, key) = (postcard::to_vec(row)?, row.key());
+        self.note_period_row(row);
+        let (bytes, key) = (binary::encode(row)?, row.key());
         for (number, part) in (0_u32..).zip(bytes.chunks(64 + 8 * self.settings.slice_facts as usize)) {
             let suffix = if number > 0 { &number.to_be_bytes()[..] } else { &[] };
             self.tables

@@ -14,7 +14,7 @@ use super::horizon::Horizon;
 use super::naming::{RecordId, Role, Tag};
 use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default};
 use super::{Metering, counter, now};
-use crate::binary::{self, append, encode, transcode};
+use crate::binary::{self, append, transcode};
 use crate::digest::digest;
 use crate::event::Details;
 use crate::import::UNSORTED;
@@ -28,7 +28,6 @@ pub(super) const CONFLICTS: SideOutput<String, Conflict> = SideOutput::new("mete
 
 /// A conflict leaves out the data of a larger event, so that its JSON fits in a record.
 const MAX_CONFLICT_BYTES: usize = 72 * 1024;
-const USUAL_MESSAGE_BYTES: usize = 256;
 
 type Context<'a> = ProcessorContext<'a, String, Entry>;
 type Content = [u8; 8];
@@ -135,7 +134,8 @@ fn fact<'a>(
 }
 
 /// Reads the meters before the repartition, so that deduplication need not decode the event. Returns `None` for a correction,
-/// and for usage that will be rejected unless it is a retry. Only a `Some` takes the customer out of `message`.
+/// and for usage that will be rejected unless it is a retry. Only a `Some` takes the customer out of `message`. It reuses the
+/// buffers of `spare`.
 pub(crate) fn measured(
     settings: &Metering,
     key: EventKey,
@@ -143,6 +143,7 @@ pub(crate) fn measured(
     origin: &Origin,
     details: &Details,
     rules: Rules,
+    spare: Option<Measured>,
 ) -> Option<Measured> {
     let Message::Usage(event) = &*message else { return None };
     let readings = Meter::read_all(&settings.meters, event, rules)
@@ -154,13 +155,16 @@ pub(crate) fn measured(
         (origin, details),
         readings,
     );
+    let (mut bytes, mut buffer) = spare.map(|it| (it.fact.bytes, it.message)).unwrap_or_default();
+    bytes.clear();
+    buffer.clear();
     // Encode the fact before the checksum reorders its readings.
+    append(&fact, &mut bytes).ok()?;
     let encoded = EncodedFact {
         time: event.time,
         has_levels: fact.readings.iter().any(|it| it.aggregation == Aggregation::Level),
-        bytes: encode(&fact).ok()?,
+        bytes,
     };
-    let mut buffer = Vec::with_capacity(USUAL_MESSAGE_BYTES);
     let checksum = checksum(&mut fact.readings, &mut buffer).ok()?;
     drop(fact);
     append(&*message, &mut buffer).ok()?;

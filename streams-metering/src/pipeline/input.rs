@@ -65,17 +65,25 @@ pub(super) fn usage<E: UsageEvent>(
     };
     // The application installs its recorder after it has built the topology.
     let received = OnceLock::new();
-    let accept =
-        move |(mut message, details): (Message, Details), written: Time, origin: &Origin, headers: &mut Headers| {
-            received.get_or_init(|| counter("received")).increment(1);
-            let (key, rules) = (dedupe::key_of(message.event()), shared.rules_at(written));
-            let measured = dedupe::measured(&shared, key, &mut message, origin, &details, rules);
-            let detailed = || {
-                rules.mark(headers);
-                Received::Detailed(Box::new(message), origin.clone(), details)
-            };
-            (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
+    let accept = move |(mut message, details): (Message, Details),
+                       written: Time,
+                       origin: &Origin,
+                       headers: &mut Headers,
+                       last: Option<(Vec<u8>, Received)>| {
+        received.get_or_init(|| counter("received")).increment(1);
+        let (key, rules) = (dedupe::key_of(message.event()), shared.rules_at(written));
+        let (mut key_bytes, spare) = match last {
+            Some((bytes, Received::Measured(measured))) => (bytes, Some(measured)),
+            _ => (Vec::new(), None),
         };
+        key.as_slice().clone_into(&mut key_bytes);
+        let measured = dedupe::measured(&shared, key, &mut message, origin, &details, rules, spare);
+        let detailed = || {
+            rules.mark(headers);
+            Received::Detailed(Box::new(message), origin.clone(), details)
+        };
+        (key_bytes, measured.map_or_else(detailed, Received::Measured))
+    };
     let reject = |mut reject: Reject, record: &Record<'_, Raw, Raw>, headers: &mut Headers| {
         let (value, timestamp) = (record.value.as_deref(), Time(record.timestamp_ms));
         if let Some((customer, id)) = sender::<E>(&reject.origin.topic, value, record.headers, timestamp) {
@@ -107,7 +115,7 @@ pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Met
             Some((written, (command.customer, record.value.clone()))),
         ))
     };
-    let accept = |(customer, json), written: Time, origin: &Origin, _: &mut Headers| {
+    let accept = |(customer, json), written: Time, origin: &Origin, _: &mut Headers, _: Option<(String, Entry)>| {
         (customer, Entry::WrittenCommand(json, origin.clone(), written))
     };
     let reject = |mut reject: Reject, record: &Record<'_, Raw, Raw>, headers: &mut Headers| {
@@ -130,7 +138,7 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     (name, topic): (&str, &str),
     settings: &Arc<Metering>,
     decode: impl Fn(&Record<'_, Raw, V>) -> Result<(Time, Written<T>), BoxError> + Send + Sync + 'static,
-    accept: impl Fn(T, Time, &Origin, &mut Headers) -> (K2, V2) + Clone + Send + Sync + 'static,
+    accept: impl Fn(T, Time, &Origin, &mut Headers, Option<(K2, V2)>) -> (K2, V2) + Clone + Send + Sync + 'static,
     reject: impl Fn(Reject, &Record<'_, Raw, Raw>, &mut Headers) -> (K2, V2) + Copy + Send + Sync + 'static,
 ) -> KStream<K2, V2> {
     let consumed = Consumed::<Raw, Decoded<V, Written<T>>>::with(OptionSerde(Bytes), DecodedSerde(V::shared()))
@@ -147,6 +155,7 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
             accept: accept.clone(),
             settings: Arc::clone(&shared),
             origin: None,
+            last: None,
         },
         step(&format!("read-{name}")),
     );
@@ -175,15 +184,17 @@ fn headers(cx: &TaskContext, settings: &Metering) -> Headers {
     headers
 }
 
-struct Accept<F> {
+struct Accept<F, K2, V2> {
     accept: F,
     settings: Arc<Metering>,
     /// The last record's origin. It is reused, so that the topic's name is copied once.
     origin: Option<Origin>,
+    /// The last output, whose buffers `accept` can reuse.
+    last: Option<(K2, V2)>,
 }
 
-impl<V, T, K2, V2, F: Fn(T, Time, &Origin, &mut Headers) -> (K2, V2) + 'static>
-    Processor<Raw, Decoded<V, Written<T>>, K2, V2> for Accept<F>
+impl<V, T, K2: 'static, V2: 'static, F: Fn(T, Time, &Origin, &mut Headers, Option<(K2, V2)>) -> (K2, V2) + 'static>
+    Processor<Raw, Decoded<V, Written<T>>, K2, V2> for Accept<F, K2, V2>
 {
     fn process(
         &mut self,
@@ -200,10 +211,11 @@ impl<V, T, K2, V2, F: Fn(T, Time, &Origin, &mut Headers) -> (K2, V2) + 'static>
         origin.offset = context.offset;
         let written = self.settings.written_at(stated, cx.log_time_ms().map(Time));
         let mut headers = headers(cx, &self.settings);
-        let (key, value) = (self.accept)(result, written, origin, &mut headers);
+        let output = (self.accept)(result, written, origin, &mut headers, self.last.take());
+        let (key, value) = &*self.last.insert(output);
         // In log-time order, only the times inside the value matter.
         let time_ms = cx.log_time_ms().unwrap_or(record.timestamp_ms);
-        Ok(cx.forward(Record::new(&key, &value, time_ms).with_headers(&headers))?)
+        Ok(cx.forward(Record::new(key, value, time_ms).with_headers(&headers))?)
     }
 }
 

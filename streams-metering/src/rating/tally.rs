@@ -108,10 +108,15 @@ pub(crate) fn without_voided<'f>(facts: impl IntoIterator<Item = &'f Fact>) -> V
 }
 
 impl LineKey {
-    pub(crate) fn of(reading: &Reading) -> Self {
+    pub(crate) fn of<T: Ord + AsRef<str>>(reading: &Reading<T>) -> Self {
+        let text = |text: &T| text.as_ref().to_owned();
         LineKey {
-            meter: reading.meter.clone(),
-            group: reading.group.clone(),
+            meter: text(&reading.meter),
+            group: reading
+                .group
+                .iter()
+                .map(|(name, value)| (text(name), text(value)))
+                .collect(),
             aggregation: reading.aggregation,
         }
     }
@@ -122,8 +127,8 @@ type Candidates = BTreeMap<(Time, Decimal), Vec<(u32, EventKey)>>;
 
 impl Tally {
     /// Aggregates facts by line. `bounds` gives the percentage by which a line's events are priced one by one.
-    pub(crate) fn all<'f, 'p>(
-        facts: impl IntoIterator<Item = &'f Fact>,
+    pub(crate) fn all<'f, 'p, T: Ord + AsRef<str> + 'f>(
+        facts: impl IntoIterator<Item = &'f Fact<Reading<T>>>,
         bounds: impl Fn(&LineKey) -> Option<&'p Percentage>,
     ) -> Tallies {
         let mut lines = BTreeMap::new();
@@ -160,7 +165,7 @@ impl Tally {
         lines.into_values().map(finish).collect()
     }
 
-    fn add(&mut self, fact: &Fact, reading: &Reading, candidates: &mut Candidates) {
+    fn add<T: Ord + AsRef<str>>(&mut self, fact: &Fact<Reading<T>>, reading: &Reading<T>, candidates: &mut Candidates) {
         let (partition, first, last) = (fact.partition, fact.offset, fact.offset);
         let own = [OffsetRange { partition, first, last }];
         let (events, offsets) = match &fact.kind {
@@ -187,7 +192,7 @@ impl Tally {
         match reading.aggregation {
             Aggregation::Count | Aggregation::Sum | Aggregation::Mean => {}
             Aggregation::Level => self.moment += &(&signed(&reading.value) * &fact.time.0.into()),
-            Aggregation::Distinct => *self.members.entry(reading.member.clone()).or_default() += events,
+            Aggregation::Distinct => *self.members.entry(reading.member.as_ref().to_owned()).or_default() += events,
             Aggregation::Min | Aggregation::Max | Aggregation::Latest => {
                 let is_latest = reading.aggregation == Aggregation::Latest;
                 let (time, nanos) = if is_latest {

@@ -1,8 +1,10 @@
 //! Budgets for each operator's allocations and instructions per record. They cover the engine with in-memory stores and
 //! the test driver, in the unoptimized test build. After a deliberate change, copy the figures that `--nocapture` shows.
 
+use std::sync::Arc;
+
 use streams_core::test_driver::broker_of;
-use streams_dsl::{DriverOptions, ProcessingOrder, StreamsConfig, TopologyTestDriver};
+use streams_dsl::{DriverOptions, ErrorHandlers, LogAndContinue, ProcessingOrder, StreamsConfig, TopologyTestDriver};
 
 /// The benchmark's mode, allocations per record, and instructions per record as a multiple of those of `copy`. Unlike
 /// the count itself, that multiple hardly depends on the compiler or the CPU. "Ordered" means `App`'s event-time order.
@@ -32,6 +34,10 @@ type Input = Vec<(String, String, i64)>;
 
 /// Returns a driver that has processed one batch, and the next batch.
 fn prepare(mode: &str) -> (TopologyTestDriver, Input) {
+    prepare_with(mode, ErrorHandlers::default())
+}
+
+fn prepare_with(mode: &str, handlers: ErrorHandlers) -> (TopologyTestDriver, Input) {
     let (mode, order) = match mode.strip_prefix("ordered ") {
         Some(mode) => (mode, ProcessingOrder::EventTime),
         None if mode == "metering" => (mode, ProcessingOrder::EventTime),
@@ -41,6 +47,7 @@ fn prepare(mode: &str) -> (TopologyTestDriver, Input) {
     let topology = topology.with_time_settings(&StreamsConfig::new("app", "").processing_order(order));
     let mut options = DriverOptions {
         commit_each: false,
+        handlers: Arc::new(handlers),
         ..DriverOptions::default()
     };
     options.settings.cache_bytes = 10 << 20;
@@ -103,6 +110,19 @@ fn no_operator_allocates_more_than_its_budget() {
         .all(|(_, count, budget)| *count <= budget + ALLOCATION_MARGIN);
     println!("mode, allocations per record, budget: {measured:.1?}");
     assert!(is_within);
+}
+
+#[test]
+fn metering_copies_no_account_for_a_handler_that_may_resume() {
+    let resuming = ErrorHandlers {
+        processing: Arc::new(LogAndContinue),
+        ..ErrorHandlers::default()
+    };
+    let [plain, resuming] = [ErrorHandlers::default(), resuming].map(|handlers| {
+        let (mut driver, input) = prepare_with("metering", handlers);
+        allocation_counter::measure(|| measured_batch(&mut driver, &input)).count_total
+    });
+    assert!(resuming < plain + u64::from(RECORDS) / 4, "{resuming} and {plain}");
 }
 
 /// One commit for each event, as for a customer among very many.

@@ -40,19 +40,17 @@ pub(super) struct SplitFact {
 }
 
 impl SplitFact {
-    /// Splits the postcard bytes of a fact, without building its readings.
-    pub(super) fn of(statements: u32, mut rest: &[u8]) -> Result<Self> {
+    /// Splits the postcard bytes of a fact, without building its readings. It overwrites the two buffers.
+    pub(super) fn of(statements: u32, mut rest: &[u8], [mut layout, mut fields]: [Vec<u8>; 2]) -> Result<Self> {
         let header: FactHeader = take(&mut rest)?;
         let shared = LayoutHeader {
             statements,
             kind: header.kind.clone(),
             has_nanos: header.nanos != 0,
         };
-        let mut fact = SplitFact {
-            header,
-            layout: Vec::with_capacity(rest.len() + 8),
-            fields: Vec::with_capacity(rest.len()),
-        };
+        layout.clear();
+        fields.clear();
+        let mut fact = SplitFact { header, layout, fields };
         append(&shared, &mut fact.layout)?;
         let mut uncopied = rest;
         let has_id: bool = take(&mut rest)?;

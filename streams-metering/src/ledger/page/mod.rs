@@ -16,8 +16,10 @@ mod layout;
 #[cfg(test)]
 mod tests;
 
-use std::borrow::Cow;
+use std::cell::Cell;
 use std::ops::Range;
+
+use serde::Deserialize;
 
 use self::layout::{FactHeader, LayoutHeader, SplitFact};
 use crate::binary::{Error, Result, append, take};
@@ -35,6 +37,21 @@ const OTHER_PARTITION: u8 = PARTITIONS - 1;
 const USUAL_FACT_BYTES: usize = 28;
 /// The most that a page's first layout adds to its size. Otherwise many meters would leave room for only one fact.
 const COUNTED_LAYOUT_BYTES: usize = 64;
+
+/// A page grows by a multiple of this. It does not double, because each cached account holds one.
+const GROWTH_BYTES: usize = 64;
+
+thread_local! {
+    /// The buffers of the last [`SplitFact`], so that adding a fact to a page does not allocate.
+    static SPARE: Cell<[Vec<u8>; 2]> = const { Cell::new([Vec::new(), Vec::new()]) };
+}
+
+fn make_room(page: &mut Vec<u8>, bytes: usize) {
+    let needed = page.len() + bytes;
+    if needed > page.capacity() {
+        page.reserve_exact(needed.next_multiple_of(GROWTH_BYTES) - page.len());
+    }
+}
 
 fn append_bytes(bytes: &[u8], out: &mut Vec<u8>) -> Result<()> {
     append(&serde_bytes::Bytes::new(bytes), out)
@@ -131,25 +148,32 @@ fn offset_index(partition: i32) -> usize {
     partition.rem_euclid(i32::from(PARTITIONS)) as usize
 }
 
-/// Returns a page of either kind as a plain one.
-pub(crate) fn expand(page: &[u8]) -> Result<Cow<'_, [u8]>> {
+/// Appends a page of either kind to a plain one.
+pub(crate) fn expand_into(page: &[u8], plain: &mut Vec<u8>) -> Result<()> {
     if !page.starts_with(&COMPACT_PREFIX) {
-        return Ok(Cow::Borrowed(page));
+        plain.extend_from_slice(page);
+        return Ok(());
     }
-    let mut plain = Vec::with_capacity(4 * page.len());
-    Context::default().read(page, Some(&mut plain))?;
-    Ok(Cow::Owned(plain))
+    plain.reserve(4 * page.len());
+    Context::default().read(page, Some(plain))
 }
 
-/// Appends the facts of a page to `facts`.
-pub(crate) fn decode(page: &[u8], facts: &mut Vec<Fact>) -> Result<()> {
-    let plain = expand(page)?;
-    let mut rest: &[u8] = &plain;
-    while !rest.is_empty() {
-        let (statements, fact): (u32, Fact) = take(&mut rest)?;
+/// Returns a page of either kind as a plain one.
+#[cfg(any(test, feature = "fuzzing"))]
+pub(crate) fn expand(page: &[u8]) -> Result<Vec<u8>> {
+    let mut plain = Vec::new();
+    expand_into(page, &mut plain)?;
+    Ok(plain)
+}
+
+/// Returns the facts of a plain page. Their readings can borrow from it.
+pub(crate) fn decode<'p, R: Deserialize<'p>>(mut plain: &'p [u8]) -> Result<Vec<Fact<R>>> {
+    let mut facts = Vec::new();
+    while !plain.is_empty() {
+        let (statements, fact): (u32, Fact<R>) = take(&mut plain)?;
         facts.push(Fact { statements, ..fact });
     }
-    Ok(())
+    Ok(facts)
 }
 
 /// Appends facts to a page. A plain page becomes the first entry of a compact one.
@@ -169,16 +193,20 @@ impl PageWriter {
         Ok(PageWriter { page, context })
     }
 
-    /// Appends the postcard bytes of a [`Fact`]. The page grows in small steps, because each cached account holds one.
+    /// Appends the postcard bytes of a [`Fact`].
     pub(crate) fn push(&mut self, statements: u32, fact: &[u8]) -> Result<()> {
         if !self.page.starts_with(&COMPACT_PREFIX) {
-            let earlier = std::mem::replace(&mut self.page, COMPACT_PREFIX.to_vec());
+            let earlier = std::mem::replace(&mut self.page, Vec::with_capacity(2 * GROWTH_BYTES));
+            self.page.extend(COMPACT_PREFIX);
             if !earlier.is_empty() {
                 self.page.push(PLAIN);
                 append_bytes(&earlier, &mut self.page)?;
             }
         }
-        self.push_compact(&SplitFact::of(statements, fact)?)
+        let fact = SplitFact::of(statements, fact, SPARE.take())?;
+        self.push_compact(&fact)?;
+        SPARE.set([fact.layout, fact.fields]);
+        Ok(())
     }
 
     fn push_compact(&mut self, fact: &SplitFact) -> Result<()> {
@@ -186,10 +214,10 @@ impl PageWriter {
         let room = USUAL_FACT_BYTES + fact.fields.len();
         let known = (0..SLOTS).find(|slot| context.layout(page, *slot) == Some(fact.layout.as_slice()));
         let slot = if let Some(slot) = known {
-            page.reserve_exact(room);
+            make_room(page, room);
             slot
         } else {
-            page.reserve_exact(3 + fact.layout.len() + room);
+            make_room(page, 3 + fact.layout.len() + room);
             page.push(LAYOUT);
             append_bytes(&fact.layout, page)?;
             context.add_layout(page.len() - fact.layout.len()..page.len())

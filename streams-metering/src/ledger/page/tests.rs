@@ -100,7 +100,7 @@ fn any_page_expands_to_its_facts() {
             let fact = random_fact(random);
             plain.extend(encode(&(fact.statements, &fact)).unwrap());
         }
-        assert_eq!(expand(&plain).unwrap().into_owned(), plain, "seed {seed}");
+        assert_eq!(expand(&plain).unwrap(), plain, "seed {seed}");
         let mut writer = PageWriter::resume(plain.clone()).unwrap();
         for _ in 0..random.usize(1..40) {
             let fact = random_fact(random);
@@ -111,7 +111,7 @@ fn any_page_expands_to_its_facts() {
             push(&mut writer, &fact);
         }
         let page = writer.finish();
-        assert_eq!(expand(&page).unwrap().into_owned(), plain, "seed {seed}");
+        assert_eq!(expand(&page).unwrap(), plain, "seed {seed}");
     }
 }
 
@@ -143,8 +143,7 @@ fn compact_pages_keep_their_format() {
     }
     assert_eq!(writer.finish(), FIXTURE);
 
-    let mut decoded = Vec::new();
-    decode(FIXTURE, &mut decoded).unwrap();
+    let decoded: Vec<Fact> = decode(&expand(FIXTURE).unwrap()).unwrap();
     assert_eq!(encode(&decoded).unwrap(), encode(&facts.as_slice()).unwrap());
     assert!(decoded.iter().all(|fact| fact.statements == 2));
 }

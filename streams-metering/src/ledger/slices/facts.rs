@@ -11,7 +11,7 @@ use crate::ledger::Fallible;
 use crate::ledger::page::{self, PageWriter};
 use crate::ledger::rows::Table;
 use crate::pipeline::wire::EncodedFact;
-use crate::rating::{Contract, Fact, FactKind};
+use crate::rating::{Contract, Fact, FactKind, Tally};
 
 /// The newest facts stay in their slice up to this size, so that most events write only the account's row.
 const MAX_TAIL_BYTES: usize = 256;
@@ -151,22 +151,22 @@ impl Slices<'_, '_> {
 
     /// Returns the facts of a slice in the order of their arrival.
     pub(crate) fn facts(&mut self, slice: &Slice) -> Fallible<Vec<Fact>> {
-        self.facts_from(slice, 0)
+        Ok(page::decode(&self.plain_facts(slice, 0)?)?)
     }
 
-    pub(super) fn facts_from(&mut self, slice: &Slice, page: u32) -> Fallible<Vec<Fact>> {
-        let (id, mut facts) = (slice.id.to_be_bytes(), Vec::new());
-        let mut decode = |_: &[u8], bytes: &[u8]| {
-            page::decode(bytes, &mut facts)?;
-            Ok(true)
-        };
+    /// Returns the facts of a slice from a page on, as one plain page.
+    pub(super) fn plain_facts(&mut self, slice: &Slice, page: u32) -> Fallible<Vec<u8>> {
+        let (id, mut plain) = (slice.id.to_be_bytes(), Vec::new());
         if page < slice.pages {
             let from = [id, page.to_be_bytes()].concat();
             self.tables
-                .scan(Table::Facts, (&from, &id), Direction::Forward, &mut decode)?;
+                .scan(Table::Facts, (&from, &id), Direction::Forward, |_, bytes| {
+                    page::expand_into(bytes, &mut plain)?;
+                    Ok(true)
+                })?;
         }
-        decode(&[], &slice.tail)?;
-        Ok(facts)
+        page::expand_into(&slice.tail, &mut plain)?;
+        Ok(plain)
     }
 
     /// Returns the facts of a slice by time. A void stays after its event.
@@ -205,7 +205,8 @@ impl Slices<'_, '_> {
             let (own, later) = rest.split_at(rest.partition_point(|fact| fact.time < range.end));
             self.append_all(&mut slice, own)?;
             if self.is_batch_complete(&slice) || slice.counts.voided > 0 {
-                self.fold_facts(&mut slice, own, contract)?;
+                let tallies = Tally::all(own, contract.event_bounds(slice.range.start));
+                self.fold_tallies(&mut slice, tallies, contract)?;
             }
             uncounted.combine(&slice.counts, u64::saturating_sub);
             slices.push(slice);

@@ -28,6 +28,9 @@ pub(super) struct Current {
     slice: Option<Slice>,
     /// The number of slices that were ever created.
     created: u32,
+    /// The end of the last slice, if that is [known](super::head::Known).
+    #[serde(skip)]
+    end: Option<Time>,
 }
 
 /// The slices of one account.
@@ -46,6 +49,19 @@ impl Current {
 
     pub(super) fn contains(&self, time: Time) -> bool {
         self.slice.as_ref().is_some_and(|slice| slice.range.contains(&time))
+    }
+
+    /// Returns the end of the last slice, or 0 without slices, if that needs no scan.
+    fn end(&self) -> Option<Time> {
+        match (self.created, &self.slice) {
+            (0, _) => Some(Time(0)),
+            (1, Some(only)) => Some(only.range.end),
+            _ => self.end,
+        }
+    }
+
+    pub(super) fn forget(&mut self) {
+        self.end = None;
     }
 
     pub(super) fn heap_bytes(&self) -> usize {
@@ -80,8 +96,17 @@ impl<'a, 'r> Slices<'a, 'r> {
 
     /// Makes the slice of `time` the current one. If there is none, returns the gap between its neighbours.
     pub(super) fn select(&mut self, time: Time) -> Fallible<Option<Range<Time>>> {
+        self.current.end = self.current.end();
         if let Some(slice) = self.current.slice.take() {
             self.put_row(&slice)?;
+        }
+        // Most events that leave the current slice start a new period, after all slices.
+        if self.current.end.is_none() {
+            let last = self.next(Time(i64::MAX), Direction::Reverse)?;
+            self.current.end = Some(last.map_or(Time(0), |slice| slice.range.end));
+        }
+        if let Some(end) = self.current.end.filter(|end| *end <= time) {
+            return Ok(Some(end..Time::MAX));
         }
         let previous = self.next(time, Direction::Reverse)?;
         if previous.as_ref().is_some_and(|slice| slice.range.contains(&time)) {
@@ -131,15 +156,25 @@ impl<'a, 'r> Slices<'a, 'r> {
 
     /// Returns the slices that end after `time`, in order.
     pub(super) fn after(&mut self, time: Time) -> Fallible<Vec<Slice>> {
-        let (mut slices, current) = (Vec::new(), self.current.slice.as_ref());
+        let (mut slices, current, mut last_end) = (Vec::new(), self.current.slice.as_ref(), Time(0));
+        if let Some(end) = self.current.end() {
+            if end <= time {
+                return Ok(slices);
+            }
+            if let Some(last) = current.filter(|it| it.range.end == end && it.range.start <= time) {
+                return Ok(vec![last.clone()]);
+            }
+        }
         self.tables
             .scan(Table::Slices, (&[], &[]), Direction::Reverse, |_, row| {
                 let stored: Slice = binary::decode(row)?;
                 let slice = current.filter(|it| it.id == stored.id).cloned().unwrap_or(stored);
                 let is_wanted = slice.range.end > time;
+                last_end = last_end.max(slice.range.end);
                 slices.extend(is_wanted.then_some(slice));
                 Ok(is_wanted)
             })?;
+        self.current.end = Some(last_end);
         slices.reverse();
         Ok(slices)
     }
@@ -168,11 +203,14 @@ impl<'a, 'r> Slices<'a, 'r> {
     }
 
     fn put_row(&mut self, slice: &Slice) -> Fallible {
+        // A slice only shrinks if a new one takes the rest of its range, or after its row was deleted.
+        self.current.end = self.current.end.map(|end| end.max(slice.range.end));
         self.tables.put(&self.row_key(slice), slice)
     }
 
     fn delete_row(&mut self, slice: &Slice) -> Fallible {
         self.current.slice.take_if(|current| current.id == slice.id);
+        self.current.forget();
         self.tables.put_bytes(&self.row_key(slice), None)
     }
 

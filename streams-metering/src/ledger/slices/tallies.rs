@@ -5,8 +5,8 @@ use streams_dsl::Direction;
 use super::{Slice, Slices};
 use crate::binary;
 use crate::digest::{LineDigest, group_digest};
-use crate::ledger::Fallible;
 use crate::ledger::rows::Table;
+use crate::ledger::{Fallible, page};
 use crate::meter::{Aggregation, Reading};
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, UsageByLine};
 use crate::{Decimal, Meter, Percentage};
@@ -99,15 +99,26 @@ impl Slices<'_, '_> {
     }
 
     pub(super) fn fold_new_facts(&mut self, slice: &mut Slice, contract: &Contract) -> Fallible {
-        let unfolded = self.facts_from(slice, slice.folded.1)?;
+        let unfolded = self.tallies_from(slice, slice.folded.1, &contract.event_bounds(slice.range.start))?;
         self.store_tail(slice)?;
-        self.fold_facts(slice, &unfolded, contract)
+        self.fold_tallies(slice, unfolded, contract)
     }
 
-    pub(super) fn fold_facts(&mut self, slice: &mut Slice, unfolded: &[Fact], contract: &Contract) -> Fallible {
+    /// Returns the tallies of a slice's facts from a page on, without copying their texts.
+    fn tallies_from<'p>(
+        &mut self,
+        slice: &Slice,
+        page: u32,
+        bounds: &impl Fn(&LineKey) -> Option<&'p Percentage>,
+    ) -> Fallible<Tallies> {
+        let plain = self.plain_facts(slice, page)?;
+        Ok(Tally::all(&page::decode::<Reading<&str>>(&plain)?, bounds))
+    }
+
+    pub(super) fn fold_tallies(&mut self, slice: &mut Slice, unfolded: Tallies, contract: &Contract) -> Fallible {
         let (id, bounds) = (slice.id.to_be_bytes(), contract.event_bounds(slice.range.start));
         let mut incomplete = Vec::new();
-        for (line, mut tally) in Tally::all(unfolded, &bounds) {
+        for (line, mut tally) in unfolded {
             let key = self.tables.key(Table::Tallies, &[&id, &line_digest(&line)]);
             for (member, count) in std::mem::take(&mut tally.members) {
                 let key = [&key, &[0][..], member.as_bytes()].concat();
@@ -129,7 +140,7 @@ impl Slices<'_, '_> {
             self.tables.put(&key, &(line, tally))?;
         }
         if !incomplete.is_empty() {
-            let all = Tally::all(&self.facts(slice)?, &bounds);
+            let all = self.tallies_from(slice, 0, &bounds)?;
             for (key, line) in incomplete {
                 self.tables
                     .put(&key, &all.get_key_value(&line).ok_or("a tally has no facts")?)?;
@@ -155,7 +166,7 @@ impl Slices<'_, '_> {
     pub(crate) fn add_fees(&mut self, slice: &mut Slice, old: &Contract, contract: &Contract) -> Fallible {
         self.fold(slice, old)?;
         let old_bounds = old.event_bounds(slice.range.start);
-        for (line, tally) in Tally::all(&self.facts(slice)?, contract.event_bounds(slice.start())) {
+        for (line, tally) in self.tallies_from(slice, 0, &contract.event_bounds(slice.start()))? {
             let key = self
                 .tables
                 .key(Table::Tallies, &[&slice.id.to_be_bytes(), &line_digest(&line)]);
@@ -202,7 +213,7 @@ impl Slices<'_, '_> {
                 .is_none_or(|later| tally.merge(later, line.aggregation));
             let wanted = bounds(&line);
             if !is_complete || !tally.has_fees(wanted) {
-                return Ok(Tally::all(&self.facts(slice)?, &bounds));
+                return self.tallies_from(slice, 0, &bounds);
             }
             tally.fees.retain(|(bounds, _)| Some(bounds) == wanted);
             tallies.insert(line, tally);
@@ -217,7 +228,7 @@ impl Slices<'_, '_> {
         memo: Option<&mut Memo>,
     ) -> Fallible<Tallies> {
         let Some(memo) = memo else {
-            return Ok(Tally::all(&self.facts_from(slice, slice.folded.1)?, bounds));
+            return self.tallies_from(slice, slice.folded.1, bounds);
         };
         let start = (slice.id, slice.folded.1);
         let has_fees = |(line, tally): (&LineKey, &Tally)| tally.fees.first().map(|(own, _)| own) == bounds(line);
@@ -226,13 +237,10 @@ impl Slices<'_, '_> {
         }
         let mut without_tail = slice.clone();
         without_tail.tail.clear();
-        merge(
-            &mut memo.tallies,
-            Tally::all(&self.facts_from(&without_tail, memo.end)?, bounds),
-        );
+        merge(&mut memo.tallies, self.tallies_from(&without_tail, memo.end, bounds)?);
         memo.end = slice.pages;
         let mut tallies = memo.tallies.clone();
-        merge(&mut tallies, Tally::all(&self.facts_from(slice, slice.pages)?, bounds));
+        merge(&mut tallies, self.tallies_from(slice, slice.pages, bounds)?);
         Ok(tallies)
     }
 
