@@ -52,10 +52,3 @@ pub fn check_topics(mut app: App, hook: impl Fn(&StreamsConfig) -> Result<(), cr
         .change(|closures| closures.service.topic_checks.push(Box::new(hook)));
     app
 }
-
-/// Returns `false` after [`App::without_rolling_deploys`].
-#[cfg(feature = "kafka")]
-#[must_use]
-pub fn has_rolling_deploys(app: &App) -> bool {
-    !app.service.has_no_rolling_deploys
-}

@@ -5,10 +5,9 @@ use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
 
 use streams_app::http::internal::add_finding;
-use streams_app::internal::{
-    change_config, check_topics, command_flag, file_reader, has_rolling_deploys, keep_stored_order,
-};
+use streams_app::internal::{change_config, check_topics, command_flag, file_reader, keep_stored_order};
 use streams_app::{App, AppError, Exit};
+use streams_core::kafka::app_defaults::check_deploy;
 use streams_core::kafka::inspect::Inspector;
 use streams_core::topology::{NodeKind, SinkTopic, nodes_of};
 use streams_dsl::{BoxError, Topology};
@@ -116,16 +115,19 @@ fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
         app = command_flag(app, format!("--also-reads={topic}"));
         app = command_flag(app, "--reconciles".to_owned());
     }
-    // Only rolling deploys record the meters of the running release.
-    if let Some(topology) = app.topology().filter(|_| has_rolling_deploys(&app)).cloned() {
-        let pipeline = pipeline.clone();
-        app = check_topics(app, move |config| new_meters::check(config, &topology, &pipeline));
-    }
     let (checked, statements) = (pipeline.clone(), topic.clone());
     app = check_topics(app, move |config| {
         startup::check_inputs(config, &checked, statements.as_deref())
     });
-    app.before_start(move |streams| startup::prepare(streams.config(), &pipeline, topic.as_deref()))
+    app.before_start(move |streams| {
+        let (config, pipeline) = (streams.config().clone(), pipeline.clone());
+        startup::prepare(&config, &pipeline, topic.as_deref())?;
+        check_deploy(
+            streams,
+            Box::new(move |replacement| new_meters::problem(&config, &pipeline, replacement)),
+        );
+        Ok(())
+    })
 }
 
 /// Adds the HTTP API.

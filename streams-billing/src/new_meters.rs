@@ -1,39 +1,26 @@
 //! Refuses a new meter that a replay would apply to events which the service has processed without it.
 
-use streams_app::{AppError, Exit};
 use streams_core::config::effective_max_time_ahead_ms;
 use streams_core::kafka::inspect::Inspector;
-use streams_core::kafka::upgrade::{Admission, RollingDeploy};
-use streams_dsl::lock::TopologyLock;
-use streams_dsl::{BoxError, GroupProtocol, ProcessingOrder, StreamsConfig, Topology};
+use streams_core::kafka::upgrade::Replacement;
+use streams_core::topology::has_definition;
+use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig};
 use streams_metering::Time;
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{ACCOUNTS_STORE, Pipeline};
 
 use crate::committed::Committed;
 use crate::rules_date::processed_until;
 
-pub(crate) fn check(config: &StreamsConfig, topology: &Topology, pipeline: &Pipeline) -> Result<(), AppError> {
-    match problem(config, topology, pipeline) {
-        Ok(None) => Ok(()),
-        Ok(Some(message)) => Err(AppError::new(Exit::Invalid, message)),
-        Err(error) => Err(AppError::new(Exit::Unavailable, error)),
-    }
-}
-
-fn problem(config: &StreamsConfig, topology: &Topology, pipeline: &Pipeline) -> Result<Option<String>, BoxError> {
-    let has_history = matches!(config.group_protocol, GroupProtocol::Auto | GroupProtocol::Classic);
-    if !has_history || pipeline.meters().all(|name| pipeline.meter_start(name).is_none()) {
-        return Ok(None);
-    }
-    let lock = TopologyLock::of(&topology.clone().with_time_settings(config))?;
-    // The instance asks the same at its start, and reports a failure or a refusal.
-    let Ok(Admission::Replaces(changes)) = RollingDeploy::new(config, lock)?.admission(None) else {
-        return Ok(None);
-    };
-    let is_new = |name: &&str| changes.contains(&format!("meter.{} changed from `not set`", name.escape_debug()));
+/// Returns the reason against a rolling deploy. Only those record the meters of the running release.
+pub(crate) fn problem(
+    config: &StreamsConfig,
+    pipeline: &Pipeline,
+    replacement: &Replacement,
+) -> Result<Option<String>, BoxError> {
+    let is_new = |name: &&str| !has_definition(&replacement.deployed, ACCOUNTS_STORE, &format!("meter.{name}"));
     let new = Vec::from_iter(pipeline.meters().filter(is_new));
     // The first releases did not record their meters, so all of them look new.
-    if new.is_empty() || new.len() == pipeline.meters().count() {
+    if new.iter().all(|name| pipeline.meter_start(name).is_none()) || new.len() == pipeline.meters().count() {
         return Ok(None);
     }
     let committed = Committed::read(config)?;

@@ -54,7 +54,8 @@ pub use growth::{resolve_existing, store_inputs};
 pub use joins::KeyedJoin;
 pub use lock::additions::only_adds_facts;
 pub use lock::contents::{
-    fate_word, fates_of_repartitions, fates_of_stores, locked_changelogs, locked_repartitions, outline_of, takes_over,
+    fate_word, fates_of_repartitions, fates_of_stores, has_definition, locked_changelogs, locked_repartitions,
+    outline_of, takes_over,
 };
 pub use lock::owed::{OwedRecord, OwedRecords, OwingStore};
 pub use lock::rolling::rolling_hazards;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::compare::{renames, repartitions, stores, subtopologies};
+use super::facts::definition_fact;
 use super::moves::pair_stores;
 use super::pairs::{Pairs, pair};
 use super::{Facts, Section, TopologyLock};
@@ -109,6 +110,13 @@ pub fn locked_changelogs(lock: &TopologyLock) -> Vec<LockedChangelog> {
         })
     });
     logged.collect()
+}
+
+/// Returns whether a store has a definition with this name.
+#[must_use]
+pub fn has_definition(lock: &TopologyLock, store: &str, name: &str) -> bool {
+    let facts = lock.sections.get(&Section::Store(store.to_owned()));
+    facts.is_some_and(|facts| facts.contains_key(&definition_fact(name)))
 }
 
 /// Returns the repartition topics.

@@ -165,15 +165,7 @@ impl FactCollector<'_> {
             put(&mut facts, "value.time", "in front");
         }
         for (name, text) in definition.factory.definitions() {
-            // A fact is one line, and its name ends at the first ` =`.
-            let name = name.escape_debug().to_string().replace('=', "\\u{3d}");
-            // 0.1.5 does not start if a definition that it does not know is missing, and a rollback to it must be possible.
-            let prefix = if name.starts_with("rules.") { "" } else { "definition." };
-            put(
-                &mut facts,
-                &format!("{prefix}{name}"),
-                text.replace(char::is_control, " "),
-            );
+            put(&mut facts, &definition_fact(name), text.replace(char::is_control, " "));
         }
         // The node that was added first populates the store; the others only read it.
         let filler = nodes_of(self.topology).iter().find(|node| node.stores.contains(name));
@@ -337,4 +329,13 @@ fn put_layout(facts: &mut Facts, spec: &StoreSpec) {
     };
     put(facts, "kind", kind);
     put(facts, "place", if spec.persistent { "disk" } else { "memory" });
+}
+
+/// Returns the name of the fact that records a store's definition.
+pub(super) fn definition_fact(name: &str) -> String {
+    // A fact is one line, and its name ends at the first ` =`.
+    let name = name.escape_debug().to_string().replace('=', "\\u{3d}");
+    // 0.1.5 does not start if a definition that it does not know is missing, and a rollback to it must be possible.
+    let prefix = if name.starts_with("rules.") { "" } else { "definition." };
+    format!("{prefix}{name}")
 }

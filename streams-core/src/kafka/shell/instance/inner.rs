@@ -56,6 +56,7 @@ pub(super) struct Inner {
     pub(super) calls: Arc<CallRuntime>,
     /// Whether a rolling deploy may change the topology.
     pub(super) rolling_deploys: std::sync::atomic::AtomicBool,
+    pub(super) deploy_check: std::sync::OnceLock<crate::kafka::app_defaults::DeployCheck>,
     /// The end offsets of a bounded run.
     pub(super) ends: std::sync::OnceLock<Arc<BTreeMap<TopicPartition, i64>>>,
     /// In log-time order: the time up to which a bounded run fires timers.

@@ -32,13 +32,14 @@ use super::streams::KafkaStreams;
 use crate::config;
 use crate::config::{ClientIds, GroupProtocol, StreamsConfig};
 use crate::error::{Error, ProcessResult, bug};
+use crate::kafka::app_defaults::DeployCheck;
 use crate::kafka::group::{InternalTopicManager, MembershipConfig, describe_group};
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::shell::controls::Hold;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::group_target;
-use crate::kafka::upgrade::{Admission, RollingDeploy, UpgradeError};
+use crate::kafka::upgrade::{Admission, Replacement, RollingDeploy, UpgradeError};
 use crate::membership::classic::{MatchedTopics, TopicsReport};
 use crate::membership::{Status, StatusCode, TopicInfo};
 use crate::topology::TopologyLock;
@@ -147,6 +148,10 @@ impl KafkaStreams {
         self.inner.rolling_deploys.store(true, Ordering::Relaxed);
         Ok(())
     }
+
+    pub(crate) fn set_deploy_check(&self, check: DeployCheck) {
+        self.inner.deploy_check.get_or_init(|| check);
+    }
 }
 
 /// An instance's part in rolling deploys.
@@ -176,7 +181,9 @@ impl Rollout {
         // A superseded bounded run would never end.
         let is_enabled = inner.rolling_deploys.load(Ordering::Relaxed) && inner.ends.get().is_none();
         if !is_enabled || is_live_streams_group(&inner.config, ids)? {
-            inner.rolling_deploys.store(false, Ordering::Relaxed);
+            if inner.rolling_deploys.swap(false, Ordering::Relaxed) && !is_enabled {
+                check_bounded_run(inner)?;
+            }
             return Ok(None);
         }
         let file = directory.folder().join(streams_state::DEPLOYED_TOPOLOGY);
@@ -188,12 +195,13 @@ impl Rollout {
         let deploy = RollingDeploy::new(&inner.config, topology).map_err(failed)?;
         let replaces = match deploy.admission(last_run.as_deref()).map_err(failed)? {
             Admission::Refused(message) => return Err(refused(message)),
-            Admission::Replaces(changes) => {
+            Admission::Replaces(replacement) => {
+                check_replacement(inner, &replacement)?;
                 if let Some(message) = deploy.refusal_for_buffers().map_err(failed)? {
                     return Err(refused(message));
                 }
                 check_topics(inner, cluster, topics)?;
-                tracing::info!(changes, "the topology change is compatible");
+                tracing::info!(changes = replacement.changes, "the topology change is compatible");
                 true
             }
             Admission::Active | Admission::First | Admission::Superseded => false,
@@ -458,6 +466,29 @@ fn is_live_streams_group(config: &StreamsConfig, ids: &ClientIds) -> ProcessResu
         );
     }
     Ok(is_live)
+}
+
+fn check_replacement(inner: &Inner, replacement: &Replacement) -> ProcessResult {
+    match inner.deploy_check.get().map(|check| check(replacement)) {
+        None | Some(Ok(None)) => Ok(()),
+        Some(Ok(Some(reason))) => Err(refused(reason)),
+        Some(Err(error)) => Err(Box::new(Error::Topics {
+            message: error.to_string(),
+        })),
+    }
+}
+
+/// A bounded run records no topology, but continues the state of the recorded one.
+fn check_bounded_run(inner: &Inner) -> ProcessResult {
+    if inner.deploy_check.get().is_none() {
+        return Ok(());
+    }
+    let topology = TopologyLock::of(&inner.topology).map_err(Error::from)?;
+    let deploy = RollingDeploy::new(&inner.config, topology).map_err(failed)?;
+    match deploy.admission(None) {
+        Ok(Admission::Replaces(replacement)) => check_replacement(inner, &replacement),
+        _ => Ok(()),
+    }
 }
 
 /// Creates the new internal topics and checks all topics, while the old version is still running.

@@ -186,6 +186,7 @@ impl KafkaStreams {
             moves: Arc::default(),
             calls: Arc::default(),
             rolling_deploys: false.into(),
+            deploy_check: std::sync::OnceLock::new(),
             ends: std::sync::OnceLock::new(),
             end_time_ms: std::sync::OnceLock::new(),
             finished: Mutex::new(None),

@@ -37,7 +37,7 @@ pub use drain::DrainWatch;
 pub use error::UpgradeError;
 pub(super) use recreate_topics::Topics;
 pub use report::{Event, Preview};
-pub use rolling::{Admission, RollingDeploy};
+pub use rolling::{Admission, Replacement, RollingDeploy};
 
 /// The maximum number of steps in one run. An upgrade takes five, or more if the application is started concurrently.
 const MAX_STEPS: usize = 20;

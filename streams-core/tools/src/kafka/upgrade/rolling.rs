@@ -25,12 +25,21 @@ pub enum Admission {
     Active,
     /// No topology is recorded, or the application has no data yet.
     First,
-    /// It can replace the active topology. The string describes the changes.
-    Replaces(String),
+    /// It can replace the active topology.
+    Replaces(Replacement),
     /// A later deploy has replaced it, or a rollback is about to.
     Superseded,
     /// It must not start. The string has the changes and the remedy.
     Refused(String),
+}
+
+/// A compatible change of the topology.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Replacement {
+    /// The lock of the active topology.
+    pub deployed: TopologyLock,
+    /// The changes, for the log.
+    pub changes: String,
 }
 
 /// The timeout of the requests that delay a shutdown, in milliseconds.
@@ -334,7 +343,8 @@ impl RollingDeploy {
         }
         let changes = safe_changes.into_iter().map(|finding| finding.what);
         if problems.is_empty() {
-            return Ok(Admission::Replaces(changes.collect::<Vec<_>>().join("; ")));
+            let changes = changes.collect::<Vec<_>>().join("; ");
+            return Ok(Admission::Replaces(Replacement { deployed: old, changes }));
         }
         problems.extend(changes.map(|change| format!("also changed: {change}")));
         Ok(self.refusal(&problems))
