@@ -1,7 +1,9 @@
 //! The flags and commands of a billing service that need brokers.
 
+use std::cell::Cell;
 use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
+use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 
 use streams_app::http::internal::add_finding;
@@ -13,6 +15,7 @@ use streams_core::topology::{NodeKind, SinkTopic, nodes_of};
 use streams_dsl::{BoxError, Topology};
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
+use crate::committed::Committed;
 use crate::service::{Service, TIMEOUT_MS};
 use crate::{api, explain, export, import, new_meters, reconcile, startup, verify};
 
@@ -115,16 +118,23 @@ fn guard(mut app: App, pipeline: Pipeline, topic: Option<String>) -> App {
         app = command_flag(app, format!("--also-reads={topic}"));
         app = command_flag(app, "--reconciles".to_owned());
     }
-    let (checked, statements) = (pipeline.clone(), topic.clone());
+    // The checks of one start share a read of the offsets.
+    let read = Rc::new(Cell::new(None));
+    let (checked, statements, first_read) = (pipeline.clone(), topic.clone(), Rc::clone(&read));
     app = check_topics(app, move |config| {
-        startup::check_inputs(config, &checked, statements.as_deref())
+        let committed = Committed::read(config).map_err(|error| AppError::new(Exit::Unavailable, error))?;
+        startup::check_inputs(config, &checked, &committed, statements.as_deref())?;
+        first_read.set(Some(committed));
+        Ok(())
     });
     app.before_start(move |streams| {
         let (config, pipeline) = (streams.config().clone(), pipeline.clone());
-        startup::prepare(&config, &pipeline, topic.as_deref())?;
+        // A crash test checks no topics.
+        let committed = read.take().map_or_else(|| Committed::read(&config), Ok)?;
+        startup::prepare(&config, &pipeline, &committed, topic.as_deref())?;
         check_deploy(
             streams,
-            Box::new(move |replacement| new_meters::problem(&config, &pipeline, replacement)),
+            Box::new(move |replacement| new_meters::problem(&config, &pipeline, &committed, replacement)),
         );
         Ok(())
     })

@@ -15,6 +15,7 @@ use crate::rules_date::processed_until;
 pub(crate) fn problem(
     config: &StreamsConfig,
     pipeline: &Pipeline,
+    committed: &Committed,
     replacement: &Replacement,
 ) -> Result<Option<String>, BoxError> {
     let is_new = |name: &&str| !has_definition(&replacement.deployed, ACCOUNTS_STORE, &format!("meter.{name}"));
@@ -23,11 +24,10 @@ pub(crate) fn problem(
     if new.iter().all(|name| pipeline.meter_start(name).is_none()) || new.len() == pipeline.meters().count() {
         return Ok(None);
     }
-    let committed = Committed::read(config)?;
     let Some(mut until) = committed.ledger_time() else {
         return Ok(None);
     };
-    until = until.max(processed_until(config, pipeline, &committed, &Inspector::new(config)?)?);
+    until = until.max(processed_until(config, pipeline, committed, &Inspector::new(config)?)?);
     // The start is an event time, which can be ahead of the log time.
     if config.processing_order == ProcessingOrder::LogTime {
         until = Time(until.0.saturating_add(effective_max_time_ahead_ms(config)));

@@ -8,7 +8,7 @@ use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperat
 use streams_core::kafka::errors::ClientErrorKind;
 use streams_core::kafka::inspect::{InspectError, Inspector};
 use streams_core::kafka::properties::ClientProperties;
-use streams_core::topics::alter_command;
+use streams_core::topics::{alter_command, changelog_topic};
 use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig, TopicPartition};
 use streams_metering::Time;
 use streams_metering::inspect::{ACCOUNTS_STORE, Issued, Pipeline, RunMode};
@@ -36,9 +36,10 @@ const APPEND_TIME: (&str, &str) = ("message.timestamp.type", "LogAppendTime");
 pub(crate) fn check_inputs(
     config: &StreamsConfig,
     pipeline: &Pipeline,
+    committed: &Committed,
     statements: Option<&str>,
 ) -> Result<(), AppError> {
-    if config.processing_order != ProcessingOrder::LogTime {
+    if config.processing_order != ProcessingOrder::LogTime || !committed.is_empty() {
         return Ok(());
     }
     let topics =
@@ -62,9 +63,6 @@ fn unstamped_inputs<'p>(
     pipeline: &'p Pipeline,
     statements: Option<&str>,
 ) -> Result<Vec<&'p str>, BoxError> {
-    if !Committed::read(config)?.is_empty() {
-        return Ok(Vec::new());
-    }
     // A service with statements is not new. Its inputs are a mirror's copies, which keep the original timestamps.
     if let Some(topic) = statements
         && was_written(config, topic)?
@@ -87,18 +85,21 @@ fn unstamped_inputs<'p>(
 }
 
 fn was_written(config: &StreamsConfig, topic: &str) -> Result<bool, BoxError> {
-    Ok(log_offsets(config, topic, OffsetSpec::Latest)?
+    Ok(log_offsets(config, &[topic], OffsetSpec::Latest)?
         .values()
         .any(|end| *end > 0))
 }
 
-/// Returns where the partitions of a topic start or end. A missing topic has none.
+/// Returns where the partitions of topics start or end. A missing topic has none.
 pub(crate) fn log_offsets(
     config: &StreamsConfig,
-    topic: &str,
+    topics: &[&str],
     which: OffsetSpec,
 ) -> Result<BTreeMap<TopicPartition, i64>, BoxError> {
-    let partitions = partitions_of(&Inspector::new(config)?, topic)?;
+    let (inspector, mut partitions) = (Inspector::new(config)?, Vec::new());
+    for topic in topics {
+        partitions.extend(partitions_of(&inspector, topic)?);
+    }
     if partitions.is_empty() {
         return Ok(BTreeMap::new());
     }
@@ -108,17 +109,23 @@ pub(crate) fn log_offsets(
 
 /// Fails if a service without offsets has state, to which a replay of its input would add.
 pub(crate) fn check_no_state(config: &StreamsConfig) -> Result<(), BoxError> {
-    if was_written(config, &format!("{}-{ACCOUNTS_STORE}-changelog", config.application_id))? {
+    if was_written(config, &changelog_topic(&config.application_id, ACCOUNTS_STORE))? {
         return Err(LOST_GROUP.into());
     }
     Ok(())
 }
 
-pub(crate) fn prepare(config: &StreamsConfig, pipeline: &Pipeline, topic: Option<&str>) -> Result<(), BoxError> {
-    let (committed, inspector) = (Committed::read(config)?, Inspector::new(config)?);
+/// Before it refuses a service for lack of offsets, it reads them again, because another instance may have committed since.
+pub(crate) fn prepare(
+    config: &StreamsConfig,
+    pipeline: &Pipeline,
+    committed: &Committed,
+    topic: Option<&str>,
+) -> Result<(), BoxError> {
+    let inspector = Inspector::new(config)?;
     let generation = committed.generation(pipeline.topics()[1]);
     pipeline.run_as(RunMode::Service { generation });
-    let mut past = Past::of_state(config, pipeline, &committed, &inspector)?;
+    let mut past = Past::of_state(config, pipeline, committed, &inspector)?;
     let Some(topic) = topic else {
         return Ok(past.check(pipeline)?);
     };
