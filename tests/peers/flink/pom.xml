@@ -7,8 +7,18 @@
   <version>1</version>
   <packaging>pom</packaging>
   <properties>
-    <flink.version>2.2.1</flink.version>
+    <flink.version>2.4.0</flink.version>
   </properties>
+  <repositories>
+    <!-- Maven cannot find three parent POMs of Flink 2.4.0 in Central. These empty stand-ins let it resolve the jars. -->
+    <repository>
+      <id>flink-parents</id>
+      <url>${project.baseUri}parents</url>
+      <releases>
+        <checksumPolicy>ignore</checksumPolicy>
+      </releases>
+    </repository>
+  </repositories>
   <dependencies>
     <dependency>
       <groupId>org.apache.flink</groupId>
@@ -33,7 +43,8 @@
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-connector-kafka</artifactId>
-      <version>5.0.0-2.2</version>
+      <!-- There is no build for Flink 2.4. -->
+      <version>5.1.0-2.3</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
