@@ -9,6 +9,8 @@
 
 #[path = "offline/acls.rs"]
 mod acls;
+#[path = "offline/benchmark_rows.rs"]
+mod benchmark_rows;
 #[path = "offline/cases.rs"]
 mod cases;
 #[path = "offline/compatibility.rs"]

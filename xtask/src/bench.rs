@@ -23,7 +23,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     options::Options::parse_from(["cargo xtask bench"].into_iter().chain(args.iter().map(String::as_str)));
     let target_dir = Metadata::read()?.target_dir();
     setup::ensure(setup::Needs::Everything)?;
-    let rocksdb = Prebuilt::obtain(true)?;
+    let rocksdb = Prebuilt::obtain(false)?;
     let [build, run] = calls().map(|call| rocksdb.linked_by(call));
     progress::run_call(&build, &target_dir)?;
     progress::run_call(&run.args(["--"]).args(args.iter().cloned()), &target_dir)?;

@@ -1,13 +1,16 @@
 //! The peer application: the same topologies, arguments and environment as `StreamsPeer.java run`, to be measured
 //! beside it and to take its place. `peer run MODE APP IN OUT THREADS [IN2]`; see `tests/peers/README.md`. `peer changelog APP IN
 //! KEYS` writes what such an application would have left behind. `peer backfill APP IN OUT` measures runs with an end.
-//! The mode `billing`, and `peer billing FLAGS`, run metering as an `App` with `Billing`.
+//! The mode `billing`, and `peer billing FLAGS`, run metering as an `App` with `Billing`. With `OPERATORS=1`, a mode is a
+//! row of the suite [`operators`]. `peer serdes` times the serdes.
 
 mod backfill;
 mod changelog;
 mod metering;
 mod modes;
+pub mod operators;
 mod savepoint;
+mod serdes;
 
 use anyhow::bail;
 use streams_dsl::StreamsConfig;
@@ -33,6 +36,9 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     {
         return backfill::measure(app, input, output);
     }
+    if args == ["serdes"] {
+        return serdes::measure();
+    }
     if args.first().is_some_and(|first| first == "billing") {
         let topology = metering::topology("usage", "statements", "accounts")?;
         return metering::service(topology, config("billing", "1")?, &args);
@@ -48,6 +54,9 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     };
     let threads = rest.first().cloned().unwrap_or_else(|| env("THREADS", "1"));
     let second = rest.get(1).cloned().unwrap_or_else(|| env("IN2", ""));
+    if env("OPERATORS", "0") != "0" {
+        return operators::run(operators::app(modes, app, input, output, &second)?);
+    }
     if modes == "billing" {
         let topology = metering::topology(input, output, &second)?;
         return metering::service(topology, config(app, &threads)?, std::slice::from_ref(modes));

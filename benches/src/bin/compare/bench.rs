@@ -66,7 +66,11 @@ impl Bench {
         remove_directory(&work.join("broker"))?;
         remove_directory(&work.join("state"))?;
         fs::create_dir_all(work.join("state"))?;
-        let java = compile(PEERS, &["StreamsPeer.java", "MeteringPeer.java"], &work)?;
+        let java = compile(
+            PEERS,
+            &["StreamsPeer.java", "MeteringPeer.java", "OperatorsPeer.java"],
+            &work,
+        )?;
         let proxy = Proxy::start()?;
         proxy.lead_to((Ipv4Addr::LOCALHOST, port.parse::<u16>()? + 2).into());
         let script = || {
@@ -98,8 +102,7 @@ impl Bench {
     /// Returns the entries that `--entries` selects.
     pub(crate) fn chosen(&self, mut entries: Vec<Entry>) -> Result<Vec<Entry>> {
         let names = Vec::from_iter(entries.iter().map(|entry| entry.name));
-        let wanted = &self.options.entries;
-        entries.retain(|entry| wanted.is_empty() || wanted.iter().any(|name| name == entry.name));
+        entries.retain(|entry| self.options.includes_entry(entry.name));
         ensure!(!entries.is_empty(), "--entries must include one of {names:?}");
         Ok(entries)
     }
@@ -114,6 +117,7 @@ impl Bench {
         let (classpath, class, options) = match program {
             Program::Rust(path) => return Ok(Command::new(path)),
             Program::Java(options) if mode == "metering" => (&self.java, "MeteringPeer", *options),
+            Program::Java(options) if mode == "operators" => (&self.java, "OperatorsPeer", *options),
             Program::Java(options) => (&self.java, "StreamsPeer", *options),
             Program::Flink => (self.flink()?, "FlinkPeer", &["-XX:+UseParallelGC"][..]),
         };
@@ -189,8 +193,17 @@ fn compile(folder: &str, sources: &[&str], to: &Path) -> Result<String> {
         folder.display()
     );
     let (jars, classes) = (to.join("libs"), to.join("classes"));
+    // The jars of an earlier version would stay on the classpath.
+    remove_directory(&jars)?;
     let mut maven = Command::new("mvn");
-    maven.args(["-q", "-B", "dependency:copy-dependencies", "-f"]);
+    // Flink's POMs name other repositories than Central.
+    maven.args([
+        "-q",
+        "-B",
+        "--ignore-transitive-repositories",
+        "dependency:copy-dependencies",
+        "-f",
+    ]);
     maven.arg(folder.join("pom.xml"));
     finish(maven.arg(format!("-DoutputDirectory={}", jars.display())))?;
     let classpath = format!("{}:{}/*", classes.display(), jars.display());

@@ -1,5 +1,7 @@
 //! Seeded input for the benchmarks. Equal workloads get equal records.
 
+mod structs;
+
 use anyhow::{Context, Result};
 use benches::raw::{LIMIT_MS, settings};
 use fastrand::Rng;
@@ -11,6 +13,8 @@ use streams_core::codec::row_pack::{self, RowPack};
 use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::murmur2::partition_for_key;
 use streams_core::output::OutputBuffer;
+
+use self::structs::Structs;
 
 pub(crate) const DAY_MS: i64 = 86_400_000;
 pub(crate) const HOUR_MS: i64 = 3_600_000;
@@ -31,6 +35,10 @@ pub(crate) enum Source {
     UsageAndPlans,
     /// The same values keyed by order, with a table of customers.
     Orders,
+    /// JSON structs with UUID keys.
+    Structs,
+    /// The same, with a table that has a plan for each key.
+    StructsAndPlans,
     /// CloudEvents without keys, 2 % of them sent twice, with a subscription for each key.
     Metering,
     /// Nexmark events as JSON, keyed by auction or person.
@@ -45,7 +53,7 @@ pub(crate) struct Shape {
     pub(crate) source: Source,
     pub(crate) partitions: i32,
     pub(crate) keys: u64,
-    /// The time between two metering events.
+    /// The time between two metering events or structs.
     pub(crate) step_ms: i64,
 }
 
@@ -141,6 +149,7 @@ pub(crate) struct Generator {
     start_ms: i64,
     written: u64,
     random: Rng,
+    structs: Option<Structs>,
 }
 
 impl Generator {
@@ -155,13 +164,21 @@ impl Generator {
             },
             written: 0,
             random: Rng::with_seed(42),
+            structs: matches!(shape.source, Source::Structs | Source::StructsAndPlans).then(|| Structs::new(shape)),
         }
     }
 
     /// Writes the table or the subscriptions.
     pub(crate) fn prepare(&self, writer: &mut Writer) -> Result<()> {
         let rows = match self.shape.source {
-            Source::Usage | Source::Nexmark | Source::Live => return Ok(()),
+            Source::Usage | Source::Structs | Source::Nexmark | Source::Live => return Ok(()),
+            Source::StructsAndPlans => {
+                for (key, price) in self.structs.iter().flat_map(Structs::keys).zip((1..=100).cycle()) {
+                    let plan = structs::plan(key, price);
+                    writer.keyed(&self.second, key.as_bytes(), plan.as_bytes(), self.start_ms - 1)?;
+                }
+                return Ok(());
+            }
             Source::Metering => {
                 let subscribe = |n| self.subscribe(writer, &name("customer", n), n, self.start_ms);
                 return (0..self.shape.keys).try_for_each(subscribe);
@@ -183,6 +200,10 @@ impl Generator {
         match self.shape.source {
             Source::Metering => {
                 numbers.try_for_each(|n| self.write_event(writer, n))?;
+                self.advance_second(writer, self.time_ms(self.written, self.shape.step_ms))
+            }
+            Source::Structs | Source::StructsAndPlans => {
+                numbers.try_for_each(|n| self.write_struct(writer, n))?;
                 self.advance_second(writer, self.time_ms(self.written, self.shape.step_ms))
             }
             Source::Nexmark => {
@@ -207,6 +228,7 @@ impl Generator {
         for hours in [2, 3] {
             let time_ms = match self.shape.source {
                 Source::Metering => (self.time_ms(self.written, self.shape.step_ms) / DAY_MS + 1) * DAY_MS,
+                Source::Structs | Source::StructsAndPlans => self.time_ms(self.written, self.shape.step_ms),
                 _ => self.time_ms(self.written, 1),
             } + hours * HOUR_MS;
             self.advance(writer, time_ms)?;
@@ -223,6 +245,9 @@ impl Generator {
                 Source::Nexmark => serde_json::to_string(&closing_person(time_ms))?,
                 // This customer also reaches the same partition of the join.
                 Source::UsageAndPlans => usage(std::str::from_utf8(&key)?, 1),
+                Source::Structs | Source::StructsAndPlans => {
+                    structs::usage([std::str::from_utf8(&key)?; 4], 1, time_ms)
+                }
                 _ => usage(CLOSING, 1),
             };
             writer.keyed(&self.input, &key, value.as_bytes(), time_ms)?;
@@ -251,6 +276,13 @@ impl Generator {
         writer.keyed(&self.input, key.as_bytes(), value.as_bytes(), self.time_ms(number, 1))
     }
 
+    fn write_struct(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
+        let time_ms = self.time_ms(number, self.shape.step_ms);
+        let structs = self.structs.as_mut().context("the input has no structs")?;
+        let (key, value) = structs.record(&mut self.random, number, time_ms)?;
+        writer.keyed(&self.input, key.as_bytes(), value.as_bytes(), time_ms)
+    }
+
     fn write_nexmark(&self, writer: &mut Writer, event: &Event) -> Result<()> {
         let key = match event {
             Event::Person(person) => person.id,
@@ -277,7 +309,11 @@ impl Generator {
         (0..self.shape.partitions).try_for_each(|n| match self.shape.source {
             Source::Metering => self.subscribe(writer, &format!("{CLOSING}-{time_ms}-{n}"), n.try_into()?, time_ms),
             Source::UsageAndPlans | Source::Orders => writer.keyed(&self.second, &self.closing_key(n)?, b"{}", time_ms),
-            Source::Usage | Source::Nexmark | Source::Live => Ok(()),
+            Source::StructsAndPlans => {
+                let plan = structs::plan(CLOSING, 1);
+                writer.keyed(&self.second, &self.closing_key(n)?, plan.as_bytes(), time_ms)
+            }
+            Source::Usage | Source::Structs | Source::Nexmark | Source::Live => Ok(()),
         })
     }
 

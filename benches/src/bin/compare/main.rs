@@ -16,6 +16,7 @@ mod input;
 mod latency;
 mod ledger;
 mod network;
+mod operators;
 mod options;
 mod process;
 mod report;
@@ -40,6 +41,10 @@ fn main() -> Result<()> {
         let rows = match suite {
             Suite::Java => suites::java(&bench),
             Suite::Flink => suites::flink(&bench),
+            Suite::Operators => {
+                failures += operators::measure(&bench)?;
+                Vec::new()
+            }
             Suite::Partitions => suites::partitions(&bench),
             Suite::Growth => growth::measure(&bench).map(|()| Vec::new())?,
             Suite::Threads => suites::threads(&bench),

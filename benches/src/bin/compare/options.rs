@@ -10,6 +10,8 @@ pub(crate) enum Suite {
     Java,
     /// Nexmark and the metering pipeline against Flink, and the recovery from SIGKILL
     Flink,
+    /// Every operator and store at N and 10 N records against Kafka Streams, and the row serdes
+    Operators,
     /// 500 partitions against 50
     Partitions,
     /// State of several times memory.max.bytes (256 MiB, or the bytes in MEMORY), against Kafka Streams and Flink
@@ -96,8 +98,8 @@ pub(crate) struct Options {
     /// Only these entries of each row in a table of results, such as Rust,baseline
     #[arg(long, value_delimiter = ',')]
     pub(crate) entries: Vec<String>,
-    /// Adds another build of the `peer` program to the java, metering, compression, partitions, growth, live, network
-    /// and handover suites, and to the ledger's row disk
+    /// Adds another build of the `peer` program to the java, operators, metering, compression, partitions, growth, live,
+    /// network and handover suites, to flink's metering rows, and to the ledger's row disk
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,
     /// The disks of the growth suite, separated by commas
@@ -119,5 +121,9 @@ impl Options {
 
     pub(crate) fn includes(&self, row: &str) -> bool {
         self.only.is_empty() || self.only.iter().any(|only| only == row)
+    }
+
+    pub(crate) fn includes_entry(&self, name: &str) -> bool {
+        self.entries.is_empty() || self.entries.iter().any(|entry| entry == name)
     }
 }

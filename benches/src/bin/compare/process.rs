@@ -1,6 +1,8 @@
 //! A child process and its resource use, as Linux reports it.
 
+use std::collections::HashMap;
 use std::fs::{self, File};
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::thread;
@@ -24,6 +26,8 @@ pub(crate) struct Process {
     child: Child,
     pub(crate) log: PathBuf,
     compilers: Vec<PathBuf>,
+    /// The CPU time of each thread when it was last seen, so that the sum keeps the threads that have exited.
+    thread_ns: HashMap<PathBuf, u64>,
 }
 
 /// CPU seconds since a process started.
@@ -42,6 +46,7 @@ impl Process {
             child: child.with_context(|| format!("cannot start {command:?}"))?,
             log: log.to_owned(),
             compilers: Vec::new(),
+            thread_ns: HashMap::new(),
         })
     }
 
@@ -87,6 +92,30 @@ impl Process {
             total_s: cpu_seconds(self.proc("stat"))?,
             compiling_s: compilers.sum::<Result<f64>>()?,
         })
+    }
+
+    /// Returns the CPU seconds without a JVM's compilers. [`Self::usage`] counts ticks of 10 ms, and this nanoseconds.
+    pub(crate) fn exact_cpu_s(&mut self) -> Result<f64> {
+        for thread in fs::read_dir(self.proc("task"))?.flatten().map(|entry| entry.path()) {
+            // A thread can exit at any time.
+            if !self.compilers.contains(&thread)
+                && let Ok(text) = fs::read_to_string(thread.join("schedstat"))
+                && let Some((ns, _)) = text.split_once(' ')
+            {
+                self.thread_ns.insert(thread, ns.parse()?);
+            }
+        }
+        let total_ns: u64 = self.thread_ns.values().sum();
+        ensure!(total_ns > 0, "this kernel reports no CPU times in schedstat");
+        Ok(total_ns as f64 / 1e9)
+    }
+
+    /// Writes to the standard input, which must be a pipe.
+    pub(crate) fn send_line(&mut self, line: &str) -> Result<()> {
+        Ok(writeln!(
+            self.child.stdin.as_mut().context("the process has no input")?,
+            "{line}"
+        )?)
     }
 
     /// Returns the cores that the process uses during the next `period`.

@@ -78,8 +78,13 @@ fn entries(row: Option<&RowResult>) -> Result<(&EntryResult, &[EntryResult])> {
     row.and_then(|row| row.entries.split_first()).context("no results")
 }
 
+/// Returns a row with the most entries. Only some rows of the suite `flink` have a baseline.
+fn widest(rows: &[RowResult]) -> Option<&RowResult> {
+    rows.iter().rev().max_by_key(|row| row.entries.len())
+}
+
 fn table(rows: &[RowResult]) -> Result<String> {
-    let (first, others) = entries(rows.first())?;
+    let (first, others) = entries(widest(rows))?;
     let mut table = format!(
         "| Workload | {}: 1,000 records/s | CPU µs per record | Peak MiB |",
         first.name
@@ -150,7 +155,7 @@ fn means(rows: &[RowResult]) -> Result<String> {
 /// Draws a bar for each row and competitor, with a line for the range.
 fn plot(path: &Path, rows: &[RowResult]) -> Result<()> {
     const COLORS: [RGBColor; 3] = [RGBColor(0, 114, 178), RGBColor(230, 159, 0), RGBColor(0, 158, 115)];
-    let (first, others) = entries(rows.first())?;
+    let (first, others) = entries(widest(rows))?;
     let ratio = |row: &RowResult, other: usize| {
         let (first, others) = row.entries.split_first()?;
         Some(Spread::ratio(first, others.get(other)?, records_per_cpu))
@@ -158,7 +163,7 @@ fn plot(path: &Path, rows: &[RowResult]) -> Result<()> {
     let all = rows
         .iter()
         .flat_map(|row| (0..others.len()).filter_map(|other| ratio(row, other)));
-    let widest = all.map(|ratio| ratio.max).fold(1.0, f64::max);
+    let longest = all.map(|ratio| ratio.max).fold(1.0, f64::max);
     let area = SVGBackend::new(path, (760, 100 + 36 * u32::try_from(rows.len())?)).into_drawing_area();
     area.fill(&WHITE)?;
     // Rows run from top to bottom, each centred on an integer.
@@ -166,7 +171,7 @@ fn plot(path: &Path, rows: &[RowResult]) -> Result<()> {
         .margin(12)
         .x_label_area_size(44)
         .y_label_area_size(130)
-        .build_cartesian_2d(0.0..widest * 1.25, rows.len() as f64 - 0.5..-0.5)?;
+        .build_cartesian_2d(0.0..longest * 1.25, rows.len() as f64 - 0.5..-0.5)?;
     let label = |y: &f64| {
         let row = rows.iter().zip(0..).find(|(_, n)| (f64::from(*n) - y).abs() < 0.01);
         row.map(|(row, _)| row.name.clone()).unwrap_or_default()

@@ -1,5 +1,7 @@
 //! One application with its own topics, which stays running while it is given one backlog after another.
 
+mod brief;
+
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -248,8 +250,9 @@ impl<'a> Run<'a> {
     /// topic, while those after it are processed. Progress then shows in the topics that the application writes.
     fn watched(&self) -> Result<Watched> {
         let (mut watched, generator) = (Watched::default(), &self.generator);
-        // Only streams-metering reads the subscriptions.
-        let ignores_second = self.entry.mode == "metering" && !matches!(self.entry.program, Program::Rust(_));
+        // Only streams-metering reads the subscriptions, and a global table commits no offsets.
+        let ignores_second = self.entry.mode == "metering" && !matches!(self.entry.program, Program::Rust(_))
+            || self.entry.mode == "global-join";
         for (name, count) in self.bench.topics(&self.id)? {
             let list = match name.as_str() {
                 name if name == offset_copy::topic_name(&self.id) => continue,

@@ -258,7 +258,11 @@ pub(crate) fn flink(bench: &Bench) -> Vec<Row> {
     let queries = [
         "q0", "q1", "q2", "q3", "q4", "q5", "q7", "q8", "q11", "q15", "q17", "q18",
     ];
-    queries.into_iter().map(query).chain(metering(bench, entries)).collect()
+    let billing = metering(bench, |ours| {
+        let baseline = baseline(bench, &ours);
+        entries(ours).into_iter().chain(baseline).collect()
+    });
+    queries.into_iter().map(query).chain(billing).collect()
 }
 
 pub(crate) fn partitions(bench: &Bench) -> Vec<Row> {
