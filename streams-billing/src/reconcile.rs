@@ -79,9 +79,7 @@ impl Args {
         let mut starts = BTreeMap::new();
         if offsets.is_empty() {
             check_no_state(service.config)?;
-            for topic in service.pipeline.topics() {
-                starts.extend(log_offsets(service.config, topic, OffsetSpec::Earliest)?);
-            }
+            starts = log_offsets(service.config, &service.pipeline.topics(), OffsetSpec::Earliest)?;
         }
         // Only a restore shows on which cluster the service has last run. After a reset, this one may be a mirror.
         if (committed.needs_reconcile() || !committed.is_restored()) && self.invoiced.is_none() {

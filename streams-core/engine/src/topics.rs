@@ -46,6 +46,12 @@ impl SourceTopic {
     }
 }
 
+/// Returns the name of a store's own changelog topic.
+#[must_use]
+pub fn changelog_topic(application_id: &str, store: &str) -> String {
+    format!("{application_id}-{store}-changelog")
+}
+
 /// Looks up the partition counts of topics that the topology does not list, or that did not exist when the other counts
 /// were loaded.
 pub trait PartitionSource: std::fmt::Debug + Send + Sync {

@@ -10,6 +10,7 @@ use super::validate::{check_name, topics_of};
 use super::{ChangelogDefinition, InternalTopicDefaults, NodeKind, SourceTopic, Topology, TopologyError, find_store};
 use crate::processor::dropped::routing::graph::Graph;
 use crate::task::route_graph;
+use crate::topics::changelog_topic;
 
 /// An internal topic to create for the application.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -330,7 +331,7 @@ impl Planner<'_> {
     }
 
     fn changelog(&self, store: &Arc<str>, changelog: &ChangelogDefinition) -> ChangelogPlan {
-        let own = || self.internal_name(&format!("{store}-changelog"));
+        let own = || changelog_topic(self.application_id, store).into();
         let topic = InternalTopic {
             name: changelog.source_topic.as_ref().map_or_else(own, Arc::clone),
             partitions: None,

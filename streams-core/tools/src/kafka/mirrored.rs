@@ -11,6 +11,7 @@ use crate::TopicPartition;
 use crate::codec::offset_copy::{short_id, topic_name};
 use crate::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use crate::config::StreamsConfig;
+use crate::topics::changelog_topic;
 use crate::topology::is_repartition_name;
 use crate::upgrade::GroupOffset;
 
@@ -48,7 +49,7 @@ impl Mirrored {
             return None;
         }
         let has_state_here = all.iter().flat_map(CommitMetadata::changelog_marks).any(|mark| {
-            let id = id_of(&changelog_of(application_id, mark.store));
+            let id = id_of(&changelog_topic(application_id, mark.store));
             id.is_some() && !mark.is_of_another_topic(id)
         });
         let restored_ms = |metadata: &CommitMetadata| RestoreMarks::of(metadata).map(|marks| marks.restored_ms);
@@ -106,7 +107,7 @@ impl Mirrored {
         let mut changelogs = BTreeSet::new();
         for metadata in offsets.iter().map(metadata_of) {
             for mark in metadata.changelog_marks() {
-                changelogs.insert(TopicPartition::new(changelog_of(application_id, mark.store), 0));
+                changelogs.insert(TopicPartition::new(changelog_topic(application_id, mark.store), 0));
             }
         }
         let ids = clients.topic_ids(changelogs.iter())?;
@@ -164,8 +165,4 @@ pub fn copied_offsets(config: &StreamsConfig) -> Result<Vec<GroupOffset>, Upgrad
 
 pub(super) fn metadata_of(offset: &GroupOffset) -> CommitMetadata {
     CommitMetadata::decode(&offset.metadata).unwrap_or_default()
-}
-
-fn changelog_of(application_id: &str, store: &str) -> String {
-    format!("{application_id}-{store}-changelog")
 }
