@@ -136,10 +136,13 @@ fn write_json<T: Serialize>(value: &Observed<'_, T>, out: &mut Vec<u8>) -> Resul
 /// Fails if the bytes are not the JSON of a `T`.
 pub fn from_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, SerdeError> {
     let text = without_byte_order_mark(bytes);
-    let read = serde_json::from_slice(text).or_else(|cause| match cause.is_data() && has_float_name(text) {
-        true => serde_json::from_slice(text).map(|NamedFloats(value)| value),
-        false => Err(cause),
-    });
+    let leniently = || serde_json::from_slice(text).map(|NamedFloats(value)| value);
+    // Validating once is cheaper than validating each string. Invalid UTF-8 is no error in a field that `T` ignores.
+    let read = match str::from_utf8(text).map(serde_json::from_str) {
+        Ok(Err(cause)) if cause.is_data() && has_float_name(text) => leniently(),
+        Ok(read) => read,
+        Err(_) => leniently(),
+    };
     read.map_err(|cause| match bytes {
         [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {
             convert_error::<T>("the text has a UTF-16 byte order mark, but JSON must be UTF-8")
@@ -197,6 +200,20 @@ mod tests {
             .deserialize("t", Some(text.as_bytes()))
             .unwrap_err()
             .to_string()
+    }
+
+    #[test]
+    fn invalid_utf8_fails_with_its_position_unless_it_is_ignored() {
+        #[derive(::serde::Deserialize, Debug)]
+        struct Named {
+            name: String,
+        }
+        assert_eq!(
+            from_json::<Named>(b"{\"name\":\"a\",\"note\":\"\xff\"}").unwrap().name,
+            "a"
+        );
+        let error = from_json::<Named>(b"{\"name\":\"\xff\"}").unwrap_err().to_string();
+        assert!(error.contains("invalid JSON at line 1 column 10"), "{error}");
     }
 
     #[test]
