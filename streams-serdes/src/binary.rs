@@ -23,13 +23,14 @@ fn read_whole<T>(mut bytes: &[u8], read: fn(&mut &[u8]) -> Result<T, SerdeError>
 fn write_checked<T: serde::Serialize, E: ToString>(
     value: &T,
     out: &mut Vec<u8>,
+    encoding: round_trip::Encoding,
     read: fn(&mut &[u8]) -> Result<T, SerdeError>,
     write: impl Fn(&round_trip::Observed<'_, T>, &mut Vec<u8>) -> Result<(), E>,
 ) -> Result<(), SerdeError> {
     round_trip::write_checked(
         value,
         out,
-        round_trip::Encoding::Binary,
+        encoding,
         |value, out| write(value, out).map_err(convert::<T>),
         |bytes| read_whole(bytes, read),
     )
@@ -115,9 +116,10 @@ serde_of! {
 }
 
 #[cfg(feature = "messagepack")]
-impl<T: serde::Serialize + serde::de::DeserializeOwned> MessagePack<T> {
+impl<T: serde::Serialize + serde::de::DeserializeOwned + 'static> MessagePack<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        write_checked(value, out, Self::read, |value, out| {
+        let encoding = round_trip::Encoding::Named(round_trip::reader_id(std::any::TypeId::of::<Self>()));
+        write_checked(value, out, encoding, Self::read, |value, out| {
             rmp_serde::encode::write_named(out, value)
         })
     }
@@ -153,9 +155,12 @@ serde_of! {
 }
 
 #[cfg(feature = "cbor")]
-impl<T: serde::Serialize + serde::de::DeserializeOwned> Cbor<T> {
+impl<T: serde::Serialize + serde::de::DeserializeOwned + 'static> Cbor<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        write_checked(value, out, Self::read, |value, out| ciborium::into_writer(value, out))
+        let encoding = round_trip::Encoding::Named(round_trip::reader_id(std::any::TypeId::of::<Self>()));
+        write_checked(value, out, encoding, Self::read, |value, out| {
+            ciborium::into_writer(value, out)
+        })
     }
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
@@ -192,9 +197,10 @@ serde_of! {
 }
 
 #[cfg(feature = "postcard")]
-impl<T: serde::Serialize + serde::de::DeserializeOwned> Postcard<T> {
+impl<T: serde::Serialize + serde::de::DeserializeOwned + 'static> Postcard<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        write_checked(value, out, Self::read, |value, out| {
+        let encoding = round_trip::Encoding::Positional(round_trip::reader_id(std::any::TypeId::of::<Self>()));
+        write_checked(value, out, encoding, Self::read, |value, out| {
             postcard::to_extend(value, out).map_err(|error| match error {
                 postcard::SerializerError::SeqLengthUnknown => {
                     "postcard needs the length of each sequence and map in advance, which `flatten` does not give"
@@ -252,12 +258,12 @@ serde_of! {
 #[cfg(feature = "protobuf")]
 impl<T: prost::Message + Default> Protobuf<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        /// prost reads 100 levels of messages, and each level takes at least two bytes.
-        const SHORTEST_TOO_DEEP: usize = 200;
+        /// prost reads 100 levels of messages.
+        const DEEP: usize = 96;
         let start = out.len();
         value.encode(out).map_err(convert::<T>)?;
         let written = out.get(start..).unwrap_or_default();
-        if written.len() >= SHORTEST_TOO_DEEP && T::decode(written).is_err() {
+        if may_nest(written, DEEP) == Some(true) && T::decode(written).is_err() {
             return Err(convert::<T>(
                 "the message would not be read back: it is nested deeper than 100 levels",
             ));
@@ -268,4 +274,28 @@ impl<T: prost::Message + Default> Protobuf<T> {
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         T::decode(rest).map_err(convert::<T>)
     }
+}
+
+/// Returns whether `levels` messages or groups may be nested in a message, or `None` if the bytes are no message.
+#[cfg(feature = "protobuf")]
+fn may_nest(mut rest: &[u8], mut levels: usize) -> Option<bool> {
+    use crate::zigzag::read_unsigned;
+    // Each level takes at least two bytes.
+    while levels > 0 && rest.len() >= 2 * levels {
+        match read_unsigned(&mut rest)? & 7 {
+            0 => _ = read_unsigned(&mut rest)?,
+            1 => rest = rest.get(8..)?,
+            2 => {
+                let length = usize::try_from(read_unsigned(&mut rest)?).ok()?;
+                if may_nest(rest.split_off(..length)?, levels - 1) == Some(true) {
+                    return Some(true);
+                }
+            }
+            3 => levels -= 1,
+            4 => levels += 1,
+            5 => rest = rest.get(4..)?,
+            _ => return None,
+        }
+    }
+    Some(levels == 0)
 }

@@ -9,8 +9,8 @@
 //! | `registry` | the `registry` module: Schema Registry wire format and client |
 //!
 //! All serdes here reject null (use `Option<T>` for nullable data) and trailing bytes. Their errors never quote data.
-//! No input can make them overflow the stack or allocate more than a megabyte or two for a false length. They read back
-//! each value that they write, and fail the write if that fails. See the guide's chapter "Formats and versions".
+//! No input can make them overflow the stack or allocate more than a megabyte or two for a false length. They reject
+//! a value that they could not read back. See the guide's chapter "Formats and versions".
 //!
 //! Input that is truncated, has trailing bytes, declares a wrong length or is nested too deeply causes a
 //! deserialization error. The message never quotes the data, but points out bytes that look like Schema Registry
@@ -18,8 +18,9 @@
 //!
 //! # Round-trip checks
 //!
-//! The binary serdes read back every value (Protobuf only from 200 bytes), so each write costs a read. They preserve
-//! all floats exactly, including NaN and the infinities. They reject:
+//! The binary serdes read back each new shape of a value, such as a new variant. They read back every value of a type that
+//! parses, validates or flattens a part, and Avro values that need a conversion or another field order. They preserve all floats
+//! exactly, and reject:
 //!
 //! - `Some(None)`, `Some(())` and `Some(Value::Null)`. Only postcard accepts these.
 //! - A field that `skip_serializing_if` omits, unless it has a default or is an `Option`. Postcard always rejects it.

@@ -6,7 +6,7 @@ use std::any::type_name;
 
 use serde::de::value::{MapDeserializer, SeqDeserializer, StrDeserializer};
 use serde::de::{DeserializeOwned, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
-use streams_core::serde::round_trip::float_value;
+use streams_core::serde::round_trip::{Unreserved, float_value};
 
 use super::Name;
 use super::datum::{Datum, Error, Result, Value, deeper};
@@ -15,7 +15,12 @@ use super::schema::{Field, Kind, Logical, Type};
 
 pub(super) fn from_datum<T: DeserializeOwned>(datum: &Datum<'_>, mapping: Mapping<'_>) -> Result<T> {
     let replay = &|mapping: &Mapping<'_>| drop(T::deserialize(Reader::new(datum, mapping)));
-    T::deserialize(Reader::new(datum, &Mapping { replay, ..mapping }))
+    let mapping = &Mapping { replay, ..mapping };
+    match mapping.written {
+        // Through this adapter, the check of a write sees whether the type converts its values.
+        Some(_) => serde::Deserialize::deserialize(Reader::new(datum, mapping)).map(|Unreserved(value)| value),
+        None => T::deserialize(Reader::new(datum, mapping)),
+    }
 }
 
 #[derive(Clone, Copy)]

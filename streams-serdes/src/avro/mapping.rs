@@ -10,7 +10,7 @@ use super::schema::{Field, Schema, Type, is_spelled_like};
 use super::variants::{Pairing, Rules};
 
 /// How the bytes of one conversion are laid out.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Hash)]
 pub(super) enum Layout {
     Known(Rules),
     /// Either [`Rules::Own`] or [`Rules::Legacy`], so a branch on which they disagree cannot be read.

@@ -22,14 +22,16 @@ mod survey;
 mod variants;
 mod wire;
 
+use std::any::TypeId;
 use std::cell::RefCell;
 use std::marker::PhantomData;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use apache_avro::rabin::Rabin;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use streams_core::serde::round_trip::{Encoding, json_of, with_frame_hint, write_checked};
+use streams_core::serde::round_trip::{Encoding, json_of, reader_id, with_frame_hint, write_checked};
 use streams_core::{BoxError, Serde, SerdeError};
 
 use self::layout::{Choice, Described, Framing};
@@ -99,6 +101,8 @@ struct Definition {
     text: String,
     schema: Schema,
     fingerprint: String,
+    /// Unique in this process: only its own read of a union tells a serde the branches to write.
+    id: u64,
 }
 
 impl<T> Avro<T> {
@@ -158,6 +162,7 @@ impl<T> Avro<T> {
 
 impl Definition {
     fn parse(text: &str, referenced: &[&str]) -> Result<Self, BoxError> {
+        static NEXT_ID: AtomicU64 = AtomicU64::new(0);
         let schema = Schema::parse(text, referenced.iter().copied())?;
         for used in referenced {
             // `apache_avro` stores such a schema under the inner name, looks it up under the outer one, and panics.
@@ -174,6 +179,7 @@ impl Definition {
         }
         apache_avro::schema::ResolvedSchema::new(&validated)?;
         Ok(Definition {
+            id: NEXT_ID.fetch_add(1, Ordering::Relaxed),
             text: text.to_owned(),
             schema,
             fingerprint: validated.fingerprint::<Rabin>().to_string(),
@@ -188,16 +194,24 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
 
     fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         loop {
-            let (known_unions, written) = (self.matches.len(), RefCell::default());
+            let (known_unions, written) = (self.matches.len(), RefCell::new(Vec::new()));
             let mapping = Mapping {
                 written: Some(&written),
                 ..self.mapping(self.layout(topic))
             };
+            let reader = reader_id((TypeId::of::<Self>(), self.definition.id, mapping.layout));
             let result = write_checked(
                 value,
                 out,
-                Encoding::Binary,
+                Encoding::Named(reader),
                 |value, out| {
+                    let start = out.len();
+                    if ser::write_directly(value, &mapping, out).is_ok() {
+                        return Ok(());
+                    }
+                    out.truncate(start);
+                    written.borrow_mut().clear();
+                    value.require_read_back();
                     let datum = ser::to_datum(value, &mapping);
                     datum.and_then(|datum| wire::encode(&datum, out)).map_err(convert::<T>)
                 },

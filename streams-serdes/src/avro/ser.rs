@@ -1,6 +1,7 @@
 //! Converts a Rust value to a datum.
 
 mod compound;
+mod direct;
 mod enums;
 mod numbers;
 
@@ -8,6 +9,7 @@ use serde::{Serialize, Serializer};
 use uuid::Uuid;
 
 use self::compound::{Compound, Tuple};
+pub(super) use self::direct::write_directly;
 use super::Name;
 use super::datum::{Datum, Error, Result, Value};
 use super::mapping::Mapping;

@@ -8,7 +8,7 @@ use super::probe::Content;
 use super::schema::{Field, Kind, Logical, Type};
 
 /// The rules by which branches are matched.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Hash)]
 pub(super) enum Rules {
     /// For a writer's schema, whose branches may be added and reordered at any time.
     Writer,

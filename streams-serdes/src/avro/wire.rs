@@ -205,6 +205,6 @@ pub(super) fn encode_bytes(bytes: &[u8], out: &mut Vec<u8>) {
     out.extend_from_slice(bytes);
 }
 
-fn encode_length(length: usize, out: &mut Vec<u8>) {
+pub(super) fn encode_length(length: usize, out: &mut Vec<u8>) {
     zigzag::write(length as i64, out);
 }

@@ -13,6 +13,7 @@ mod layouts;
 mod outages;
 mod registry;
 mod round_trip;
+mod shapes;
 mod versions;
 
 use std::fmt::Debug;

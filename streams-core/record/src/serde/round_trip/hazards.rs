@@ -3,18 +3,10 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use rustc_hash::FxHasher;
 
-use super::Encoding;
-
-/// Hashes of positions whose hazard has survived a round trip. A collision evicts an entry, which costs one more check.
-static SAFE: [AtomicU64; 4096] = [const { AtomicU64::new(0) }; 4096];
-
-fn slot_of(site: u64) -> Option<&'static AtomicU64> {
-    SAFE.get(site as usize % SAFE.len())
-}
+use super::{Encoding, shapes};
 
 /// A construct that some formats or types write but do not read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -68,9 +60,22 @@ pub(super) struct Position<'a> {
     /// The number of enclosing `Some`s and newtype structs, which are no levels in JSON but take room on the stack.
     pub(super) wrappers: u16,
     pub(super) in_some: bool,
+    /// A hash of the reader and the path.
+    pub(super) shape: u64,
 }
 
 impl Position<'_> {
+    /// Notes the form of the part at this position, which must be distinct from the other forms that it can have.
+    #[inline]
+    pub(super) fn note_form(&self, form: u64) {
+        let site = shapes::mix(self.shape, form);
+        match self.observer.check.get() {
+            Check::Known if !shapes::is_known(site) => self.observer.check.set(Check::New),
+            Check::Survey => shapes::note(|survey| survey.sites.extend([site])),
+            _ => {}
+        }
+    }
+
     /// Reports a hazard at this position.
     pub(super) fn report(&self, hazard: Hazard) {
         let observer = self.observer;
@@ -83,11 +88,12 @@ impl Position<'_> {
             return;
         }
         let needs_check = match observer.encoding {
+            Encoding::Positional(_) if hazard == Hazard::Omitted => return observer.require_read_back(),
+            Encoding::Named(_) if hazard == Hazard::Omitted => return self.note_form(shapes::name_id("omitted")),
             // Any other loss shows as a failure of the read.
-            Encoding::Binary => hazard == Hazard::SomeNull,
+            Encoding::Named(_) | Encoding::Positional(_) => hazard == Hazard::SomeNull,
             Encoding::Json if hazard.is_checked_once() && !observer.saw_hazard.get() => {
-                let site = self.site(hazard);
-                slot_of(site).is_none_or(|slot| slot.load(Ordering::Relaxed) != site)
+                !shapes::is_known(self.site(hazard))
             }
             Encoding::Json => true,
         };
@@ -150,8 +156,8 @@ pub(super) type Findings = BTreeMap<Finding, usize>;
 
 impl Finding {
     pub(super) fn remember_as_safe(&self) {
-        if let Some(slot) = slot_of(self.site).filter(|_| self.hazard.is_checked_once()) {
-            slot.store(self.site, Ordering::Relaxed);
+        if self.hazard.is_checked_once() {
+            shapes::remember(self.site);
         }
     }
 
@@ -167,7 +173,7 @@ impl Finding {
             (hazard, _) if is_too_deep => hazard == Hazard::Deep,
             (Hazard::Omitted, Some(missing)) => missing.split('`').next() == self.path.rsplit('.').next(),
             // An untagged enum does not report why its variants did not match.
-            (Hazard::Omitted, None) => encoding == Encoding::Binary || error.contains("another shape"),
+            (Hazard::Omitted, None) => encoding != Encoding::Json || error.contains("another shape"),
             (Hazard::Deep | Hazard::SomeNull, _) | (_, Some(_)) => false,
             (Hazard::NonFinite | Hazard::WideInteger | Hazard::NonStringKey | Hazard::DuplicateKey, None) => true,
         }
@@ -195,9 +201,24 @@ impl Finding {
             (Hazard::Omitted, Encoding::Json) => {
                 format!("{field} is omitted by `skip_serializing_if`: add `#[serde(default)]` to it")
             }
-            (Hazard::Omitted, Encoding::Binary) => format!("{field} is omitted: remove its `skip_serializing_if`"),
+            (Hazard::Omitted, _) => format!("{field} is omitted: remove its `skip_serializing_if`"),
         }
     }
+}
+
+/// Whether a value has to be read back for its shape.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Check {
+    /// JSON is read back only for a hazard.
+    Never,
+    /// All its parts up to here have been checked before.
+    Known,
+    /// It has a part that has not been checked yet.
+    New,
+    /// This is the second write of such a value, which collects its parts.
+    Survey,
+    /// Its shape does not determine the outcome.
+    Always,
 }
 
 /// Collects the hazards of one write.
@@ -206,6 +227,7 @@ pub(in crate::serde) struct Observer {
     is_output: bool,
     type_name: &'static str,
     pub(super) encoding: Encoding,
+    pub(super) check: Cell<Check>,
     /// The value has to be read back and compared.
     pub(super) saw_hazard: Cell<bool>,
     /// The write was stopped for its depth. Some formats drop the text of a custom error.
@@ -217,7 +239,13 @@ pub(in crate::serde) struct Observer {
 impl Observer {
     #[inline]
     pub(in crate::serde) fn new<T>(encoding: Encoding) -> Self {
+        let check = match encoding {
+            Encoding::Json => Check::Never,
+            Encoding::Named(reader) | Encoding::Positional(reader) if shapes::converts(reader) => Check::Always,
+            Encoding::Named(_) | Encoding::Positional(_) => Check::Known,
+        };
         Observer {
+            check: Cell::new(check),
             is_output: false,
             type_name: std::any::type_name::<T>(),
             encoding,
@@ -230,6 +258,26 @@ impl Observer {
     pub(in crate::serde) fn for_output(mut self) -> Self {
         self.is_output = true;
         self
+    }
+
+    #[inline]
+    pub(super) fn reader(&self) -> u64 {
+        match self.encoding {
+            Encoding::Json => 0,
+            Encoding::Named(reader) | Encoding::Positional(reader) => reader,
+        }
+    }
+
+    #[inline]
+    pub(super) fn require_read_back(&self) {
+        if self.encoding != Encoding::Json {
+            self.check.set(Check::Always);
+        }
+    }
+
+    #[inline]
+    pub(super) fn needs_read_back(&self) -> bool {
+        self.saw_hazard.get() || !matches!(self.check.get(), Check::Never | Check::Known)
     }
 
     pub(super) fn recording(mut self) -> Self {

@@ -2,10 +2,11 @@
 //! workspace; not part of the public API.
 //!
 //! A value is written through an adapter that notices the few constructs that may not survive (see `Hazard`). JSON is parsed
-//! again only if the adapter saw one; binary formats, whose failures have more causes, are always read back.
+//! again only if the adapter saw one; binary formats, whose failures have more causes, also read back each new shape (see `shapes`).
 
 mod hazards;
 mod reader;
+mod shapes;
 pub(crate) mod trace;
 mod writer;
 
@@ -16,7 +17,7 @@ pub use super::json::{from_json, to_json};
 pub use super::json_value::{float_value, json_value};
 use super::primitives::convert_error;
 pub(super) use hazards::Observer;
-use hazards::{Finding, Findings};
+use hazards::{Check, Finding, Findings};
 pub(super) use reader::NamedFloats;
 pub use reader::{Unreserved, read_limited};
 pub use trace::{reorder_hash_maps, trace_collections};
@@ -37,8 +38,16 @@ pub fn json_of<T: Serialize + ::serde::de::DeserializeOwned>(value: &T) -> Optio
 pub enum Encoding {
     /// JSON: non-finite floats become strings, and only values with a hazard are read back.
     Json,
-    /// Any other format: every value is read back.
-    Binary,
+    /// A binary format that finds fields by their names. Each shape is read back once for each [`reader_id`].
+    Named(u64),
+    /// The same for a format without names, where any value with an omitted field is read back too.
+    Positional(u64),
+}
+
+/// Returns a hash of everything besides the value that determines whether its bytes can be read: the serde's type and settings.
+#[inline]
+pub fn reader_id(parts: impl std::hash::Hash) -> u64 {
+    std::hash::BuildHasher::hash_one(&rustc_hash::FxBuildHasher, parts)
 }
 
 /// Appends `value` to `out` with `write`, provided that `read` gets it back.
@@ -72,8 +81,17 @@ pub(super) fn write_observed<T: Serialize>(
     if observer.too_deep.get() {
         let message = format!("the value is nested deeper than {MAX_WRITE_DEPTH} levels, and could not be read back");
         result = Err(convert_error::<T>(message));
-    } else if result.is_ok() && (encoding == Encoding::Binary || observer.saw_hazard.get()) {
-        let back = read(out.get(start..).unwrap_or_default());
+    } else if result.is_ok() && observer.needs_read_back() {
+        let bytes = out.get(start..).unwrap_or_default();
+        let back = match observer.check.get() {
+            Check::New => shapes::survey(observer.reader(), || {
+                let observer = new_observer();
+                observer.check.set(Check::Survey);
+                trace::untraced(|| write(&Observed::new(value, &observer), &mut Vec::new()))?;
+                read(bytes)
+            }),
+            _ => read(bytes),
+        };
         if back.is_err() || observer.saw_hazard.get() {
             let findings = |value: &T| {
                 let observer = new_observer().recording();

@@ -11,6 +11,7 @@ use ::serde::de::{
     Visitor,
 };
 
+use super::shapes::{self, Survey};
 use crate::serde::SerdeError;
 use crate::serde::json_value::non_finite_name;
 use crate::serde::primitives::convert_error;
@@ -57,6 +58,7 @@ struct Room<'a> {
     /// Stored separately from the error, because postcard's errors carry no message.
     exceeded: &'a Cell<bool>,
     named_floats: bool,
+    is_surveyed: bool,
 }
 
 impl<'a> Room<'a> {
@@ -65,6 +67,7 @@ impl<'a> Room<'a> {
             levels,
             exceeded,
             named_floats: false,
+            is_surveyed: shapes::is_surveying(),
         }
     }
 
@@ -72,7 +75,16 @@ impl<'a> Room<'a> {
         Room { named_floats, ..self }
     }
 
-    fn below<E: Error>(self) -> Result<Self, E> {
+    #[inline]
+    fn note(self, update: fn(&mut Survey)) {
+        if self.is_surveyed {
+            shapes::note(update);
+        }
+    }
+
+    /// Returns the room for the parts of a `T`.
+    fn below<T, E: Error>(self) -> Result<Self, E> {
+        self.note(Survey::visit::<T>);
         let Some(levels) = self.levels.checked_sub(1) else {
             self.exceeded.set(true);
             return Err(E::custom("nested too deeply"));
@@ -87,7 +99,7 @@ struct Limited<'a, X>(X, Room<'a>);
 macro_rules! one_level_down {
     ($($method:ident($($argument:ident: $type:ty),*))*) => {$(
         fn $method<V: Visitor<'de>>(self, $($argument: $type,)* visitor: V) -> Result<V::Value, Self::Error> {
-            self.0.$method($($argument,)* Limited(visitor, self.1.below::<Self::Error>()?))
+            self.0.$method($($argument,)* Limited(visitor, self.1.below::<V::Value, Self::Error>()?))
         }
     )*};
 }
@@ -97,7 +109,7 @@ macro_rules! floats {
         fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Self::Error> {
             match self.1.named_floats {
                 true => self.0.deserialize_any(FloatOrName { visitor, is_f32: $is_f32 }),
-                false => self.0.$method(Limited(visitor, self.1.below::<Self::Error>()?)),
+                false => self.0.$method(Limited(visitor, self.1.below::<V::Value, Self::Error>()?)),
             }
         }
     )*};
@@ -166,6 +178,7 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for FloatOrName<V> {
 macro_rules! leaves {
     ($($method:ident($($value:ident: $type:ty)?))*) => {$(
         fn $method<E: Error>(self $(, $value: $type)?) -> Result<X::Value, E> {
+            $(let $value = self.noted($value);)?
             self.0.$method($($value)?)
         }
     )*};
@@ -177,6 +190,13 @@ macro_rules! branches {
             self.0.$method(Limited(inner, self.1))
         }
     )*};
+}
+
+impl<'de, X: Visitor<'de>> Limited<'_, X> {
+    fn noted<S>(&self, scalar: S) -> S {
+        self.1.note(Survey::read_scalar::<X::Value>);
+        scalar
+    }
 }
 
 impl<'de, X: Visitor<'de>> Visitor<'de> for Limited<'_, X> {
@@ -204,6 +224,7 @@ impl<'de, X: DeserializeSeed<'de>> DeserializeSeed<'de> for Limited<'_, X> {
     type Value = X::Value;
 
     fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<X::Value, D::Error> {
+        self.1.note(Survey::declare::<X::Value>);
         self.0.deserialize(Limited(from, self.1))
     }
 }

@@ -19,6 +19,14 @@ pub fn trace_collections<R>(serialize: impl FnOnce() -> R) -> (R, u64) {
     (serialize(), TRACE.get())
 }
 
+/// Calls `serialize` without adding to the hash.
+pub(super) fn untraced<R>(serialize: impl FnOnce() -> R) -> R {
+    let before = TRACE.get();
+    let result = serialize();
+    TRACE.set(before);
+    result
+}
+
 /// Calls `serialize`, during which each hash map and hash set writes its first entry last. An equal map can have another
 /// order even with a fixed hasher, because the order depends on the map's capacity and insertions.
 pub fn reorder_hash_maps<R>(serialize: impl FnOnce() -> R) -> R {

@@ -10,12 +10,16 @@ use ::serde::ser::{
 };
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
-use super::hazards::{Hazard, Observer, PathSegment, Position};
+use super::hazards::{Check, Hazard, Observer, PathSegment, Position};
+use super::shapes::{self, Survey, mix, name_id, width};
 use super::{Encoding, MAX_WRITE_DEPTH, trace};
 use crate::serde::json_value::non_finite_name;
 
 /// From this depth on a value is read back; the JSON parser accepts 127 levels.
 const DEEP: u16 = 120;
+
+/// The same for a binary format, with wrappers counted as levels. A deeper value is recursive, and has too many paths to remember.
+const DEEP_BINARY: u16 = 16;
 
 /// A value that serializes like `T`, under observation.
 pub struct Observed<'a, T: ?Sized> {
@@ -34,22 +38,33 @@ impl<'a, T: ?Sized> Observed<'a, T> {
             depth: 0,
             wrappers: 0,
             in_some: false,
+            shape: observer.reader(),
         };
         Observed { value, at }
+    }
+
+    /// Reads this value back whatever its shape, because its bytes depend on more than that.
+    pub fn require_read_back(&self) {
+        self.at.observer.require_read_back();
     }
 }
 
 impl<T: Serialize + ?Sized> Serialize for Observed<'_, T> {
     #[inline]
     fn serialize<S: Serializer>(&self, inner: S) -> Result<S::Ok, S::Error> {
+        if self.at.observer.check.get() == Check::Survey {
+            shapes::note(Survey::declare::<T>);
+        }
         self.value.serialize(Adapter { inner, at: &self.at })
     }
 }
 
 impl<'a> Position<'a> {
+    /// Returns a part of the value. `id` distinguishes it from the other parts.
     #[inline]
-    fn child<T: ?Sized>(&'a self, step: PathSegment<'a>, value: &'a T) -> Observed<'a, T> {
+    fn child<T: ?Sized>(&'a self, step: PathSegment<'a>, id: u64, value: &'a T) -> Observed<'a, T> {
         let at = Position {
+            shape: mix(self.shape, id),
             parent: Some(self),
             step,
             variant: "",
@@ -59,9 +74,11 @@ impl<'a> Position<'a> {
         Observed { value, at }
     }
 
-    /// Returns this position one level further down.
+    /// Returns this position one level further down, in a compound of this form.
     #[inline]
-    fn deeper<E: Error>(mut self) -> Result<Self, E> {
+    fn deeper<E: Error>(mut self, form: u64) -> Result<Self, E> {
+        self.note_form(form);
+        self.shape = mix(self.shape, form);
         self.depth += 1;
         if self.depth == DEEP {
             self.report(Hazard::Deep);
@@ -71,13 +88,17 @@ impl<'a> Position<'a> {
 
     /// Returns this position inside a `Some` or a newtype struct.
     #[inline]
-    fn wrapped<E: Error>(mut self) -> Result<Self, E> {
+    fn wrapped<E: Error>(mut self, name: Name) -> Result<Self, E> {
+        self.shape = mix(self.shape, name_id(name));
         self.wrappers += 1;
         self.limited()
     }
 
     #[inline]
     fn limited<E: Error>(self) -> Result<Self, E> {
+        if self.depth + self.wrappers >= DEEP_BINARY {
+            self.observer.require_read_back();
+        }
         if self.depth > MAX_WRITE_DEPTH || self.wrappers > 2 * MAX_WRITE_DEPTH {
             self.observer.too_deep.set(true);
             return Err(E::custom("nested too deeply"));
@@ -86,20 +107,30 @@ impl<'a> Position<'a> {
     }
 
     #[inline]
-    fn in_variant<E: Error>(self, variant: &'static str) -> Result<Self, E> {
-        Position { variant, ..self }.deeper::<E>()?.deeper()
+    fn in_variant<E: Error>(self, variant: Name, form: u64) -> Result<Self, E> {
+        Position { variant, ..self }.deeper::<E>(name_id(variant))?.deeper(form)
     }
 
     #[inline]
-    fn null(&self) {
+    fn null(&self, kind: Name) {
+        self.note_form(name_id(kind));
         if self.in_some {
             self.report(Hazard::SomeNull);
         }
     }
 
+    #[inline]
+    fn data(&self, kind: Name, width: u64) {
+        self.note_form(name_id(kind) ^ width << 56);
+        if self.observer.check.get() == Check::Survey {
+            shapes::note(Survey::write_scalar);
+        }
+    }
+
     /// A number or a boolean. JSON writes it as a string if it is a key.
     #[inline]
-    fn scalar(&self) {
+    fn scalar(&self, kind: Name, width: u64) {
+        self.data(kind, width);
         if matches!(self.step, PathSegment::Key(_)) && self.observer.encoding == Encoding::Json {
             self.report(Hazard::NonStringKey);
         }
@@ -142,7 +173,7 @@ macro_rules! scalars {
     ($($method:ident($type:ty) $($hazard:ident)?;)*) => {$(
         #[inline]
         fn $method(self, value: $type) -> Result<S::Ok, S::Error> {
-            self.at.scalar();
+            self.at.scalar(stringify!($type), width(value < <$type>::default(), value as u128));
             $(self.at.report(Hazard::$hazard);)?
             self.inner.$method(value)
         }
@@ -153,7 +184,7 @@ macro_rules! floats {
     ($($method:ident($type:ty);)*) => {$(
         #[inline]
         fn $method(self, value: $type) -> Result<S::Ok, S::Error> {
-            self.at.scalar();
+            self.at.scalar(stringify!($type), value.is_finite().into());
             if value.is_finite() || self.at.observer.encoding != Encoding::Json {
                 return self.inner.$method(value);
             }
@@ -164,12 +195,12 @@ macro_rules! floats {
 }
 
 macro_rules! compounds {
-    ($($method:ident($($argument:ident: $type:ty),*) -> $compound:ident, $enter:ident($($variant:ident)?);)*) => {$(
+    ($($method:ident($($argument:ident: $type:ty),*) -> $compound:ident, $enter:ident($($form:expr),*);)*) => {$(
         type $compound = Compound<'a, S::$compound>;
 
         #[inline]
         fn $method(self, $($argument: $type),*) -> Result<Self::$compound, S::Error> {
-            let at = self.at.$enter::<S::Error>($($variant)?)?;
+            let at = self.at.$enter::<S::Error>($($form),*)?;
             Ok(Compound::new(at, self.inner.$method($($argument),*)?))
         }
     )*};
@@ -183,28 +214,38 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
     type SerializeMap = Map<'a, S::SerializeMap>;
 
     scalars! {
-        serialize_bool(bool); serialize_i8(i8); serialize_i16(i16); serialize_i32(i32); serialize_i64(i64);
+        serialize_i8(i8); serialize_i16(i16); serialize_i32(i32); serialize_i64(i64);
         serialize_u8(u8); serialize_u16(u16); serialize_u32(u32); serialize_u64(u64);
         serialize_i128(i128) WideInteger; serialize_u128(u128) WideInteger;
+    }
+
+    #[inline]
+    fn serialize_bool(self, value: bool) -> Result<S::Ok, S::Error> {
+        self.at.scalar("bool", 0);
+        self.inner.serialize_bool(value)
     }
 
     floats! { serialize_f32(f32); serialize_f64(f64); }
 
     compounds! {
-        serialize_seq(length: Option<usize>) -> SerializeSeq, deeper();
-        serialize_tuple(length: usize) -> SerializeTuple, deeper();
-        serialize_tuple_struct(name: Name, length: usize) -> SerializeTupleStruct, deeper();
-        serialize_struct(name: Name, length: usize) -> SerializeStruct, deeper();
+        serialize_seq(length: Option<usize>) -> SerializeSeq, deeper(name_id("seq"));
+        serialize_tuple(length: usize) -> SerializeTuple, deeper(length as u64);
+        serialize_tuple_struct(name: Name, length: usize) -> SerializeTupleStruct, deeper(mix(name_id(name), length as u64));
+        serialize_struct(name: Name, length: usize) -> SerializeStruct, deeper(name_id(name));
         serialize_tuple_variant(name: Name, index: u32, variant: Name, length: usize)
-            -> SerializeTupleVariant, in_variant(variant);
+            -> SerializeTupleVariant, in_variant(variant, length as u64);
         serialize_struct_variant(name: Name, index: u32, variant: Name, length: usize)
-            -> SerializeStructVariant, in_variant(variant);
+            -> SerializeStructVariant, in_variant(variant, name_id(name));
     }
 
     #[inline]
     fn serialize_map(self, length: Option<usize>) -> Result<Self::SerializeMap, S::Error> {
+        // A struct with a flattened field does not report the fields that it omits.
+        if length.is_none() {
+            self.at.observer.require_read_back();
+        }
         Ok(Map {
-            at: self.at.deeper::<S::Error>()?,
+            at: self.at.deeper::<S::Error>(name_id("map"))?,
             inner: self.inner.serialize_map(length)?,
             field_name: length.is_none().then(RefCell::default),
             seen: FxHashSet::default(),
@@ -231,6 +272,7 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
 
     #[inline]
     fn serialize_char(self, value: char) -> Result<S::Ok, S::Error> {
+        self.at.data("char", 0);
         self.inner.serialize_char(value)
     }
 
@@ -239,52 +281,56 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
         if let PathSegment::Key(Some(field_name)) = self.at.step {
             value.clone_into(&mut field_name.borrow_mut());
         }
+        self.at.data("str", 0);
         self.inner.serialize_str(value)
     }
 
     #[inline]
     fn collect_str<T: Display + ?Sized>(self, value: &T) -> Result<S::Ok, S::Error> {
+        self.at.data("display", 0);
         self.inner.collect_str(value)
     }
 
     #[inline]
     fn serialize_bytes(self, value: &[u8]) -> Result<S::Ok, S::Error> {
+        self.at.data("bytes", 0);
         self.inner.serialize_bytes(value)
     }
 
     #[inline]
     fn serialize_none(self) -> Result<S::Ok, S::Error> {
-        self.at.null();
+        self.at.null("none");
         self.inner.serialize_none()
     }
 
     #[inline]
     fn serialize_unit(self) -> Result<S::Ok, S::Error> {
-        self.at.null();
+        self.at.null("unit");
         self.inner.serialize_unit()
     }
 
     #[inline]
     fn serialize_unit_struct(self, name: Name) -> Result<S::Ok, S::Error> {
-        self.at.null();
+        self.at.null(name);
         self.inner.serialize_unit_struct(name)
     }
 
     #[inline]
     fn serialize_unit_variant(self, name: Name, index: u32, variant: Name) -> Result<S::Ok, S::Error> {
+        self.at.note_form(name_id(variant) ^ u64::from(index) << 56);
         self.inner.serialize_unit_variant(name, index, variant)
     }
 
     #[inline]
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<S::Ok, S::Error> {
-        let mut at = self.at.wrapped::<S::Error>()?;
+        let mut at = self.at.wrapped::<S::Error>("some")?;
         at.in_some = true;
         self.inner.serialize_some(&Observed { value, at })
     }
 
     #[inline]
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: Name, value: &T) -> Result<S::Ok, S::Error> {
-        let at = self.at.wrapped::<S::Error>()?;
+        let at = self.at.wrapped::<S::Error>(name)?;
         self.inner.serialize_newtype_struct(name, &Observed { value, at })
     }
 
@@ -296,8 +342,8 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
         variant: Name,
         value: &T,
     ) -> Result<S::Ok, S::Error> {
-        let at = self.at.deeper::<S::Error>()?;
-        let value = at.child(PathSegment::Field(variant), value);
+        let at = self.at.deeper::<S::Error>(name_id(variant))?;
+        let value = at.child(PathSegment::Field(variant), index.into(), value);
         self.inner.serialize_newtype_variant(name, index, variant, &value)
     }
 
@@ -316,8 +362,10 @@ macro_rules! unnamed_parts {
             #[inline]
             fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), C::Error> {
                 let step: fn(usize) -> PathSegment<'static> = $step;
+                let step = step(self.next_index);
                 self.next_index += 1;
-                self.inner.$method(&self.at.child(step(self.next_index - 1), value))
+                let id = if matches!(step, PathSegment::Element) { 0 } else { self.next_index as u64 };
+                self.inner.$method(&self.at.child(step, id, value))
             }
 
             #[inline]
@@ -343,12 +391,12 @@ macro_rules! named_parts {
 
             #[inline]
             fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> Result<(), C::Error> {
-                self.inner.serialize_field(name, &self.at.child(PathSegment::Field(name), value))
+                self.inner.serialize_field(name, &self.at.child(PathSegment::Field(name), name_id(name), value))
             }
 
             #[inline]
             fn skip_field(&mut self, name: Name) -> Result<(), C::Error> {
-                self.at.child(PathSegment::Field(name), &()).at.report(Hazard::Omitted);
+                self.at.child(PathSegment::Field(name), name_id(name), &()).at.report(Hazard::Omitted);
                 self.inner.skip_field(name)
             }
 
@@ -371,7 +419,7 @@ impl<M: SerializeMap> SerializeMap for Map<'_, M> {
         // A key that is not a string leaves the name empty.
         self.field_name.iter_mut().for_each(|name| name.get_mut().clear());
         self.inner
-            .serialize_key(&self.at.child(PathSegment::Key(self.field_name.as_ref()), key))
+            .serialize_key(&self.at.child(PathSegment::Key(self.field_name.as_ref()), 1, key))
     }
 
     #[inline]
@@ -387,7 +435,7 @@ impl<M: SerializeMap> SerializeMap for Map<'_, M> {
             .field_name
             .as_mut()
             .map_or(PathSegment::Element, |name| PathSegment::Field(name.get_mut()));
-        self.inner.serialize_value(&self.at.child(step, value))
+        self.inner.serialize_value(&self.at.child(step, 2, value))
     }
 
     #[inline]
