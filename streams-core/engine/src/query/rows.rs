@@ -9,6 +9,9 @@ use super::local::HeldPartition;
 use super::{AnswerSource, Freshness, LocalStores, QueryError, QueryRow, StoreAnswer, StoreRequest};
 use crate::stores::key_range::{RangePlan, Scan, Sieve};
 
+/// The first page of a range is small, because the caller may take only a few rows.
+const FIRST_ROWS: usize = 16;
+
 pub(super) type Decode<T> = Box<dyn Fn(&QueryRow) -> Result<T, QueryError> + Send + Sync>;
 
 /// The source of one partition's rows.
@@ -59,11 +62,19 @@ impl<T> QueryRows<T> {
             Part::Held(held) => Some(held.source.clone()),
             Part::Live(..) => None,
         });
-        let cursor = |part| Cursor {
-            part,
-            query: 0,
-            page: PageOf::default(),
-            buffered: VecDeque::new(),
+        let is_range = matches!(query, StoreQuery::Range { .. } | StoreQuery::Prefix { .. });
+        let cursor = |part| {
+            let mut page = PageOf::default();
+            // Each page of live state costs a turn of the stream thread, and shows another moment.
+            if is_range && matches!(part, Part::Held(_)) {
+                page.rows = FIRST_ROWS;
+            }
+            Cursor {
+                part,
+                query: 0,
+                page,
+                buffered: VecDeque::new(),
+            }
         };
         QueryRows {
             sources: held.collect(),
@@ -129,6 +140,9 @@ impl<T> QueryRows<T> {
                 })?,
             };
             found.extend(sift(rows)?);
+            if next.is_some() {
+                cursor.page.rows = (cursor.page.rows * 4).min(PageOf::default().rows);
+            }
             cursor.query += usize::from(next.is_none());
             cursor.page.after = next;
         }
