@@ -85,7 +85,8 @@ impl Task {
             .operator_times()
             .map(|(key, time)| (key.to_owned(), time))
             .collect();
-        self.purge.needed_from_ms = self.stores.needed_from(&mut self.cx);
+        let needed_from_ms = self.stores.needed_from(&mut self.cx);
+        self.purge.set_needed_from(&self.cx, needed_from_ms);
         let mut offsets = Vec::new();
         for queue in &self.queues {
             // Other tasks read the progress of an ordered task from all its offsets.
@@ -150,7 +151,7 @@ impl Task {
             queue.lineage.accepted.add_to(metadata);
             self.cx.save_repeats(&queue.topic_partition, metadata);
             // The marks of many changelogs would leave no room for it.
-            self.purge.report_minimum(&self.cx, metadata);
+            self.purge.report_minimum(metadata);
             self.mark_changelogs(metadata, &|_| None);
             if let Some(order) = self.order.as_ref().filter(|_| claim.is_none()) {
                 order.describe_input(&self.queues, queue, metadata);
@@ -203,7 +204,17 @@ impl Task {
 
     /// Advances the marks in the offsets of `epoch` past its own changelog records. `acked` is as in [`apply`](Self::apply).
     pub(crate) fn mark_flushed(&self, epoch: &mut TaskEpoch, acked: &dyn Fn(u32) -> Option<i64>) -> ProcessResult {
-        if !self.changelogs.iter().any(|(_, slot)| acked(*slot).is_some()) {
+        let has_id = |store| {
+            self.cx
+                .state
+                .store_metadata(store)
+                .is_some_and(|known| known.changelog_topic_id.is_some())
+        };
+        if !self
+            .changelogs
+            .iter()
+            .any(|(store, slot)| acked(*slot).is_some() && has_id(*store))
+        {
             return Ok(());
         }
         for offset in &mut epoch.offsets {

@@ -21,7 +21,9 @@ pub(super) struct ChangelogPurge {
     marks: BTreeMap<Arc<str>, VecDeque<(i64, i64)>>,
     purgeable: BTreeMap<TopicPartition, i64>,
     /// By store, as of the last epoch: rows before this time have expired.
-    pub(super) needed_from_ms: BTreeMap<Arc<str>, i64>,
+    needed_from_ms: BTreeMap<Arc<str>, i64>,
+    /// The earliest of those times, if every windowed store has one.
+    earliest_needed_ms: Option<i64>,
 }
 
 impl ChangelogPurge {
@@ -41,7 +43,20 @@ impl ChangelogPurge {
             marks: stores.filter_map(committed).collect(),
             purgeable: BTreeMap::new(),
             needed_from_ms: BTreeMap::new(),
+            earliest_needed_ms: None,
         }
+    }
+
+    /// Takes the times of the closing epoch. A store without a time needs all its windows.
+    pub(super) fn set_needed_from(&mut self, cx: &TaskContext, needed_from_ms: BTreeMap<Arc<str>, i64>) {
+        let mut needed_ms = i64::MAX;
+        for (_, spec) in cx.state.specs() {
+            if matches!(spec.kind, StoreKind::Window { .. } | StoreKind::Session { .. }) {
+                needed_ms = needed_ms.min(needed_from_ms.get(&*spec.name).copied().unwrap_or(0));
+            }
+        }
+        self.earliest_needed_ms = (needed_ms < i64::MAX).then_some(needed_ms);
+        self.needed_from_ms = needed_from_ms;
     }
 
     /// Adds the time from which standbys keep each store's windows. They have the margin of the changelog.
@@ -56,15 +71,9 @@ impl ChangelogPurge {
         }
     }
 
-    /// Adds the earliest of those times, for a commit without room for all. A store without a time needs all its windows.
-    pub(super) fn report_minimum(&self, cx: &TaskContext, metadata: &mut CommitMetadata) {
-        let mut needed_ms = i64::MAX;
-        for (_, spec) in cx.state.specs() {
-            if matches!(spec.kind, StoreKind::Window { .. } | StoreKind::Session { .. }) {
-                needed_ms = needed_ms.min(self.needed_from_ms.get(&*spec.name).copied().unwrap_or(0));
-            }
-        }
-        if needed_ms > self.margin_ms && needed_ms < i64::MAX {
+    /// Adds the earliest of those times, for a commit without room for all.
+    pub(super) fn report_minimum(&self, metadata: &mut CommitMetadata) {
+        if let Some(needed_ms) = self.earliest_needed_ms.filter(|needed_ms| *needed_ms > self.margin_ms) {
             metadata.set_if_they_fit(&[(MetadataKey::KeptFrom.text(), needed_ms.saturating_sub(self.margin_ms))]);
         }
     }
