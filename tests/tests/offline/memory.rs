@@ -1,5 +1,8 @@
 //! Compares the heap memory of caches and suppression buffers with their limits.
 
+#[path = "memory/interfaces.rs"]
+mod interfaces;
+
 use std::collections::{BTreeMap, HashMap};
 
 use serde::Serialize;

@@ -363,15 +363,15 @@ impl TopologyTestDriver {
         None
     }
 
-    /// Returns the number of unread committed records in a topic.
-    pub(super) fn unread(&self, topic: &str) -> usize {
-        let partitions = 0..self.broker.partitions(topic).unwrap_or(0);
-        let count = |partition| {
+    /// Returns the unread committed records of a topic.
+    pub(super) fn unread(&self, topic: &str) -> impl Iterator<Item = &LogRecord> {
+        let of_partition = move |partition| {
             let position = self.read.get(&(topic.to_owned(), partition)).copied().unwrap_or(0);
-            let log = self.broker.log(&TopicPartition::new(topic, partition));
-            log.map_or(0, |log| log.read_committed(position, usize::MAX).0.len())
+            let log = self.broker.log(&TopicPartition::new(topic, partition))?;
+            Some(log.stable_entries(position).flatten())
         };
-        partitions.map(count).sum()
+        let partitions = 0..self.broker.partitions(topic).unwrap_or(0);
+        partitions.filter_map(of_partition).flatten()
     }
 
     /// Returns every committed record of a topic, from the beginning.
@@ -463,7 +463,7 @@ impl TopologyTestDriver {
             uncommitted += done;
             let is_full = backlog.is_some() && uncommitted >= EPOCH_RECORDS;
             let is_due = self.commit_each || !got || is_full || self.crashes.is_planned();
-            let commits = (self.core.has_uncommitted() || self.core.has_awaited_progress()) && is_due;
+            let commits = is_due && (self.core.has_uncommitted() || self.core.has_awaited_progress());
             if commits {
                 self.core.request_commit();
             }
@@ -475,7 +475,7 @@ impl TopologyTestDriver {
             // A commit makes repartition records visible, so check again. The same goes for a call result that arrived
             // at the end of a task's turn.
             let waits = self.core.has_uncommitted() || self.core.has_claimed() || self.core.buffered() > before;
-            if !commits && !got && done == 0 && self.core.status().settled && !waits {
+            if !commits && !got && done == 0 && self.core.status_settled() && !waits {
                 return Ok(());
             }
         }
@@ -492,9 +492,6 @@ impl TopologyTestDriver {
             }
             self.shell
                 .perform(effect, &mut self.core, &mut self.broker, self.now_ms)?;
-            for topic in self.shell.take_written_topics() {
-                tracing::trace!(topic, "written");
-            }
         }
         Ok(())
     }

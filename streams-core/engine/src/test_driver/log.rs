@@ -215,24 +215,29 @@ impl Log {
     /// aborted records, but never passes the last stable offset.
     #[must_use]
     pub fn read_committed(&self, from: i64, max: usize) -> (Vec<LogRecord>, i64) {
-        let mut records = Vec::new();
-        let mut position = from.max(self.start).max(self.first);
-        let end = self.last_stable_offset();
-        while position < end && records.len() < max {
-            let Some(entry) = usize::try_from(position - self.first)
-                .ok()
-                .and_then(|at| self.entries.get(at))
-            else {
+        let (mut records, mut position) = (Vec::new(), from.max(self.start).max(self.first));
+        for record in self.stable_entries(from) {
+            if records.len() >= max {
                 break;
-            };
-            if let Entry::Record(record, transaction) = entry {
-                if self.is_committed(*transaction) {
-                    records.push(record.clone());
-                }
             }
+            records.extend(record.cloned());
             position += 1;
         }
         (records, position)
+    }
+
+    /// Returns an item for each offset from `from` to the last stable offset: its record, if it has a committed one.
+    pub(super) fn stable_entries(&self, from: i64) -> impl Iterator<Item = Option<&LogRecord>> {
+        let index = |offset: i64| usize::try_from(offset - self.first).unwrap_or(0);
+        let range = index(from.max(self.start))..index(self.last_stable_offset()).min(self.entries.len());
+        self.entries
+            .get(range)
+            .unwrap_or_default()
+            .iter()
+            .map(|entry| match entry {
+                Entry::Record(record, transaction) if self.is_committed(*transaction) => Some(record),
+                _ => None,
+            })
     }
 }
 

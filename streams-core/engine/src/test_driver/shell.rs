@@ -25,7 +25,6 @@ pub struct MemoryShell {
     session: Option<ProducerSession>,
     consumer: MemoryConsumer,
     reports: BTreeMap<u32, Reports>,
-    sent: Vec<String>,
     /// Whether records are sent without transactions.
     plain: bool,
     rejoins: bool,
@@ -43,7 +42,6 @@ impl MemoryShell {
             session: None,
             consumer: MemoryConsumer::default(),
             reports: BTreeMap::new(),
-            sent: Vec::new(),
             plain: false,
             rejoins: false,
             standbys: ChangelogReader::default(),
@@ -96,11 +94,6 @@ impl MemoryShell {
     /// Ends the transaction at the broker without notifying the core, as if the response were lost.
     pub fn end_transaction(&mut self, broker: &mut MemoryBroker, committed: bool) {
         let _ = self.with_session(|session| broker.end_transaction(session, committed));
-    }
-
-    /// Topics written to since the last call.
-    pub fn take_written_topics(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.sent)
     }
 
     /// Executes one effect and reports its outcome to the core.
@@ -261,9 +254,13 @@ impl MemoryShell {
         let reports = self.reports.entry(epoch).or_default();
         for outbox in core.outboxes() {
             for record in outbox.iter() {
-                let topic = outbox.topic_names().get(record.topic as usize).map_or("", |name| name);
+                let topic = outbox
+                    .topic_names()
+                    .get(record.topic as usize)
+                    .cloned()
+                    .unwrap_or_default();
                 let partition = match record.partition {
-                    ANY_PARTITION => any_partition(record.key, broker.partitions(topic)),
+                    ANY_PARTITION => any_partition(record.key, broker.partitions(&topic)),
                     partition => partition,
                 };
                 let (at, record_sent) = (TopicPartition::new(topic, partition), log_record(&record));
@@ -277,7 +274,7 @@ impl MemoryShell {
                         return failed(
                             FailureClass::Stop,
                             "UNKNOWN_TOPIC_OR_PART",
-                            &format!("topic {topic} does not exist: create it"),
+                            &format!("topic {} does not exist: create it", at.topic),
                         );
                     }
                     Ok(Some(offset)) => {
@@ -286,9 +283,6 @@ impl MemoryShell {
                             reports.highest.insert(record.slot, offset);
                         }
                     }
-                }
-                if !self.sent.iter().any(|known| known == topic) {
-                    self.sent.push(topic.to_owned());
                 }
             }
         }

@@ -246,13 +246,13 @@ impl<K: 'static, V: 'static> TestOutput<K, V> {
     /// Returns the number of unread records. Java: `getQueueSize`.
     #[must_use]
     pub fn queue_size(&self, driver: &TopologyTestDriver) -> usize {
-        driver.unread(&self.topic)
+        driver.unread(&self.topic).count()
     }
 
     /// Returns `true` if there are no unread records.
     #[must_use]
     pub fn is_empty(&self, driver: &TopologyTestDriver) -> bool {
-        self.queue_size(driver) == 0
+        driver.unread(&self.topic).next().is_none()
     }
 
     fn typed(&self, partition: i32, record: LogRecord) -> ProcessResult<TestRecord<K, V>> {

@@ -95,7 +95,9 @@ impl CommitMetadata {
     /// # Errors
     /// Fails if it is longer than [`Self::MAX_CHARACTERS`], because the broker would reject the commit.
     pub fn encode(&self) -> Result<String, CodecError> {
-        let mut bytes = vec![VERSION];
+        // An entry with a usual name takes less than 32 bytes.
+        let mut bytes = Vec::with_capacity(16 + 32 * self.entries.len());
+        bytes.push(VERSION);
         bytes.extend_from_slice(&self.partition_time_ms.unwrap_or(UNKNOWN_TIME_MS).to_be_bytes());
         if !self.entries.is_empty() {
             bytes.extend_from_slice(&length_i32(WHAT, self.entries.len())?.to_be_bytes());

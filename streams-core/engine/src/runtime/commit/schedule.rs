@@ -27,11 +27,10 @@ impl StreamThreadCore {
                 return now_ms >= self.next_progress_commit_ms(now_ms);
             }
             // Positions that advanced only past transaction markers are committed at the interval, so that the lag
-            // reaches 0.
-            let markers = self.running().any(Task::has_passed_markers);
-            // A bounded run has no minimum delay, because its caller is waiting for it to finish.
+            // reaches 0. A bounded run has no minimum delay, because its caller is waiting for it to finish.
             let least_ms = if self.settings.ends.is_some() { 0 } else { 1_000 };
-            return markers && now_ms - self.commit.last_commit_ms >= self.settings.commit_interval_ms.max(least_ms);
+            let is_time = now_ms - self.commit.last_commit_ms >= self.settings.commit_interval_ms.max(least_ms);
+            return is_time && self.running().any(Task::has_passed_markers);
         }
         self.is_full() || self.is_commit_due_by_time(now_ms)
     }

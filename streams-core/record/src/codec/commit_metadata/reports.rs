@@ -81,17 +81,20 @@ impl CommitMetadata {
             &[MetadataKey::LookedUp, MetadataKey::Missed, MetadataKey::RowsHaveTimers].map(MetadataKey::text),
             &[MetadataKey::KeptFrom.text()],
         ];
-        let groups = groups.map(|prefixes| {
-            let is_report = |(key, _): &(Arc<str>, i64)| prefixes.iter().any(|prefix| key.starts_with(prefix));
-            let reports: BTreeMap<_, _>;
-            (reports, self.entries) = std::mem::take(&mut self.entries).into_iter().partition(is_report);
-            reports
+        let mut reports = groups.map(|_| BTreeMap::new());
+        self.entries.retain(|key, value| {
+            let is_own = |prefixes: &&[&str]| prefixes.iter().any(|prefix| key.starts_with(prefix));
+            let Some(group) = groups.iter().position(is_own).and_then(|at| reports.get_mut(at)) else {
+                return true;
+            };
+            group.insert(Arc::clone(key), *value);
+            false
         });
         add(self);
-        for mut reports in groups {
-            let keys = self.entries.keys().chain(reports.keys());
+        for group in reports.into_iter().filter(|group| !group.is_empty()) {
+            let keys = self.entries.keys().chain(group.keys());
             if Self::encoded_length(keys.map(|key| &**key)) <= Self::MAX_CHARACTERS {
-                self.entries.append(&mut reports);
+                self.entries.extend(group);
             }
         }
         let names_store = |key: &Arc<str>| MetadataKey::KeptFrom.suffix_of(key).is_some_and(|it| !it.is_empty());
