@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use streams_core::serde::round_trip::{float_value, json_value};
-use streams_core::text::Printable;
+use streams_core::text::{Printable, is_printable_ascii};
 
 /// The format of a key or value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -79,11 +79,12 @@ impl Format {
 }
 
 fn is_readable(text: &str) -> bool {
-    !text.chars().any(|c| c.is_control() && !c.is_whitespace())
+    is_printable_ascii(text) || !text.chars().any(|c| c.is_control() && !c.is_whitespace())
 }
 
 fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()
 }
 
 fn from_hex(text: &str) -> Option<Vec<u8>> {

@@ -1,12 +1,12 @@
 //! A command's result: human-readable text, a JSON document and an exit code.
 
 use std::fmt::Display;
-use std::io::Write as _;
+use std::io::{self, Write};
 
 use serde::Serialize;
 use serde_json::{Value, json};
 use streams_core::progress_bar::ProgressBar;
-use streams_core::text::Printable;
+use streams_core::text::{Printable, is_printable_ascii};
 
 /// The output format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -75,18 +75,31 @@ pub struct Printed {
 
 impl Console {
     pub(crate) fn out(&mut self, text: impl Display) {
+        // The reader may have closed the pipe, as in `streams lag … | head`.
+        drop(self.try_out(text));
+    }
+
+    fn try_out(&mut self, text: impl Display) -> io::Result<()> {
         let text = printable_lines(text);
         match self {
-            // The reader may have closed the pipe, as in `streams read … | head`.
-            Console::Process => drop(writeln!(std::io::stdout().lock(), "{text}")),
-            Console::Kept(printed) => printed.out.push_str(&format!("{text}\n")),
+            Console::Process => return writeln!(io::stdout().lock(), "{text}"),
+            Console::Kept(printed) => printed.out.extend([&*text, "\n"]),
+        }
+        Ok(())
+    }
+
+    /// Returns a writer for a long output. It must end with a line feed, and be flushed.
+    pub(crate) fn lines(&mut self) -> Lines<'_> {
+        Lines {
+            console: self,
+            pending: Vec::new(),
         }
     }
 
     pub(crate) fn err(&mut self, text: impl Display) {
         let text = printable_lines(text);
         match self {
-            Console::Process => drop(writeln!(std::io::stderr().lock(), "{text}")),
+            Console::Process => drop(writeln!(io::stderr().lock(), "{text}")),
             Console::Kept(printed) => printed.err.push_str(&format!("{text}\n")),
         }
     }
@@ -106,8 +119,9 @@ impl Console {
         match (answer, output) {
             (Ok(report), _) => {
                 match output {
-                    // A command that prints JSON Lines has done so already.
+                    // The command has printed its result already.
                     Output::Text if report.text.is_empty() => {}
+                    Output::Json if report.json.is_null() => {}
                     Output::Text => self.out(report.text.trim_end()),
                     Output::Json => self.out(format_args!("{:#}", report.json)),
                 }
@@ -125,17 +139,46 @@ impl Console {
     }
 }
 
+/// Prints to standard output in blocks of whole lines.
+pub(crate) struct Lines<'a> {
+    console: &'a mut Console,
+    pending: Vec<u8>,
+}
+
+impl Write for Lines<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        const BLOCK_BYTES: usize = 64 << 10;
+        self.pending.extend_from_slice(bytes);
+        if self.pending.len() >= BLOCK_BYTES {
+            self.flush()?;
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        if let Some(lines) = self.pending.strip_suffix(b"\n") {
+            self.console.try_out(str::from_utf8(lines).map_err(io::Error::other)?)?;
+            self.pending.clear();
+        }
+        Ok(())
+    }
+}
+
 /// Escapes all control characters except line feeds and tabs. JSON keeps its meaning.
 fn printable_lines(text: impl Display) -> String {
-    let escape = |part: &str| match part.strip_suffix(['\n', '\t']) {
-        Some(content) => format!(
-            "{}{}",
-            Printable(content),
-            part.get(content.len()..).unwrap_or_default()
-        ),
-        None => Printable(part).to_string(),
-    };
-    text.to_string().split_inclusive(['\n', '\t']).map(escape).collect()
+    let text = text.to_string();
+    let mut escaped = String::with_capacity(text.len());
+    for line in text.split('\n') {
+        if is_printable_ascii(line) {
+            escaped.push_str(line);
+        } else {
+            let cells = Vec::from_iter(line.split('\t').map(|cell| Printable(cell).to_string()));
+            escaped.push_str(&cells.join("\t"));
+        }
+        escaped.push('\n');
+    }
+    escaped.pop();
+    escaped
 }
 
 /// The exit code of a failed command.

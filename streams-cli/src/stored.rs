@@ -97,7 +97,6 @@ pub(crate) struct Shown {
     pub(crate) window: String,
     pub(crate) time: String,
     pub(crate) value: String,
-    pub(crate) json: Value,
 }
 
 impl Reading {
@@ -113,10 +112,7 @@ impl Reading {
     }
 
     pub(crate) fn show(&self, row: &StoredRow<'_>) -> Shown {
-        let (time_ms, value) = match row.value.and_then(|value| value.split_first_chunk::<8>()) {
-            Some((time, value)) if self.has_time => (Some(i64::from_be_bytes(*time)), Some(value)),
-            _ => (None, row.value),
-        };
+        let (time_ms, value) = self.time_and_value(row);
         let ends = [row.from_ms, row.to_ms].map(|time_ms| time_ms.map(moment).unwrap_or_default());
         let window = match (row.from_ms, row.to_ms) {
             (None, None) => String::new(),
@@ -127,13 +123,24 @@ impl Reading {
             window: window.trim_end_matches(" .. ").to_owned(),
             time: time_ms.map(moment).unwrap_or_default(),
             value: self.value.text(value),
-            json: json!({
-                "key": self.key.json(Some(row.key)),
-                "from_ms": row.from_ms,
-                "to_ms": row.to_ms,
-                "timestamp_ms": time_ms,
-                "value": self.value.json(value),
-            }),
+        }
+    }
+
+    pub(crate) fn json(&self, row: &StoredRow<'_>) -> Value {
+        let (time_ms, value) = self.time_and_value(row);
+        json!({
+            "key": self.key.json(Some(row.key)),
+            "from_ms": row.from_ms,
+            "to_ms": row.to_ms,
+            "timestamp_ms": time_ms,
+            "value": self.value.json(value),
+        })
+    }
+
+    fn time_and_value<'r>(&self, row: &StoredRow<'r>) -> (Option<i64>, Option<&'r [u8]>) {
+        match row.value.and_then(|value| value.split_first_chunk::<8>()) {
+            Some((time, value)) if self.has_time => (Some(i64::from_be_bytes(*time)), Some(value)),
+            _ => (None, row.value),
         }
     }
 }

@@ -5,7 +5,7 @@ use streams_core::StoredRow;
 use streams_core::kafka::inspect::{ReadFrom, ReadPart, ReadRecord};
 
 use crate::application::{Application, Target};
-use crate::report::{Failure, Report};
+use crate::report::{Failure, Output, Report};
 use crate::stored::Rows;
 use crate::table::table;
 use crate::time::moment;
@@ -34,7 +34,12 @@ pub(crate) struct Args {
     rows: Rows,
 }
 
-pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
+pub(crate) fn run(
+    args: &Args,
+    target: &Target,
+    application: Option<&Application>,
+    output: Output,
+) -> Result<Report, Failure> {
     let config = target.config(application)?;
     let reading = args.rows.of(&args.store, &config, application)?.in_changelog();
     let store = reading.store.as_ref();
@@ -66,10 +71,15 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let inspector = target.inspector(application)?;
     let parts = inspector.read_where(&part, is_wanted).map_err(Failure::of)?;
     let (mut rows, mut documents) = (Vec::new(), Vec::new());
-    for part in &parts {
-        for record in &part.records {
-            let shown = reading.show(&row_of(&kind, record));
-            documents.push(json!({ "partition": part.partition, "offset": record.offset, "row": shown.json }));
+    for part in parts {
+        for record in part.records {
+            let row = row_of(&kind, &record);
+            if output == Output::Json {
+                documents
+                    .push(json!({ "partition": part.partition, "offset": record.offset, "row": reading.json(&row) }));
+                continue;
+            }
+            let shown = reading.show(&row);
             rows.push([
                 part.partition.to_string(),
                 record.offset.to_string(),

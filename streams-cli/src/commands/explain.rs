@@ -224,7 +224,7 @@ impl Explanation<'_> {
         for row in effect.rows {
             let shown = self.show(&row);
             self.lines.push(format!("  {} = {}", self.name_of(&shown), shown.value));
-            rows.push(shown.json);
+            rows.push(self.reading.json(&self.row_of(&row)));
             self.rows.insert(row.key.clone(), row);
         }
         for (topic, record) in &effect.outputs {

@@ -1,15 +1,24 @@
 //! `streams read`: shows a topic's records with their transaction status.
 
-use serde_json::{Value, json};
-use streams_core::kafka::inspect::{BlockingProducer, PartitionPart, ReadFrom, ReadPart, ReadRecord, RecordState};
+use std::io::{self, Write};
+
+use serde::ser::{Error as _, SerializeSeq as _};
+use serde::{Serialize, Serializer};
+use serde_json::Value;
+use streams_core::kafka::inspect::{
+    BlockingProducer, InspectError, Inspector, PartitionPart, ReadFrom, ReadPart, ReadRecord, RecordState,
+};
 use streams_core::text::Printable;
 
 use crate::application::{Application, Target};
 use crate::decode::{Column, Columns};
 use crate::format::Format;
-use crate::report::{Failure, Report};
-use crate::table::table;
+use crate::report::{Console, Failure, Output, Report};
+use crate::table::Table;
 use crate::time::{moment, time_ms};
+
+/// The records that are read from all partitions together. The others are streamed, one partition after the other.
+const FIRST_RECORDS: usize = 10_000;
 
 /// Shows a topic's records, including those of aborted and open transactions
 ///
@@ -65,21 +74,30 @@ enum Which {
     Committed,
 }
 
-pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
+pub(crate) fn run(
+    args: &Args,
+    target: &Target,
+    application: Option<&Application>,
+    output: Output,
+    console: &mut Console,
+) -> Result<Report, Failure> {
     let from = match (args.offset, args.from, args.beginning) {
         (Some(offset), _, _) => ReadFrom::Offset(offset),
         (None, Some(time_ms), _) => ReadFrom::Since(time_ms),
         (None, None, true) => ReadFrom::Beginning,
         (None, None, false) => ReadFrom::Last(args.last),
     };
-    let part = ReadPart {
+    let inspector = target.topic_inspector(application)?;
+    let partitions = inspector.partitions(&args.topic).map_err(Failure::of)?;
+    let share = FIRST_RECORDS / usize::try_from(partitions).unwrap_or(0).max(1);
+    let first = ReadPart {
         topic: args.topic.clone(),
         partitions: args.partition.clone(),
         from,
-        limit: args.limit,
+        limit: args.limit.min(share.max(100)),
         uncommitted: args.isolation == Which::Both,
     };
-    let parts = target.topic_inspector(application)?.read(&part).map_err(Failure::of)?;
+    let parts = inspector.read(&first).map_err(Failure::of)?;
     let known = match application {
         Some(_) => Columns::of_topic(application, &target.config(application)?, &args.topic),
         None => Columns::default(),
@@ -88,21 +106,75 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         key: args.key.map_or(known.key, Column::from),
         value: args.value.map_or(known.value, Column::from),
     };
-    let text: Vec<String> = parts.iter().map(|part| args.text(part, &columns)).collect();
-    let partitions: Vec<Value> = parts.iter().map(|part| args.json(part, &columns)).collect();
-    Ok(Report {
-        text: text.join("\n\n"),
-        json: json!({ "topic": args.topic, "partitions": partitions }),
-        is_fine: true,
-    })
+    let listing = Listing {
+        args,
+        columns,
+        inspector,
+        first,
+    };
+    let mut out = console.lines();
+    let written = match output {
+        Output::Text => listing.write_text(&parts, &mut out),
+        Output::Json => listing.write_json(&parts, &mut out),
+    };
+    match written.and_then(|()| out.flush()) {
+        // The reader may have closed the pipe, as in `streams read … | head`.
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(Failure::of(error)),
+        _ => Report::of(&Value::Null, String::new(), true),
+    }
 }
 
-impl Args {
-    fn text(&self, part: &PartitionPart, columns: &Columns) -> String {
+struct Listing<'a> {
+    args: &'a Args,
+    columns: Columns,
+    inspector: Inspector,
+    /// The request for the first records of each partition.
+    first: ReadPart,
+}
+
+impl Listing<'_> {
+    /// Passes all records of a partition to `visit`, page by page, until it fails.
+    fn pages<E>(
+        &self,
+        part: &PartitionPart,
+        mut visit: impl FnMut(&[ReadRecord]) -> Result<(), E>,
+        unreadable: fn(InspectError) -> E,
+    ) -> Result<(), E> {
+        let mut visited = if part.records.is_empty() {
+            Ok(())
+        } else {
+            visit(&part.records)
+        };
+        if visited.is_ok() && part.records.len() == self.first.limit {
+            let limit = self.args.limit - self.first.limit;
+            let read = self.inspector.read_after(&self.first, part, limit, |records| {
+                visited = visit(records);
+                visited.is_ok()
+            });
+            read.map_err(unreadable)?;
+        }
+        visited
+    }
+
+    fn write_text(&self, parts: &[PartitionPart], out: &mut impl Write) -> io::Result<()> {
+        for (index, part) in parts.iter().enumerate() {
+            let gap = if index == 0 { "" } else { "\n" };
+            writeln!(out, "{gap}{}", self.heading(part))?;
+            let mut table = Table::new(["OFFSET", "TIME", "STATE", "KEY", "VALUE"]);
+            let write = |records: &[ReadRecord]| {
+                let rows = Vec::from_iter(records.iter().map(|record| self.row(record)));
+                out.write_all(table.lines(&rows).as_bytes())
+            };
+            self.pages(part, write, |error| io::Error::other(error.to_string()))?;
+        }
+        Ok(())
+    }
+
+    fn heading(&self, part: &PartitionPart) -> String {
         let ends = part.ends;
         let mut text = format!(
             "{}-{}: offsets {} to {}",
-            self.topic, part.partition, ends.start, ends.high_watermark
+            self.args.topic, part.partition, ends.start, ends.high_watermark
         );
         if ends.last_stable_offset < ends.high_watermark {
             text.push_str(&format!(", last stable offset {}", ends.last_stable_offset));
@@ -110,50 +182,98 @@ impl Args {
         if let Some(holder) = part.held_by.first() {
             text.push_str(&format!(", held back by {}", who(holder)));
         }
-        if part.records.is_empty() {
-            return text;
-        }
-        let row = |record: &ReadRecord| {
-            let mut value = columns.value.text(record.value.as_deref());
-            if self.headers {
-                for (name, content) in &record.headers {
-                    value.push_str(&format!("  {name}={}", Format::Auto.text(content.as_deref())));
-                }
-            }
-            [
-                record.offset.to_string(),
-                moment(record.timestamp_ms),
-                word(record.state).to_owned(),
-                columns.key.text(record.key.as_deref()),
-                value,
-            ]
-        };
-        let rows: Vec<_> = part.records.iter().map(row).collect();
-        format!("{text}\n{}", table(["OFFSET", "TIME", "STATE", "KEY", "VALUE"], &rows))
+        text
     }
 
-    fn json(&self, part: &PartitionPart, columns: &Columns) -> Value {
-        let record = |record: &ReadRecord| {
-            let headers = record.headers.iter();
-            let headers = headers.map(|(name, value)| json!([name, Format::Auto.json(value.as_deref())]));
-            json!({
-                "offset": record.offset,
-                "timestamp_ms": record.timestamp_ms,
-                "state": record.state,
-                "producer_id": record.producer_id,
-                "key": columns.key.json(record.key.as_deref()),
-                "value": columns.value.json(record.value.as_deref()),
-                "headers": headers.collect::<Vec<_>>(),
-            })
+    fn row(&self, record: &ReadRecord) -> [String; 5] {
+        let mut value = self.columns.value.text(record.value.as_deref());
+        if self.args.headers {
+            for (name, content) in &record.headers {
+                value.push_str(&format!("  {name}={}", Format::Auto.text(content.as_deref())));
+            }
+        }
+        [
+            record.offset.to_string(),
+            moment(record.timestamp_ms),
+            word(record.state).to_owned(),
+            self.columns.key.text(record.key.as_deref()),
+            value,
+        ]
+    }
+
+    fn write_json(&self, parts: &[PartitionPart], out: &mut impl Write) -> io::Result<()> {
+        let mut partitions = Vec::new();
+        for part in parts {
+            partitions.push(PartitionJson {
+                held_by: serde_json::to_value(&part.held_by)?,
+                high_watermark: part.ends.high_watermark,
+                last_stable_offset: part.ends.last_stable_offset,
+                partition: part.partition,
+                records: Records { listing: self, part },
+                start: part.ends.start,
+            });
+        }
+        let topic = &self.args.topic;
+        serde_json::to_writer_pretty(&mut *out, &TopicJson { partitions, topic })?;
+        writeln!(out)
+    }
+}
+
+// The fields of these types are in alphabetical order, as in the output of every command.
+#[derive(Serialize)]
+struct TopicJson<'a> {
+    partitions: Vec<PartitionJson<'a>>,
+    topic: &'a str,
+}
+
+#[derive(Serialize)]
+struct PartitionJson<'a> {
+    held_by: Value,
+    high_watermark: i64,
+    last_stable_offset: i64,
+    partition: i32,
+    records: Records<'a>,
+    start: i64,
+}
+
+#[derive(Serialize)]
+struct RecordJson<'a> {
+    headers: Vec<(&'a str, Value)>,
+    key: Value,
+    offset: i64,
+    producer_id: Option<i64>,
+    state: RecordState,
+    timestamp_ms: i64,
+    value: Value,
+}
+
+/// The records of a partition, which are fetched while they are serialized.
+struct Records<'a> {
+    listing: &'a Listing<'a>,
+    part: &'a PartitionPart,
+}
+
+impl Serialize for Records<'_> {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let (mut list, columns) = (to.serialize_seq(None)?, &self.listing.columns);
+        let write = |records: &[ReadRecord]| {
+            for record in records {
+                let headers = record.headers.iter();
+                let headers = headers.map(|(name, value)| (&**name, Format::Auto.json(value.as_deref())));
+                list.serialize_element(&RecordJson {
+                    headers: headers.collect(),
+                    key: columns.key.json(record.key.as_deref()),
+                    offset: record.offset,
+                    producer_id: record.producer_id,
+                    state: record.state,
+                    timestamp_ms: record.timestamp_ms,
+                    value: columns.value.json(record.value.as_deref()),
+                })?;
+            }
+            Ok(())
         };
-        json!({
-            "partition": part.partition,
-            "start": part.ends.start,
-            "last_stable_offset": part.ends.last_stable_offset,
-            "high_watermark": part.ends.high_watermark,
-            "held_by": part.held_by,
-            "records": part.records.iter().map(record).collect::<Vec<_>>(),
-        })
+        self.listing.pages(self.part, write, S::Error::custom)?;
+        list.end()
     }
 }
 

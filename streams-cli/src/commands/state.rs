@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 
 use crate::application::{Application, Target};
-use crate::report::{Failure, Report};
+use crate::report::{Failure, Output, Report};
 use crate::stored::Rows;
 use crate::table::{or_dash, table};
 use crate::time::moment;
@@ -39,7 +39,12 @@ pub(crate) struct Args {
     rows: Rows,
 }
 
-pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
+pub(crate) fn run(
+    args: &Args,
+    target: &Target,
+    application: Option<&Application>,
+    output: Output,
+) -> Result<Report, Failure> {
     let config = target.offline_config(application)?;
     let folder = args.state_dir.as_ref().unwrap_or(&config.state_dir);
     let mut tasks = Vec::new();
@@ -68,10 +73,11 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
                     if key.as_ref().is_some_and(|key| !key.is(row.key)) {
                         return true;
                     }
-                    more = rows.len() >= args.limit;
-                    if !more {
+                    more = rows.len() + documents.len() >= args.limit;
+                    if !more && output == Output::Json {
+                        documents.push(json!({ "task": task.name(), "row": reading.json(&row) }));
+                    } else if !more {
                         let shown = reading.show(&row);
-                        documents.push(json!({ "task": task.name(), "row": shown.json }));
                         rows.push([task.name().to_owned(), shown.key, shown.window, shown.time, shown.value]);
                     }
                     !more

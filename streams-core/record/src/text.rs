@@ -79,7 +79,11 @@ pub struct Printable<T>(pub T);
 
 impl<T: Display> Display for Printable<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.to_string().chars().try_for_each(|c| match c {
+        let text = self.0.to_string();
+        if is_printable_ascii(&text) {
+            return f.write_str(&text);
+        }
+        text.chars().try_for_each(|c| match c {
             '\n' => f.write_str(r"\n"),
             '\r' => f.write_str(r"\r"),
             '\t' => f.write_str(r"\t"),
@@ -90,6 +94,13 @@ impl<T: Display> Display for Printable<T> {
             c => f.write_char(c),
         })
     }
+}
+
+/// Returns whether a text has only ASCII characters that [`Printable`] keeps.
+#[must_use]
+pub fn is_printable_ascii(text: &str) -> bool {
+    // Without an early exit, this loop is vectorized.
+    text.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~'))
 }
 
 /// The most bytes of an error or a panic in a log line, before escaping.

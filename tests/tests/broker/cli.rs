@@ -2,6 +2,8 @@
 
 #[path = "cli/chapter.rs"]
 mod chapter;
+#[path = "cli/long_read.rs"]
+mod long_read;
 #[path = "cli/text.rs"]
 mod text;
 

@@ -12,6 +12,9 @@ use crate::kafka::admin::Isolation;
 use crate::kafka::at_time::offsets_at;
 use crate::kafka::group::{batch_heads, offsets_so_far, producers_of};
 
+/// The size of the records that [`Inspector::read_after`] holds at a time.
+const PAGE_BYTES: usize = 8 << 20;
+
 /// Where to start reading in each partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadFrom {
@@ -38,6 +41,22 @@ pub struct ReadPart {
     pub limit: usize,
     /// Whether to include the records of aborted and open transactions.
     pub uncommitted: bool,
+}
+
+impl ReadPart {
+    fn isolation(&self) -> Isolation {
+        match self.uncommitted {
+            true => Isolation::ReadUncommitted,
+            false => Isolation::ReadCommitted,
+        }
+    }
+
+    fn end_of(&self, ends: &LogEnds) -> i64 {
+        match self.uncommitted {
+            true => ends.high_watermark,
+            false => ends.last_stable_offset,
+        }
+    }
 }
 
 /// The result of reading a partition.
@@ -80,8 +99,14 @@ impl ReadRecord {
         headers.map(|(name, value)| (&**name, value.as_deref())).collect()
     }
 
+    fn bytes(&self) -> usize {
+        let values = self.headers.iter().map(|(_, value)| value);
+        let parts = values.chain([&self.key, &self.value]).flatten();
+        size_of::<Self>() + parts.map(Vec::len).sum::<usize>()
+    }
+
     /// Returns the records or rows of a pack, or the record itself if it is none or a malformed one.
-    fn unpacked(record: &FetchedRecord<'_>) -> Vec<Self> {
+    pub(super) fn unpacked(record: &FetchedRecord<'_>) -> Vec<Self> {
         let mut batch = PartitionBatch::new(PartitionId(0), 0);
         let is_unpacked = pack::is_pack(record) && pack::unpack_into(record, &mut batch).is_ok();
         match is_unpacked.then_some(batch).or_else(|| row_pack::as_records(record)) {
@@ -147,16 +172,7 @@ impl Inspector {
         partitions.retain(|partition| part.partitions.is_empty() || part.partitions.contains(&partition.partition));
         let ends = self.ends(&partitions)?;
         let starts = self.starts(part.from, &ends)?;
-        let (isolation, until): (_, Vec<i64>) = match part.uncommitted {
-            true => (
-                Isolation::ReadUncommitted,
-                ends.iter().map(|(_, ends)| ends.high_watermark).collect(),
-            ),
-            false => (
-                Isolation::ReadCommitted,
-                ends.iter().map(|(_, ends)| ends.last_stable_offset).collect(),
-            ),
-        };
+        let until = Vec::from_iter(ends.iter().map(|(_, ends)| part.end_of(ends)));
         let is_before_start = |record: &ReadRecord| match part.from {
             ReadFrom::Offset(number) if Address::of(number).is_packed() => {
                 Address::of(record.offset) < Address::of(number)
@@ -166,7 +182,7 @@ impl Inspector {
         let mut read: BTreeMap<i32, Vec<ReadRecord>> = BTreeMap::new();
         if part.limit > 0 {
             self.clients
-                .read_between(&starts, &until, isolation, |partition, record| {
+                .read_between(&starts, &until, part.isolation(), |partition, record| {
                     let records = read.entry(partition.partition).or_default();
                     let found = ReadRecord::unpacked(&record).into_iter();
                     records.extend(found.filter(|record| !is_before_start(record) && is_wanted(record)));
@@ -178,7 +194,7 @@ impl Inspector {
         for (partition, ends) in ends {
             let mut records = read.remove(&partition.partition).unwrap_or_default();
             if part.uncommitted {
-                self.resolve_outcomes(&partition, &mut records)?;
+                self.resolve_outcomes(&partition, &mut records, &mut Ledger::default())?;
             }
             let held_by = match ends.last_stable_offset < ends.high_watermark {
                 true => self.holders(&partition)?,
@@ -192,6 +208,55 @@ impl Inspector {
             });
         }
         Ok(parts)
+    }
+
+    /// Continues a [`read`](Self::read) in one partition. Passes up to `limit` more records to `visit`, in pages, until it
+    /// returns `false`.
+    ///
+    /// # Errors
+    /// The same as for `read`.
+    pub fn read_after(
+        &self,
+        part: &ReadPart,
+        read: &PartitionPart,
+        mut limit: usize,
+        mut visit: impl FnMut(&[ReadRecord]) -> bool,
+    ) -> Result<(), InspectError> {
+        let Some(last) = read.records.last().filter(|_| limit > 0) else {
+            return Ok(());
+        };
+        // The rows of a pack have one offset.
+        let mut repeated = read.records.iter().filter(|it| it.offset == last.offset).count();
+        let (last, partition) = (
+            Address::of(last.offset),
+            TopicPartition::new(&*part.topic, read.partition),
+        );
+        let mut ledger = Ledger::default();
+        let mut hand_over = |mut page: Vec<ReadRecord>| -> Result<bool, InspectError> {
+            if part.uncommitted {
+                self.resolve_outcomes(&partition, &mut page, &mut ledger)?;
+            }
+            Ok(page.is_empty() || visit(&page))
+        };
+        let (mut page, mut bytes, mut is_wanted) = (Vec::new(), 0, Ok(true));
+        let (from, until) = ([(partition.clone(), last.offset)], [part.end_of(&read.ends)]);
+        self.clients
+            .read_between(&from, &until, part.isolation(), |_, record| {
+                for record in ReadRecord::unpacked(&record) {
+                    if Address::of(record.offset) == last && repeated > 0 {
+                        repeated -= 1;
+                    } else if Address::of(record.offset) >= last && limit > 0 {
+                        (bytes, limit) = (bytes + record.bytes(), limit - 1);
+                        page.push(record);
+                    }
+                }
+                if bytes >= PAGE_BYTES {
+                    (is_wanted, bytes) = (hand_over(std::mem::take(&mut page)), 0);
+                }
+                Ok(limit > 0 && matches!(is_wanted, Ok(true)))
+            })?;
+        is_wanted?;
+        hand_over(page).map(drop)
     }
 
     /// Returns a topic's partition count.
@@ -330,22 +395,30 @@ impl Inspector {
             .collect())
     }
 
-    /// Determines the transaction outcome of the records that were read.
-    fn resolve_outcomes(&self, partition: &TopicPartition, records: &mut [ReadRecord]) -> Result<(), InspectError> {
+    /// Determines the transaction outcome of the records that were read. `ledger` is empty, or that of earlier records.
+    fn resolve_outcomes(
+        &self,
+        partition: &TopicPartition,
+        records: &mut [ReadRecord],
+        ledger: &mut Ledger,
+    ) -> Result<(), InspectError> {
         let (Some(first), Some(last)) = (records.first(), records.last()) else {
             return Ok(());
         };
         let [first, last] = [first, last].map(|record| Address::of(record.offset).offset);
-        let target = &self.clients.target;
-        let producers = producers_of(target, partition)?;
-        let open = producers.iter().filter(|producer| producer.txn_start_offset >= 0);
-        let mut ledger = Ledger::new(open.map(|producer| (producer.producer_id, producer.txn_start_offset)));
-        let is_complete = batch_heads(target, partition, first, HEADS_MS, |batch| {
-            ledger.take(batch);
-            batch.last_offset < last || !ledger.is_settled()
-        })?;
-        if is_complete {
-            ledger.end_of_log();
+        // The search for a long transaction's marker has passed its later records too.
+        if !ledger.is_settled() || ledger.look(last).is_none() {
+            let target = &self.clients.target;
+            let producers = producers_of(target, partition)?;
+            let open = producers.iter().filter(|producer| producer.txn_start_offset >= 0);
+            *ledger = Ledger::new(open.map(|producer| (producer.producer_id, producer.txn_start_offset)));
+            let is_complete = batch_heads(target, partition, first, HEADS_MS, |batch| {
+                ledger.take(batch);
+                batch.last_offset < last || !ledger.is_settled()
+            })?;
+            if is_complete {
+                ledger.end_of_log();
+            }
         }
         for record in records {
             let found = ledger.look(Address::of(record.offset).offset);

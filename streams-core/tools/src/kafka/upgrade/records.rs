@@ -266,7 +266,6 @@ impl Clients {
             for fetched in fetched.drain(..) {
                 match fetched {
                     Fetched::Records(batch) => {
-                        deadline = Deadline::after_ms(STALLED_MS);
                         let id = batch.partition.0;
                         let (Some(partition), Some(end)) = (partitions.get(id as usize), open.get(&id).copied()) else {
                             continue;
@@ -278,6 +277,8 @@ impl Clients {
                                 break;
                             }
                         }
+                        // The visits may have waited for a slow reader of their output.
+                        deadline = Deadline::after_ms(STALLED_MS);
                         if !goes_on {
                             open.remove(&id);
                         }
