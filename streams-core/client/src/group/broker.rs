@@ -278,16 +278,18 @@ pub fn batch_heads(
     mut take: impl FnMut(&BatchHead) -> bool,
 ) -> Result<bool, MembershipError> {
     let deadline = Deadline::after_ms(limit_ms);
-    let mut next = from;
+    // Most callers need only the first batch, which a broker returns whatever its size.
+    let (mut next, mut max_bytes) = (from, FETCH_BYTES / 64);
     on_leader(target, partition, |leader| {
         loop {
             let request = FetchRequest {
                 topic: partition.topic.to_string(),
                 partition: partition.partition,
                 offset: next,
-                max_bytes: FETCH_BYTES,
+                max_bytes,
             };
             let log = leader.request_in(&request, fetch::VERSIONS)?;
+            max_bytes = FETCH_BYTES;
             if log.error_code != 0 {
                 return Err(refused(target, partition, log.error_code));
             }

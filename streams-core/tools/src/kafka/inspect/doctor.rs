@@ -7,6 +7,7 @@ use super::{HEADS_MS, InspectError, Inspector, ReadFrom, ReadPart, ReadRecord};
 use crate::config::{OffsetReset, ProcessingGuarantee};
 use crate::inspect::IdField;
 use crate::inspect::doctor::{Facts, ReaderFacts, Role, Sample, TopicFacts};
+use crate::kafka::admin::Isolation;
 use crate::kafka::clock::Clock;
 use crate::kafka::group::{batch_heads, cluster_metadata, offsets_so_far};
 use crate::membership::codec::fetch::BatchKind;
@@ -154,7 +155,7 @@ impl Inspector {
             return Ok(None);
         };
         let from_start = config::offset_reset(&self.clients.config) == OffsetReset::Earliest;
-        let mut oldest_ms = None;
+        let (mut starts, mut until) = (Vec::new(), Vec::new());
         for (log, ends) in self.ends(&self.existing(&topic.name)?)? {
             let committed = committed
                 .iter()
@@ -162,22 +163,20 @@ impl Inspector {
             let next = committed
                 .map(|it| it.offset.max(ends.start))
                 .or(from_start.then_some(ends.start));
-            let Some(next) = next.filter(|next| *next < ends.last_stable_offset) else {
-                continue;
-            };
-            let part = ReadPart {
-                topic: topic.name.clone(),
-                partitions: vec![log.partition],
-                from: ReadFrom::Offset(next),
-                limit: 1,
-                uncommitted: false,
-            };
-            let records = self.read(&part)?.into_iter().flat_map(|part| part.records);
-            let times = records
-                .map(|record| record.timestamp_ms)
-                .filter(|time_ms| *time_ms >= 0);
-            oldest_ms = times.chain(oldest_ms).min();
+            starts.push((log, next.unwrap_or(ends.last_stable_offset)));
+            until.push(ends.last_stable_offset);
         }
+        let mut oldest_ms = None;
+        self.clients
+            .read_between(&starts, &until, Isolation::ReadCommitted, |_, record| {
+                let first_ms = ReadRecord::unpacked(&record).first().map(|first| first.timestamp_ms);
+                oldest_ms = first_ms
+                    .into_iter()
+                    .filter(|time_ms| *time_ms >= 0)
+                    .chain(oldest_ms)
+                    .min();
+                Ok(first_ms.is_none())
+            })?;
         Ok(oldest_ms)
     }
 
