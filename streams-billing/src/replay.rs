@@ -10,9 +10,8 @@ use std::time::{Duration, UNIX_EPOCH};
 use streams_core::config;
 use streams_core::dead_letters::dropped_records_topic;
 use streams_core::kafka::inspect::{Inspector, ReadFrom, ReadPart};
-use streams_core::kafka::redrive::with_live_redrives;
 use streams_core::kafka::reset::Reset;
-use streams_core::kafka::{INTERRUPTED, StopSignals, exit_now};
+use streams_core::kafka::{INTERRUPTED, StopSignals, exit_now, with_own_dead_letters};
 use streams_core::progress_bar::{ProgressBar, progress_bars};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::savepoint::{Restore, SavepointError, SavepointInfo, Savepoints};
@@ -165,9 +164,8 @@ impl Replay {
         let state = tempfile::Builder::new().prefix("verify-").tempdir();
         let state = state.map_err(|error| format!("cannot create a temporary directory: {error}; set TMPDIR"))?;
         let mut config = service.config.clone().state_dir(state.path()).num_standby_replicas(0);
-        (config.application_server, config.errors_dead_letter_queue_topic_name) = (None, None);
-        // The notes of redrives are in the dead-letter topic, which the replay's own settings lack.
-        let topology = with_live_redrives(service.pipeline.alone(&service.statements)?, service.config);
+        config.application_server = None;
+        let topology = service.pipeline.alone(&service.statements)?;
         let too_old = Arc::new(Mutex::new(TooOld::default()));
         let first_reject = Arc::new(OnceLock::new());
         let (observed, first) = (Arc::clone(&too_old), Arc::clone(&first_reject));
@@ -182,6 +180,7 @@ impl Replay {
             }
         }));
         let reprocess = Reprocess::new(&topology, &config, &id, until).output(&service.statements, &topic);
+        let reprocess = with_own_dead_letters(reprocess);
         let (preview, mut lost) = (reprocess.preview()?, Vec::new());
         for warning in &preview.warnings {
             let until = match warning {
@@ -198,7 +197,7 @@ impl Replay {
             };
             lost.push((warning.to_string(), until));
         }
-        config.application_id = id;
+        (config.application_id, config.errors_dead_letter_queue_topic_name) = (id, None);
         Ok(Replay {
             config,
             topic,

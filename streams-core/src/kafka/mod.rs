@@ -23,7 +23,7 @@ pub use crate::restore::{StandbyUpdateListener, StateRestoreListener, StorePosit
 pub use crate::runtime::{StreamThreadExceptionResponse, SuspendReason};
 pub use applications::Applications;
 pub use mapper::AsyncMapper;
-pub use reprocess::{InputPart, Reprocess, ReprocessPreview, ReprocessWarning};
+pub use reprocess::{InputPart, Reprocess, ReprocessPreview, ReprocessWarning, with_own_dead_letters};
 pub use shell::instance::operate::{apply_change, control_handle};
 pub use shell::instance::queries::queried_stores;
 pub use shell::{Condition, ConditionKind};

@@ -55,7 +55,8 @@ const LIST_MS: u64 = 30_000;
 #[derive(Clone)]
 pub struct Reprocess {
     topology: Topology,
-    running: String,
+    /// The live application's settings.
+    live: StreamsConfig,
     config: StreamsConfig,
     until: RunUntil,
     outputs: BTreeMap<String, String>,
@@ -64,6 +65,13 @@ pub struct Reprocess {
     /// Whether there are windows downstream of a repartition topic, in arrival order.
     needs_one_thread: bool,
     start: Option<start::Start>,
+}
+
+/// Makes a run write its dead letters to its own default topic, whatever topic the live application has.
+#[must_use]
+pub fn with_own_dead_letters(mut reprocess: Reprocess) -> Reprocess {
+    reprocess.config.errors_dead_letter_queue_topic_name = None;
+    reprocess
 }
 
 impl Reprocess {
@@ -91,7 +99,7 @@ impl Reprocess {
         }
         Reprocess {
             topology: topology.clone(),
-            running: running.application_id.clone(),
+            live: config.clone().application_id(&running.application_id),
             config,
             until,
             outputs: BTreeMap::new(),
@@ -155,7 +163,7 @@ impl Reprocess {
         let plan = plan_of(topology, &self.config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let ranges = ranges(admin, topology, &EndingInputs::of(&plan), &self.until)?;
-        let live_letters = self.live().effective_dead_letter_topic();
+        let live_letters = self.live.effective_dead_letter_topic();
         let (saved, undone) = match &self.start {
             Some(start) => start.plan(
                 &self.topology,
@@ -198,7 +206,7 @@ impl Reprocess {
     /// As [`KafkaStreams::new`]; also if the `application.id` is the live one or an output cannot be redirected.
     pub fn streams(&self) -> ProcessResult<KafkaStreams> {
         self.restore(|_| {})?;
-        KafkaStreams::new(with_live_redrives(self.checked()?, &self.live()), self.run_config()?)
+        KafkaStreams::new(with_live_redrives(self.checked()?, &self.live), self.run_config()?)
     }
 
     /// Returns the input range.
@@ -228,7 +236,7 @@ impl Reprocess {
         for warning in self.preview_of(&topology, &admin)?.warnings {
             tracing::warn!("{warning}");
         }
-        KafkaStreams::new(with_live_redrives(topology, &self.live()), self.run_config()?)
+        KafkaStreams::new(with_live_redrives(topology, &self.live), self.run_config()?)
     }
 
     /// Returns the redirected outputs, as a map from old name to new name.
@@ -251,11 +259,6 @@ impl Reprocess {
         Some(self.renamed().remove(&old).unwrap_or(old))
     }
 
-    /// Returns the live application's settings.
-    fn live(&self) -> StreamsConfig {
-        self.config.clone().application_id(&self.running)
-    }
-
     fn admin(&self) -> ProcessResult<AdminClient> {
         let ids = ClientIds::new(&self.config, "reprocess");
         admin(with_tokens(&self.config, self.config.admin_properties(&ids)))
@@ -263,10 +266,10 @@ impl Reprocess {
 
     fn checked(&self) -> ProcessResult<Topology> {
         let refused = |message: String| Err(Box::new(Error::Config { message }));
-        if self.config.application_id == self.running {
+        if self.config.application_id == self.live.application_id {
             return refused(format!(
                 "cannot reprocess as {}, which is the live application; choose a different application id",
-                self.running
+                self.live.application_id
             ));
         }
         if self.config.processing_guarantee == ProcessingGuarantee::AtMostOnce {
@@ -308,7 +311,7 @@ impl Reprocess {
         if unmatched_patterns(&self.topology).is_empty() {
             return Ok(self.topology.clone());
         }
-        let live = self.live();
+        let live = &self.live;
         let id = &self.config.application_id;
         let plan = plan_of(&self.topology, id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
@@ -319,7 +322,7 @@ impl Reprocess {
         }
         let mut written = self.renamed().into_values().chain(internal).chain(own);
         if let Some(topic) =
-            written.find(|topic| matches_pattern(&self.topology, topic) && !is_reserved(&self.topology, &live, topic))
+            written.find(|topic| matches_pattern(&self.topology, topic) && !is_reserved(&self.topology, live, topic))
         {
             let message = format!(
                 "the live application would read `{topic}`, because it matches a pattern; choose another application id or output"
@@ -330,17 +333,17 @@ impl Reprocess {
             message: error.to_string(),
         })?;
         let topics = listed.iter().map(|(topic, _)| &**topic);
-        Ok(with_cluster_topics(&self.topology, &live, topics))
+        Ok(with_cluster_topics(&self.topology, live, topics))
     }
 
     /// Returns the cut-over that the live application has stored, or `None` if it does not run in log-time order.
     #[allow(clippy::result_large_err, reason = "one call at the start")]
     fn live_cutover(&self) -> ProcessResult<Option<SystemTime>> {
-        let cutover = Inspector::new(&self.live()).and_then(|inspector| inspector.stored_cutover());
+        let cutover = Inspector::new(&self.live).and_then(|inspector| inspector.stored_cutover());
         Ok(cutover.map_err(|error| Error::Topics {
             message: format!(
                 "failed to read the cut-over of {} from its offsets: {error}",
-                self.running
+                self.live.application_id
             ),
         })?)
     }

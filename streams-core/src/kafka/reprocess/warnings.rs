@@ -49,7 +49,7 @@ pub(super) fn of(
         })
         .collect();
     warnings.extend(gone);
-    let live = run.config.clone().application_id(&run.running);
+    let live = run.config.clone().application_id(&run.live.application_id);
     warnings.extend(replaced_inputs(run, &live, inputs));
     let ranges = inputs
         .iter()
