@@ -6,6 +6,7 @@ use streams_core::codec::{CommitMetadata, MetadataKey, RestoreMarks};
 use streams_core::config::ClientIds;
 use streams_core::kafka::group::{EmptyGroupOutcome, offsets_so_far, set_offsets};
 use streams_core::kafka::inspect::{InspectError, Inspector};
+use streams_core::kafka::reset::first_offsets;
 use streams_core::kafka::target::group_target;
 use streams_core::record::GroupOffset;
 use streams_dsl::{BoxError, StreamsConfig, TopicPartition, partition_for_key};
@@ -30,17 +31,7 @@ pub(crate) fn mark_reconciled(config: &StreamsConfig, offsets: Vec<GroupOffset>)
 
 /// Lets a service start that has statements, but no offsets. It gets those of a reset to `starts`.
 pub(crate) fn mark_start(config: &StreamsConfig, starts: BTreeMap<TopicPartition, i64>) -> Result<(), BoxError> {
-    let mut metadata = CommitMetadata::default();
-    metadata.account_for_stores();
-    let metadata = metadata.encode()?;
-    let offsets = starts.into_iter().map(|(at, offset)| GroupOffset {
-        topic: at.topic.to_string(),
-        partition: at.partition,
-        offset,
-        leader_epoch: -1,
-        metadata: metadata.clone(),
-    });
-    commit(config, &Vec::from_iter(offsets))
+    commit(config, &first_offsets(&starts))
 }
 
 fn commit(config: &StreamsConfig, offsets: &[GroupOffset]) -> Result<(), BoxError> {

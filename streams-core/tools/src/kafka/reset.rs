@@ -18,6 +18,7 @@ use crate::config::StreamsConfig;
 use crate::topology::{Topology, TopologyLock, outline_of};
 use crate::upgrade::{GroupOffset, GroupType};
 
+pub use self::retained_input::first_offsets;
 pub use crate::inspect::{MovedOffset, OwnTopics, ResetPlan};
 
 /// Where an application starts after a reset.
@@ -259,16 +260,8 @@ impl Reset {
         if delete_group(&clients.target).map_err(UpgradeError::from)? == EmptyGroupOutcome::HasMembers {
             return Err(live().into());
         }
-        let offset = |moved: &MovedOffset| GroupOffset {
-            topic: moved.topic.clone(),
-            partition: moved.partition,
-            offset: moved.to,
-            leader_epoch: -1,
-            metadata: past
-                .metadata_after(&TopicPartition::new(&*moved.topic, moved.partition))
-                .encode()
-                .unwrap_or_default(),
-        };
+        let offset =
+            |moved: &MovedOffset| past.offset_after(&TopicPartition::new(&*moved.topic, moved.partition), moved.to);
         let offsets: Vec<GroupOffset> = plan.offsets.iter().map(offset).collect();
         if set_offsets(&clients.target, &offsets).map_err(UpgradeError::from)? == EmptyGroupOutcome::HasMembers {
             return Err(live().into());

@@ -38,7 +38,18 @@ impl NeededInputs {
     }
 }
 
+/// Returns the offsets that a reset to `starts` commits for an application that has none.
+#[must_use]
+pub fn first_offsets(starts: &BTreeMap<TopicPartition, i64>) -> Vec<GroupOffset> {
+    Vec::from_iter(
+        starts
+            .iter()
+            .map(|(at, offset)| Past::default().offset_after(at, *offset)),
+    )
+}
+
 /// What an application has committed before a reset.
+#[derive(Default)]
 pub(super) struct Past {
     offsets: Vec<GroupOffset>,
     /// The metadata of those offsets, or of their copy where the group has lost it.
@@ -69,8 +80,8 @@ impl Past {
         })
     }
 
-    /// Returns the metadata of an input's offset after the reset.
-    pub(super) fn metadata_after(&self, at: &TopicPartition) -> CommitMetadata {
+    /// Returns what a reset commits to start an input at `offset`.
+    pub(super) fn offset_after(&self, at: &TopicPartition, offset: i64) -> GroupOffset {
         // This tells the start-up guards that the offsets were moved, and the stores emptied, on purpose.
         let mut metadata = CommitMetadata::default();
         metadata.account_for_stores();
@@ -91,7 +102,13 @@ impl Past {
         {
             metadata.raise(unreconciled, 1);
         }
-        metadata
+        GroupOffset {
+            topic: at.topic.to_string(),
+            partition: at.partition,
+            offset,
+            leader_epoch: -1,
+            metadata: metadata.encode().unwrap_or_default(),
+        }
     }
 
     /// Describes an input of a store whose replay would start at a log start above 0. `feeding` has the inputs of stores, if they
