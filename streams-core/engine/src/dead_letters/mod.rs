@@ -25,7 +25,7 @@ pub use obstacle::RedriveObstacle;
 pub use passes::keep_released_losses;
 pub use reason::{DROP_REASONS, DropReason, ERROR_STAGES, ErrorStage, null_or_outdated, null_reason};
 pub use redriven::{REDRIVEN_HEADER, Redriven, RedrivenRuns};
-pub use route::{COPY_HEADER, LaterRecord, ROUTE_HEADER, has_passed, reencoded_route};
+pub use route::{COPY_HEADER, LaterRecord, ROUTE_HEADER, has_passed, is_copy, reencoded_route};
 pub use sort::{CommittedInput, RedriveDecision, RedrivePlanner, RedrivenCopy};
 pub use tally::LossTally;
 

@@ -14,6 +14,12 @@ pub const ROUTE_HEADER: &str = "__streams.errors.route";
 /// The header of a redriven copy. It says where the copy goes, and which loss it makes up for.
 pub const COPY_HEADER: &str = "__streams.redrive";
 
+/// Returns whether these are the headers of a redriven copy.
+#[inline]
+pub fn is_copy<'a>(mut headers: impl Iterator<Item = (&'a str, Option<&'a [u8]>)>) -> bool {
+    headers.any(|(name, _)| name == COPY_HEADER)
+}
+
 /// The values of [`ROUTE_HEADER`] for a record without a route.
 const OBSTACLES: [(&str, RedriveObstacle); 3] = [
     ("partial", RedriveObstacle::PartlyProcessed),

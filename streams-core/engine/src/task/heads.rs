@@ -2,10 +2,10 @@
 
 use super::queue::PartitionQueue;
 use super::{Task, no_record, no_source};
+use crate::dead_letters::is_copy;
 use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
 use crate::processor::context::source_time::future::FutureRow;
-use crate::processor::dropped::routing::copies::is_copy;
 use crate::processor::{RawRecord, TaskContext};
 
 /// In a repartition topic, when a versioned table's row from the future applies: 8 bytes, big-endian.
@@ -63,7 +63,7 @@ impl Task {
         let queue = queues.get_mut(at).ok_or_else(no_source)?;
         let (batch, index) = queue.head().ok_or_else(no_record)?;
         if !queue.is_repartition
-            && is_copy(batch, index)
+            && is_copy(batch.headers(index))
             && cx.skips_copy(&queue.topic_partition.topic, (batch, index), queue.gapless.clone())
         {
             queue.pop();

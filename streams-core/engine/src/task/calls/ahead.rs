@@ -9,9 +9,9 @@ use crate::calls::cache::ResultCache;
 use crate::calls::running::{Running, failed};
 use crate::calls::step::{CallStep, Outcome};
 use crate::calls::{Attempt, CallRunner, PauseInput};
+use crate::dead_letters::is_copy;
 use crate::error::{Error, FailurePlace, ProcessResult, bug, catch_user};
 use crate::fetch::PartitionBatch;
-use crate::processor::dropped::routing::copies::is_copy;
 use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, in_generation};
 use crate::{BoxError, EventId, TopicPartition};
 
@@ -175,7 +175,7 @@ impl CallsAhead {
         };
         let read = self.read(cx, &record)?;
         let is_elsewhere =
-            is_copy(batch, index) && !cx.routes_copy_to(&self.input.topic, (&**batch, index), &self.step.node);
+            is_copy(batch.headers(index)) && !cx.routes_copy_to(&self.input.topic, (&**batch, index), &self.step.node);
         let lane = match is_elsewhere {
             true => Err("the call was not made for the copy from an earlier redrive; redrive the record again".into()),
             false => self.find_lane(&mut record, read),

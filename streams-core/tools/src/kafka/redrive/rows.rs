@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::TopicPartition;
-use crate::dead_letters::{COPY_HEADER, FailedRecord, LaterRecord, RedriveObstacle, RedrivenCopy};
+use crate::dead_letters::{FailedRecord, LaterRecord, RedriveObstacle, RedrivenCopy, is_copy};
 use crate::fetch::FetchedRecord;
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::upgrade::{Clients, UpgradeError};
@@ -106,8 +106,10 @@ impl LastRows {
             return;
         };
         // An earlier redrive's copy is as old as its original, unless compaction can have removed that.
-        let is_copy = record.headers.clone().any(|(name, _)| name == COPY_HEADER);
-        if is_copy && !rows.lost.contains(&record.offset) && !self.compacted.contains(&*at.topic) {
+        if is_copy(record.headers.clone())
+            && !rows.lost.contains(&record.offset)
+            && !self.compacted.contains(&*at.topic)
+        {
             return;
         }
         (row.offset, row.value) = (record.offset, record.value.map(<[u8]>::to_vec));
@@ -141,6 +143,7 @@ impl LastRows {
 mod tests {
     use super::*;
     use crate::Headers;
+    use crate::dead_letters::COPY_HEADER;
     use crate::dead_letters::DEAD_LETTER_HEADERS;
     use crate::fetch::PartitionBatch;
 

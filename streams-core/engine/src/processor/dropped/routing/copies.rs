@@ -94,12 +94,6 @@ impl Input {
     }
 }
 
-/// Returns whether a record is a redriven copy.
-#[inline]
-pub(crate) fn is_copy(batch: &PartitionBatch, index: usize) -> bool {
-    batch.headers(index).any(|(name, _)| name == COPY_HEADER)
-}
-
 fn ticket_of(batch: &PartitionBatch, index: usize) -> Option<Ticket> {
     let (_, value) = batch.headers(index).filter(|(name, _)| *name == COPY_HEADER).last()?;
     Ticket::decode(value?).ok()
@@ -194,7 +188,7 @@ impl TaskContext {
         !input.is_some_and(|input| input.gapless.contains(&offset)) && !operator::topics(self).is_uncompacted(topic)
     }
 
-    /// Returns whether a [copy](is_copy) is skipped without being read. The task has processed all offsets in `gapless`.
+    /// Returns whether a copy is skipped without being read. The task has processed all offsets in `gapless`.
     #[cold]
     pub(crate) fn skips_copy(
         &mut self,
@@ -208,7 +202,7 @@ impl TaskContext {
         matches!(self.admit(topic, batch, index), Admission::Skip)
     }
 
-    /// Returns whether a [copy](is_copy) will reach this child of its source.
+    /// Returns whether a copy will reach this child of its source.
     #[cold]
     pub(crate) fn routes_copy_to(
         &mut self,
