@@ -49,13 +49,12 @@ pub(super) fn of(
         })
         .collect();
     warnings.extend(gone);
-    let live = run.config.clone().application_id(&run.live.application_id);
-    warnings.extend(replaced_inputs(run, &live, inputs));
+    warnings.extend(replaced_inputs(run, &run.live, inputs));
     let ranges = inputs
         .iter()
         .map(|(at, part)| (at.clone(), part.begin..part.end))
         .collect();
-    warnings.extend(redriven_in(&live, &ranges).map(|records| ReprocessWarning::InputRedriven { records }));
+    warnings.extend(redriven_in(&run.live, &ranges).map(|records| ReprocessWarning::InputRedriven { records }));
     let renamed = run.renamed();
     let age_ms = run.until.oldest_ms().map(|oldest_ms| Clock::new().now_ms() - oldest_ms);
     for (topic, configs) in configs_of(admin, outputs.iter().map(String::as_str))? {
