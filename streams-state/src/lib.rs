@@ -43,6 +43,7 @@ mod failures;
 mod family;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
+mod gaps;
 mod held;
 mod memory;
 mod memory_disk;

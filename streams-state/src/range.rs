@@ -67,6 +67,16 @@ impl KeyRange {
         key >= self.from.as_slice() && self.until.as_ref().is_none_or(|until| key < until.as_slice())
     }
 
+    /// Returns the part of the range that a scan passes before it finds its first row, if it finds one.
+    pub(crate) fn before_first(mut self, first: Option<&[u8]>, direction: Direction) -> Self {
+        match (first, direction) {
+            (Some(key), Direction::Forward) => self.until = Some(key.to_vec()),
+            (Some(key), Direction::Reverse) => self.from = successor(key),
+            (None, _) => {}
+        }
+        self
+    }
+
     /// Returns the part of the range at or above `bound`.
     pub(crate) fn at_least(&self, bound: Option<&[u8]>) -> Self {
         let mut range = self.clone();
@@ -80,7 +90,7 @@ impl KeyRange {
 }
 
 /// Returns the smallest key greater than `key`.
-fn successor(key: &[u8]) -> Vec<u8> {
+pub(crate) fn successor(key: &[u8]) -> Vec<u8> {
     let mut next = Vec::with_capacity(key.len() + 1);
     next.extend_from_slice(key);
     next.push(0);
@@ -137,6 +147,7 @@ pub struct RangeIter {
     /// The layer whose current row was returned last.
     handed_out: Option<usize>,
     failed: bool,
+    tombstones_passed: usize,
 }
 
 impl RangeIter {
@@ -148,6 +159,7 @@ impl RangeIter {
             direction,
             handed_out: None,
             failed: false,
+            tombstones_passed: 0,
         }
     }
 
@@ -201,6 +213,11 @@ impl RangeIter {
         self.direction
     }
 
+    /// Returns how many of the layers' deletions it has passed.
+    pub(crate) fn tombstones_passed(&self) -> usize {
+        self.tombstones_passed
+    }
+
     fn row_of(&self, layer: usize) -> Option<(&[u8], &[u8])> {
         let row = self.layers.get(layer)?.current()?;
         Some((row.key, row.value?))
@@ -230,6 +247,7 @@ impl RangeIter {
                 return Ok(Some(winner));
             }
             first.advance()?;
+            self.tombstones_passed += 1;
         }
     }
 

@@ -11,6 +11,7 @@ mod layers;
 use std::ops::Bound;
 
 use crate::error::StateError;
+use crate::gaps::Gaps;
 use crate::range::{Cursor, Direction, KeyRange, RangeIter};
 use crate::read_ahead::Base;
 use crate::store::KeyValueStore;
@@ -18,6 +19,9 @@ use crate::store::KeyValueStore;
 pub use layer::Change;
 use layer::{Found, hash_key};
 use layers::Layers;
+
+/// A scan that passes this many of the epochs' deletions before its first row saves the next one from doing so.
+const LONG_RUN: usize = 8;
 
 /// The committed bytes under an overlay.
 pub trait CommittedStore: Send {
@@ -47,6 +51,8 @@ pub struct Overlay<B> {
     open: Layers,
     frozen: Layers,
     writes: u64,
+    /// Where scans have passed the epochs' deletions. They are forgotten when an epoch is released.
+    gaps: Gaps,
 }
 
 impl<B: CommittedStore> Overlay<B> {
@@ -58,6 +64,7 @@ impl<B: CommittedStore> Overlay<B> {
             open: Layers::default(),
             frozen: Layers::default(),
             writes: 0,
+            gaps: Gaps::default(),
         }
     }
 
@@ -100,11 +107,13 @@ impl<B: CommittedStore> Overlay<B> {
 
     pub(crate) fn release_frozen(&mut self) {
         self.frozen = Layers::default();
+        self.gaps = Gaps::default();
     }
 
     /// Discards the open epoch's writes.
     pub fn drop_open(&mut self) {
         self.open = Layers::default();
+        self.gaps = Gaps::default();
     }
 
     /// Discards the writes of both epochs.
@@ -147,6 +156,8 @@ impl<B: CommittedStore> Overlay<B> {
     /// # Errors
     /// The storage could not be read.
     pub fn range_of(&mut self, range: &KeyRange, direction: Direction) -> Result<RangeIter, StateError> {
+        let trimmed = (!self.gaps.is_empty()).then(|| self.gaps.trim(range));
+        let range = trimmed.as_ref().unwrap_or(range);
         if range.is_empty() {
             return Ok(RangeIter::merge(Vec::new(), direction));
         }
@@ -157,7 +168,13 @@ impl<B: CommittedStore> Overlay<B> {
         if !visible.is_empty() {
             cursors.push(self.base.cursor(&visible, direction)?);
         }
-        Ok(RangeIter::merge(cursors, direction))
+        let mut rows = RangeIter::merge(cursors, direction);
+        rows.peek()?;
+        if rows.tombstones_passed() >= LONG_RUN {
+            let first = rows.peek()?.map(|(key, _)| key);
+            self.gaps.add(range.clone().before_first(first, direction));
+        }
+        Ok(rows)
     }
 }
 
@@ -212,6 +229,10 @@ impl<B: CommittedStore> KeyValueStore for Overlay<B> {
     fn put(&mut self, key: &[u8], value: Option<&[u8]>) -> Result<(), StateError> {
         self.writes += 1;
         self.open.put(key, value);
+        if !self.gaps.is_empty() {
+            self.gaps
+                .change(value.map_or(Change::Delete(key), |value| Change::Put(key, value)));
+        }
         Ok(())
     }
 

@@ -43,6 +43,7 @@ impl Database {
         let ingested = self
             .db()
             .ingest_external_file_cf_opts(self.family(family)?, &how, vec![file]);
+        self.gaps.clear();
         ingested.map_err(|error| self.scope.error("ingest an SST file", error))?;
         self.record_manifest()
     }

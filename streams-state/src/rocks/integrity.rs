@@ -101,9 +101,12 @@ impl Database {
                 .0
                 .single_delete_cf(self.metadata(), MetadataRow::Write(last).key());
         }
-        self.db()
-            .write_opt(batch.0, &options::write_options())
-            .map_err(|error| self.scope.error("write", error))?;
+        if let Err(error) = self.db().write_opt(batch.0, &options::write_options()) {
+            // They already include the batch's deletions.
+            self.gaps.clear();
+            return Err(self.scope.error("write", error));
+        }
+        self.gaps.count_write();
         chain.last = Some(number);
         Ok(())
     }

@@ -23,6 +23,7 @@ mod options;
 pub(crate) mod positions;
 mod reads;
 mod restore_compaction;
+mod skipping;
 mod statistics;
 #[cfg(test)]
 mod tests;
@@ -87,6 +88,7 @@ pub(crate) struct Database {
     statistics: Option<rocksdb::Options>,
     /// The number of live snapshots.
     snapshots: AtomicUsize,
+    gaps: skipping::CommittedGaps,
     chain: Mutex<integrity::WriteChain>,
     /// Released after the database: fields are dropped in this order.
     lease: Arc<TaskLease>,
@@ -141,6 +143,7 @@ impl Database {
 
     /// Adds a store's change to the batch. The column family always exists, because it is created with the store.
     pub(crate) fn add(&self, batch: &mut Batch, family: usize, change: Change<'_>) {
+        self.gaps.change(family, change);
         let Ok(family) = self.family(family) else { return };
         match change {
             Change::Put(key, value) => batch.0.put_cf(family, key, value),
@@ -317,12 +320,7 @@ impl CommittedStore for RocksFamily {
     }
 
     fn cursor(&self, range: &KeyRange, direction: Direction) -> Result<Box<dyn Cursor>, StateError> {
-        Ok(Box::new(RocksCursor::new(
-            Source::Live(Arc::clone(&self.database), Reader::StreamThread),
-            self.number,
-            range,
-            direction,
-        )?))
+        skipping::SkippingCursor::open(self, range, direction)
     }
 
     fn write(&mut self, changes: &mut dyn FnMut(&mut dyn FnMut(Change<'_>))) -> Result<(), StateError> {

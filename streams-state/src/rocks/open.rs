@@ -15,6 +15,7 @@ use super::expiry::Expiry;
 use super::integrity::manifest_extent;
 use super::options::TableLayout;
 use super::reads::ReadCounters;
+use super::skipping::CommittedGaps;
 use super::{Database, Families, OpenDb, Opened};
 use crate::directory::TaskLease;
 use crate::error::StateError;
@@ -115,6 +116,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         open_tasks: tasks,
         expiries,
         read_options: ReadOptions::default(),
+        gaps: CommittedGaps::new(stores.len()),
         read_counters: stores.iter().map(|_| ReadCounters::default()).collect(),
         statistics: shared.statistics.then_some(options),
         file_read_ns: std::sync::atomic::AtomicU64::new(0),

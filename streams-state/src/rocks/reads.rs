@@ -46,6 +46,12 @@ impl Blocks {
     }
 }
 
+/// Returns the number of tombstones that this thread's iterators have passed.
+pub(super) fn tombstones_passed() -> u64 {
+    let read = |context: &PerfContext| context.metric(PerfMetric::InternalDeleteSkippedCount);
+    CONTEXT.try_with(read).unwrap_or_default()
+}
+
 #[derive(Default)]
 pub(super) struct ReadCounters {
     reads: AtomicU64,
