@@ -69,7 +69,7 @@ fn each_value_is_decoded_for_one_format_only() {
     }
     let (input, builder) = (topic("one-format", 1), StreamsBuilder::new());
     broker().produce(&input, [NewRecord::new("k", "v")]).unwrap();
-    let values = builder.stream_with(&*input, Consumed::with(Utf8, Counting));
+    let values = builder.stream_with(&input, Consumed::with(Utf8, Counting));
     values.for_each(|_: &String, ()| {});
     let (config, topology) = (
         StreamsConfig::new("one-format", broker().bootstrap()),

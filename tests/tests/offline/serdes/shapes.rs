@@ -60,7 +60,7 @@ fn avro<T>(fields: &str) -> Avro<T> {
     Avro::schema(&format!(r#"{{"type":"record","name":"Row","fields":[{fields}]}}"#)).unwrap()
 }
 
-fn write<T>(serde: &dyn Serde<T>, value: &T) -> Option<Vec<u8>> {
+fn write<T: 'static>(serde: &dyn Serde<T>, value: &T) -> Option<Vec<u8>> {
     let mut bytes = Vec::new();
     serde.serialize("t", value, &mut bytes).ok().map(|_| bytes)
 }
@@ -75,7 +75,7 @@ fn all_formats<T: Serialize + DeserializeOwned + 'static>(fields: &str) -> [Box<
 }
 
 #[track_caller]
-fn assert_rejects_later<T>(serdes: &[Box<dyn Serde<T>>], harmless: impl Fn(u8) -> T, unreadable: &T) {
+fn assert_rejects_later<T: 'static>(serdes: &[Box<dyn Serde<T>>], harmless: impl Fn(u8) -> T, unreadable: &T) {
     for serde in serdes {
         assert!(
             (0..50).all(|n| write(&**serde, &harmless(n)).is_some()),
