@@ -9,7 +9,7 @@ use streams_core::processor::{
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
-    KeyValueStore, TableStore, Update, ValueAndTimestamp, take_expired_updates, without_backup,
+    KeyValueStore, Redo, TableStore, Update, ValueAndTimestamp, take_expired_updates, without_backup,
 };
 use streams_core::{Change, ProcessResult, Record};
 
@@ -107,7 +107,9 @@ where
         let store = builder.table_store::<K, A>(&seed.store)?;
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), seed.flags.sends_old());
         super::suppress_link::connect_table(builder, &store);
+        let adder = Arc::clone(&row);
         let node = Aggregate {
+            redo: store.redo(move |key, value, row| adder.add(key, value, Some(row))),
             name: builder.name(),
             children,
             late: builder.late_children::<K, V>()?,
@@ -130,6 +132,7 @@ struct Aggregate<K: 'static, V, A, F> {
     children: Rc<Children<K, Change<A>>>,
     late: Children<K, V>,
     store: TableStore<K, A>,
+    redo: Option<Redo<V>>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     row: Arc<F>,
@@ -159,7 +162,7 @@ where
         // Tracked separately, because the store keeps no timestamp for a deleted row.
         let mut time = record.timestamp_ms;
         let expired = cx.counters.dropped_for(DropReason::Expired);
-        let update = self.store.update(cx, record.key, record, |cx, before| {
+        let update = self.store.add(cx, self.redo.as_ref(), record, |cx, before| {
             let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
             time = timestamp_ms;
             let row = operator::try_user(cx, &self.name, || self.row.add(record.key, record.value, before))?;
@@ -177,7 +180,7 @@ where
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, _) => self
                 .children
-                .forward(cx, record.with_value(&change).with_timestamp(time)),
+                .forward(cx, record.with_value(&*change).with_timestamp(time)),
         }
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::processor::{
     Children, Downstream, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator,
 };
-use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update, take_only_session, without_backup};
+use streams_core::stores::{FlushListener, PendingWindows, SessionLayout, Update, take_only_session};
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
 use super::adder::{Adder, NextRow};
@@ -165,14 +165,14 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
     ) -> ProcessResult {
         let key = Windowed::new(record.key.clone(), window);
         let exists = aggregate.is_some();
-        let update = without_backup(&self.node.store, || self.node.store.put(cx, &key, aggregate, record))?;
+        let update = self.node.store.put(cx, &key, aggregate, record)?;
         if self.node.clocks.emits_on_close() {
             return self.pending.note(cx, &key, exists);
         }
         let Update::Changed(change, _) = update else {
             return Ok(());
         };
-        let session = Record::new(&key, &change, window.end_ms);
+        let session = Record::new(&key, &*change, window.end_ms);
         self.node.children.forward(cx, session.with_headers(Headers::empty()))
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::dead_letters::null_reason;
 use streams_core::processor::{Downstream, Loss, NodeBuilder, NodeFactory, ReadAhead, TaskContext, Upcoming, operator};
-use streams_core::stores::{Direction, PendingWindows, ValueAndTimestamp, WindowLayout};
+use streams_core::stores::{KeyWindows, PendingWindows, ValueAndTimestamp, WindowLayout, index_windows};
 use streams_core::{Headers, ProcessResult, Record, Window};
 
 use super::adder::{Adder, TryAdd};
@@ -29,6 +29,7 @@ where
     let span_ms = windows.difference_ms().saturating_mul(3).saturating_add(1);
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
         let node = WindowNode::open(builder, &seed, &parts, windows.closing(), span_ms, ForwardChanges)?;
+        index_windows(&node.store);
         let pending = node.track_pending(builder);
         Ok(node.finish(
             builder,
@@ -37,6 +38,8 @@ where
         ))
     })
 }
+
+type Step<A> = WindowWrite<ValueAndTimestamp<A>>;
 
 struct SlidingAggregate<K: 'static, V, A, F> {
     node: WindowNode<K, V, A, F, WindowLayout<K>>,
@@ -69,15 +72,19 @@ where
             time.saturating_sub(difference.saturating_mul(2)),
             time.saturating_add(1),
         );
-        let rows = self
-            .node
-            .store
-            .fetch_key(cx, record.key, from, to, Direction::Forward)?;
-        let steps = Plan::steps(time, difference, &rows);
+        let mut windows = KeyWindows::of(&self.node.store, cx, record.key)?;
+        let starts = windows.starts(cx, from, to)?;
+        let plan = Plan::steps(time, difference, &starts, &mut |start_ms| {
+            windows.timestamp_ms(cx, start_ms)
+        })?;
+        let mut steps = Vec::with_capacity(plan.len());
+        for step in plan {
+            steps.push(step.with_row(|start_ms| windows.copy(cx, start_ms))?);
+        }
         self.node.add_item(cx, self.window(time), record)?;
         match self.node.parts.row.borrowing() {
-            Some(add) => self.apply_all_or_none(cx, &steps, record, add)?,
-            None => self.apply(cx, &steps, record)?,
+            Some(add) => self.apply_all_or_none(cx, steps, record, add)?,
+            None => self.apply(cx, steps, record)?,
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
     }
@@ -104,19 +111,25 @@ where
         self.node.clocks.is_closed(window.end_ms, observed)
     }
 
-    fn apply(&self, cx: &mut TaskContext, steps: &[WindowWrite<'_>], record: Record<'_, K, V>) -> ProcessResult {
+    fn apply(&self, cx: &mut TaskContext, steps: Vec<Step<A>>, record: Record<'_, K, V>) -> ProcessResult {
         let (mut closed, mut is_counted) = (Vec::new(), false);
         for step in steps {
             let window = self.window(step.start_ms);
             if self.is_closed(cx, window) {
                 closed.push(window);
             } else {
+                let is_added = matches!(step.base, Base::Stored);
                 let next = |cx: &mut TaskContext, stored| {
                     let row = self.next_row(cx, step.base, record, stored)?;
                     is_counted |= row.is_some();
                     Ok(row)
                 };
-                self.node.update(cx, window, record, Some(&self.pending), next)?;
+                let update = || self.node.update(cx, window, record, Some(&self.pending), next);
+                if is_added {
+                    self.node.adding(record.value, update)?;
+                } else {
+                    update()?;
+                }
             }
         }
         // This applies only to the failures above. The loss in `miss` comes later, and can be redriven to its window.
@@ -139,7 +152,7 @@ where
     fn apply_all_or_none(
         &self,
         cx: &mut TaskContext,
-        steps: &[WindowWrite<'_>],
+        steps: Vec<Step<A>>,
         record: Record<'_, K, V>,
         add: &TryAdd<K, V, A>,
     ) -> ProcessResult {
@@ -167,16 +180,14 @@ where
     fn next_row(
         &self,
         cx: &mut TaskContext,
-        base: Base<'_>,
+        base: Base<ValueAndTimestamp<A>>,
         record: Record<'_, K, V>,
         stored: Option<ValueAndTimestamp<A>>,
     ) -> ProcessResult<Option<NewRow<A>>> {
         let before = match base {
             Base::Stored => stored,
-            Base::New(None) => None,
-            Base::New(Some(other)) => Some(self.node.store.decode(cx, other)?),
-            Base::CopyOf(other) => {
-                let ValueAndTimestamp { value, timestamp_ms } = self.node.store.decode(cx, other)?;
+            Base::New(other) => other,
+            Base::CopyOf(ValueAndTimestamp { value, timestamp_ms }) => {
                 return Ok(Some(NewRow {
                     value: Some(value),
                     timestamp_ms,

@@ -9,7 +9,7 @@ use streams_core::processor::{
     TypedSource, Upcoming, operator,
 };
 use streams_core::serde::{ChangeSerde, SharedSerde};
-use streams_core::stores::{TableStore, Update, ValueAndTimestamp};
+use streams_core::stores::{Redo, TableStore, Update, ValueAndTimestamp};
 use streams_core::topology::SourceTopic;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
@@ -295,7 +295,9 @@ fn factory<K: 'static, V: 'static, A: 'static>(
         let store = builder.table_store::<K, A>(&store)?;
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), flags.sends_old());
         super::suppress_link::connect_table(builder, &store);
+        let again = Arc::clone(&functions);
         let node = TableAggregate {
+            redo: store.redo(move |key, change, row| again.apply(key, change, Some(row))),
             name: builder.name(),
             children,
             store,
@@ -310,29 +312,20 @@ struct TableAggregate<K: 'static, V, A> {
     name: Arc<str>,
     children: Rc<Children<K, Change<A>>>,
     store: TableStore<K, A>,
+    redo: Option<Redo<Change<V>>>,
     functions: Arc<Functions<K, V, A>>,
 }
 
-impl<K: 'static, V: 'static, A: 'static> TableAggregate<K, V, A> {
-    /// Subtracts the old value, then adds the new one. The row's previous timestamp counts only if one of them is
-    /// applied.
-    fn apply(
-        &self,
-        record: Record<'_, K, Change<V>>,
-        before: Option<ValueAndTimestamp<A>>,
-    ) -> Result<(Option<A>, i64), BoxError> {
-        let change = record.value;
-        let (mut row, combined_ms) = before_and_time(before, record.timestamp_ms);
-        let mut timestamp_ms = record.timestamp_ms;
+impl<K: 'static, V: 'static, A: 'static> Functions<K, V, A> {
+    /// Subtracts the old value, then adds the new one.
+    fn apply(&self, key: &K, change: &Change<V>, mut row: Option<A>) -> Result<Option<A>, BoxError> {
         if let (Some(old), true) = (&change.old, row.is_some()) {
-            row = self.functions.subtract.add(record.key, old, row)?;
-            timestamp_ms = combined_ms;
+            row = self.subtract.add(key, old, row)?;
         }
-        if let Some(new) = &change.new {
-            row = self.functions.add.add(record.key, new, row)?;
-            timestamp_ms = combined_ms;
+        match &change.new {
+            Some(new) => self.add.add(key, new, row),
+            None => Ok(row),
         }
-        Ok((row, timestamp_ms))
     }
 }
 
@@ -340,12 +333,16 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         // Tracked separately, because the store keeps no timestamp for a deleted row.
         let mut time = record.timestamp_ms;
-        let update = self.store.update(cx, record.key, record, |cx, before| {
-            let applied = operator::try_user(cx, &self.name, || self.apply(record, before))?;
-            Ok(applied.map(|(row, timestamp_ms)| {
-                time = timestamp_ms;
-                row.map(|value| ValueAndTimestamp { value, timestamp_ms })
-            }))
+        let change = record.value;
+        let update = self.store.add(cx, self.redo.as_ref(), record, |cx, before| {
+            let (row, combined_ms) = before_and_time(before, record.timestamp_ms);
+            // The row's previous timestamp counts only if a value is subtracted or added.
+            if change.old.is_some() || change.new.is_some() {
+                time = combined_ms;
+            }
+            let timestamp_ms = time;
+            let row = operator::try_user(cx, &self.name, || self.functions.apply(record.key, change, row))?;
+            Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match update {
             Update::NullKey => {
@@ -355,7 +352,7 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, _) => self
                 .children
-                .forward(cx, record.with_value(&change).with_timestamp(time)),
+                .forward(cx, record.with_value(&*change).with_timestamp(time)),
         }
     }
 

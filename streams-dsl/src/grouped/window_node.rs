@@ -1,5 +1,6 @@
 //! The part that aggregations in time, sliding and session windows share: store, clocks, late records and final results.
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use streams_core::processor::{
 };
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{
-    FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout, cache_values,
+    FlushListener, InWindows, PendingWindows, Redo, TypedStore, Update, ValueAndTimestamp, WindowLayout, cache_values,
     row_bytes, window_end_ms, without_backup,
 };
 use streams_core::topology::TopologyError;
@@ -72,6 +73,7 @@ pub(super) struct WindowNode<K: 'static, V, A, F, L: InWindows<K>> {
     pub(super) clocks: Rc<OpenClocks>,
     pub(super) parts: Arc<Parts<K, V, F>>,
     add_item: Option<AddItem<K, V>>,
+    redo: OnceCell<Redo<V>>,
     /// Whether the store defers its updates for a `suppress`.
     pub(super) is_deferring: bool,
     pub(super) revisions: Option<Revisions<K, A>>,
@@ -141,6 +143,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             clocks,
             parts: Arc::clone(parts),
             add_item,
+            redo: OnceCell::new(),
             is_deferring,
             revisions,
         })
@@ -319,9 +322,23 @@ where
                 None => Ok(()),
             };
         }
-        self.update(cx, window, record, pending, |cx, before| {
-            self.next_row(cx, record, before)
+        self.adding(record.value, || {
+            self.update(cx, window, record, pending, |cx, before| {
+                self.next_row(cx, record, before)
+            })
         })
+    }
+
+    /// Runs an update that adds `value` to the stored row of a window.
+    #[inline]
+    pub(super) fn adding(&self, value: &V, update: impl FnOnce() -> ProcessResult) -> ProcessResult {
+        let redo = self.redo.get_or_init(|| {
+            let parts = Arc::clone(&self.parts);
+            Redo::new(&self.store, move |key: &Windowed<K>, value, row| {
+                parts.row.add(&key.key, value, Some(row))
+            })
+        });
+        redo.update(&self.store, value, update)
     }
 
     /// Like [`update`](Self::update), for a row that is already computed.
@@ -391,7 +408,7 @@ where
         match (update, pending) {
             (Update::Changed(change, _), _) if !self.clocks.emits_on_close() => self
                 .children
-                .forward(cx, record.with_key(&key()).with_value(&change).with_timestamp(time_ms)),
+                .forward(cx, record.with_key(&key()).with_value(&*change).with_timestamp(time_ms)),
             (Update::Changed(..) | Update::Deferred, Some(pending))
                 if self.clocks.emits_on_close() && exists != existed =>
             {

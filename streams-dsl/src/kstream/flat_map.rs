@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, RecordParts, TaskContext, operator};
+use streams_core::processor::{Downstream, RecordParts, TaskContext, lend, operator};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -72,7 +72,7 @@ struct FlatMap<K2, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, K2, V2, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> Result<I, BoxError>> Downstream<K, V>
+impl<K, V, K2, V2: 'static, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> Result<I, BoxError>> Downstream<K, V>
     for FlatMap<K2, V2, F>
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
@@ -83,7 +83,10 @@ impl<K, V, K2, V2, I: IntoIterator<Item = (K2, V2)>, F: Fn(&K, &V) -> Result<I, 
         let mut parts = RecordParts::default();
         // The iterator is user code too, so each `next` may panic.
         while let Some(Some((key, value))) = operator::call_user(cx, &self.parts.name, || made.next())? {
-            parts.forward(cx, &self.parts.children, record.with_key(&key).with_value(&value))?;
+            let record = record.with_key(&key);
+            lend(cx, value, |cx, value| {
+                parts.forward(cx, &self.parts.children, record.with_value(value))
+            })?;
         }
         parts.finish(cx, &self.parts.name)
     }

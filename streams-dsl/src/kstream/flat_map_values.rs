@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use streams_core::processor::{Downstream, ReadAhead, RecordParts, TaskContext, Upcoming, operator, without_value};
+use streams_core::processor::{
+    Downstream, ReadAhead, RecordParts, TaskContext, Upcoming, lend, operator, without_value,
+};
 use streams_core::{BoxError, ProcessResult, Record};
 
 use super::{KStream, Keys};
@@ -67,7 +69,7 @@ struct FlatMapValues<K, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>> Downstream<K, V>
+impl<K, V, V2: 'static, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>> Downstream<K, V>
     for FlatMapValues<K, V2, F>
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
@@ -78,7 +80,9 @@ impl<K, V, V2, I: IntoIterator<Item = V2>, F: Fn(&K, &V) -> Result<I, BoxError>>
         let mut parts = RecordParts::default();
         // The iterator is user code too, so each `next` may panic.
         while let Some(Some(value)) = operator::call_user(cx, &self.parts.name, || made.next())? {
-            parts.forward(cx, &self.parts.children, record.with_value(&value))?;
+            lend(cx, value, |cx, value| {
+                parts.forward(cx, &self.parts.children, record.with_value(value))
+            })?;
         }
         parts.finish(cx, &self.parts.name)
     }

@@ -158,7 +158,7 @@ struct GlobalJoin<K, V, KG, VG, V2> {
     is_left: bool,
 }
 
-impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, KG, VG, V2> {
+impl<K, V: 'static, KG: 'static, VG, V2: 'static> Downstream<K, V> for GlobalJoin<K, V, KG, VG, V2> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         if self.value.is_null(record.value) {
             return lose(cx, Loss::new(&self.name, DropReason::NullValue));
@@ -185,7 +185,7 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
             cx.counters.unmatched_records += 1;
         }
         match operator::try_user(cx, &self.name, || joined)? {
-            Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
+            Some(Some(value)) => self.children.forward_value(cx, record, value),
             Some(None) | None => Ok(()),
         }
     }

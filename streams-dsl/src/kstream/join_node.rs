@@ -535,7 +535,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
 
 /// Forwards the result of a [`Combine`] as the value of `record`. An error goes to the processing handler.
 #[inline]
-pub(super) fn forward_joined<K, V, V2>(
+pub(super) fn forward_joined<K, V, V2: 'static>(
     cx: &mut TaskContext,
     node: &str,
     children: &Children<K, V2>,
@@ -543,7 +543,7 @@ pub(super) fn forward_joined<K, V, V2>(
     joined: Option<Result<V2, BoxError>>,
 ) -> ProcessResult {
     match joined {
-        Some(Ok(value)) => children.forward(cx, record.with_value(&value)),
+        Some(Ok(value)) => children.forward_value(cx, record, value),
         Some(Err(error)) => operator::user_code_failed(cx, node, error),
         None => Ok(()),
     }

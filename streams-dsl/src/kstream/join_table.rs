@@ -280,7 +280,7 @@ struct TableJoin<K, V, KT, VT, V2> {
     is_latest: bool,
 }
 
-impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for TableJoin<K, V, KT, VT, V2> {
+impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2: 'static> Downstream<K, V> for TableJoin<K, V, KT, VT, V2> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let null_key = self.key.is_null(record.key);
         if self.value.is_null(record.value) || (null_key && !self.is_left) {
@@ -321,7 +321,7 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
             cx.counters.unmatched_records += 1;
         }
         match operator::try_user(cx, &self.name, || joined)? {
-            Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
+            Some(Some(value)) => self.children.forward_value(cx, record, value),
             Some(None) | None => Ok(()),
         }
     }

@@ -62,13 +62,10 @@ struct Map<K2, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, K2, V2, F: Fn(&K, &V) -> Result<(K2, V2), BoxError>> Downstream<K, V> for Map<K2, V2, F> {
+impl<K, V, K2, V2: 'static, F: Fn(&K, &V) -> Result<(K2, V2), BoxError>> Downstream<K, V> for Map<K2, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         match operator::try_user(cx, &self.parts.name, || (self.map)(record.key, record.value))? {
-            Some((key, value)) => self
-                .parts
-                .children
-                .forward(cx, record.with_key(&key).with_value(&value)),
+            Some((key, value)) => self.parts.children.forward_value(cx, record.with_key(&key), value),
             None => Ok(()),
         }
     }

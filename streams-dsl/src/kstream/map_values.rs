@@ -59,10 +59,10 @@ struct MapValues<K, V2, F> {
     map: Arc<F>,
 }
 
-impl<K, V, V2, F: Fn(&K, &V) -> Result<V2, BoxError>> Downstream<K, V> for MapValues<K, V2, F> {
+impl<K, V, V2: 'static, F: Fn(&K, &V) -> Result<V2, BoxError>> Downstream<K, V> for MapValues<K, V2, F> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         match operator::try_user(cx, &self.parts.name, || (self.map)(record.key, record.value))? {
-            Some(value) => self.parts.children.forward(cx, record.with_value(&value)),
+            Some(value) => self.parts.children.forward_value(cx, record, value),
             None => Ok(()),
         }
     }

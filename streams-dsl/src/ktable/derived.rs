@@ -274,7 +274,7 @@ impl<K: 'static, V, V2: Clone + 'static, F: Fn(&K, &V) -> Option<V2>> Downstream
             Update::NullKey | Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, time) => self
                 .children
-                .forward(cx, record.with_value(&change).with_timestamp(time)),
+                .forward(cx, record.with_value(&*change).with_timestamp(time)),
         }
     }
 

@@ -119,7 +119,7 @@ impl<K: 'static, K2: 'static, V2: 'static, F> Select<K, K2, V2, F> {
 
     /// Compares by serialized bytes, as stores do.
     fn is_same<T: 'static>(&self, serde: &SharedSerde<T>, one: &T, other: &T) -> Result<bool, SerdeError> {
-        let (mut first, mut second) = (Vec::new(), Vec::new());
+        let (mut first, mut second) = (Vec::with_capacity(64), Vec::with_capacity(64));
         serde.serialize(&self.name, one, &mut first)?;
         serde.serialize(&self.name, other, &mut second)?;
         Ok(first == second)

@@ -46,7 +46,7 @@ impl<K: 'static, V: Clone + 'static> Downstream<K, Change<V>> for Merge<K, V> {
             Update::NullKey | Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, time) => self
                 .children
-                .forward(cx, record.with_value(&change).with_timestamp(time)),
+                .forward(cx, record.with_value(&*change).with_timestamp(time)),
         }
     }
 

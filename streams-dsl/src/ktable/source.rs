@@ -106,7 +106,7 @@ impl<K: 'static, V: Clone + 'static> Downstream<K, Option<V>> for StoredTable<K,
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, timestamp_ms) => self
                 .children
-                .forward(cx, record.with_value(&change).with_timestamp(timestamp_ms)),
+                .forward(cx, record.with_value(&*change).with_timestamp(timestamp_ms)),
         }
     }
 

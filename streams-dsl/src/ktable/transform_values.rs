@@ -305,7 +305,7 @@ impl<K: 'static, V: 'static, V2: Clone + 'static, T: ValueTransformer<K, V, V2>>
             Update::NullKey | Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, time) => self
                 .children
-                .forward(cx, record.with_value(&change).with_timestamp(time)),
+                .forward(cx, record.with_value(&*change).with_timestamp(time)),
         }
     }
 

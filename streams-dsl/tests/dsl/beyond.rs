@@ -14,6 +14,7 @@ mod drop_duplicates;
 mod event_id;
 mod final_costs;
 mod final_windows;
+mod large_rows;
 mod late;
 mod late_steps;
 mod metadata_keys;

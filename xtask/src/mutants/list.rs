@@ -278,8 +278,8 @@ pub(crate) const ALL: [Mutant; 35] = [
         rule: "3.1",
         what: "the old value of an entry is not kept while user code may fail in it",
         file: "streams-core/engine/src/stores/undo.rs",
-        old: "let keep_undo = dirty && can_fail && cx.may_resume();",
-        new: "let keep_undo = !BROKEN && dirty && can_fail && cx.may_resume();",
+        old: "let keep_undo = dirty && can_fail && journal.is_none();",
+        new: "let keep_undo = !BROKEN && dirty && can_fail && journal.is_none();",
         tests: &[Tests::OwnCrate],
     },
     Mutant {

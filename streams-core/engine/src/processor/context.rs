@@ -2,6 +2,7 @@
 
 pub(crate) mod clocks;
 mod failures;
+pub(crate) mod loans;
 pub(crate) mod output;
 mod problems;
 pub(crate) mod progress;
@@ -81,6 +82,8 @@ pub struct TaskContext {
     /// The error for a row that is in the store but that its changelog rejects. User code must not continue past it.
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
+    /// The innermost value that is being forwarded by a node that can hand it over.
+    loan: Option<loans::Loan>,
     pub(crate) drops: DropLog,
     problems: problems::Problems,
     /// Whether inner joins of streams count their records without a match, which costs time and memory.
@@ -126,6 +129,7 @@ impl TaskContext {
             source: source_time::SourceClock::default(),
             unlogged: None,
             bad_records: BadRecords::default(),
+            loan: None,
             drops: DropLog::default(),
             problems: problems::Problems::default(),
             counts_unmatched: false,

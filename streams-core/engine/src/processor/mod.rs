@@ -28,6 +28,7 @@ pub use answers::Answers;
 pub use api::{ForwardFailed, Processor, ProcessorContext, ProcessorNode, ProcessorSupplier, SideOutput};
 pub use bad_records::{RawBytes, report_own_bad_records};
 pub use context::clocks::{expiry_time_ms, keep_closed, keep_revisable};
+pub use context::loans::lend;
 pub use context::progress::clock_lead_ms;
 pub use context::source_time::restamp_rejected_outputs;
 pub use context::{EventTimer, OperatorTime, OutputTopic, TaskContext};

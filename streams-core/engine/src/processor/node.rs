@@ -13,7 +13,7 @@ use std::rc::Rc;
 use super::dropped::released::RowBytes;
 use super::dropped::routing::hop::{Hop, Inject, inject};
 use super::dropped::serdes::bytes_by_type;
-use super::{ReadAhead, TaskContext, Upcoming};
+use super::{ReadAhead, TaskContext, Upcoming, lend};
 use crate::Record;
 use crate::error::ProcessResult;
 
@@ -90,6 +90,18 @@ impl<K, V> Children<K, V> {
             node.process(cx, record)?;
         }
         Ok(())
+    }
+
+    /// Like [`forward`](Self::forward), for a new value that the caller has no further use for. A child may [keep](lend) it.
+    ///
+    /// # Errors
+    /// Returns the first fatal failure of a child.
+    #[inline]
+    pub fn forward_value<I>(&self, cx: &mut TaskContext, record: Record<'_, K, I>, value: V) -> ProcessResult
+    where
+        V: 'static,
+    {
+        lend(cx, value, |cx, value| self.forward(cx, record.with_value(value))).map(drop)
     }
 
     /// Forwards a record to child `index` only. If there is none, discards it, as a branch without a default does.

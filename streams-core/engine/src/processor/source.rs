@@ -10,7 +10,7 @@ use super::dropped::loss::{Failure, Loss, lose};
 use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
-use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming, operator};
+use super::{Decision, DropReason, ErrorStage, ReadAhead, TaskContext, Upcoming, lend, operator};
 use crate::error::{BoxError, Error, FailurePlace, ProcessResult, TopologyError, catch_user};
 use crate::fetch::FetchedRecord;
 use crate::serde::{Format, SerdeError, SharedSerde};
@@ -297,12 +297,13 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
             return Ok(());
         };
         let (timestamp_ms, headers) = (cx.record_context().timestamp_ms, cx.record_context().headers.clone());
-        let record = Record::new(&key, &value, timestamp_ms).with_headers(&headers);
         cx.source.effective_ms = effective_ms;
-        let forwarded = self.children.forward(cx, record);
+        let forwarded = lend(cx, value, |cx, value| {
+            let record = Record::new(&key, value, timestamp_ms).with_headers(&headers);
+            self.children.forward(cx, record)
+        });
         cx.source.effective_ms = None;
-        forwarded?;
-        *self.spare.borrow_mut() = Some((key, value));
+        *self.spare.borrow_mut() = forwarded?.map(|value| (key, value));
         Ok(())
     }
 }

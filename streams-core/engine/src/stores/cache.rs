@@ -3,14 +3,17 @@
 //! As in Java, a row is identified by its serialized key, never by the typed key's `Eq`.
 
 use std::hash::BuildHasher;
+use std::rc::Rc;
 
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
 use super::changelog::Tombstones;
+use super::journal::Journal;
+use super::layout::Layout;
 use super::recent_rows::RecentRows;
 use crate::processor::RecordContext;
-use crate::{Headers, Window};
+use crate::{Change, Headers, Window};
 
 const NONE: u32 = u32::MAX;
 /// An entry's memory cost in addition to its slot, key and value: its index entry and the allocator's overhead.
@@ -27,11 +30,32 @@ pub(crate) enum Held<V> {
     Value(V, i64),
     /// The stored bytes, in a store that forwards immediately. The event time is known only while the entry is dirty.
     Bytes(Box<[u8]>, i64),
+    /// The last change of a large row in such a store, and its event time. A node may still be forwarding it.
+    Shared(Rc<Change<V>>, i64),
 }
 
 impl<V> Held<V> {
     pub(crate) fn take(&mut self) -> Held<V> {
         std::mem::replace(self, Held::Out)
+    }
+
+    /// Returns the deserialized value and its event time.
+    #[inline]
+    pub(super) fn value(&self) -> Option<(&V, i64)> {
+        match self {
+            Held::Value(value, time_ms) => Some((value, *time_ms)),
+            Held::Shared(change, time_ms) => Some((change.new.as_ref()?, *time_ms)),
+            Held::Out | Held::Absent | Held::Bytes(..) => None,
+        }
+    }
+
+    /// Takes the value back from a change that has been forwarded.
+    pub(super) fn unshare(&mut self) {
+        if let Held::Shared(change, time_ms) = self
+            && let Some(value) = Rc::get_mut(change).and_then(|change| change.new.take())
+        {
+            *self = Held::Value(value, *time_ms);
+        }
     }
 }
 
@@ -51,6 +75,7 @@ pub(crate) struct Slot<V> {
     pub(crate) written_for_scan: bool,
     /// What a `suppress` has of the row, in a store that [defers](super::deferred) its updates.
     pub(super) suppressed: Suppressed,
+    pub(super) journal: Option<Box<Journal>>,
     /// The number of updates since the last flush.
     updates: u32,
     charged: usize,
@@ -69,7 +94,7 @@ pub(super) struct Suppressed {
 /// What is known about the size of a value, which need not be measured again when it moves to another entry.
 #[derive(Clone, Copy)]
 pub(super) struct Measure {
-    bytes: usize,
+    pub(super) bytes: usize,
     updates: u32,
 }
 
@@ -105,11 +130,9 @@ pub(crate) struct Cache<V> {
     charged: usize,
     /// The number of recent lookups.
     pub(super) lookups: usize,
-    /// Empty except in session stores.
+    /// Empty except in the stores of sessions and sliding windows.
     pub(super) sessions: RecentRows<Window>,
     pub(super) tombstones: Tombstones,
-    /// Set if the next update cannot fail; see [`without_backup`](super::undo::without_backup).
-    pub(super) skips_backup: bool,
 }
 
 impl<V> Default for Cache<V> {
@@ -125,7 +148,6 @@ impl<V> Default for Cache<V> {
             to_serialize: Vec::new(),
             sessions: RecentRows::default(),
             tombstones: Tombstones::default(),
-            skips_backup: false,
             lookups: 0,
             charged: 0,
         }
@@ -166,6 +188,7 @@ impl<V> Cache<V> {
             unserialized: false,
             written_for_scan: false,
             suppressed: Suppressed::default(),
+            journal: None,
             updates: 0,
             charged: 0,
             newer: NONE,
@@ -233,12 +256,27 @@ impl<V> Cache<V> {
         updates
     }
 
-    /// Updates the session index after a write to this slot.
-    pub(super) fn update_session_index(&mut self, at: u32) {
-        match self.slots.get(at as usize) {
-            Some(slot) if matches!(slot.held, Held::Absent) => self.sessions.remove_session(&slot.key),
-            Some(slot) => self.sessions.insert_session(&slot.key),
-            None => {}
+    /// Replaces an entry's journal, and returns the old one.
+    pub(super) fn replace_journal(&mut self, at: u32, journal: Option<Box<Journal>>) -> Option<Box<Journal>> {
+        let slot = self.slots.get_mut(at as usize)?;
+        self.charged += journal.as_deref().map_or(0, Journal::bytes);
+        let old = std::mem::replace(&mut slot.journal, journal)?;
+        self.charged -= old.bytes();
+        Some(old)
+    }
+
+    /// Updates the index of windows after a write to this slot.
+    pub(super) fn update_index(&mut self, at: u32, layout: &impl Layout, is_null: impl FnOnce(&V) -> bool) {
+        let Some(slot) = self.slots.get(at as usize) else {
+            return;
+        };
+        let Some((key, window)) = layout.index_entry(&slot.key) else {
+            return;
+        };
+        if matches!(slot.held, Held::Absent) || slot.held.value().is_some_and(|(value, _)| is_null(value)) {
+            self.sessions.remove(key, &window);
+        } else {
+            self.sessions.insert(key, window);
         }
     }
 
@@ -285,6 +323,7 @@ impl<V> Cache<V> {
 
     /// Evicts an entry; the task's byte store is authoritative.
     pub(crate) fn remove(&mut self, at: u32) {
+        self.replace_journal(at, None);
         let Some(slot) = self.slots.get_mut(at as usize) else {
             return;
         };

@@ -25,6 +25,10 @@ impl<'a, V> From<&'a Held<V>> for Row<'a, V> {
     fn from(held: &'a Held<V>) -> Self {
         match held {
             Held::Value(value, time) => Row::Value(value, *time),
+            Held::Shared(change, time) => change
+                .new
+                .as_ref()
+                .map_or(Row::Absent, |value| Row::Value(value, *time)),
             Held::Bytes(bytes, _) => Row::Bytes(bytes),
             Held::Absent | Held::Out => Row::Absent,
         }
@@ -81,6 +85,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         key.clear();
         let taken = {
             let mut cache = self.cache.borrow_mut();
+            self.take_journal(&mut cache, at);
             let Some(slot) = cache.slot_mut(at) else {
                 return Err(bug("a dirty cache slot is missing"));
             };
@@ -88,6 +93,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 return Ok(());
             };
             slot.unserialized = false;
+            slot.held.unshare();
             key.extend_from_slice(&slot.key);
             let written_for_scan = std::mem::take(&mut slot.written_for_scan);
             (
@@ -135,7 +141,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     ) -> ProcessResult<bool> {
         let timestamp_ms = cx.current.timestamp_ms;
         match held {
-            Held::Value(_, time) | Held::Bytes(_, time) => {
+            Held::Value(_, time) | Held::Bytes(_, time) | Held::Shared(_, time) => {
                 let headers = cx.current.headers.clone();
                 let len = self.store_and_log(cx, key, held.into(), *time, &headers)?;
                 self.recharge(at, self.heap_bytes(held, len));
@@ -176,7 +182,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .map(|old| old.value);
         let (new, time) = match held {
             Held::Value(value, time) => (Some(value), Some(time)),
-            Held::Absent | Held::Out | Held::Bytes(..) => (None, None),
+            Held::Absent | Held::Out | Held::Bytes(..) | Held::Shared(..) => (None, None),
         };
         let RecordContext {
             timestamp_ms, headers, ..
@@ -200,6 +206,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let unserialized = self.cache.borrow_mut().take_unserialized();
         for at in unserialized {
             let mut cache = self.cache.borrow_mut();
+            self.take_journal(&mut cache, at);
             let Some(slot) = cache.slot_mut(at) else { continue };
             if !std::mem::take(&mut slot.unserialized) {
                 continue;
@@ -302,8 +309,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 
     /// Estimates the heap memory of a slot's contents, whose stored form has `len` bytes.
     pub(super) fn heap_bytes(&self, held: &Held<V>, len: usize) -> usize {
-        match held {
-            Held::Value(value, _) if std::mem::needs_drop::<V>() => {
+        match held.value() {
+            Some((value, _)) if std::mem::needs_drop::<V>() => {
                 let estimate = catch_user(|| self.value_serde.heap_bytes(value));
                 estimate.ok().flatten().map_or(4 * len, |bytes| bytes.max(len))
             }

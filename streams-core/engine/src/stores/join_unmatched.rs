@@ -1,8 +1,8 @@
 //! The store of unmatched records, shared by both sides of a left or outer stream–stream join.
 
 use std::any::Any;
-use std::cell::Cell;
-use std::ops::Bound;
+use std::cell::{Cell, RefCell};
+use std::ops::{Bound, Range};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -10,11 +10,12 @@ use streams_state::Direction;
 
 use super::bytes::ByteRows;
 use super::managed::{ManagedStore, StoreBuilder};
+use super::queue_front::{QueueFront, QueuedRow};
 use crate::Headers;
 use crate::codec::{
     JoinSide, ListEncoding, TimestampedSideKey, decode_list, decode_side_value, encode_list, encode_side_value,
 };
-use crate::error::ProcessResult;
+use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
 use crate::serde::SharedSerde;
 
@@ -32,13 +33,6 @@ impl CloseTimes {
         match side {
             JoinSide::Left => self.left_ms,
             JoinSide::Right => self.right_ms,
-        }
-    }
-
-    fn at_most(self, time_ms: i64) -> Self {
-        CloseTimes {
-            left_ms: self.left_ms.min(time_ms),
-            right_ms: self.right_ms.min(time_ms),
         }
     }
 }
@@ -64,6 +58,11 @@ pub struct UnmatchedStore<K> {
     /// A lower bound on the time of each side's oldest waiting record, initially unknown. It is precise enough to avoid
     /// useless scans.
     oldest: Cell<CloseTimes>,
+    /// No row has a later time. `None` until the store has been read.
+    newest_ms: Cell<Option<i64>>,
+    /// The rows that close next. The right side has its own if it closes at another time.
+    front: RefCell<QueueFront>,
+    right_front: RefCell<QueueFront>,
 }
 
 impl<K: 'static> UnmatchedStore<K> {
@@ -76,6 +75,9 @@ impl<K: 'static> UnmatchedStore<K> {
                 left_ms: i64::MIN,
                 right_ms: i64::MIN,
             }),
+            newest_ms: Cell::new(None),
+            front: RefCell::default(),
+            right_front: RefCell::default(),
         }
     }
 
@@ -113,7 +115,13 @@ impl<K: 'static> UnmatchedStore<K> {
         let Some(stored_key) = self.encoded(cx, side, key, timestamp_ms)? else {
             return Ok(());
         };
-        let before = self.rows.get(cx, &stored_key)?;
+        let newest_ms = self.newest_ms(cx)?;
+        self.newest_ms.set(Some(newest_ms.max(timestamp_ms)));
+        let before = if timestamp_ms <= newest_ms {
+            self.rows.get(cx, &stored_key)?
+        } else {
+            None
+        };
         let mut elements = match &before {
             Some(list) => decode_list(ListEncoding::Variable, list).map_err(|e| self.rows.corrupted(cx, e))?,
             None => Vec::new(),
@@ -121,16 +129,27 @@ impl<K: 'static> UnmatchedStore<K> {
         let mut element = Vec::with_capacity(value.len() + 1);
         encode_side_value(side, value, &mut element);
         elements.push(Some(&element));
-        let mut list = Vec::new();
+        let mut list = Vec::with_capacity(element.len() + 16);
         encode_list(ListEncoding::Variable, elements, &mut list).map_err(|e| self.rows.corrupted(cx, e))?;
-        self.rows.put(cx, &stored_key, Some(&list))?;
         let mut oldest = self.oldest.get();
         match side {
             JoinSide::Left => oldest.left_ms = oldest.left_ms.min(timestamp_ms),
             JoinSide::Right => oldest.right_ms = oldest.right_ms.min(timestamp_ms),
         }
         self.oldest.set(oldest);
-        self.log(cx, &stored_key, Some(&list))
+        self.write(cx, &stored_key, Some(&list))
+    }
+
+    fn newest_ms(&self, cx: &mut TaskContext) -> ProcessResult<i64> {
+        if let Some(newest_ms) = self.newest_ms.get() {
+            return Ok(newest_ms);
+        }
+        let mut rows = (self.rows).range(cx, Bound::Unbounded, Bound::Unbounded, Direction::Reverse)?;
+        let Some((key, _)) = self.rows.state(cx, rows.next_row())? else {
+            return Ok(-1);
+        };
+        let key = TimestampedSideKey::decode(key).map_err(|error| self.rows.corrupted(cx, error))?;
+        Ok(key.timestamp_ms)
     }
 
     /// Removes the records of a key, side and time because they found a match. Returns whether there were any.
@@ -143,7 +162,7 @@ impl<K: 'static> UnmatchedStore<K> {
         }
         match self.encoded(cx, side, key, timestamp_ms)? {
             Some(stored_key) if self.rows.get(cx, &stored_key)?.is_some() => {
-                self.delete(cx, &stored_key)?;
+                self.write(cx, &stored_key, None)?;
                 Ok(true)
             }
             _ => Ok(false),
@@ -156,57 +175,72 @@ impl<K: 'static> UnmatchedStore<K> {
     /// # Errors
     /// Fails if rows cannot be read.
     pub fn closed(&self, cx: &mut TaskContext, close: CloseTimes) -> ProcessResult<Vec<Unmatched<K>>> {
-        let oldest = self.oldest.get();
-        let sides = [JoinSide::Left, JoinSide::Right];
-        let from = sides.iter().filter(|side| oldest.of(**side) < close.of(**side));
-        let Some(from_ms) = from.map(|side| oldest.of(*side)).min() else {
-            return Ok(Vec::new());
-        };
-        let to_ms = close.left_ms.max(close.right_ms);
-        let lower = from_ms.max(0).to_be_bytes();
-        let rows = self
-            .rows
-            .range(cx, Bound::Included(&lower), Bound::Unbounded, Direction::Forward)?;
-        let mut closed = Vec::new();
-        let mut next = CloseTimes {
-            left_ms: i64::MAX,
-            right_ms: i64::MAX,
-        };
-        for row in rows {
-            let (stored_key, list) = self.rows.state(cx, row)?;
-            let parts = TimestampedSideKey::decode(&stored_key).map_err(|e| self.rows.corrupted(cx, e))?;
-            let (side, timestamp_ms) = (parts.side, parts.timestamp_ms);
-            if timestamp_ms >= to_ms {
-                // No unvisited record of either side is older.
-                next = next.at_most(timestamp_ms);
-                break;
-            }
-            if timestamp_ms >= close.of(side) {
-                match side {
-                    JoinSide::Left => next.left_ms = next.left_ms.min(timestamp_ms),
-                    JoinSide::Right => next.right_ms = next.right_ms.min(timestamp_ms),
-                }
-                continue;
-            }
-            let key = self.rows.decode(cx, &*self.key, parts.key)?;
-            let values = self.values(cx, &list)?;
-            closed.push(Unmatched {
-                side,
-                timestamp_ms,
-                key,
-                values,
-                stored_key,
-            });
+        let (mut oldest, mut closed) = (self.oldest.get(), Vec::new());
+        if close.left_ms == close.right_ms {
+            let times_ms = oldest.left_ms.min(oldest.right_ms)..close.left_ms;
+            let next_ms = self.collect_closed(cx, None, times_ms, &mut closed)?;
+            oldest.left_ms = oldest.left_ms.max(next_ms);
+            oldest.right_ms = oldest.right_ms.max(next_ms);
+        } else {
+            // One scan would pass the waiting rows of the later side again for each record.
+            let (left, right) = (Some(JoinSide::Left), Some(JoinSide::Right));
+            oldest.left_ms = self.collect_closed(cx, left, oldest.left_ms..close.left_ms, &mut closed)?;
+            oldest.right_ms = self.collect_closed(cx, right, oldest.right_ms..close.right_ms, &mut closed)?;
+            closed.sort_by(|one, other| one.stored_key.cmp(&other.stored_key));
         }
-        // Rows before the first one that was read are unchanged.
-        if oldest.left_ms < from_ms {
-            next.left_ms = oldest.left_ms;
-        }
-        if oldest.right_ms < from_ms {
-            next.right_ms = oldest.right_ms;
-        }
-        self.oldest.set(next);
+        self.oldest.set(oldest);
         Ok(closed)
+    }
+
+    /// Adds the records of one side, or of both, that are within `times_ms`. Returns a lower bound for the time of the next.
+    fn collect_closed(
+        &self,
+        cx: &mut TaskContext,
+        side: Option<JoinSide>,
+        times_ms: Range<i64>,
+        closed: &mut Vec<Unmatched<K>>,
+    ) -> ProcessResult<i64> {
+        if times_ms.is_empty() {
+            return Ok(times_ms.start);
+        }
+        let mut front = match side {
+            Some(JoinSide::Right) => self.right_front.borrow_mut(),
+            Some(JoinSide::Left) | None => self.front.borrow_mut(),
+        };
+        let mut lower = Vec::with_capacity(64);
+        lower.extend_from_slice(&times_ms.start.max(0).to_be_bytes());
+        while let Some(row) = front.first_from(&lower, || self.rows_from(cx, &lower))? {
+            let parts = TimestampedSideKey::decode(&row.key).map_err(|error| self.rows.corrupted(cx, error))?;
+            if parts.timestamp_ms >= times_ms.end {
+                return Ok(parts.timestamp_ms);
+            }
+            if side.is_none_or(|side| side == parts.side) {
+                closed.push(Unmatched {
+                    side: parts.side,
+                    timestamp_ms: parts.timestamp_ms,
+                    key: self.rows.decode(cx, &*self.key, parts.key)?,
+                    values: self.values(cx, &row.value)?,
+                    stored_key: row.key.clone(),
+                });
+            }
+            lower.clear();
+            lower.extend_from_slice(&row.key);
+            lower.push(0);
+        }
+        Ok(i64::MAX)
+    }
+
+    fn rows_from(
+        &self,
+        cx: &mut TaskContext,
+        lower: &[u8],
+    ) -> ProcessResult<impl Iterator<Item = ProcessResult<QueuedRow>> + use<K>> {
+        let task = cx.task();
+        let rows = (self.rows).range(cx, Bound::Included(lower), Bound::Unbounded, Direction::Forward)?;
+        Ok(rows.map(move |row| match row {
+            Ok((key, value)) => Ok(QueuedRow { key, value }),
+            Err(source) => Err(Error::state(task, source)),
+        }))
     }
 
     fn values(&self, cx: &TaskContext, list: &[u8]) -> ProcessResult<Vec<Vec<u8>>> {
@@ -224,15 +258,13 @@ impl<K: 'static> UnmatchedStore<K> {
     /// # Errors
     /// Fails if it cannot be written.
     pub fn settle(&self, cx: &mut TaskContext, emitted: &Unmatched<K>) -> ProcessResult {
-        self.delete(cx, &emitted.stored_key)
+        self.write(cx, &emitted.stored_key, None)
     }
 
-    fn delete(&self, cx: &mut TaskContext, stored_key: &[u8]) -> ProcessResult {
-        self.rows.put(cx, stored_key, None)?;
-        self.log(cx, stored_key, None)
-    }
-
-    fn log(&self, cx: &mut TaskContext, stored_key: &[u8], list: Option<&[u8]>) -> ProcessResult {
+    fn write(&self, cx: &mut TaskContext, stored_key: &[u8], list: Option<&[u8]>) -> ProcessResult {
+        self.rows.put(cx, stored_key, list)?;
+        self.front.borrow_mut().write(stored_key, list);
+        self.right_front.borrow_mut().write(stored_key, list);
         let timestamp_ms = cx.record_context().timestamp_ms;
         self.rows.log(cx, stored_key, list, timestamp_ms, Headers::empty())
     }

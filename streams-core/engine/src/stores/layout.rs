@@ -63,6 +63,12 @@ pub trait Layout: 'static {
         false
     }
 
+    /// Returns a row's serialized key, and the window under which the cache's index lists it. That index is ordered by
+    /// end, so a window of a window store is listed as its first millisecond.
+    fn index_entry<'b>(&self, _identity: &'b [u8]) -> Option<(&'b [u8], Window)> {
+        None
+    }
+
     /// Returns the window in a key, if the store has windows or sessions.
     fn window_of(&self, _key: &Self::Key) -> Option<Window> {
         None
@@ -248,6 +254,11 @@ impl<K: 'static> Layout for WindowLayout<K> {
         Some(state_split(key).1)
     }
 
+    fn index_entry<'b>(&self, identity: &'b [u8]) -> Option<(&'b [u8], Window)> {
+        let (key, start_ms) = state_split(identity);
+        Some((key, Window::new(start_ms, start_ms)))
+    }
+
     fn changelog_suffix(&self) -> &'static [u8] {
         &[0; 4]
     }
@@ -326,6 +337,11 @@ impl<K: 'static> Layout for SessionLayout<K> {
 
     fn bucket_time_ms(&self, key: &[u8]) -> Option<i64> {
         Some(session_of(key).end_ms)
+    }
+
+    fn index_entry<'b>(&self, identity: &'b [u8]) -> Option<(&'b [u8], Window)> {
+        let session = session_of(identity);
+        Some((session.key, Window::new(session.start_ms, session.end_ms)))
     }
 
     fn has_sessions(&self) -> bool {

@@ -14,6 +14,7 @@ mod global;
 mod immediate;
 pub(crate) mod join_unmatched;
 mod join_window;
+mod journal;
 pub(crate) mod key_check;
 pub(crate) mod key_range;
 mod layout;
@@ -22,6 +23,7 @@ mod managed;
 mod own_writes;
 mod pending;
 pub(crate) mod postponed;
+mod queue_front;
 mod ranges;
 #[cfg(test)]
 mod raw_write_tests;
@@ -32,6 +34,7 @@ mod serdes;
 pub(crate) mod session;
 #[cfg(all(test, feature = "rocksdb"))]
 mod session_tests;
+mod shared_scans;
 #[cfg(test)]
 mod shortcut_tests;
 mod shorthands;
@@ -45,6 +48,7 @@ mod typed;
 pub(crate) mod undo;
 pub(crate) mod versioned;
 mod window;
+mod window_index;
 pub(crate) mod window_rows;
 
 pub use budget::CacheBudget;
@@ -52,8 +56,10 @@ pub use changelog::Changelog;
 pub use computed::{ComputedValues, TaskRows};
 pub use decode::read_stored_value;
 pub use global::{GlobalStore, GlobalStores};
+pub use immediate::RowChange;
 pub use join_unmatched::{CloseTimes, Unmatched, UnmatchedStore, first_unmatched_ms};
 pub use join_window::{JoinRows, JoinWindowOptions, JoinWindowStore};
+pub use journal::Redo;
 pub use key_range::Sieve;
 pub use layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 pub use lru::{LruStore, new_lru_store};
@@ -61,6 +67,7 @@ pub use managed::{
     FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores, ValueAndTimestamp,
 };
 pub use pending::{InWindows, PendingWindows};
+pub use queue_front::{QueueFront, QueuedRow};
 pub use ranges::{QueryRangeByFormat, RangeByFormat};
 pub use read::{Rows, StoredBytes, prefix_scan_from, range_by_bytes};
 pub use serdes::StoreSerdes;
@@ -75,6 +82,7 @@ pub use typed::{StoreOptions, TypedStore, Update, put_uncached};
 pub use versioned::late::{LookupTimes, on_late_version};
 pub(crate) use versioned::valid_from;
 pub use versioned::{VersionedStore, VersionedValue, new_versioned_store, on_expired, take_expired_updates};
+pub use window_index::{KeyWindows, index_windows};
 pub use window_rows::{StoredWindow, WindowRows, values_between};
 
 pub use deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
@@ -83,6 +91,7 @@ pub use flush::row_bytes;
 pub use postponed::log_store_after;
 pub use read_ahead::{is_disk_slow, read_ahead_then};
 pub use session::take_only_session;
+pub use shared_scans::{SharedScans, values_in_windows};
 pub use streams_state::{Direction, VersionPut};
 pub use undo::without_backup;
 

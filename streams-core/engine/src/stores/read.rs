@@ -41,7 +41,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             true => StoredBytes::Pending,
             false => self
                 .read_bytes(cx, &key, |this, _, bytes| Ok(hash128(this.without_timestamp(bytes))))?
-                .0
                 .map_or(StoredBytes::Absent, StoredBytes::Hash),
         };
         *self.key_buffer.borrow_mut() = key;
@@ -91,21 +90,29 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let meter = &self.base.meter;
         let started = meter.start();
-        let result = match self.is_cached() {
-            true => self.load(cx, &key).map(|at| {
-                let cache = self.cache.borrow();
-                match cache.slot(at).map(|slot| &slot.held) {
-                    Some(Held::Value(value, time)) => read(Some((value, *time))),
-                    _ => read(None),
-                }
-            }),
-            false => self
-                .read_bytes(cx, &key, |this, cx, bytes| this.decode_value(cx, bytes))
-                .map(|(row, _)| read(row.as_ref().map(|row| (&row.value, row.timestamp_ms)))),
-        };
+        let result = self.read_identity(cx, &key, read);
         meter.done(meter.read_op(), started);
         *self.key_buffer.borrow_mut() = key;
         result
+    }
+
+    fn read_identity<R>(
+        &self,
+        cx: &TaskContext,
+        key: &[u8],
+        read: impl FnOnce(Option<(&V, i64)>) -> R,
+    ) -> ProcessResult<R> {
+        let row = if self.options.caching {
+            let at = self.load(cx, key)?;
+            self.decode_if_large(cx, at)?;
+            match self.cache.borrow().slot(at).map(|slot| &slot.held) {
+                Some(Held::Bytes(bytes, _)) => Some(self.decode_value(cx, bytes)?),
+                held => return Ok(read(held.and_then(Held::value))),
+            }
+        } else {
+            self.read_stored(cx, key, |this, cx, bytes| this.decode_value(cx, bytes))?
+        };
+        Ok(read(row.as_ref().map(|row| (&row.value, row.timestamp_ms))))
     }
 
     /// Returns a clone of a row, or `None` if it is absent.

@@ -38,7 +38,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Requests a row for [`read_bytes`](Self::read_bytes), which takes no value from the cache that the storage has
     /// too.
     pub(super) fn read_bytes_ahead(&self, rows: &mut ReadAhead<'_>, identity: &mut Vec<u8>) {
-        let is_answer = |slot: &Slot<V>| slot.unserialized || self.caches_bytes.get();
+        let is_answer = |slot: &Slot<V>| slot.unserialized || (self.caches_bytes.get() && slot.held.value().is_none());
         if !self.cache.borrow().peek(identity).is_some_and(is_answer) {
             self.request(rows, identity);
         }
@@ -107,6 +107,7 @@ impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
     fn peek(&self, rows: &mut ReadAhead<'_>, identity: &[u8], read: impl FnOnce(&mut ReadAhead<'_>, Option<&V>)) {
         match self.cache.borrow().peek(identity).map(|slot| &slot.held) {
             Some(Held::Value(value, _)) => read(rows, Some(value)),
+            Some(Held::Shared(change, _)) => read(rows, change.new.as_ref()),
             Some(Held::Absent) => read(rows, None),
             None if rows.requests().wait_for_row(self.base.id, identity) => {
                 if let Ok(row) = self.read_stored(rows.cx, identity, |this, cx, bytes| this.decode_value(cx, bytes)) {
@@ -133,8 +134,21 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
 
     /// Requests the rows that [`fetch_key`](Self::fetch_key) will return for these window starts.
     pub fn read_key_ahead(&self, rows: &mut ReadAhead<'_>, key: &K, starts_ms: RangeInclusive<i64>) {
-        if let Some(key) = self.base.key_ahead(self.layout.key_serde(), key) {
-            rows.requests().rows_of_key(self.base.id, &key, starts_ms);
+        let Some(key) = self.base.key_ahead(self.layout.key_serde(), key) else {
+            return;
+        };
+        if !self.is_indexed(rows.cx) {
+            return rows.requests().rows_of_key(self.base.id, &key, starts_ms);
+        }
+        let (from_ms, to_ms) = ((*starts_ms.start()).max(0), *starts_ms.end());
+        let cache = self.cache.borrow();
+        let Some(listed) = cache.sessions.find(&key, from_ms, to_ms) else {
+            let starts_ms = from_ms..=to_ms.max(cache.sessions.latest_ms());
+            return rows.requests().rows_of_key(self.base.id, &key, starts_ms);
+        };
+        for window in listed {
+            let mut identity = [&key[..], &window.start_ms.to_be_bytes()].concat();
+            self.read_identity_ahead(rows, &mut identity);
         }
     }
 }

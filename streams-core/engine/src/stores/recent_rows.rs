@@ -1,9 +1,8 @@
-//! An in-memory index of a store's recent rows by key. It replaces a range scan per record in session windows and
-//! stream-stream joins.
+//! An in-memory index of a store's recent rows by key. It replaces a range scan per record in session windows,
+//! sliding windows and stream-stream joins.
 
 use rustc_hash::FxHashMap;
 
-use super::layout::session_of;
 use crate::Window;
 
 /// A key's memory cost in addition to its bytes: its table entry and two allocations.
@@ -159,23 +158,11 @@ impl<T: RecentRow> RecentRows<T> {
     }
 }
 
-/// These methods take a session's identity: its key, end and start.
 impl RecentRows<Window> {
-    pub(super) fn insert_session(&mut self, identity: &[u8]) {
-        let session = session_of(identity);
-        self.insert(session.key, Window::new(session.start_ms, session.end_ms));
-    }
-
-    pub(super) fn remove_session(&mut self, identity: &[u8]) {
-        let session = session_of(identity);
-        self.remove(session.key, &Window::new(session.start_ms, session.end_ms));
-    }
-
-    /// Returns whether the index covers the session's key and end, but does not list it.
-    pub(super) fn rules_out(&self, identity: &[u8]) -> bool {
-        let session = session_of(identity);
-        self.find(session.key, session.end_ms, session.end_ms)
-            .is_some_and(|windows| windows.iter().all(|window| window.start_ms != session.start_ms))
+    /// Returns whether the index covers the window's key and end, but does not list it.
+    pub(super) fn rules_out(&self, key: &[u8], window: Window) -> bool {
+        let listed = self.find(key, window.end_ms, window.end_ms);
+        listed.is_some_and(|windows| !windows.contains(&window))
     }
 }
 

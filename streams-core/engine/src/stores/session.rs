@@ -7,6 +7,7 @@ use super::deferred::Deferral;
 use super::flush::Row;
 use super::layout::{SessionLayout, append_session};
 use super::typed::TypedStore;
+use super::undo::Backup;
 use crate::error::{Error, ProcessResult, bug};
 use crate::metrics::meters::StoreOp;
 use crate::processor::GuardedSerde;
@@ -31,7 +32,7 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
             self.layout.key_serde().serialize_guarded(topic, key, out)
         })?;
         let Some(mut key) = encoded else { return Ok(Vec::new()) };
-        let found = if self.options.caching && self.own_writes.are_all(cx) {
+        let found = if self.is_indexed(cx) {
             let windows = self.with_listed(cx, &key, from_end_ms, to_start_ms, |windows| {
                 Vec::from_iter(windows.iter().copied().filter(|window| window.start_ms <= to_start_ms))
             })?;
@@ -188,7 +189,8 @@ pub fn take_only_session<K: 'static, V: 'static, VR>(
     };
     store.base.meter.done(StoreOp::Fetch, started);
     let mut taken = None;
-    store.update_cached(cx, key, record, |_, row| {
+    store.key_buffer.replace(key);
+    store.update_cached(cx, at, record, Backup::Unneeded, |_, row| {
         taken = row;
         Ok(Some(None))
     })?;

@@ -3,14 +3,15 @@
 use std::rc::Rc;
 
 use super::KeyValueStore;
+use super::journal::Redo;
 use super::managed::{FlushListener, TaskStores, ValueAndTimestamp};
 use super::read::StoredBytes;
 use super::timers::expiry::RowExpiry;
 use super::typed::Update;
 use super::versioned::VersionedStore;
-use crate::Record;
 use crate::error::ProcessResult;
 use crate::processor::{ReadAhead, TaskContext};
+use crate::{BoxError, Record};
 
 /// The store of a non-windowed table.
 pub enum TableStore<K: 'static, V> {
@@ -89,6 +90,41 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         }
     }
 
+    /// Registers the function of [`add`](Self::add). A versioned store needs none, because it caches no writes.
+    pub fn redo<I: 'static>(
+        &self,
+        add: impl Fn(&K, &I, V) -> Result<Option<V>, BoxError> + 'static,
+    ) -> Option<Redo<I>> {
+        match self {
+            TableStore::Plain(store) | TableStore::Expiring(store) => Some(Redo::new(store, add)),
+            TableStore::Versioned(_) => None,
+        }
+    }
+
+    /// Like [`update`](Self::update), where `change` adds the record's value to the row as the function of `redo` does.
+    ///
+    /// # Errors
+    /// Fails if the row cannot be read or written, or `change` fails fatally.
+    #[inline]
+    pub fn add<I: 'static>(
+        &self,
+        cx: &mut TaskContext,
+        redo: Option<&Redo<I>>,
+        record: Record<'_, K, I>,
+        change: impl FnOnce(
+            &mut TaskContext,
+            Option<ValueAndTimestamp<V>>,
+        ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
+    ) -> ProcessResult<Update<V>> {
+        let update = || self.update(cx, record.key, record, change);
+        match (self, redo) {
+            (TableStore::Plain(store) | TableStore::Expiring(store), Some(redo)) => {
+                redo.update(store, record.value, update)
+            }
+            _ => update(),
+        }
+    }
+
     /// Passes the latest row's value and event time (ms since the Unix epoch), or `None`, to `read`.
     ///
     /// # Errors
@@ -137,10 +173,7 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
     ) -> ProcessResult<R> {
         match self {
             TableStore::Plain(store) | TableStore::Expiring(store) => store.read(cx, key, read),
-            TableStore::Versioned(store) => {
-                let row = store.get_as_of(cx, key, as_of_ms)?;
-                Ok(read(row.as_ref().map(|row| (&row.value, row.from_ms))))
-            }
+            TableStore::Versioned(store) => store.read_as_of(cx, key, as_of_ms, read),
         }
     }
 }

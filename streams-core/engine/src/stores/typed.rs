@@ -6,16 +6,19 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::cache::{Cache, Measure};
+use super::cache::{Cache, Held, Measure};
 use super::decode::{Decoder, read_stored_value, unreadable};
 use super::deferred::Deferral;
 use super::final_windows::FinalWindows;
 use super::flush::Row;
+use super::immediate::RowChange;
+use super::journal::Repeat;
 use super::key_check::{self, KeyCheck};
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::own_writes::OwnWrites;
 use super::timers::expiry::UpdateExpiring;
+use super::undo::{Backup, with_backup};
 use super::window::{LiveFrom, Retention};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
@@ -33,7 +36,7 @@ pub enum Update<V> {
     /// The change is in the cache and will be forwarded by the flush.
     Deferred,
     /// The store has the change; forward it now, with this event time (ms since the Unix epoch).
-    Changed(Change<V>, i64),
+    Changed(RowChange<V>, i64),
 }
 
 /// A store's options.
@@ -53,8 +56,12 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) options: StoreOptions,
     /// Changelog records carry the headers of the update.
     pub(super) logs_headers: bool,
-    /// Whether the cache holds stored bytes instead of values. A flush then forwards nothing.
+    /// Whether the cache holds the stored bytes of small rows instead of their values. A flush then forwards nothing.
     pub(super) caches_bytes: Cell<bool>,
+    pub(super) next_backup: Cell<Backup>,
+    pub(super) redos: RefCell<Vec<Repeat<L::Key, V>>>,
+    /// Whether the cache lists each key's recent windows.
+    pub(super) has_index: Cell<bool>,
     pub(super) deferral: OnceCell<Deferral<L>>,
     /// For a table with a TTL, the update that also sets the row's timer.
     pub(super) expiry: OnceCell<UpdateExpiring<L, V>>,
@@ -80,6 +87,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     pub fn new(base: StoreBuilder, layout: L, value_serde: SharedSerde<V>, options: StoreOptions) -> Self {
         let caching = options.caching && base.budget.max_bytes() > 0;
         TypedStore {
+            has_index: Cell::new(caching && layout.has_sessions()),
             layout,
             value_serde,
             own_writes: OwnWrites::new(base.id),
@@ -87,6 +95,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             options: StoreOptions { caching, ..options },
             logs_headers: false,
             caches_bytes: Cell::new(false),
+            next_backup: Cell::default(),
+            redos: RefCell::default(),
             deferral: OnceCell::new(),
             expiry: OnceCell::new(),
             final_windows: RefCell::default(),
@@ -181,12 +191,23 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
+        let backup = self.next_backup.take();
         self.check_key(cx, &key)?;
         self.observe_row(cx, &key);
-        if self.is_cached() {
-            return self.update_cached(cx, key, record, change);
+        let mut slot = None;
+        if self.options.caching {
+            let started = self.base.meter.start();
+            slot = Some(self.load(cx, &key)?);
+            self.base.meter.done(self.base.meter.read_op(), started);
         }
-        let result = self.update_through(cx, &key, record, change);
+        if let Some(at) = slot
+            && (!self.caches_bytes.get() || self.owns_value(cx, at)?)
+        {
+            *self.key_buffer.borrow_mut() = key;
+            return self.update_cached(cx, at, record, backup, change);
+        }
+        let needs_row = backup != Backup::Overwritten || self.expiry.get().is_some();
+        let result = self.update_through(cx, &key, slot, needs_row, record, change);
         *self.key_buffer.borrow_mut() = key;
         result
     }
@@ -203,15 +224,19 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         record: Record<'_, KR, VR>,
     ) -> ProcessResult<Update<V>> {
         let timestamp_ms = record.timestamp_ms;
-        self.update(cx, key, record, |_, _| {
-            Ok(Some(value.map(|value| ValueAndTimestamp { value, timestamp_ms })))
+        let row = value.map(|value| ValueAndTimestamp { value, timestamp_ms });
+        with_backup(self, Backup::Overwritten, || {
+            self.update(cx, key, record, |_, _| Ok(Some(row)))
         })
     }
 
+    /// Updates a row that is in a slot as bytes, or in the task's storage.
     fn update_through<KR: ?Sized, VR: ?Sized>(
         &self,
         cx: &mut TaskContext,
         key: &[u8],
+        slot: Option<u32>,
+        needs_row: bool,
         record: Record<'_, KR, VR>,
         change: impl FnOnce(
             &mut TaskContext,
@@ -219,22 +244,30 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
         let meter = &self.base.meter;
-        let started = meter.start();
         let mut old = None;
-        let (before, slot) = self.read_bytes(cx, key, |this, cx, bytes| {
+        let mut decode = |this: &Self, cx: &TaskContext, bytes: &[u8]| {
             if this.send_old.get() {
                 old = Some(this.decode_value(cx, bytes)?.value);
             }
-            this.decode_value(cx, bytes)
-        })?;
-        meter.done(meter.read_op(), started);
+            needs_row.then(|| this.decode_value(cx, bytes)).transpose()
+        };
+        let before = match slot {
+            _ if !needs_row && !self.send_old.get() => None,
+            Some(at) => match self.cache.borrow().slot(at).map(|slot| &slot.held) {
+                Some(Held::Bytes(bytes, _)) => decode(self, cx, bytes)?,
+                _ => None,
+            },
+            None => {
+                let started = meter.start();
+                let row = self.read_stored(cx, key, decode)?;
+                meter.done(meter.read_op(), started);
+                row.flatten()
+            }
+        };
         let Some(after) = change(cx, before)? else {
             return Ok(Update::Skipped);
         };
         let started = meter.start();
-        if after.is_some() && self.lists_sessions(cx) {
-            self.charging(&mut self.cache.borrow_mut(), |cache| cache.sessions.insert_session(key));
-        }
         let timestamp_ms = after.as_ref().map_or(record.timestamp_ms, |after| after.timestamp_ms);
         let row = after
             .as_ref()
@@ -245,7 +278,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         }
         meter.done(StoreOp::Put, started);
         Ok(Update::Changed(
-            Change::new(after.map(|after| after.value), old),
+            Change::new(after.map(|after| after.value), old).into(),
             timestamp_ms,
         ))
     }

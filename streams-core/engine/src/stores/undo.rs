@@ -3,45 +3,72 @@
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 use super::cache::Held;
+use super::journal::Journal;
 use super::layout::Layout;
 use super::managed::ValueAndTimestamp;
 use super::typed::{TypedStore, Update};
 use crate::error::{ProcessResult, bug};
 use crate::metrics::meters::StoreOp;
 use crate::processor::TaskContext;
+use crate::processor::context::loans::ValueId;
 use crate::{Headers, Record};
+
+/// What the next update of a store needs in case it fails.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Backup {
+    /// The serialized row.
+    #[default]
+    Bytes,
+    /// The same, or for a large row its [journal](super::journal).
+    Journal { redo: usize, input: ValueId },
+    /// Nothing, because it cannot fail.
+    Unneeded,
+    /// Nothing, and it ignores the old row too.
+    Overwritten,
+}
+
+/// What restores a row that an update has not returned.
+enum Undo {
+    None,
+    Bytes(Vec<u8>),
+    Journal(Box<Journal>),
+}
 
 /// Runs one update of `store` that cannot fail, because its new row is already computed. The old row is then not serialized,
 /// even if a handler may skip failures.
 pub fn without_backup<L: Layout, V, R>(store: &TypedStore<L, V>, update: impl FnOnce() -> R) -> R {
-    store.cache.borrow_mut().skips_backup = true;
+    with_backup(store, Backup::Unneeded, update)
+}
+
+#[inline]
+pub(super) fn with_backup<L: Layout, V, R>(store: &TypedStore<L, V>, backup: Backup, update: impl FnOnce() -> R) -> R {
+    store.next_backup.set(backup);
     let result = update();
-    store.cache.borrow_mut().skips_backup = false;
+    // An update with a null key leaves it.
+    store.next_backup.set(Backup::Bytes);
     result
 }
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
-    /// Updates a row in the cache, and returns the key buffer to the store.
+    /// Updates the value in a cache slot.
     pub(super) fn update_cached<KR: ?Sized, VR: ?Sized>(
         &self,
         cx: &mut TaskContext,
-        key: Vec<u8>,
+        at: u32,
         record: Record<'_, KR, VR>,
+        backup: Backup,
         change: impl FnOnce(
             &mut TaskContext,
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
         let meter = &self.base.meter;
-        let started = meter.start();
-        let at = self.load(cx, &key)?;
-        *self.key_buffer.borrow_mut() = key;
-        let (held, undo) = self.take_for_update(cx, at)?;
-        meter.done(meter.read_op(), started);
+        let (held, undo) = self.take_for_update(cx, at, backup)?;
         let before = match held {
             Held::Value(value, timestamp_ms) => Some(ValueAndTimestamp { value, timestamp_ms }),
-            Held::Absent | Held::Out | Held::Bytes(..) => None,
+            Held::Absent | Held::Out | Held::Bytes(..) | Held::Shared(..) => None,
         };
+        let before_ms = before.as_ref().map(|before| before.timestamp_ms);
         let (had_row, deferral) = (before.is_some(), self.deferral.get());
         // An aggregation that forwards a deletion itself dates it no earlier than the row. A deferred one must equal that.
         let deletion_ms = match &before {
@@ -59,7 +86,15 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                     self.list_deferred(deferral, at);
                 }
                 self.put_back(cx, at, held, had_row, timestamp_ms, record.headers);
+                if let Undo::Journal(journal) = undo {
+                    self.charging(&mut self.cache.borrow_mut(), |cache| {
+                        cache.replace_journal(at, Some(journal))
+                    });
+                }
                 meter.done(StoreOp::Put, started);
+                if self.caches_bytes.get() {
+                    return self.share_change(cx, at, timestamp_ms);
+                }
                 if let Some(deferral) = deferral {
                     self.notify_suppressor(cx, deferral, at, timestamp_ms)?;
                 }
@@ -67,7 +102,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
             failed => {
                 // The caller may also swallow an error or a panic.
-                let undone = self.undo(cx, at, undo, had_row);
+                let undone = self.undo(cx, at, undo, before_ms);
                 failed.unwrap_or_else(|panic| resume_unwind(panic))?;
                 undone.map(|()| Update::Skipped)
             }
@@ -80,9 +115,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let Some(slot) = cache.slot_mut(at) else { return };
         slot.held = held;
         let is_empty = matches!(slot.held, Held::Absent) && slot.old.is_none();
-        if self.lists_sessions(cx) {
-            self.charging(&mut cache, |cache| cache.update_session_index(at));
-        }
+        self.update_index(cx, &mut cache, at);
         let mut updates = cache.mark_dirty(at, cx.record_context(), timestamp_ms, headers);
         if !std::mem::needs_drop::<V>() {
             return;
@@ -103,10 +136,16 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     }
 
     /// Takes the value out of its slot for an in-place update. First saves the old bytes if old values are required,
-    /// and the dirty value's bytes if a handler could resume and the update might have to be undone.
-    fn take_for_update(&self, cx: &TaskContext, at: u32) -> ProcessResult<(Held<V>, Option<Vec<u8>>)> {
+    /// and what restores a dirty value if the update might have to be undone.
+    fn take_for_update(&self, cx: &mut TaskContext, at: u32, backup: Backup) -> ProcessResult<(Held<V>, Undo)> {
+        let can_fail = match backup {
+            // A store that forwards immediately acts like one without a cache, where any update can decline.
+            Backup::Bytes => cx.may_resume() || self.caches_bytes.get(),
+            Backup::Journal { .. } => cx.may_resume(),
+            Backup::Unneeded | Backup::Overwritten => false,
+        };
         let mut cache = self.cache.borrow_mut();
-        let can_fail = !std::mem::take(&mut cache.skips_backup);
+        let journal = self.extend_journal(cx, &mut cache, at, if can_fail { backup } else { Backup::Unneeded })?;
         let Some(slot) = cache.slot_mut(at) else {
             return Err(bug("a cache slot is missing"));
         };
@@ -114,8 +153,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if !dirty {
             slot.existed = matches!(slot.held, Held::Value(..));
         }
-        let keep_old = self.send_old.get() && !slot.awaits_forwarding();
-        let keep_undo = dirty && can_fail && cx.may_resume();
+        let keep_old = self.send_old.get() && (self.caches_bytes.get() || !slot.awaits_forwarding());
+        let keep_undo = dirty && can_fail && journal.is_none();
         let mut bytes = None;
         if let (Held::Value(value, timestamp_ms), true) = (&slot.held, keep_old || keep_undo) {
             let mut out = Vec::with_capacity(32);
@@ -125,24 +164,34 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if keep_old {
             slot.old = if keep_undo { bytes.clone() } else { bytes.take() };
         }
-        Ok((slot.held.take(), bytes))
+        let undo = match (journal, bytes) {
+            (Some(journal), _) => Undo::Journal(journal),
+            (None, Some(bytes)) => Undo::Bytes(bytes),
+            (None, None) => Undo::None,
+        };
+        Ok((slot.held.take(), undo))
     }
 
-    /// Restores the slot after an update that did not return the row.
-    fn undo(&self, cx: &TaskContext, at: u32, undo: Option<Vec<u8>>, had_row: bool) -> ProcessResult {
+    /// Restores the slot after an update that did not return the row. `before_ms` is the row's time, if there was one.
+    fn undo(&self, cx: &TaskContext, at: u32, undo: Undo, before_ms: Option<i64>) -> ProcessResult {
         let mut cache = self.cache.borrow_mut();
         let Some(slot) = cache.slot_mut(at) else { return Ok(()) };
-        match undo {
-            Some(bytes) => {
-                let before = self.decode_value(cx, &bytes)?;
-                slot.held = Held::Value(before.value, before.timestamp_ms);
-            }
-            // The row stays borrowed, so that nothing reads or flushes it.
-            None if slot.context.is_some() && had_row => return Err(self.base.row_not_returned(cx)),
-            None if slot.context.is_some() => slot.held = Held::Absent,
-            // A clean row is read again from the task's storage.
-            None => self.uncache(&mut cache, at),
+        // A clean row is read again from the task's storage.
+        if slot.context.is_none() {
+            self.uncache(&mut cache, at);
+            return Ok(());
         }
+        let value = match undo {
+            Undo::Bytes(bytes) => Some(self.decode_value(cx, &bytes)?.value),
+            Undo::Journal(journal) => self.replay(cx, &slot.key, *journal)?,
+            Undo::None => None,
+        };
+        slot.held = match (value, before_ms) {
+            (Some(value), Some(before_ms)) => Held::Value(value, before_ms),
+            (_, None) => Held::Absent,
+            // The row stays borrowed, so that nothing reads or flushes it.
+            (None, Some(_)) => return Err(self.base.row_not_returned(cx)),
+        };
         Ok(())
     }
 }

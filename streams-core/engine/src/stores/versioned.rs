@@ -1,6 +1,7 @@
-//! A typed versioned store: each key's values with their validity intervals (KIP-889). Never cached, as in Java.
+//! A typed versioned store: each key's values with their validity intervals (KIP-889). As in Java, no write is cached.
 
 pub(crate) mod late;
+mod latest;
 
 use crate::processor::GuardedSerde;
 use crate::processor::dropped::loss::Loss;
@@ -12,6 +13,7 @@ use std::rc::{Rc, Weak};
 use streams_state::{Direction, Version, VersionPut, VersionRow};
 
 use self::late::{LATE_VERSIONS, LookupTimes};
+use super::cache::Cache;
 use super::decode::unreadable;
 use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
@@ -56,6 +58,8 @@ pub struct VersionedStore<K, V> {
     base: StoreBuilder,
     send_old: Cell<bool>,
     value_buffer: RefCell<Vec<u8>>,
+    /// The latest versions that joins have read.
+    cache: RefCell<Cache<V>>,
     /// Weak, because the nodes downstream of a listener may use this store.
     on_expired: RefCell<Vec<Weak<dyn Downstream<K, Option<V>>>>>,
     /// Whether a stream of the topology receives the updates that are older than the history.
@@ -187,7 +191,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             old,
             is_latest,
         };
-        Ok(Update::Changed(change, from_ms))
+        Ok(Update::Changed(change.into(), from_ms))
     }
 
     fn put_encoded(
@@ -199,6 +203,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     ) -> ProcessResult<VersionPut> {
         let meter = &self.base.meter;
         let started = meter.start();
+        self.forget_latest(key);
         let mut buffer = self.value_buffer.take();
         buffer.clear();
         let present = match value {
@@ -406,6 +411,7 @@ pub fn new_versioned_store<K: 'static, V: 'static>(
         base,
         send_old: Cell::new(false),
         value_buffer: RefCell::default(),
+        cache: RefCell::default(),
         on_expired: RefCell::default(),
         has_late_stream: Cell::new(false),
         lookups: Cell::new(None),
@@ -436,16 +442,17 @@ impl<K: 'static, V: 'static> ManagedStore for VersionedStore<K, V> {
             .map_err(|source| Error::state(task, source))
     }
 
-    fn is_dirty(&self) -> bool {
-        false
-    }
-
     fn evict(&self, _: &mut TaskContext) -> ProcessResult {
+        self.forget_while(|_| self.base.budget.is_over());
         Ok(())
     }
 
+    fn trim(&self, bytes: usize) {
+        self.forget_while(|cache| cache.charged() > bytes);
+    }
+
     fn cached_bytes(&self) -> usize {
-        0
+        self.cache.borrow().charged()
     }
 
     fn as_any(self: Rc<Self>) -> Rc<dyn Any> {

@@ -82,7 +82,7 @@ impl<K: Clone + 'static, V: 'static, I: 'static> Downstream<K, V> for RecentItem
             Ok(is_latest.then_some(Some(ValueAndTimestamp { value, timestamp_ms })))
         })?;
         match update {
-            Update::Changed(change, _) => self.steps.flushed(cx, record.with_key(&key).with_value(&change)),
+            Update::Changed(change, _) => self.steps.flushed(cx, record.with_key(&key).with_value(&*change)),
             Update::NullKey | Update::Skipped | Update::Deferred => Ok(()),
         }
     }

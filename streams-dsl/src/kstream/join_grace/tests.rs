@@ -159,3 +159,24 @@ fn versions_are_found_through_filters_and_mapped_values() {
     let found: Vec<String> = out(&driver).into_iter().map(|(_, value, _)| value).collect();
     assert_eq!(found, ["(s,Some(\"A\"))", "(s,None)", "(s,Some(\"B\"))"]);
 }
+
+#[test]
+fn a_long_buffer_releases_scattered_records_in_order() {
+    let mut driver = driver(true);
+    // The rows that wait are several times as large as those that one scan reads.
+    let padding = " ".repeat(2_000);
+    let records = Vec::from_iter((0..600_i64).map(|n| (n / 10 + 9 - n * n % 7, format!("k{}", n % 3), n)));
+    for (time, key, n) in &records {
+        pipe(&mut driver, "S2", key, Some(&format!("{n}{padding}")), *time);
+        if n % 250 == 249 {
+            driver.restart().unwrap();
+        }
+    }
+    pipe(&mut driver, "S2", "k", Some("last"), 1_000);
+    let mut sorted = records;
+    sorted.sort();
+    let expected = sorted
+        .iter()
+        .map(|(time, key, n)| row(key, &format!("({n}{padding},None)"), *time));
+    assert!(out(&driver) == Vec::from_iter(expected));
+}

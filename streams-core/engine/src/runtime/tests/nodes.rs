@@ -92,7 +92,7 @@ impl Downstream<Bytes, Bytes> for Count {
             }))
         })?;
         if let Update::Changed(change, _) = update {
-            emit(&self.children, cx, record.with_value(&change))?;
+            emit(&self.children, cx, record.with_value(&*change))?;
         }
         Ok(())
     }

@@ -175,7 +175,10 @@ impl RowExpiry {
             && rows.read(cx, record.key, |row| row.is_none())?
         {
             self.has_cached_tombstones.set(false);
+            // The flush can lead to other updates of the table.
+            let backup = rows.next_backup.take();
             rows.flush_dirty(cx)?;
+            rows.next_backup.set(backup);
         }
         let Some(key) = rows.encode(cx, record.key)? else {
             return Ok(Update::NullKey);
@@ -326,8 +329,7 @@ trait ExpiringRows {
 
 impl<K: 'static, V: 'static> ExpiringRows for KeyValueStore<K, V> {
     fn timestamp_ms(&self, cx: &TaskContext, key: &[u8]) -> ProcessResult<Option<i64>> {
-        let (row_ms, _) = self.read_bytes(cx, key, |_, _, row| Ok(timestamp_of(row)))?;
-        Ok(row_ms)
+        self.row_time_ms(cx, key)
     }
 
     fn expire(&self, cx: &mut TaskContext, key: &[u8]) -> ProcessResult {
@@ -345,7 +347,7 @@ impl<K: 'static, V: 'static> ExpiringRows for KeyValueStore<K, V> {
             };
             let key = self.layout.decode(&self.base.topic, key);
             let key = key.map_err(|source| self.unreadable(cx, &source))?;
-            let record = deletion.with_key(&key).with_value(&change);
+            let record = deletion.with_key(&key).with_value(&*change);
             let bytes = |_: &mut TaskContext| row_bytes(self, &key, None);
             forward_released(cx, &self.base.name, |cx| listener.flushed(cx, record), bytes)
         })
