@@ -108,6 +108,7 @@ const STORES: &[(&str, Build)] = &[
     ("values", |b| {
         with_store(b, Stores::key_value::<String, Row>("s").caching(true), |cx, record| {
             let store = cx.key_value_store::<String, Row>("s")?;
+            store.get(cx, record.key)?;
             store.put(cx, record.key, Some(Row(*record.value)), record)?;
             Ok(())
         });
@@ -142,6 +143,7 @@ const STORES: &[(&str, Build)] = &[
         with_store(b, Stores::window::<String, Row>("s", DAY, HOUR), |cx, record| {
             let store = cx.window_store::<String, Row>("s")?;
             let hour = Windowed::new(record.key.clone(), Window::new(0, 3_600_000));
+            store.get(cx, &hour)?;
             store.put(cx, &hour, Some(Row(*record.value)), record)?;
             Ok(())
         });
