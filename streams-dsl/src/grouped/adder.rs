@@ -18,6 +18,12 @@ pub(super) trait Adder<K, V, A>: Send + Sync + 'static {
     fn borrowing(&self) -> Option<&TryAdd<K, V, A>> {
         None
     }
+
+    /// Returns whether a large row is restored by calling the function again. One that can fail does so in ordinary use, and
+    /// copies the row anyway.
+    fn is_replayed(&self) -> bool {
+        self.borrowing().is_none()
+    }
 }
 
 impl<K, V, A, F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static> Adder<K, V, A> for F {

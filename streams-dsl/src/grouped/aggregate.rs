@@ -108,8 +108,11 @@ where
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), seed.flags.sends_old());
         super::suppress_link::connect_table(builder, &store);
         let adder = Arc::clone(&row);
+        let redo = store.redo(Arc::clone(&value), move |key, value, row| {
+            adder.add(key, value, Some(row))
+        });
         let node = Aggregate {
-            redo: store.redo(move |key, value, row| adder.add(key, value, Some(row))),
+            redo: redo.filter(|_| row.is_replayed()),
             name: builder.name(),
             children,
             late: builder.late_children::<K, V>()?,

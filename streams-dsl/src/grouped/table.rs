@@ -207,7 +207,12 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             let source = graph.names.node(NameKind::Source, None);
             let name = graph.names.node(step, None);
             let (source, is_new) = self.input(graph, &store_name, sink, source);
-            let factory = factory(store_name.as_str().into(), Arc::clone(&flags), functions);
+            let factory = factory(
+                store_name.as_str().into(),
+                Arc::clone(&flags),
+                Arc::clone(&self.value),
+                functions,
+            );
             let store = StateStore::of(
                 &store_name,
                 Arc::clone(&key),
@@ -288,6 +293,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
 fn factory<K: 'static, V: 'static, A: 'static>(
     store: Arc<str>,
     flags: Arc<TableFlags>,
+    value: SharedSerde<V>,
     functions: Arc<Functions<K, V, A>>,
 ) -> Arc<dyn NodeFactory> {
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
@@ -296,8 +302,10 @@ fn factory<K: 'static, V: 'static, A: 'static>(
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), flags.sends_old());
         super::suppress_link::connect_table(builder, &store);
         let again = Arc::clone(&functions);
+        let changes: SharedSerde<Change<V>> = Arc::new(ChangeSerde(Arc::clone(&value)));
+        let redo = store.redo(changes, move |key, change, row| again.apply(key, change, Some(row)));
         let node = TableAggregate {
-            redo: store.redo(move |key, change, row| again.apply(key, change, Some(row))),
+            redo: redo.filter(|_| functions.add.is_replayed()),
             name: builder.name(),
             children,
             store,

@@ -332,11 +332,16 @@ where
     /// Runs an update that adds `value` to the stored row of a window.
     #[inline]
     pub(super) fn adding(&self, value: &V, update: impl FnOnce() -> ProcessResult) -> ProcessResult {
+        if !self.parts.row.is_replayed() {
+            return update();
+        }
         let redo = self.redo.get_or_init(|| {
             let parts = Arc::clone(&self.parts);
-            Redo::new(&self.store, move |key: &Windowed<K>, value, row| {
-                parts.row.add(&key.key, value, Some(row))
-            })
+            Redo::new(
+                &self.store,
+                Arc::clone(&self.parts.value),
+                move |key: &Windowed<K>, value, row| parts.row.add(&key.key, value, Some(row)),
+            )
         });
         redo.update(&self.store, value, update)
     }

@@ -11,6 +11,7 @@ use super::cache::{Held, Slot};
 use super::flush::Row;
 use super::layout::Layout;
 use super::typed::{TypedStore, Update};
+use super::undo::Backup;
 use crate::error::{ProcessResult, bug};
 use crate::processor::TaskContext;
 use crate::{Change, Headers};
@@ -135,9 +136,23 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     }
 
     /// Returns the change that an in-place update has just made.
-    pub(super) fn share_change(&self, cx: &TaskContext, at: u32, timestamp_ms: i64) -> ProcessResult<Update<V>> {
+    pub(super) fn share_change(
+        &self,
+        cx: &TaskContext,
+        at: u32,
+        timestamp_ms: i64,
+        backup: Backup,
+    ) -> ProcessResult<Update<V>> {
         let mut cache = self.cache.borrow_mut();
         let slot = cache.slot_mut(at).ok_or_else(|| bug("a cache slot is missing"))?;
+        let old_len = slot.old.as_ref().map_or(0, Vec::len);
+        // The new value can have any size, and the slot keeps the old one until its next update or flush.
+        let is_measured = backup == Backup::Overwritten || old_len > 0;
+        let bytes = if is_measured {
+            self.heap_bytes(&slot.held, old_len) + 2 * old_len
+        } else {
+            0
+        };
         let old = slot.old.take().map(|bytes| self.decode_value(cx, &bytes));
         let old = old.transpose()?.map(|old| old.value);
         let change = match std::mem::replace(&mut slot.held, Held::Absent) {
@@ -149,6 +164,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
             _ => Owner::Caller(Change::new(None, old)),
         };
+        self.charging(&mut cache, |cache| cache.raise_charge(at, bytes));
         self.update_index(cx, &mut cache, at);
         Ok(Update::Changed(RowChange(change), timestamp_ms))
     }

@@ -4,7 +4,6 @@
 //! values since then, and calls the closure for those again. It keeps the values themselves, because their serde may be lossy.
 
 use std::any::Any;
-use std::marker::PhantomData;
 use std::rc::Rc;
 
 use super::cache::{Cache, Held};
@@ -13,12 +12,13 @@ use super::typed::TypedStore;
 use super::undo::{Backup, with_backup};
 use crate::BoxError;
 use crate::error::{ProcessResult, catch_user};
-use crate::processor::TaskContext;
 use crate::processor::context::loans::{KeptValue, ValueId};
+use crate::processor::{GuardedSerde, TaskContext};
+use crate::serde::SharedSerde;
 
 /// A smaller row is serialized before each update, which is as fast as keeping the input.
-const LARGE_ROW_BYTES: usize = 1024;
-/// The memory of a step in addition to its record's value.
+pub(super) const LARGE_ROW_BYTES: usize = 1024;
+/// The memory of a step in addition to its value's own.
 const STEP_OVERHEAD_BYTES: usize = 128;
 
 /// Adds an input value to a row. Returns `None` if that fails or deletes the row.
@@ -27,13 +27,15 @@ pub(super) type Repeat<K, V> = Rc<dyn Fn(&K, &dyn Any, V) -> Option<V>>;
 /// The function with which a node adds values of type `I` to the rows of one store.
 pub struct Redo<I> {
     number: usize,
-    input: PhantomData<fn(&I)>,
+    /// Only measures the values.
+    serde: SharedSerde<I>,
 }
 
 impl<I: 'static> Redo<I> {
     /// Registers the function with the store.
     pub fn new<L: Layout, V: 'static>(
         store: &TypedStore<L, V>,
+        serde: SharedSerde<I>,
         add: impl Fn(&L::Key, &I, V) -> Result<Option<V>, BoxError> + 'static,
     ) -> Self {
         let mut functions = store.redos.borrow_mut();
@@ -43,15 +45,32 @@ impl<I: 'static> Redo<I> {
         }));
         Redo {
             number: functions.len() - 1,
-            input: PhantomData,
+            serde,
         }
     }
 
     /// Runs one update of `store`, which must add `input` to the row as the registered function does.
     #[inline]
     pub fn update<L: Layout, V, R>(&self, store: &TypedStore<L, V>, input: &I, update: impl FnOnce() -> R) -> R {
-        let (redo, input) = (self.number, ValueId::of(input));
-        with_backup(store, Backup::Journal { redo, input }, update)
+        let backup = Backup::Journal {
+            redo: self.number,
+            input: ValueId::of(input),
+            input_bytes: store
+                .has_large_rows
+                .get()
+                .then(|| self.bytes_of(&store.base.topic, input))
+                .flatten(),
+        };
+        with_backup(store, backup, update)
+    }
+
+    fn bytes_of(&self, topic: &str, input: &I) -> Option<usize> {
+        if let Some(bytes) = catch_user(|| self.serde.heap_bytes(input)).ok()? {
+            return Some(size_of::<I>() + bytes);
+        }
+        let mut bytes = Vec::with_capacity(512);
+        self.serde.serialize_guarded(topic, input, &mut bytes).ok()?;
+        Some(size_of::<I>() + 2 * bytes.len())
     }
 }
 
@@ -91,11 +110,24 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         backup: Backup,
     ) -> ProcessResult<Option<Box<Journal>>> {
         let earlier = self.take_journal(cache, at);
-        let (Backup::Journal { redo, input }, Some(slot)) = (backup, cache.slot(at)) else {
+        let (
+            Backup::Journal {
+                redo,
+                input,
+                input_bytes,
+            },
+            Some(slot),
+        ) = (backup, cache.slot(at))
+        else {
             return Ok(None);
         };
         let row_bytes = slot.measure().bytes;
         let (Held::Value(value, timestamp_ms), LARGE_ROW_BYTES..) = (&slot.held, row_bytes) else {
+            return Ok(None);
+        };
+        self.has_large_rows.set(true);
+        // A backup of the row is cheaper than a larger input.
+        let Some(input_bytes) = input_bytes.filter(|bytes| *bytes < row_bytes) else {
             return Ok(None);
         };
         let Some(input) = cx.keep(input) else { return Ok(None) };
@@ -115,7 +147,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
         };
         journal.steps.push(Step { redo, input });
-        journal.steps_bytes += STEP_OVERHEAD_BYTES + cx.value_bytes();
+        journal.steps_bytes += STEP_OVERHEAD_BYTES + input_bytes;
         Ok(Some(journal))
     }
 

@@ -11,6 +11,7 @@ use super::typed::Update;
 use super::versioned::VersionedStore;
 use crate::error::ProcessResult;
 use crate::processor::{ReadAhead, TaskContext};
+use crate::serde::SharedSerde;
 use crate::{BoxError, Record};
 
 /// The store of a non-windowed table.
@@ -93,10 +94,11 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
     /// Registers the function of [`add`](Self::add). A versioned store needs none, because it caches no writes.
     pub fn redo<I: 'static>(
         &self,
+        serde: SharedSerde<I>,
         add: impl Fn(&K, &I, V) -> Result<Option<V>, BoxError> + 'static,
     ) -> Option<Redo<I>> {
         match self {
-            TableStore::Plain(store) | TableStore::Expiring(store) => Some(Redo::new(store, add)),
+            TableStore::Plain(store) | TableStore::Expiring(store) => Some(Redo::new(store, serde, add)),
             TableStore::Versioned(_) => None,
         }
     }

@@ -60,6 +60,8 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) caches_bytes: Cell<bool>,
     pub(super) next_backup: Cell<Backup>,
     pub(super) redos: RefCell<Vec<Repeat<L::Key, V>>>,
+    /// Whether a row has needed a journal. Only then are the inputs of updates measured.
+    pub(super) has_large_rows: Cell<bool>,
     /// Whether the cache lists each key's recent windows.
     pub(super) has_index: Cell<bool>,
     pub(super) deferral: OnceCell<Deferral<L>>,
@@ -97,6 +99,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             caches_bytes: Cell::new(false),
             next_backup: Cell::default(),
             redos: RefCell::default(),
+            has_large_rows: Cell::new(false),
             deferral: OnceCell::new(),
             expiry: OnceCell::new(),
             final_windows: RefCell::default(),

@@ -3,7 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 use super::cache::Held;
-use super::journal::Journal;
+use super::journal::{Journal, LARGE_ROW_BYTES};
 use super::layout::Layout;
 use super::managed::ValueAndTimestamp;
 use super::typed::{TypedStore, Update};
@@ -20,7 +20,11 @@ pub(super) enum Backup {
     #[default]
     Bytes,
     /// The same, or for a large row its [journal](super::journal).
-    Journal { redo: usize, input: ValueId },
+    Journal {
+        redo: usize,
+        input: ValueId,
+        input_bytes: Option<usize>,
+    },
     /// Nothing, because it cannot fail.
     Unneeded,
     /// Nothing, and it ignores the old row too.
@@ -93,7 +97,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 }
                 meter.done(StoreOp::Put, started);
                 if self.caches_bytes.get() {
-                    return self.share_change(cx, at, timestamp_ms);
+                    return self.share_change(cx, at, timestamp_ms, backup);
                 }
                 if let Some(deferral) = deferral {
                     self.notify_suppressor(cx, deferral, at, timestamp_ms)?;
@@ -164,12 +168,17 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if keep_old {
             slot.old = if keep_undo { bytes.clone() } else { bytes.take() };
         }
+        let held = slot.held.take();
+        // Without a serde that estimates it, this is the first that is known of a new row's size.
+        if let Some(len @ LARGE_ROW_BYTES..) = bytes.as_ref().map(Vec::len) {
+            self.charging(&mut cache, |cache| cache.raise_charge(at, len));
+        }
         let undo = match (journal, bytes) {
             (Some(journal), _) => Undo::Journal(journal),
             (None, Some(bytes)) => Undo::Bytes(bytes),
             (None, None) => Undo::None,
         };
-        Ok((slot.held.take(), undo))
+        Ok((held, undo))
     }
 
     /// Restores the slot after an update that did not return the row. `before_ms` is the row's time, if there was one.

@@ -17,6 +17,7 @@ use super::cache::Cache;
 use super::decode::unreadable;
 use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
+use super::own_writes::OwnWrites;
 use super::read::StoredBytes;
 use super::typed::Update;
 use crate::error::{Error, ProcessResult};
@@ -60,6 +61,7 @@ pub struct VersionedStore<K, V> {
     value_buffer: RefCell<Vec<u8>>,
     /// The latest versions that joins have read.
     cache: RefCell<Cache<V>>,
+    own_writes: OwnWrites,
     /// Weak, because the nodes downstream of a listener may use this store.
     on_expired: RefCell<Vec<Weak<dyn Downstream<K, Option<V>>>>>,
     /// Whether a stream of the topology receives the updates that are older than the history.
@@ -220,14 +222,13 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let log_time_ms = cx.log_time_ms().filter(|_| self.base.changelog.is_some());
         let known_ms = log_time_ms.map_or(known_ms, |time_ms| time_ms.min(known_ms));
         let mut headers = Headers::default();
-        let put = if known_ms < from_ms {
+        let put = self.own_writes.run(cx, |cx| {
+            if known_ms >= from_ms {
+                return cx.state().version_put(id, key, from_ms, bytes);
+            }
             headers.add(VALID_FROM_HEADER, Some(&from_ms.to_be_bytes()));
-            cx.state()
-                .versioned(id)
-                .and_then(|mut rows| rows.put_scheduled(key, (known_ms, from_ms), bytes))
-        } else {
-            cx.state().version_put(id, key, from_ms, bytes)
-        };
+            cx.state().versioned(id)?.put_scheduled(key, (known_ms, from_ms), bytes)
+        });
         let put = put.map_err(|source| Error::state(task, source))?;
         if cx.advance_history(&self.base.name, known_ms) {
             // A restore with a shorter history would otherwise reject it, although it can be its key's latest version.
@@ -408,6 +409,7 @@ pub fn new_versioned_store<K: 'static, V: 'static>(
         key,
         keys: KeyCheck::of::<K>(),
         value,
+        own_writes: OwnWrites::new(base.id),
         base,
         send_old: Cell::new(false),
         value_buffer: RefCell::default(),
@@ -432,13 +434,14 @@ pub fn take_expired_updates<K, V>(store: &VersionedStore<K, V>) {
 
 impl<K: 'static, V: 'static> ManagedStore for VersionedStore<K, V> {
     fn open(&self, cx: &mut TaskContext) {
+        self.own_writes.open(cx);
         self.lookups.set(Some(LookupTimes::open(cx, &self.base.name)));
     }
 
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         let (task, id) = (cx.task(), self.base.id);
-        cx.state()
-            .expire_versions(id)
+        self.own_writes
+            .run(cx, |cx| cx.state().expire_versions(id))
             .map_err(|source| Error::state(task, source))
     }
 

@@ -103,7 +103,7 @@ const TOPOLOGIES: [(&str, Build); 8] = [
         digests(&both.aggregate(padded, stored))
     }),
     ("hopping", |stream, stored| {
-        let windows = TimeWindows::of(HOUR).advance_by(30 * MINUTE);
+        let windows = TimeWindows::of(HOUR).advance_by(30 * MINUTE).grace(Duration::ZERO);
         in_windows(&stream.group_by_key().windowed_by(windows), stored).repartition()
     }),
     ("grouped table", |stream, stored| {
@@ -251,4 +251,24 @@ fn a_join_parses_the_latest_version_once_and_sees_the_next() {
     driver.advance_wall_clock_ms(5_000).unwrap();
     assert_eq!(numbers(&driver, "out"), [&[3; 100][..], &[5, 3, 0, 5, 0]].concat());
     assert!(serde.0.load(Ordering::Relaxed) < 10);
+}
+
+#[test]
+fn an_error_of_try_aggregate_calls_no_closure_again() {
+    let calls = Arc::new(AtomicUsize::new(0));
+    let counted = Arc::clone(&calls);
+    let mut driver = start(ProcessingOrder::EventTime, skipping(CACHE_BYTES), |b| {
+        let add = move |_: &String, value: &i64, row: &String| {
+            counted.fetch_add(1, Ordering::Relaxed);
+            Ok(append(u8::try_from(*value)?.into(), row.clone()))
+        };
+        let grouped = b.stream::<String, i64>("in").group_by_key();
+        digests(&grouped.try_aggregate(padded, add, "lists"))
+            .repartition()
+            .to("out");
+    });
+    send(&mut driver, &[1, 2, 3, 4, 5, -1, 6].map(|value| ("ann", value, 0)));
+    driver.advance_wall_clock_ms(5_000).unwrap();
+    assert_eq!(numbers(&driver, "out").last(), Some(&digest(&(padded() + "123456"))));
+    assert_eq!(calls.load(Ordering::Relaxed), 7);
 }

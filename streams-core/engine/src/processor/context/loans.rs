@@ -67,11 +67,4 @@ impl TaskContext {
         let loan = self.loan.as_mut().filter(|loan| loan.id == id)?;
         Some(Rc::clone(loan.kept.get_or_insert_default()))
     }
-
-    /// Returns the size of the current record's value in its topic, or 0 if it is not known.
-    pub(crate) fn value_bytes(&self) -> usize {
-        let raw = self.current.raw.as_ref();
-        raw.and_then(|(batch, index)| batch.value(*index))
-            .map_or(0, <[u8]>::len)
-    }
 }

@@ -22,6 +22,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let started = meter.start();
         let found = self.cache.borrow_mut().find(&key);
         if let Some(at) = found
+            && self.own_writes.are_all(cx)
             && let Some(latest) = self.cache.borrow().slot(at).and_then(|slot| slot.held.value())
             && latest.1 <= as_of_ms
         {
