@@ -23,7 +23,7 @@ const COSTS: [(&str, f64, f64); 14] = [
     ("inner", 29.5, 2.69),
     ("fk", 19.6, 1.98),
     // Its plan has no charges, so two of the allocations report unpriced usage.
-    ("metering", 44.0, 13.1),
+    ("metering", 36.5, 13.1),
 ];
 /// Less than one more allocation per record.
 const ALLOCATION_MARGIN: f64 = 0.5;
