@@ -18,9 +18,9 @@
 //!
 //! # Round-trip checks
 //!
-//! The binary serdes read back each new shape of a value, such as a new variant. They read back every value of a type that
-//! parses, validates or flattens a part, and Avro values that need a conversion or another field order. They preserve all floats
-//! exactly, and reject:
+//! The binary serdes read back each new shape of a value, such as a new variant. They read back every value of a type with a
+//! newtype struct, `flatten` or a custom deserializer, and Avro values that need a conversion or another field order. They
+//! preserve all floats exactly, and reject:
 //!
 //! - `Some(None)`, `Some(())` and `Some(Value::Null)`. Only postcard accepts these.
 //! - A field that `skip_serializing_if` omits, unless it has a default or is an `Option`. Postcard always rejects it.

@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer};
 
 use super::{Target, Writer};
 use crate::avro::Name;
-use crate::avro::datum::{Datum, Error};
+use crate::avro::datum::{Datum, Error, Value};
 use crate::avro::mapping::Mapping;
 use crate::avro::schema::{Field, Kind, STRING, Type};
 use crate::avro::wire::{encode, encode_bytes, encode_length};
@@ -226,8 +226,13 @@ impl<'w, 'a> Serializer for Direct<'w, 'a> {
         value: &T,
     ) -> Result {
         let of = self.enter(self.writer.variant(name, index, variant, Ok)?);
-        let schema = self.writer.mapping.schema;
-        self.part(of.wrapped(variant).map_or(of, |id| schema.get(id)), value)
+        let Some(id) = of.wrapped(variant) else {
+            return self.part(of, value);
+        };
+        let (of, start) = (self.writer.mapping.schema.get(id), self.out.len());
+        self.part(of, value)?;
+        // The decoder limits the number of records without bytes.
+        (self.out.len() > start).then_some(()).ok_or(Unusual)
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Block<'w, 'a>> {
@@ -263,7 +268,19 @@ struct Record<'w, 'a> {
 impl<'a> Record<'_, 'a> {
     fn write_default(&mut self, field: &'a Field) -> Result {
         let datum = Datum::default_of(field, self.direct.writer.mapping.schema, 0)?;
+        if may_have_empty_parts(&datum) {
+            return Err(Unusual);
+        }
         Ok(encode(&datum, self.direct.out)?)
+    }
+}
+
+fn may_have_empty_parts(datum: &Datum<'_>) -> bool {
+    match &datum.value {
+        Value::Union(_, branch) => may_have_empty_parts(branch),
+        Value::Array(parts) | Value::Record(parts) => !parts.is_empty(),
+        Value::Map(entries) => !entries.is_empty(),
+        _ => false,
     }
 }
 

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use streams_dsl::Serde;
 use streams_serdes::{Avro, Cbor, MessagePack, Postcard, Protobuf};
@@ -22,7 +22,7 @@ struct Usage {
     customer: String,
     amount: u64,
     unit: Unit,
-    note: Option<Note>,
+    note: Option<String>,
     rates: Vec<f64>,
     labels: BTreeMap<String, i32>,
     #[serde(skip, default = "count_read")]
@@ -35,9 +35,6 @@ enum Unit {
     Calls,
 }
 
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-struct Note(String);
-
 const USAGE: &str = r#"{"name":"id","type":{"type":"string","logicalType":"uuid"}},{"name":"customer","type":"string"},
     {"name":"amount","type":"long"},{"name":"unit","type":{"type":"enum","name":"Unit","symbols":["Bytes","Calls"]}},
     {"name":"region","type":"string","default":"eu"},{"name":"note","type":["null","string"]},
@@ -49,7 +46,7 @@ fn usage(n: u16) -> Usage {
         customer: format!("customer-{n}"),
         amount: u64::from(n).pow(3),
         unit: if n.is_multiple_of(2) { Unit::Bytes } else { Unit::Calls },
-        note: n.is_multiple_of(3).then(|| Note(n.to_string())),
+        note: n.is_multiple_of(3).then(|| n.to_string()),
         rates: vec![n.into(); usize::from(n % 5)],
         labels: (0..n % 4).map(|at| (at.to_string(), -i32::from(at))).collect(),
         counter: (),
@@ -248,6 +245,84 @@ fn every_value_of_a_type_that_validates_is_checked() {
     const FIELD: &str = r#"{"name":"value","type":["null","int"]}"#;
     assert_rejects_later(&all_formats(FIELD), |n| row(Some(Percent(n))), &row(Some(Percent(101))));
     assert_rejects_later(&all_formats(FIELD), |value| Share { value }, &Share { value: 101 });
+}
+
+#[test]
+fn every_value_of_a_newtype_or_with_a_handwritten_check_is_checked() {
+    #[derive(Serialize, Deserialize)]
+    struct Percent(#[serde(deserialize_with = "at_most_100")] u8);
+    fn at_most_100<'de, D: Deserializer<'de>>(from: D) -> Result<u8, D::Error> {
+        let value = u8::deserialize(from)?;
+        (value <= 100)
+            .then_some(value)
+            .ok_or_else(|| D::Error::custom("too much"))
+    }
+    const FIELD: &str = r#"{"name":"value","type":"int"}"#;
+    assert_rejects_later(&all_formats(FIELD), |n| row(Percent(n)), &row(Percent(101)));
+
+    #[derive(Serialize, Deserialize)]
+    #[serde(remote = "Self")]
+    struct Share {
+        value: u8,
+    }
+    impl Serialize for Share {
+        fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+            Share::serialize(self, to)
+        }
+    }
+    impl<'de> Deserialize<'de> for Share {
+        fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+            let share = Share::deserialize(from)?;
+            (share.value <= 100)
+                .then_some(share)
+                .ok_or_else(|| D::Error::custom("too much"))
+        }
+    }
+    assert_rejects_later(&all_formats(FIELD), |value| Share { value }, &Share { value: 101 });
+
+    #[derive(Serialize)]
+    struct Span(u8, u8);
+    struct Ordered;
+    impl<'de> Visitor<'de> for Ordered {
+        type Value = Span;
+        fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            f.write_str("a span")
+        }
+        fn visit_seq<A: SeqAccess<'de>>(self, mut ends: A) -> Result<Span, A::Error> {
+            match (ends.next_element::<u8>()?, ends.next_element::<u8>()?) {
+                (Some(from), Some(to)) if from <= to => Ok(Span(from, to)),
+                _ => Err(A::Error::custom("reversed")),
+            }
+        }
+    }
+    impl<'de> Deserialize<'de> for Span {
+        fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+            from.deserialize_tuple_struct("Span", 2, Ordered)
+        }
+    }
+    let serdes = all_formats(r#"{"name":"value","type":{"type":"array","items":"int"}}"#);
+    assert_rejects_later(&serdes, |n| row(Span(n, 100)), &row(Span(101, 100)));
+}
+
+#[test]
+fn many_avro_wrappers_or_defaults_without_bytes_are_checked() {
+    #[derive(Clone, Serialize, Deserialize)]
+    enum Signal {
+        Ping(()),
+    }
+    let signals: Box<dyn Serde<_>> = Box::new(avro(
+        r#"{"name":"value","type":{"type":"array","items":[{"type":"record","name":"Ping",
+        "org.apache.avro.rust.union_of_records":true,"fields":[{"name":"content","type":"null"}]}]}}"#,
+    ));
+    let pings = |count: usize| row(vec![Signal::Ping(()); count]);
+    assert_rejects_later(&[signals], |n| pings(n.into()), &pings(4_097));
+
+    let items: Box<dyn Serde<_>> = Box::new(avro(
+        r#"{"name":"value","type":{"type":"array","items":{"type":"record","name":"Item","fields":[{"name":"value","type":"int"},
+        {"name":"extra","default":{"none":null},"type":{"type":"record","name":"Extra","fields":[{"name":"none","type":"null"}]}}]}}}"#,
+    ));
+    let ones = |count: usize| row(Vec::from_iter((0..count).map(|_| row(1_i32))));
+    assert_rejects_later(&[items], |n| ones(n.into()), &ones(4_097));
 }
 
 #[test]

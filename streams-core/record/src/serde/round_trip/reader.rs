@@ -82,9 +82,9 @@ impl<'a> Room<'a> {
         }
     }
 
-    /// Returns the room for the parts of a `T`.
-    fn below<T, E: Error>(self) -> Result<Self, E> {
-        self.note(Survey::visit::<T>);
+    /// Returns the room for the parts of the value that `V` visits.
+    fn below<'de, V: Visitor<'de>, E: Error>(self) -> Result<Self, E> {
+        self.note(Survey::visit::<V, V::Value>);
         let Some(levels) = self.levels.checked_sub(1) else {
             self.exceeded.set(true);
             return Err(E::custom("nested too deeply"));
@@ -99,7 +99,7 @@ struct Limited<'a, X>(X, Room<'a>);
 macro_rules! one_level_down {
     ($($method:ident($($argument:ident: $type:ty),*))*) => {$(
         fn $method<V: Visitor<'de>>(self, $($argument: $type,)* visitor: V) -> Result<V::Value, Self::Error> {
-            self.0.$method($($argument,)* Limited(visitor, self.1.below::<V::Value, Self::Error>()?))
+            self.0.$method($($argument,)* Limited(visitor, self.1.below::<V, Self::Error>()?))
         }
     )*};
 }
@@ -109,7 +109,7 @@ macro_rules! floats {
         fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Self::Error> {
             match self.1.named_floats {
                 true => self.0.deserialize_any(FloatOrName { visitor, is_f32: $is_f32 }),
-                false => self.0.$method(Limited(visitor, self.1.below::<V::Value, Self::Error>()?)),
+                false => self.0.$method(Limited(visitor, self.1.below::<V, Self::Error>()?)),
             }
         }
     )*};
@@ -126,12 +126,18 @@ impl<'de, X: Deserializer<'de>> Deserializer<'de> for Limited<'_, X> {
         deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u64() deserialize_u128()
         deserialize_str() deserialize_string() deserialize_bytes() deserialize_byte_buf()
         deserialize_option() deserialize_unit() deserialize_seq() deserialize_map() deserialize_tuple(length: usize)
-        deserialize_unit_struct(name: &'static str) deserialize_newtype_struct(name: &'static str)
+        deserialize_unit_struct(name: &'static str)
         deserialize_tuple_struct(name: &'static str, length: usize)
         deserialize_struct(name: &'static str, fields: Names) deserialize_enum(name: &'static str, variants: Names)
     }
 
     floats! { deserialize_f32, true; deserialize_f64, false; }
+
+    fn deserialize_newtype_struct<V: Visitor<'de>>(self, name: &'static str, visitor: V) -> Result<V::Value, X::Error> {
+        self.1.note(Survey::visit_newtype);
+        let room = self.1.below::<V, X::Error>()?;
+        self.0.deserialize_newtype_struct(name, Limited(visitor, room))
+    }
 
     fn is_human_readable(&self) -> bool {
         self.0.is_human_readable()

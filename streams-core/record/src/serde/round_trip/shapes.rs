@@ -87,8 +87,15 @@ impl Survey {
         self.current = name;
     }
 
-    pub(super) fn visit<T>(&mut self) {
+    /// Notes that the visitor `V` produces a `T`.
+    pub(super) fn visit<V, T>(&mut self) {
         self.visited.insert(type_name::<T>());
+        self.converts |= !is_plain_visitor(type_name::<V>());
+    }
+
+    /// Notes a newtype struct. Nothing shows whether its field has `deserialize_with`.
+    pub(super) fn visit_newtype(&mut self) {
+        self.converts = true;
     }
 
     /// Notes that the current type writes a scalar.
@@ -106,6 +113,15 @@ impl Survey {
 /// Returns whether a type reads every scalar that it writes.
 fn is_scalar(name: &str) -> bool {
     name.chars().all(|c| c.is_ascii_alphanumeric()) || matches!(name, "alloc::string::String" | "uuid::Uuid")
+}
+
+/// Returns whether a visitor is serde's, a UUID's or that of a derived `Deserialize`. With `remote`, the macro generates an inherent
+/// function instead, whose caller can validate. If the compiler names visitors differently, every value is read back.
+fn is_plain_visitor(name: &str) -> bool {
+    let owner = name.split_once("::deserialize::__").map(|(owner, _)| owner);
+    let is_derived =
+        owner.is_some_and(|owner| owner.contains("::_::<impl serde") && owner.contains("::de::Deserialize"));
+    is_derived || matches!(name.split("::").next(), Some("serde" | "serde_core" | "uuid"))
 }
 
 #[inline]
