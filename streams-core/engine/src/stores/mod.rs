@@ -83,7 +83,7 @@ pub use versioned::late::{LookupTimes, on_late_version};
 pub(crate) use versioned::valid_from;
 pub use versioned::{VersionedStore, VersionedValue, new_versioned_store, on_expired, take_expired_updates};
 pub use window_index::{KeyWindows, index_windows};
-pub use window_rows::{StoredWindow, WindowRows, values_between};
+pub use window_rows::{StoredWindow, WindowRows};
 
 pub use deferred::{DeferredRows, Suppressor, WindowEnd, cache_values, defer, window_end_ms};
 pub use final_windows::{ClosedWindows, expect_final_results, first_window_end_ms};

@@ -124,32 +124,3 @@ pub struct WindowRows {
     pub(super) rows: WindowIter,
     _open: OpenIterator,
 }
-
-/// Returns a snapshot of the values from the key `from` to the key `to` (inclusive) in the window that starts at `start_ms`,
-/// ordered by key bytes. No key of the store may be a prefix of another.
-///
-/// # Errors
-/// Fails if rows cannot be read.
-pub fn values_between<K: 'static, V: 'static>(
-    store: &TypedStore<WindowLayout<K>, V>,
-    cx: &mut TaskContext,
-    from: &K,
-    to: &K,
-    start_ms: i64,
-) -> ProcessResult<impl Iterator<Item = ProcessResult<V>> + use<K, V>> {
-    store.serialize_dirty(cx)?;
-    let encode = |key| store.base.encode_key(cx, store.layout.key_serde(), key);
-    let (from, to) = (encode(from)?.unwrap_or_default(), encode(to)?.unwrap_or_default());
-    let (task, decoder) = (cx.task(), store.decoder(cx));
-    // With an upper bound, the state would read on in search of shorter keys.
-    let (lower, upper) = (Bound::Included(from.as_slice()), Bound::Unbounded);
-    let mut rows = cx
-        .state()
-        .window_fetch_range(store.base.id, lower, upper, start_ms, start_ms, Direction::Forward)
-        .map_err(|source| Error::state(task, source))?;
-    Ok(std::iter::from_fn(move || match rows.next_row() {
-        Ok(Some((row, value))) if row.key <= to.as_slice() => Some(decoder.decode(value).map(|row| row.value)),
-        Ok(_) => None,
-        Err(source) => Some(Err(Error::state(task, source))),
-    }))
-}
