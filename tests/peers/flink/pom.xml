@@ -10,7 +10,11 @@
     <flink.version>2.4.0</flink.version>
   </properties>
   <repositories>
-    <!-- Maven cannot find three parent POMs of Flink 2.4.0 in Central. These empty stand-ins let it resolve the jars. -->
+    <repository>
+      <id>central</id>
+      <url>https://repo.maven.apache.org/maven2</url>
+    </repository>
+    <!-- Empty stand-ins for three parent POMs of Flink 2.4.0. Maven uses them only where Central does not serve the real ones. -->
     <repository>
       <id>flink-parents</id>
       <url>${project.baseUri}parents</url>
