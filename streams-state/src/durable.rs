@@ -33,6 +33,10 @@ mod absent {
     pub(crate) struct DatabaseSnapshot(Never);
 
     impl Database {
+        pub(crate) fn writes(&self) -> u64 {
+            match self.0 {}
+        }
+
         pub(crate) fn batch(&self) -> Batch {
             match self.0 {}
         }

@@ -52,6 +52,7 @@ pub mod overlay;
 mod query;
 mod range;
 mod read_ahead;
+mod recent_reads;
 #[cfg(feature = "rocksdb")]
 mod rocks;
 mod session;

@@ -152,6 +152,7 @@ pub struct StateReader {
     /// Only the task holds a strong reference, so this expires when the task closes.
     pub(crate) alive: Weak<()>,
     pub(crate) held: Arc<HeldSnapshots>,
+    pub(crate) recent: Arc<crate::recent_reads::RecentReads>,
 }
 
 impl StateReader {

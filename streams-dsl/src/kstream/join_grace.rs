@@ -120,11 +120,13 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
     fn encode(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<Option<(Vec<u8>, Vec<u8>)>> {
         let context = stored_context(cx.record_context(), &record);
         operator::try_user(cx, &self.name, || {
-            let mut key = vec![0];
+            let mut key = Vec::with_capacity(64);
+            key.push(0);
             key.extend_from_slice(&record.timestamp_ms.to_be_bytes());
             self.key.serialize(&self.name, record.key, &mut key)?;
-            let mut value = Vec::new();
+            let mut value = Vec::with_capacity(256);
             self.value.serialize(&self.name, record.value, &mut value)?;
+            let mut row = Vec::with_capacity(value.len() + 128);
             let buffered = BufferedValue {
                 context,
                 prior: None,
@@ -132,7 +134,6 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
                 new: Some(value),
                 time_ms: 0,
             };
-            let mut row = Vec::new();
             buffered.encode(&mut row)?;
             Ok((key, row))
         })

@@ -462,7 +462,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         if self.windows.is_closed(self.side, record.timestamp_ms, stream_time_ms) {
             return self.emit_unstored(cx, record);
         }
-        let mut value = Vec::new();
+        let mut value = Vec::with_capacity(256);
         let written = self.value.serialize(waiting.store.topic(), record.value, &mut value);
         match operator::try_user(cx, &self.name, || written.map_err(BoxError::from))? {
             Some(true) => waiting

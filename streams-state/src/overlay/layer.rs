@@ -72,7 +72,7 @@ impl Layer {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        let index = self.index.as_ref().map_or(0, |index| index.len() * 8);
+        let index = self.index.as_ref().map_or(0, SlotIndex::bytes);
         self.arena.allocated() + self.slots.capacity() * size_of::<Slot>() + self.table.capacity() * 5 + index
     }
 
@@ -179,7 +179,7 @@ impl Layer {
     pub(super) fn make_index(&mut self) {
         if self.index.is_none() {
             let order = self.in_order();
-            self.index = Some(SlotIndex::from_sorted(&order));
+            self.index = Some(SlotIndex::from_sorted(&order, |slot| self.key(slot)));
         }
     }
 

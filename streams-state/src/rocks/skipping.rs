@@ -68,6 +68,13 @@ impl CommittedGaps {
     }
 }
 
+impl Database {
+    /// Returns a number that changes with each write.
+    pub(crate) fn writes(&self) -> u64 {
+        self.gaps.writes.load(Ordering::Acquire)
+    }
+}
+
 pub(super) struct SkippingCursor {
     cursor: RocksCursor,
     database: Arc<Database>,
@@ -88,7 +95,7 @@ impl SkippingCursor {
         range: &KeyRange,
         direction: Direction,
     ) -> Result<Box<dyn Cursor>, StateError> {
-        let (writes, passed) = (database.gaps.writes.load(Ordering::Acquire), tombstones_passed());
+        let (writes, passed) = (database.writes(), tombstones_passed());
         let range = match database.gaps.of(*number) {
             Some(gaps) => gaps.trim(range),
             None => range.clone(),
@@ -114,7 +121,7 @@ impl SkippingCursor {
     }
 
     fn is_current(&self) -> bool {
-        self.database.gaps.writes.load(Ordering::Acquire) == self.writes
+        self.database.writes() == self.writes
     }
 
     /// Returns the far end of the gap in which the current move begins.

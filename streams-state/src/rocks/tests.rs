@@ -477,3 +477,18 @@ fn leaked_snapshot_does_not_prevent_reopening_the_task() {
     let again = open().unwrap();
     assert_eq!(ask(&again.reader().hold().unwrap()).unwrap().rows[0].value, b"2");
 }
+
+#[test]
+fn a_reader_reads_a_row_once_between_commits() {
+    let home = Home::new();
+    let mut state = home.open();
+    let reader = state.reader();
+    for (at, value) in [(1, Some(&b"1"[..])), (2, None), (3, Some(&b"3"[..]))] {
+        commit(&mut state, b"a", value, at);
+        let [first, second] = [(); 2].map(|()| reader.get("counts", b"a").unwrap());
+        assert_eq!([first.as_deref(), second.as_deref()], [value; 2]);
+        assert_eq!(first.as_ref().map(Arc::as_ptr), second.as_ref().map(Arc::as_ptr));
+    }
+    state.close().unwrap();
+    assert!(reader.get("counts", b"a").is_err());
+}

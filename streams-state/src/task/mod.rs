@@ -313,6 +313,7 @@ impl TaskState {
             database: self.database.as_ref().map(Arc::downgrade),
             alive: Arc::downgrade(&self.alive),
             held: Arc::clone(&self.held.0),
+            recent: Arc::default(),
         }
     }
 

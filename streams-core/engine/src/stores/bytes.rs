@@ -2,11 +2,13 @@
 //! written directly to the task's state and the changelog.
 
 use crate::processor::GuardedSerde;
+use std::cell::Cell;
 use std::ops::Bound;
 use streams_state::{Direction, RangeIter, StateError};
 
 use super::decode::unreadable;
 use super::managed::StoreBuilder;
+use super::queue_front::QueuedRow;
 use crate::Headers;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::{OpenIterator, StoreOp};
@@ -16,11 +18,14 @@ use crate::serde::{Serde, SerdeError};
 /// A store's place in its task.
 pub(super) struct ByteRows {
     pub(super) base: StoreBuilder,
+    /// Keys and values grow here, and then need one allocation.
+    buffer: Cell<Vec<u8>>,
 }
 
 impl ByteRows {
     pub(super) fn new(base: StoreBuilder) -> Self {
-        ByteRows { base }
+        let buffer = Cell::default();
+        ByteRows { base, buffer }
     }
 
     /// Serializes a key or value. Returns `None` for null.
@@ -31,12 +36,13 @@ impl ByteRows {
         serde: &dyn Serde<T>,
         value: &T,
     ) -> ProcessResult<Option<Vec<u8>>> {
-        // Most keys and values then need a single allocation.
-        let mut out = Vec::with_capacity(32);
-        match serde.serialize_guarded(&self.base.topic, value, &mut out) {
-            Ok(present) => Ok(present.then_some(out)),
-            Err(source) => Err(self.base.unwritable(cx, what, source)),
-        }
+        let mut out = self.buffer.take();
+        out.clear();
+        let written = serde.serialize_guarded(&self.base.topic, value, &mut out);
+        let is_present = written.map_err(|source| self.base.unwritable(cx, what, source))?;
+        let bytes = is_present.then(|| out.clone());
+        self.buffer.set(out);
+        Ok(bytes)
     }
 
     pub(super) fn decode<T: 'static>(&self, cx: &TaskContext, serde: &dyn Serde<T>, bytes: &[u8]) -> ProcessResult<T> {
@@ -102,6 +108,21 @@ impl ByteRows {
             rows,
             _open: OpenIterator::new(&self.base.meter),
         })
+    }
+
+    /// Returns the rows from `lower` on, for a [`QueueFront`](super::QueueFront).
+    pub(super) fn queued(
+        &self,
+        cx: &mut TaskContext,
+        lower: &[u8],
+        upper: Bound<&[u8]>,
+    ) -> ProcessResult<impl Iterator<Item = ProcessResult<QueuedRow>> + use<>> {
+        let task = cx.task();
+        let rows = self.range(cx, Bound::Included(lower), upper, Direction::Forward)?;
+        Ok(rows.map(move |row| match row {
+            Ok((key, value)) => Ok(QueuedRow { key, value }),
+            Err(source) => Err(Error::state(task, source)),
+        }))
     }
 
     /// Runs `work` and records how long it took.

@@ -73,24 +73,16 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
         let Some(bytes) = self.encode(cx, key)? else {
             return Ok(None);
         };
-        let snapshot = self.reader.snapshot().map_err(|source| Error::state(task, source))?;
-        let Some(id) = snapshot.store_id(&self.name) else {
+        let stored = self.reader.get(&self.name, &bytes);
+        let stored = stored.map_err(|source| Error::state(task, source))?;
+        let Some((time, value)) = stored.as_deref().and_then(<[u8]>::split_first_chunk::<8>) else {
             return Ok(None);
         };
-        let mut row = None;
-        let mut read = |stored: Option<&[u8]>| {
-            row = stored.and_then(<[u8]>::split_first_chunk::<8>).map(|(time, value)| {
-                let value = self.value.deserialize_guarded(&self.name, Some(value))?;
-                Ok(ValueAndTimestamp {
-                    value,
-                    timestamp_ms: i64::from_be_bytes(*time),
-                })
-            });
-        };
-        snapshot
-            .get(id, &bytes, &mut read)
-            .map_err(|source| Error::state(task, source))?;
-        row.transpose().map_err(|error| self.corrupted(cx, &error))
+        let value = self.value.deserialize_guarded(&self.name, Some(value));
+        Ok(Some(ValueAndTimestamp {
+            value: value.map_err(|error| self.corrupted(cx, &error))?,
+            timestamp_ms: i64::from_be_bytes(*time),
+        }))
     }
 
     /// Returns a snapshot of all rows, ordered by key bytes. Java: `all`.

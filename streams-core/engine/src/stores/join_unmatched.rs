@@ -10,12 +10,12 @@ use streams_state::Direction;
 
 use super::bytes::ByteRows;
 use super::managed::{ManagedStore, StoreBuilder};
-use super::queue_front::{QueueFront, QueuedRow};
+use super::queue_front::QueueFront;
 use crate::Headers;
 use crate::codec::{
     JoinSide, ListEncoding, TimestampedSideKey, decode_list, decode_side_value, encode_list, encode_side_value,
 };
-use crate::error::{Error, ProcessResult};
+use crate::error::ProcessResult;
 use crate::processor::TaskContext;
 use crate::serde::SharedSerde;
 
@@ -209,7 +209,7 @@ impl<K: 'static> UnmatchedStore<K> {
         };
         let mut lower = Vec::with_capacity(64);
         lower.extend_from_slice(&times_ms.start.max(0).to_be_bytes());
-        while let Some(row) = front.first_from(&lower, || self.rows_from(cx, &lower))? {
+        while let Some(row) = front.first_from(&lower, || self.rows.queued(cx, &lower, Bound::Unbounded))? {
             let parts = TimestampedSideKey::decode(&row.key).map_err(|error| self.rows.corrupted(cx, error))?;
             if parts.timestamp_ms >= times_ms.end {
                 return Ok(parts.timestamp_ms);
@@ -228,19 +228,6 @@ impl<K: 'static> UnmatchedStore<K> {
             lower.push(0);
         }
         Ok(i64::MAX)
-    }
-
-    fn rows_from(
-        &self,
-        cx: &mut TaskContext,
-        lower: &[u8],
-    ) -> ProcessResult<impl Iterator<Item = ProcessResult<QueuedRow>> + use<K>> {
-        let task = cx.task();
-        let rows = (self.rows).range(cx, Bound::Included(lower), Bound::Unbounded, Direction::Forward)?;
-        Ok(rows.map(move |row| match row {
-            Ok((key, value)) => Ok(QueuedRow { key, value }),
-            Err(source) => Err(Error::state(task, source)),
-        }))
     }
 
     fn values(&self, cx: &TaskContext, list: &[u8]) -> ProcessResult<Vec<Vec<u8>>> {

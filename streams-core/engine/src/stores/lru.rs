@@ -2,8 +2,10 @@
 
 use std::any::Any;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::rc::Rc;
+
+use rustc_hash::FxHashMap;
 
 use super::layout::{KeyValueLayout, Layout};
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
@@ -14,22 +16,21 @@ use crate::error::ProcessResult;
 use crate::processor::TaskContext;
 use crate::serde::SharedSerde;
 
-type Bytes = Box<[u8]>;
+type Bytes = Rc<[u8]>;
 
 /// The keys by their last use.
 #[derive(Default)]
 struct Order {
-    by_key: HashMap<Bytes, u64>,
+    by_key: FxHashMap<Bytes, u64>,
     by_use: BTreeMap<u64, Bytes>,
     next: u64,
 }
 
 impl Order {
     fn used(&mut self, key: &[u8]) {
-        let key: Bytes = key.into();
-        if let Some(before) = self.by_key.insert(key.clone(), self.next) {
-            self.by_use.remove(&before);
-        }
+        let known = self.by_key.get(key).and_then(|before| self.by_use.remove(before));
+        let key = known.unwrap_or_else(|| key.into());
+        self.by_key.insert(Rc::clone(&key), self.next);
         self.by_use.insert(self.next, key);
         self.next += 1;
     }

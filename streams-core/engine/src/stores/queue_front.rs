@@ -42,7 +42,7 @@ impl QueueFront {
             while bytes < FRONT_BYTES
                 && let Some(row) = rows.next().transpose()?
             {
-                bytes += row.key.len() + row.value.len();
+                bytes += size_of::<QueuedRow>() + row.key.len() + row.value.len();
                 self.rows.push_back(row);
             }
         }

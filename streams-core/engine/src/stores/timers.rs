@@ -15,6 +15,7 @@ use streams_state::Direction;
 use super::bytes::ByteRows;
 use super::key_check::KeyCheck;
 use super::managed::{ManagedStore, StoreBuilder};
+use super::queue_front::QueueFront;
 use crate::Headers;
 use crate::error::{BoxError, ProcessResult};
 use crate::processor::{Lookahead, PunctuationType, PunctuatorId, ReadAhead, SOON_MS, TaskContext, operator};
@@ -22,8 +23,6 @@ use crate::serde::SharedSerde;
 
 /// The length of `clock ++ time`, and of `0 ++ id`.
 const PREFIX: usize = 9;
-/// The most due timers that one scan reads.
-const SCANNED_TIMERS: usize = 64;
 /// A task can commit after this many timers, even if more are due at the same time.
 pub(crate) const TIMERS_PER_STEP: u64 = 16;
 
@@ -97,6 +96,9 @@ pub struct TimerStore<K> {
     rows: ByteRows,
     /// One for each clock, once a processor has attached itself.
     alarms: RefCell<Vec<Alarm>>,
+    /// The first sorted rows of each clock.
+    event_time_front: RefCell<QueueFront>,
+    wall_clock_front: RefCell<QueueFront>,
     /// The timer that is firing, with its row's key.
     firing: Cell<Option<(Timer, Vec<u8>)>>,
     reached_ms: Cell<i64>,
@@ -110,8 +112,6 @@ struct Alarm {
     hold_ms: i64,
     /// No sorted row is below this key. Searches start here, so that they do not pass the tombstones of fired timers.
     from: Vec<u8>,
-    /// The keys of the next sorted rows, last first, if their timers were due when they were read.
-    due: Vec<Box<[u8]>>,
     lookahead: Lookahead,
 }
 
@@ -165,9 +165,6 @@ impl<K: 'static> TimerStore<K> {
         }
         cx.punctuations
             .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
-        if alarm.due.first().is_some_and(|last| *sorted <= **last) {
-            alarm.due.clear();
-        }
         if sorted < alarm.from {
             alarm.from = sorted;
         }
@@ -243,7 +240,6 @@ impl<K: 'static> TimerStore<K> {
             schedule,
             hold_ms,
             from: vec![tag(clock)],
-            due: Vec::new(),
             lookahead: Lookahead::default(),
         });
         schedule
@@ -307,29 +303,17 @@ impl<K: 'static> TimerStore<K> {
             return Ok(None);
         };
         loop {
-            if alarm.due.is_empty() {
-                alarm.due = self.read_next(
-                    cx,
-                    &alarm.from,
-                    Timer {
-                        clock,
-                        at_ms: time_ms.max(0),
-                        id: 0,
-                    },
-                )?;
-            }
-            let Some(sorted) = alarm.due.pop() else {
+            let Some(sorted) = self.first_sorted(cx, alarm)? else {
                 alarm.lookahead.finish(cx);
                 return Ok(None);
             };
             let (due, id, key) = self.split(cx, &sorted)?;
             let timer = self.decode(cx, due, i64::from_be_bytes(*id))?;
-            alarm.from = sorted.to_vec();
+            (*sorted).clone_into(&mut alarm.from);
             if timer.at_ms > time_ms {
                 if timer.at_ms >= time_ms.saturating_add(SOON_MS) {
                     alarm.lookahead.finish(cx);
                 }
-                alarm.due.clear();
                 cx.punctuations
                     .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
                 return Ok(None);
@@ -348,24 +332,15 @@ impl<K: 'static> TimerStore<K> {
         }
     }
 
-    /// Returns the first sorted key from `from` on, and those after it that are no later than `limit`. The last comes first.
-    fn read_next(&self, cx: &mut TaskContext, from: &[u8], limit: Timer) -> ProcessResult<Vec<Box<[u8]>>> {
-        let (end, limit, mut keys) = ([tag(limit.clock) + 1], limit.due(), Vec::new());
-        let rows = self
-            .rows
-            .range(cx, Bound::Included(from), Bound::Excluded(&end[..]), Direction::Forward)?;
-        for row in rows.take(SCANNED_TIMERS) {
-            let (sorted, _) = self.rows.state(cx, row)?;
-            let is_due = sorted.get(..PREFIX) <= Some(&limit);
-            if is_due || keys.is_empty() {
-                keys.push(Box::from(&*sorted));
-            }
-            if !is_due {
-                break;
-            }
-        }
-        keys.reverse();
-        Ok(keys)
+    /// Returns the key of a clock's first sorted row.
+    fn first_sorted(&self, cx: &mut TaskContext, alarm: &Alarm) -> ProcessResult<Option<Box<[u8]>>> {
+        let mut front = match alarm.clock {
+            PunctuationType::StreamTime => self.event_time_front.borrow_mut(),
+            PunctuationType::WallClockTime => self.wall_clock_front.borrow_mut(),
+        };
+        let (start, end) = ([tag(alarm.clock)], [tag(alarm.clock) + 1]);
+        let first = front.first_from(&start, || self.rows.queued(cx, &alarm.from, Bound::Excluded(&end)))?;
+        Ok(first.map(|row| row.key.clone()))
     }
 
     fn row_key(&self, cx: &TaskContext, key: &K, id: i64) -> Result<Vec<u8>, BoxError> {
@@ -383,6 +358,8 @@ impl<K: 'static> TimerStore<K> {
 
     fn write(&self, cx: &mut TaskContext, key: &[u8], value: Option<&[u8]>) -> ProcessResult {
         self.rows.put(cx, key, value)?;
+        self.event_time_front.borrow_mut().write(key, value);
+        self.wall_clock_front.borrow_mut().write(key, value);
         // Brokers reject the timer's own time if it is far ahead.
         self.rows.log(cx, key, value, cx.now_ms(), Headers::empty())
     }
@@ -395,6 +372,8 @@ pub fn new_timer_store<K: 'static>(base: StoreBuilder, key: SharedSerde<K>) -> T
         keys: KeyCheck::of::<K>(),
         rows: ByteRows::new(base),
         alarms: RefCell::default(),
+        event_time_front: RefCell::default(),
+        wall_clock_front: RefCell::default(),
         firing: Cell::default(),
         reached_ms: Cell::new(0),
     }
