@@ -2,10 +2,11 @@
 //! beside it and to take its place. `peer run MODE APP IN OUT THREADS [IN2]`; see `tests/peers/README.md`. `peer changelog APP IN
 //! KEYS` writes what such an application would have left behind. `peer backfill APP IN OUT` measures runs with an end.
 //! The mode `billing`, and `peer billing FLAGS`, run metering as an `App` with `Billing`. With `OPERATORS=1`, a mode is a
-//! row of the suite [`operators`]. `peer serdes` times the serdes.
+//! row of the suite [`operators`]. `peer serdes` and `peer interfaces` time the serdes and the local interfaces.
 
 mod backfill;
 mod changelog;
+mod interfaces;
 mod metering;
 mod modes;
 pub mod operators;
@@ -35,6 +36,9 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
         && what == "backfill"
     {
         return backfill::measure(app, input, output);
+    }
+    if args.first().is_some_and(|first| first == "interfaces") {
+        return interfaces::measure(args.get(1));
     }
     if args == ["serdes"] {
         return serdes::measure();
