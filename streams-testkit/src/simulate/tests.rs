@@ -219,6 +219,12 @@ fn seeds_that_once_caused_false_failures_pass() {
 }
 
 #[test]
+fn a_task_may_forget_its_losses_in_a_commit_without_a_copy() {
+    let run = entry("logged-joins", 379).classic_group().run(379..380);
+    run.unwrap_or_else(|failure| panic!("{failure}"));
+}
+
+#[test]
 fn harmless_marker_faults_fail_no_run() {
     for (name, seed, outcome) in [
         ("ordered-windows", 15, "repair reported as not exact"),

@@ -7,6 +7,10 @@ use super::history;
 use crate::simulate::scenario::APPLICATION_ID;
 use crate::simulate::world::World;
 
+/// This entry says that a task remembers losses, and only holds a redrive back. It ends with the wall clock or a restart, possibly
+/// in an epoch that writes no copy. So the copy may have it for longer, but must not lack it.
+const AWAITS_COPIES: &str = "pass:pending";
+
 /// Returns the first difference between the committed offsets and their copy.
 pub(in crate::simulate) fn copy_differs(world: &World<'_>) -> Option<String> {
     world.scenario.is_transactional().then_some(())?;
@@ -30,8 +34,15 @@ pub(in crate::simulate) fn copy_differs(world: &World<'_>) -> Option<String> {
             clocks.entries.remove("standing");
             (offset, order, clocks)
         };
-        let committed = essence(*offset, CommitMetadata::decode(text).unwrap_or_default());
-        let copy = copies.get(&at).map(|saved| essence(saved.offset, saved.metadata()));
+        let metadata = CommitMetadata::decode(text).unwrap_or_default();
+        let copy = copies.get(&at).map(|saved| {
+            let mut copied = saved.metadata();
+            if !metadata.entries.contains_key(AWAITS_COPIES) {
+                copied.entries.remove(AWAITS_COPIES);
+            }
+            essence(saved.offset, copied)
+        });
+        let committed = essence(*offset, metadata);
         (copy.as_ref() != Some(&committed))
             .then(|| format!("{at} is committed as {committed:?}, but its copy is {copy:?}"))
     })
