@@ -223,8 +223,14 @@ impl Outcome {
                 advice.best_elsewhere.entry(task.id).or_default();
             });
         }
+        let is_restoring = |member: &Member| is_open(member) && !is_warm(member);
         for member in placed {
-            self.change(member, |share, _| share.standby.extend([task.id]));
+            if self.warms_up && is_restoring(&holder) && is_restoring(&member) {
+                // If the standby finishes first, it rejoins and takes the task over.
+                self.warm_up(task.id, member);
+            } else {
+                self.change(member, |share, _| share.standby.extend([task.id]));
+            }
         }
     }
 

@@ -401,6 +401,20 @@ fn a_restoring_task_goes_back_to_a_returning_disk() {
 }
 
 #[test]
+fn a_restoring_task_moves_to_a_standby_that_finishes_first() {
+    let mut model = Model::running(&[0, 2], &[0, 1], 1);
+    model.disks.clear();
+    model.rebalance_fully();
+    let slow = *model.threads[0].candidate.active.first().unwrap();
+    model.set_position(1, slow, model.end);
+    assert!(model.is_outdated());
+    model.rebalance_fully();
+    assert!(model.threads[1].candidate.active.contains(&slow));
+    model.settle();
+    model.assert_balanced();
+}
+
+#[test]
 fn a_task_without_an_owner_prefers_state_to_balance() {
     let mut model = Model::running(&[0, 6], &[0, 1, 2], 0);
     let lost = model.threads[2].candidate.active.clone();
