@@ -8,6 +8,8 @@ use crate::schedule::DAY_MS;
 use crate::{Decimal, Rounding, RoundingMode, Time, Zone};
 
 const HOUR_MS: i64 = DAY_MS / 24;
+/// A share of time is multiplied by a whole period's price, so with fewer places a reader would not get the amount.
+pub(super) const SHARE: Rounding = Rounding::new(RoundingMode::HalfAway, 10);
 
 /// Returns a number with its decimal places, and with commas between its thousands.
 pub(super) fn amount(value: &Decimal) -> String {
@@ -61,10 +63,10 @@ pub(super) fn fraction(part_ms: i64, whole_ms: i64) -> String {
         (DAY_MS, "day")
     };
     let [part, whole] = [part_ms, whole_ms].map(|ms| {
-        let exact = Decimal::from(ms).divide(&unit_ms.into(), Rounding::new(RoundingMode::HalfAway, 9));
-        exact.unwrap_or_default()
+        let units = Decimal::from(ms).divide(&unit_ms.into(), SHARE);
+        number(&units.unwrap_or_default())
     });
-    format!("{} of {}", rounded(&part, 6), counted(&whole, noun))
+    format!("{part} of {}", with_noun(whole, noun))
 }
 
 /// Returns a text such as `2026-01-01 to 2026-01-04 12:30`. Without a zone, the times are in UTC.

@@ -223,6 +223,16 @@ fn a_changed_fee_and_minimum_show_each_plan_with_its_days() {
 }
 
 #[test]
+fn a_share_of_a_day_has_enough_places_to_give_the_cents_of_a_large_fee() {
+    let cheaper = ("04-03", change("04-04T00:20", json!({"fee": 30})));
+    let text = shown(&mut live(&[april(json!({"fee": 3_000_000})), cheaper], "05-09"));
+    let step = text.lines().find(|line| line.contains("3,000,000")).unwrap();
+    let (words, amount) = step.split_once(" | ").unwrap();
+    assert_eq!(amount, "301388.89");
+    assert_eq!(format!("{:.2}", product(words)), amount, "{words}");
+}
+
+#[test]
 fn a_changed_cap_names_what_the_earlier_plan_has_used() {
     let [old, new] = [100, 150].map(|cap| priced(json!({"per_unit": 1}), json!({"adjust": {"cap": cap}})));
     assert_april(

@@ -10,7 +10,7 @@ use crate::price::{Part, Position, PricedPart};
 use crate::rating::calculation::{StepKind, Steps};
 use crate::rating::ratio::Ratio;
 use crate::rating::words::{self, counted, number, product};
-use crate::{Decimal, Percentage, Price, Rounding, RoundingMode, Tier, Time};
+use crate::{Decimal, Percentage, Price, Tier, Time};
 
 /// The part of a price for a whole period that is due.
 pub(super) struct Share {
@@ -64,7 +64,7 @@ impl Pass<'_> {
                 }
             }
         }
-        let periods = number(&ratio.round(Rounding::new(RoundingMode::HalfAway, 8)));
+        let periods = number(&ratio.round(words::SHARE));
         let text = format!(" × {periods} of the plan's periods");
         Share { ratio, text }
     }
