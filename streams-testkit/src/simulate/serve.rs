@@ -390,7 +390,11 @@ impl World<'_> {
         {
             thread.core.on_broker_time(broker_ms, clock_ms);
         }
+        #[cfg(test)]
+        let early_start = self.mutate_start(&outcome);
         thread.check_outcome(request, &mut outcome, &mut self.broker, clock_ms)?;
+        #[cfg(test)]
+        let outcome = early_start.unwrap_or(outcome);
         self.note(|| format!("{} receives #{number}: {outcome:?}", thread.key));
         thread.core.on_outcome(outcome, clock_ms)
     }

@@ -10,7 +10,8 @@ mod standbys;
 mod topologies;
 
 use streams_core::fetch::Fetched;
-use streams_core::runtime::{Assignment, CommittedOffset, GroupIdentity, Reports};
+use streams_core::runtime::commit_check::CommitChecks;
+use streams_core::runtime::{Assignment, CommittedOffset, GroupIdentity, Outcome, Reports};
 use streams_core::test_driver::TransactionError;
 use streams_core::{Error, TopicPartition};
 use streams_state::ChangelogFacts;
@@ -34,7 +35,9 @@ pub(super) enum Mutation {
     NoOffsets,
     /// Committed offsets are read while a transaction that includes them is open.
     UnstableOffsets,
-    /// Changelog end offsets are listed with `read_committed`.
+    /// A task starts before the markers of its last commit have arrived. That does no harm unless the commit is torn.
+    StartsEarly,
+    /// A task starts early, and changelog end offsets are listed with `read_committed`. Waiting would hide that fault.
     StableEnds,
     /// A partition resumes at its fetch position instead of the assigned offset.
     KeepsPosition,
@@ -138,6 +141,18 @@ impl World<'_> {
             .log(at)
             .map(streams_core::test_driver::Log::last_stable_offset);
         end.filter(|_| self.mutation == Some(Mutation::StandbyAhead))
+    }
+
+    /// Returns the committed offsets for a task that starts although the check of its last commit has no verdict.
+    pub(super) fn mutate_start(&self, outcome: &Outcome) -> Option<Outcome> {
+        let (Some(Mutation::StartsEarly | Mutation::StableEnds), Outcome::Committed(offsets)) =
+            (self.mutation, outcome)
+        else {
+            return None;
+        };
+        let mut offsets = offsets.clone();
+        CommitChecks::remove_marks(&mut offsets);
+        Some(Outcome::Committed(offsets))
     }
 
     pub(super) fn mutate_facts(&self, facts: &mut ChangelogFacts, topic_partition: &TopicPartition) {
@@ -281,7 +296,7 @@ fn failure_reports_its_seed_trace_and_faults() {
 const COUNTS: &[&str] = &["count", "copy", "outbox"];
 const STORES: &[&str] = &["count", "outbox"];
 
-// Three tests, so that they run side by side.
+// Several tests, so that they run side by side.
 
 #[test]
 fn adapters_that_duplicate_or_lose_records_are_detected() {
@@ -299,8 +314,14 @@ fn adapters_with_wrong_positions_are_detected() {
         (Mutation::KeepsPosition, COUNTS, 50),
         (Mutation::PositionOff, STORES, 600),
         (Mutation::UnstableOffsets, COUNTS, 600),
-        (Mutation::StableEnds, STORES, 600),
     ]);
+}
+
+#[test]
+fn an_adapter_listing_stable_end_offsets_is_detected() {
+    let (seed, what) = found_within(Mutation::StableEnds, STORES, 600).expect("a seed that finds it");
+    println!("seed {seed} finds it: {}", what.lines().next().unwrap_or_default());
+    assert_eq!(found_within(Mutation::StartsEarly, STORES, seed + 1), None);
 }
 
 #[test]
