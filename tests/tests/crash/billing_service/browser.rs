@@ -27,6 +27,13 @@ const DRAW_SEATS: &str = "void import('./billing/chart.js').then(({ charts }) =>
     document.getElementById('usage').append(...charts(usage, ['1', '2', '3', '4'], (start) => start));
 })";
 
+/// Draws two meters whose largest groups differ.
+const DRAW_MODELS: &str = "void import('./billing/chart.js').then(({ charts }) => {
+    const row = (meter, model, quantity) => ({ meter, group: { model }, start: '1', quantity });
+    const rows = [row('in', 'a', '9'), row('in', 'b', '1'), row('out', 'c', '9'), row('out', 'b', '5'), row('out', 'a', '1')];
+    document.getElementById('usage').replaceChildren(...charts({ rows, levels: [] }, ['1'], (start) => start));
+})";
+
 fn pictures() -> Result<PathBuf> {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page");
     std::fs::create_dir_all(&folder)?;
@@ -114,6 +121,13 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     browser.wait_for("#usage", "seats.*level")?;
     let heights = "[...document.querySelectorAll('.level .day div')].map((it) => it.style.height)";
     assert_eq!(browser.evaluate(heights)?, json!(["50%", "100%", "100%", "20%"]));
+    browser.evaluate(DRAW_MODELS)?;
+    browser.wait_for("#usage", "model=c")?;
+    let colours = "[...document.querySelectorAll('.legend span')].map((it) => it.firstChild.className + it.innerText).join()";
+    assert_eq!(
+        browser.evaluate(colours)?,
+        "series-0model=a,series-1model=b,series-0model=a,series-1model=b,series-2model=c"
+    );
 
     browser.open(&proxy.url("/billing#customer=globex"))?;
     for text in [
