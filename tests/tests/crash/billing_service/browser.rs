@@ -123,7 +123,8 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     assert_eq!(browser.evaluate(heights)?, json!(["50%", "100%", "100%", "20%"]));
     browser.evaluate(DRAW_MODELS)?;
     browser.wait_for("#usage", "model=c")?;
-    let colours = "[...document.querySelectorAll('.legend span')].map((it) => it.firstChild.className + it.innerText).join()";
+    let colours =
+        "[...document.querySelectorAll('.legend span')].map((it) => it.firstChild.className + it.innerText).join()";
     assert_eq!(
         browser.evaluate(colours)?,
         "series-0model=a,series-1model=b,series-0model=a,series-1model=b,series-2model=c"
