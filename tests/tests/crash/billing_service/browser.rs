@@ -76,7 +76,8 @@ fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
     small["data"] = json!({"model": "small", "input_tokens": 299_522, "output_tokens": 4_000});
     (cost["type"], cost["data"]) = (json!("cloud_cost"), json!({"cost": "4.773091523297"}));
     service.send("usage", [large, small, cost]);
-    broker().wait_until(&service.topic("rejects"), LIMIT, |all| all.len() == 3)?;
+    // Three events are invalid, and the grant in EUR cannot pay anything.
+    broker().wait_until(&service.topic("rejects"), LIMIT, |all| all.len() == 4)?;
 
     let (browser, proxy) = (Browser::start()?, ReverseProxy::start(&address)?);
     browser.open(&proxy.url("/status"))?;
