@@ -69,7 +69,9 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let histories = histories.args(["--config", "profile.dev.opt-level=3"]);
     let histories = histories.args(["batch::"]).env("METERING_HISTORIES", "0..10000");
     stages.push(Stage::cargo("ledger", histories));
-    let topologies = test::whole().args(["--test", "dsl", "event_time::generated::"]);
+    let topologies = Invocation::new(["test", "-p", "streams-dsl", "--test", "generated"]);
+    let topologies = topologies.args(["--no-default-features", "--features", "test-hooks"]);
+    let topologies = topologies.args(crate::cargo::optimized(&DSL_CRATES));
     stages.push(Stage::cargo("topologies", topologies.env("TOPOLOGY_SEEDS", "0..10000")));
     // 200 kills instead of the 5 in CI.
     let crash = test::test_binary("crash", metadata)?;
@@ -106,6 +108,14 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(lint::deny::advisories());
     Ok(stages)
 }
+
+/// The crates that the test driver runs.
+const DSL_CRATES: [&str; 4] = [
+    "streams-core-record",
+    "streams-core-engine",
+    "streams-state",
+    "streams-dsl",
+];
 
 fn mutants() -> Result<()> {
     if crate::mutants::command(&[])? != ExitCode::SUCCESS {

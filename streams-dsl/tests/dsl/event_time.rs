@@ -1,7 +1,6 @@
 //! Event-time order, timers, side outputs and implausible timestamps, on the test driver.
 
 mod caches;
-mod generated;
 mod log_time;
 mod own_inputs;
 mod sources;

@@ -3,6 +3,15 @@
 //! Each input record is a *unit*, whose value is a letter. Operators concatenate values, so a result lists its units. The
 //! topology copies each operator's input, results and late records to one topic, the *trace*. The results must follow from
 //! the input, and a record may be late only if the script of the case has closed its window.
+//!
+//! These tests are a binary of their own, so that the nightly stage can optimize them without the DSL's other tests.
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    missing_docs
+)]
 
 mod build;
 mod case;
