@@ -107,6 +107,12 @@ pub use topics::Topics;
 #[cfg(feature = "kafka")]
 pub use wait::wait_until;
 
+/// Items for the program `broker`. They can change in any release.
+#[cfg(feature = "kafka")]
+pub mod internal {
+    pub use crate::produce::Writer;
+}
+
 /// Returns the last `count` lines, for error messages.
 #[cfg(feature = "kafka")]
 pub(crate) fn last_lines(text: &str, count: usize) -> String {

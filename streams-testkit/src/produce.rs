@@ -167,8 +167,38 @@ pub(crate) fn produce(
     topic: &str,
     records: impl IntoIterator<Item = NewRecord>,
 ) -> Result<Vec<(i32, i64)>> {
-    let producer = producer(bootstrap, None)?;
-    send_all(&producer, topic, records)
+    Writer::connect(bootstrap)?.produce(topic, records)
+}
+
+/// A producer that stays connected between writes.
+pub struct Writer {
+    producer: TestProducer,
+}
+
+impl std::fmt::Debug for Writer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Writer").finish_non_exhaustive()
+    }
+}
+
+impl Writer {
+    /// Creates the producer.
+    ///
+    /// # Errors
+    /// [`Error::Client`].
+    pub fn connect(bootstrap: &str) -> Result<Self> {
+        let producer = producer(bootstrap, None)?;
+        Ok(Self { producer })
+    }
+
+    /// Writes records and waits for their delivery. Returns their partitions and offsets.
+    ///
+    /// # Errors
+    /// [`Error::Client`] with the first record that was not written. Replace the writer then, because late delivery
+    /// reports would count for the next call.
+    pub fn produce(&self, topic: &str, records: impl IntoIterator<Item = NewRecord>) -> Result<Vec<(i32, i64)>> {
+        send_all(&self.producer, topic, records)
+    }
 }
 
 fn send_all(

@@ -293,6 +293,7 @@ fn port_in_use_fails_the_start_with_its_number() {
 fn broker_binary_produces_typed_lines_and_prints_topic_records() {
     let mut program = Command::new(env!("CARGO_BIN_EXE_broker"))
         .args(["--port", "0", "usage:2", "invoices"])
+        .args(["--log-time", "prices", "--log-time", "calls"])
         .env_remove("KAFKA_BOOTSTRAP")
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -326,6 +327,21 @@ fn broker_binary_produces_typed_lines_and_prints_topic_records() {
     let window = [b"web".as_slice(), &3_600_000_i64.to_be_bytes()].concat();
     topics.produce("invoices", [NewRecord::new(window, "1")]).unwrap();
     assert_eq!(next(), r"invoices web\x00\x00\x00\x00\x006\xee\x80 1");
+    // Pasted lines reach the broker in their order, whatever their topics.
+    let pasted = "prices a 1\nprices a 2\ncalls a 3\nprices a 4\ncalls a 5\ncalls a 6\n";
+    typed.write_all(pasted.as_bytes()).unwrap();
+    for _ in pasted.lines() {
+        next();
+    }
+    let collector = Collector::new(address);
+    let mut written = [
+        collector.collect("prices").unwrap(),
+        collector.collect("calls").unwrap(),
+    ]
+    .concat();
+    written.sort_by_key(|record| record.value.clone());
+    assert_eq!(written.len(), 6);
+    assert!(written.is_sorted_by_key(|record| record.timestamp), "{written:#?}");
     // As Ctrl-C does.
     program.kill().unwrap();
     program.wait().unwrap();

@@ -1,14 +1,14 @@
 //! A local broker for experiments: `broker [--port N] [--data DIR] [[--log-time] TOPIC[:PARTITIONS]]...`, run by
 //! `cargo xtask broker`.
 
-use std::collections::BTreeMap;
 use std::io::BufRead as _;
 use std::iter;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use streams_testkit::{Error, Following, Kafka, KafkaOptions, NewRecord};
+use streams_testkit::internal::Writer;
+use streams_testkit::{BOOTSTRAP_VARIABLE, Error, Following, Kafka, KafkaOptions, NewRecord};
 
 const USAGE: &str = "broker [--port N] [--data DIR] [[--log-time] TOPIC[:PARTITIONS]]...
 
@@ -87,6 +87,11 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
     if let Some(folder) = &arguments.data {
         options = options.data_dir(folder);
     }
+    if std::env::var(BOOTSTRAP_VARIABLE).is_ok_and(|address| !address.is_empty()) {
+        eprintln!(
+            "Connecting to the broker that {BOOTSTRAP_VARIABLE} names. To start one instead, unset that variable."
+        );
+    }
     let kafka = Kafka::start(options)?;
     let known = kafka.topics().list()?;
     for (topic, partitions, is_log_time) in &arguments.topics {
@@ -103,9 +108,15 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
         let mut read = std::io::stdin().lock().lines().map_while(Result::ok);
         read.try_for_each(|line| sender.send(line))
     });
+    let mut writer = Writer::connect(kafka.bootstrap())?;
     while let Ok(first) = lines.recv() {
         // Batch pasted lines, because each call waits for the broker.
-        write(&kafka, iter::once(first).chain(lines.try_iter().take(MAX_LINES)));
+        for batch in batches(iter::once(first).chain(lines.try_iter().take(MAX_LINES))) {
+            if let Err(problem) = writer.produce(&batch.topic, batch.records) {
+                eprintln!("{problem}");
+                writer = Writer::connect(kafka.bootstrap())?;
+            }
+        }
     }
     // Standard input is closed. Keep the broker running until this process ends.
     loop {
@@ -116,21 +127,29 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
 /// The maximum number of lines per produce call.
 const MAX_LINES: usize = 1_000;
 
-/// Writes lines as records.
-fn write(kafka: &Kafka, lines: impl Iterator<Item = String>) {
-    let mut records: BTreeMap<String, Vec<NewRecord>> = BTreeMap::new();
+/// The records of consecutive lines for one topic.
+struct Batch {
+    topic: String,
+    records: Vec<NewRecord>,
+}
+
+/// Groups lines without changing their order: a price that is pasted before a call must also arrive before it.
+fn batches(lines: impl Iterator<Item = String>) -> Vec<Batch> {
+    let mut batches: Vec<Batch> = Vec::new();
     for line in lines {
         match record(&line) {
-            Ok(Some((topic, record))) => records.entry(topic).or_default().push(record),
+            Ok(Some((topic, record))) => match batches.last_mut() {
+                Some(last) if last.topic == topic => last.records.push(record),
+                _ => batches.push(Batch {
+                    topic,
+                    records: vec![record],
+                }),
+            },
             Ok(None) => {}
             Err(problem) => eprintln!("{problem}"),
         }
     }
-    for (topic, records) in records {
-        if let Err(problem) = kafka.produce(&topic, records) {
-            eprintln!("{problem}");
-        }
-    }
+    batches
 }
 
 /// Parses a line into a topic and a record. Returns `None` for an empty line.
