@@ -52,6 +52,11 @@ fn topology(id: &str, version: &str) -> Topology {
         if version.contains('x') { "totals" } else { "counts" },
         version.to_owned(),
     );
+    if version.contains('c') {
+        // Another type of value in the same store.
+        let _ = input.group_by_key().reduce(|_, value, _| value.clone(), store);
+        return builder.build().unwrap();
+    }
     let counts = input.group_by_key().count(store).to_stream();
     counts
         .map_values(move |_, count| format!("{name} {}", count.unwrap()))
@@ -392,7 +397,8 @@ fn slow_unsafe_changes_are_refused_while_the_old_version_keeps_running() {
         );
         service.wait_for_output("r", &[&old]);
         stop(old);
-        service.assert_refused("b", "rx", "", "streams upgrade");
+        service.assert_refused("b", "rc", "", "`streams upgrade` cannot keep this state");
+        service.assert_refused("b", "rx", "", "streams upgrade --application-id");
         // The old lockfile comes from the history.
         let lock = streams_dsl::lock::TopologyLock::of(&topology(&service.id, "rx")).unwrap();
         let upgrade = Upgrade::new(config(&service.id, broker().bootstrap())).to(lock);

@@ -15,7 +15,9 @@ use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
 use crate::kafka::mirrored::metadata_of;
 use crate::runtime::GroupOffsets;
-use crate::topology::{LockVerdict, TopologyLock, locked_changelogs, locked_repartitions, rolling_hazards};
+use crate::topology::{
+    LockFinding, LockVerdict, TopologyLock, locked_changelogs, locked_repartitions, rolling_hazards,
+};
 use crate::upgrade::{GroupOffset, marked_changelogs};
 
 /// The relation of an instance's topology to the active one.
@@ -251,12 +253,19 @@ impl RollingDeploy {
     }
 
     fn refusal_text(&self, problems: &[String]) -> String {
+        let remedy = format!(
+            "Revert the change, or stop all instances and run this version's binary with `streams upgrade \
+             --application-id {} --apply`",
+            self.clients.config.application_id
+        );
+        self.refusal_with(problems, &remedy)
+    }
+
+    fn refusal_with(&self, problems: &[String], remedy: &str) -> String {
         format!(
-            "a rolling deploy cannot apply this topology to `{id}`, and the deployed version is unaffected:\n- {}\n\
-             Revert the change, or stop all instances and run this version's binary with `streams upgrade \
-             --application-id {id} --apply`",
+            "a rolling deploy cannot apply this topology to `{}`, and the deployed version is unaffected:\n- {}\n{remedy}",
+            self.clients.config.application_id,
             problems.join("\n- "),
-            id = self.clients.config.application_id
         )
     }
 
@@ -311,7 +320,7 @@ impl RollingDeploy {
         let old = self.active_lock(history)?;
         let (unsafe_changes, safe_changes): (Vec<_>, Vec<_>) = (self.lock.compare(&old).findings.into_iter())
             .partition(|finding| finding.verdict != LockVerdict::Compatible);
-        let mut problems: Vec<String> = unsafe_changes.iter().map(ToString::to_string).collect();
+        let mut problems: Vec<String> = problems_of(&unsafe_changes);
         let stored = GroupOffsets::new(&offsets);
         if let Err(reason) = stored.check_cutover(&self.clients.config) {
             return Ok(Admission::Refused(format!(
@@ -347,6 +356,13 @@ impl RollingDeploy {
             return Ok(Admission::Replaces(Replacement { deployed: old, changes }));
         }
         problems.extend(changes.map(|change| format!("also changed: {change}")));
+        if unsafe_changes
+            .iter()
+            .any(|change| change.verdict == LockVerdict::NeedsReset)
+        {
+            let remedy = "`streams upgrade` cannot keep this state either. Follow the advice above";
+            return Ok(Admission::Refused(self.refusal_with(&problems, remedy)));
+        }
         Ok(self.refusal(&problems))
     }
 
@@ -422,4 +438,15 @@ impl RollingDeploy {
         }
         Ok(problems)
     }
+}
+
+/// Describes the changes. One edit often changes several facts, so those with the same advice share a line.
+fn problems_of(changes: &[LockFinding]) -> Vec<String> {
+    let mut problems = Vec::new();
+    for alike in changes.chunk_by(|a, b| a.verdict == b.verdict && a.advice == b.advice) {
+        let Some(first) = alike.first() else { continue };
+        let what = Vec::from_iter(alike.iter().map(|change| change.what.as_str())).join("; ");
+        problems.push(LockFinding { what, ..first.clone() }.to_string());
+    }
+    problems
 }
