@@ -8,14 +8,40 @@ use super::files::Text;
 
 /// Checks the links of all pages.
 pub(crate) fn check(root: &Path, texts: &[Text]) -> Vec<Finding> {
-    let pages = texts.iter().filter(|text| text.path.ends_with(".md"));
-    pages
-        .flat_map(|page| {
-            links(&page.text).into_iter().filter_map(|(line, target)| {
-                broken(root, texts, page, target).map(|why| Finding::new(&page.path, line, why))
-            })
-        })
-        .collect()
+    let mut findings = missing_titles(texts);
+    for page in texts.iter().filter(|text| text.path.ends_with(".md")) {
+        for (line, target) in links(&page.text) {
+            findings.extend(broken(root, texts, page, target).map(|why| Finding::new(&page.path, line, why)));
+        }
+    }
+    findings
+}
+
+/// What precedes a title of the guide in the library's messages.
+const BEFORE_TITLE: &str = "(docs/guide, ";
+
+/// Finds the messages that name a title which the guide does not have.
+fn missing_titles(texts: &[Text]) -> Vec<Finding> {
+    let guide = texts.iter().filter(|text| text.path.starts_with("docs/guide/src/"));
+    let headings = guide
+        .flat_map(|page| page.text.lines())
+        .filter(|line| line.starts_with('#'));
+    let known = Vec::from_iter(headings.map(slug));
+    let mut findings = Vec::new();
+    for source in texts {
+        if !source.path.starts_with("streams-") || !source.path.ends_with(".rs") {
+            continue;
+        }
+        for (at, _) in source.text.match_indices(BEFORE_TITLE) {
+            let (before, message) = source.text.split_at(at);
+            let title = message.split("\\\"").nth(1).unwrap_or_default();
+            if !known.contains(&slug(title)) {
+                let why = format!("the guide has no heading \"{title}\"");
+                findings.push(Finding::new(&source.path, before.lines().count(), why));
+            }
+        }
+    }
+    findings
 }
 
 /// Returns the targets of a page's links with their line numbers, ignoring code.
@@ -119,6 +145,19 @@ mod tests {
         assert_eq!(found("[a](../../../README.md#three-commands)\n").len(), 1);
         assert_eq!(found("# One, and two\n[a](#one-and-two)\n"), Vec::<String>::new());
         assert_eq!(found("# One\n[a](#two)\n").len(), 1);
+    }
+
+    #[test]
+    fn message_that_names_a_missing_heading_is_reported() {
+        let source = r#"const A: &str = "see (docs/guide, \"Deploys\")";
+const B: &str = "see (docs/guide, \
+    \"Naming\")";"#;
+        let texts = [
+            page("docs/guide/src/x.md", "# Deploys\n"),
+            page("streams-dsl/src/x.rs", source),
+        ];
+        let found = Vec::from_iter(missing_titles(&texts).iter().map(Finding::shown));
+        assert_eq!(found, ["streams-dsl/src/x.rs:2: the guide has no heading \"Naming\""]);
     }
 
     #[test]

@@ -9,7 +9,8 @@ use crate::topology::{Emits, Holds};
 /// The verdict on a change to one fact, and the remedy.
 pub(super) type Rule = (LockVerdict, &'static str);
 
-const RESET: &str = "revert the change, rename the store (it then starts empty), or reset the application (docs/guide, \"Naming and upgrades\")";
+const RESET: &str =
+    "revert the change, rename the store (it then starts empty), or reset the application (docs/guide, \"Deploys\")";
 
 /// Separates the names in `value.older`.
 pub(super) const BETWEEN_FORMATS: &str = " | ";
