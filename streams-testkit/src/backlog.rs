@@ -8,8 +8,8 @@ use rdkafka::error::KafkaError;
 use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 
 use crate::error::{Error, Result};
-use crate::topics::{REQUEST_LIMIT, committed, partitions_of};
-use crate::wait::{Deadline, poll};
+use crate::topics::{REQUEST_LIMIT, committed, partitions_of, settled, watermarks};
+use crate::wait::Deadline;
 
 /// Within this many offsets of the end, check whether the remainder contains any records.
 const MARKERS: i64 = 64;
@@ -75,10 +75,7 @@ impl Backlog {
         let mut remaining = 0;
         let mut close = Vec::new();
         for (topic, partition) in &self.partitions {
-            let (start, end) = settled(|| {
-                let ends = self.consumer.fetch_watermarks(topic, *partition, REQUEST_LIMIT);
-                ends.map_err(Error::client(format!("fetch the end offset of {topic}-{partition}")))
-            })?;
+            let (start, end) = watermarks(&self.consumer, topic, *partition)?;
             // Without a committed offset, count from the log start.
             let from = committed.get(&(topic.clone(), *partition)).copied().unwrap_or(start);
             let behind = (end - from).max(0);
@@ -132,35 +129,4 @@ impl Backlog {
         // A partition whose end was not reached in time may have a record.
         Ok(found || ends < from.len())
     }
-}
-
-/// Retries `call` while it fails transiently because a topic is new or has just lost its leader.
-fn settled<T>(call: impl Fn() -> Result<T>) -> Result<T> {
-    let deadline = Deadline::after(REQUEST_LIMIT);
-    let answer = poll(deadline, || match call() {
-        Err(Error::Client { source, .. }) if is_passing(&source) && !deadline.expired() => Ok(None),
-        answer => answer.map(Some),
-    })?;
-    answer.ok_or_else(|| Error::Timeout {
-        waiting_for: "the leaders of the group's topics".to_owned(),
-        waited: REQUEST_LIMIT,
-        seen: "some have none".to_owned(),
-    })
-}
-
-fn is_passing(error: &KafkaError) -> bool {
-    use rdkafka::types::RDKafkaErrorCode as Code;
-    let code = match error {
-        KafkaError::MetadataFetch(code) => Some(*code),
-        other => other.rdkafka_error_code(),
-    };
-    matches!(
-        code,
-        Some(
-            Code::NotLeaderForPartition
-                | Code::LeaderNotAvailable
-                | Code::UnknownTopicOrPartition
-                | Code::UnknownPartition
-        )
-    )
 }

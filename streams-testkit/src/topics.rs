@@ -318,13 +318,50 @@ pub(crate) fn partitions_of(consumer: &BaseConsumer, topic: &str) -> Result<i32>
     }
 }
 
+/// Retries `call` while it fails transiently because a topic is new or has just lost its leader.
+pub(crate) fn settled<T>(call: impl Fn() -> Result<T>) -> Result<T> {
+    let deadline = Deadline::after(REQUEST_LIMIT);
+    let answer = poll(deadline, || match call() {
+        Err(Error::Client { source, .. }) if is_passing(&source) && !deadline.expired() => Ok(None),
+        answer => answer.map(Some),
+    })?;
+    answer.ok_or_else(|| Error::Timeout {
+        waiting_for: "the leaders of the topic's partitions".to_owned(),
+        waited: REQUEST_LIMIT,
+        seen: "some have none".to_owned(),
+    })
+}
+
+fn is_passing(error: &KafkaError) -> bool {
+    use rdkafka::types::RDKafkaErrorCode as Code;
+    let code = match error {
+        KafkaError::MetadataFetch(code) => Some(*code),
+        other => other.rdkafka_error_code(),
+    };
+    matches!(
+        code,
+        Some(
+            Code::NotLeaderForPartition
+                | Code::LeaderNotAvailable
+                | Code::UnknownTopicOrPartition
+                | Code::UnknownPartition
+        )
+    )
+}
+
+/// Returns a partition's start and end offsets. Its leader can move at any time, such as minutes after a broker's restart.
+pub(crate) fn watermarks(consumer: &BaseConsumer, topic: &str, partition: i32) -> Result<(i64, i64)> {
+    settled(|| {
+        let found = consumer.fetch_watermarks(topic, partition, REQUEST_LIMIT);
+        found.map_err(Error::client(format!("fetch the end offset of {topic}-{partition}")))
+    })
+}
+
 /// Returns the end offsets at the consumer's isolation level.
 pub(crate) fn ends(consumer: &BaseConsumer, topic: &str) -> Result<BTreeMap<i32, i64>> {
     (0..partitions_of(consumer, topic)?)
         .map(|partition| {
-            let (_, end) = consumer
-                .fetch_watermarks(topic, partition, REQUEST_LIMIT)
-                .map_err(Error::client(format!("fetch the end offset of {topic}-{partition}")))?;
+            let (_, end) = watermarks(consumer, topic, partition)?;
             Ok((partition, end))
         })
         .collect()
