@@ -9,6 +9,7 @@ mod file;
 mod group;
 mod records;
 mod recreate_topics;
+mod refusal;
 mod report;
 mod rolling;
 mod topology_history;

@@ -6,6 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::buffers::RemovedBuffers;
 use super::drain::{self, DRAIN_MS, DrainWatch};
+use super::refusal::{self, Remedy};
 use super::topology_history::{History, Version};
 use super::{Clients, MAX_STEPS, UpgradeError};
 use crate::codec::AcceptedMarks;
@@ -15,9 +16,7 @@ use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
 use crate::kafka::mirrored::metadata_of;
 use crate::runtime::GroupOffsets;
-use crate::topology::{
-    LockFinding, LockVerdict, TopologyLock, locked_changelogs, locked_repartitions, rolling_hazards,
-};
+use crate::topology::{LockVerdict, TopologyLock, locked_changelogs, locked_repartitions, rolling_hazards};
 use crate::upgrade::{GroupOffset, marked_changelogs};
 
 /// The relation of an instance's topology to the active one.
@@ -120,7 +119,7 @@ impl RollingDeploy {
                 (Admission::Replaces(_), history) => {
                     let problems = self.wait_for_last_commit(&history)?;
                     if !problems.is_empty() {
-                        return Ok(self.refusal(&problems));
+                        return Ok(Admission::Refused(self.refusal(&problems, Remedy::Upgrade)));
                     }
                     self.clients.append_to_history(&history, Some(&self.version))?;
                 }
@@ -138,7 +137,7 @@ impl RollingDeploy {
             return Ok(None);
         };
         let problems = self.owed_results(&mut removed)?;
-        Ok((!problems.is_empty()).then(|| self.refusal_text(&problems)))
+        Ok((!problems.is_empty()).then(|| self.refusal(&problems, Remedy::Upgrade)))
     }
 
     fn owed_results(&self, removed: &mut RemovedBuffers<'_>) -> Result<Vec<String>, UpgradeError> {
@@ -248,25 +247,8 @@ impl RollingDeploy {
         own.iter().map(|own| format!("{id}-{}", own.topic)).collect()
     }
 
-    fn refusal(&self, problems: &[String]) -> Admission {
-        Admission::Refused(self.refusal_text(problems))
-    }
-
-    fn refusal_text(&self, problems: &[String]) -> String {
-        let remedy = format!(
-            "Revert the change, or stop all instances and run this version's binary with `streams upgrade \
-             --application-id {} --apply`",
-            self.clients.config.application_id
-        );
-        self.refusal_with(problems, &remedy)
-    }
-
-    fn refusal_with(&self, problems: &[String], remedy: &str) -> String {
-        format!(
-            "a rolling deploy cannot apply this topology to `{}`, and the deployed version is unaffected:\n- {}\n{remedy}",
-            self.clients.config.application_id,
-            problems.join("\n- "),
-        )
+    fn refusal(&self, problems: &[String], remedy: Remedy) -> String {
+        refusal::text(&self.clients.config.application_id, problems, remedy)
     }
 
     pub(super) fn restless(&self) -> UpgradeError {
@@ -320,7 +302,7 @@ impl RollingDeploy {
         let old = self.active_lock(history)?;
         let (unsafe_changes, safe_changes): (Vec<_>, Vec<_>) = (self.lock.compare(&old).findings.into_iter())
             .partition(|finding| finding.verdict != LockVerdict::Compatible);
-        let mut problems: Vec<String> = problems_of(&unsafe_changes);
+        let mut problems: Vec<String> = refusal::problems_of(&unsafe_changes);
         let stored = GroupOffsets::new(&offsets);
         if let Err(reason) = stored.check_cutover(&self.clients.config) {
             return Ok(Admission::Refused(format!(
@@ -356,14 +338,7 @@ impl RollingDeploy {
             return Ok(Admission::Replaces(Replacement { deployed: old, changes }));
         }
         problems.extend(changes.map(|change| format!("also changed: {change}")));
-        if unsafe_changes
-            .iter()
-            .any(|change| change.verdict == LockVerdict::NeedsReset)
-        {
-            let remedy = "`streams upgrade` cannot keep this state either. Follow the advice above";
-            return Ok(Admission::Refused(self.refusal_with(&problems, remedy)));
-        }
-        Ok(self.refusal(&problems))
+        Ok(Admission::Refused(self.refusal(&problems, Remedy::of(&unsafe_changes))))
     }
 
     /// Finds stores that would miss records, and those that the start-up guards would take for renamed.
@@ -438,15 +413,4 @@ impl RollingDeploy {
         }
         Ok(problems)
     }
-}
-
-/// Describes the changes. One edit often changes several facts, so those with the same advice share a line.
-fn problems_of(changes: &[LockFinding]) -> Vec<String> {
-    let mut problems = Vec::new();
-    for alike in changes.chunk_by(|a, b| a.verdict == b.verdict && a.advice == b.advice) {
-        let Some(first) = alike.first() else { continue };
-        let what = Vec::from_iter(alike.iter().map(|change| change.what.as_str())).join("; ");
-        problems.push(LockFinding { what, ..first.clone() }.to_string());
-    }
-    problems
 }
