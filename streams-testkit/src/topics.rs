@@ -217,7 +217,8 @@ impl Topics {
                 .filter(|partition| partition.error().is_none() && partition.leader() >= 0)
                 .count();
             // A broker reports itself as leader before it has created the logs.
-            Ok((i32::try_from(led) == Ok(partitions) && ends(&reader, topic).is_ok()).then_some(()))
+            let has_log = |partition| reader.fetch_watermarks(topic, partition, REQUEST_LIMIT).is_ok();
+            Ok((i32::try_from(led) == Ok(partitions) && (0..partitions).all(has_log)).then_some(()))
         })?;
         ready.ok_or_else(|| Error::Timeout {
             waiting_for: format!("a leader for each partition of {topic}"),
@@ -365,4 +366,34 @@ pub(crate) fn ends(consumer: &BaseConsumer, topic: &str) -> Result<BTreeMap<i32,
             Ok((partition, end))
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use rdkafka::mocking::MockCluster;
+    use rdkafka::types::{RDKafkaApiKey, RDKafkaErrorCode, RDKafkaRespErr};
+
+    use super::*;
+
+    #[test]
+    fn end_offsets_are_requested_again_after_the_leader_has_moved() -> Result<()> {
+        let cluster = MockCluster::new(1).map_err(Error::client("start the mock"))?;
+        cluster
+            .create_topic("moved", 1, 1)
+            .map_err(Error::client("create the topic"))?;
+        let topics = Topics::new(cluster.bootstrap_servers());
+        // More failures than the client retries by itself.
+        let errors = [RDKafkaRespErr::RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION; 8];
+        cluster.request_errors(RDKafkaApiKey::ListOffsets, &errors);
+        let reader = topics.reader(Isolation::ReadUncommitted)?;
+        let single_attempt = reader.fetch_watermarks("moved", 0, REQUEST_LIMIT);
+        assert_eq!(
+            single_attempt,
+            Err(KafkaError::MetadataFetch(RDKafkaErrorCode::NotLeaderForPartition))
+        );
+
+        cluster.request_errors(RDKafkaApiKey::ListOffsets, &errors);
+        assert_eq!(topics.end_offsets("moved")?, BTreeMap::from([(0, 0)]));
+        Ok(())
+    }
 }
