@@ -59,8 +59,7 @@ impl Topics {
     /// [`Error::Client`] if it does not exist; [`Error::Timeout`] after 30 s.
     pub fn delete(&self, name: &str) -> Result<()> {
         let what = || format!("delete topic {name}");
-        let length = || self.end_offsets(name).ok().map(|ends| ends.values().sum::<i64>());
-        let length_before = length();
+        let length_before = self.end_offsets(name).ok().map(|ends| ends.values().sum::<i64>());
         let admin = self.admin()?;
         let results = admin_result(&what(), admin.delete_topics(&[name], &options()))?;
         for result in results {
@@ -68,9 +67,20 @@ impl Topics {
         }
         crate::wait_until(&format!("the deletion of topic {name}"), REQUEST_LIMIT, || {
             // A streams group's coordinator can recreate an internal topic between two checks.
-            let is_recreated = || length().is_some_and(|length| Some(length) < length_before);
+            let is_recreated = || self.length_now(name).is_some_and(|length| Some(length) < length_before);
             Ok(!self.list()?.iter().any(|listed| listed == name) || is_recreated())
         })
+    }
+
+    /// Returns the sum of a topic's end offsets. It does not retry, because a deleted topic never gets a leader again.
+    fn length_now(&self, topic: &str) -> Option<i64> {
+        let reader = self.reader(Isolation::ReadUncommitted).ok()?;
+        let mut length = 0;
+        for partition in 0..partitions_of(&reader, topic).ok()? {
+            let (_, end) = reader.fetch_watermarks(topic, partition, REQUEST_LIMIT).ok()?;
+            length += end;
+        }
+        Some(length)
     }
 
     /// Returns the sorted names of all topics, including internal ones.
@@ -394,6 +404,22 @@ mod tests {
 
         cluster.request_errors(RDKafkaApiKey::ListOffsets, &errors);
         assert_eq!(topics.end_offsets("moved")?, BTreeMap::from([(0, 0)]));
+        Ok(())
+    }
+
+    #[test]
+    fn a_deletion_does_not_wait_for_the_leader_of_a_topic_that_is_still_listed() -> Result<()> {
+        let cluster = MockCluster::new(1).map_err(Error::client("start the mock"))?;
+        cluster
+            .create_topic("deleted", 1, 1)
+            .map_err(Error::client("create the topic"))?;
+        let topics = Topics::new(cluster.bootstrap_servers());
+        assert_eq!(topics.length_now("deleted"), Some(0));
+
+        // Retries would outlast these failures, and get the length.
+        let errors = [RDKafkaRespErr::RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART; 8];
+        cluster.request_errors(RDKafkaApiKey::ListOffsets, &errors);
+        assert_eq!(topics.length_now("deleted"), None);
         Ok(())
     }
 }
