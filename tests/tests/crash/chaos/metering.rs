@@ -162,17 +162,19 @@ impl Billing {
             Ok(read(kafka, "statements").iter().filter(is_final).count() >= expected.bills.len())
         });
         // Event time has passed all input by then, but each task commits its outputs separately.
-        let _ = wait_until("the other outputs", Duration::from_secs(30), || {
+        let waited_for_others = wait_until("the other outputs", Duration::from_secs(30), || {
             Ok(origins(kafka, "rejects").len() >= expected.rejects.len()
                 && origins(kafka, "conflicts").len() >= expected.conflicts.len())
         });
+        // After a timeout, a missing output may only be slow. The comparisons still run, because they also find doubled ones.
+        let waits = format!("the wait for statements: {waited:?}; for the other outputs: {waited_for_others:?}");
         assert_eq!(
             origins(kafka, "rejects"),
             expected.rejects,
-            "{:#?}",
+            "{waits}; the last reject: {:#?}",
             read(kafka, "rejects").last()
         );
-        assert_eq!(origins(kafka, "conflicts"), expected.conflicts);
+        assert_eq!(origins(kafka, "conflicts"), expected.conflicts, "{waits}");
 
         let (statements, alerts) = (read(kafka, "statements"), read(kafka, "alerts"));
         let mut ids = BTreeSet::new();
@@ -189,7 +191,10 @@ impl Billing {
             .into_iter()
             .map(|at| (at, bills.get(at), expected.bills.get(at)));
         let wrong: Vec<_> = compared.filter(|(_, billed, right)| billed != right).collect();
-        assert!(wrong.is_empty(), "(period, cents billed, cents owed): {wrong:?}");
+        assert!(
+            wrong.is_empty(),
+            "{waits}; (period, cents billed, cents owed): {wrong:?}"
+        );
         waited.unwrap();
         let corrections = statements.iter().filter(|statement| statement["kind"] == "correction");
         let (corrections, alerts) = (corrections.count(), alerts.len());
