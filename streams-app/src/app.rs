@@ -43,7 +43,7 @@ use crate::topology::{IntoTopology, Program};
 ///
 /// These rules apply to `--events`:
 ///
-/// - A timestamp is RFC 3339, or milliseconds since 1970. The default is the current time.
+/// - A timestamp is RFC 3339, or milliseconds or seconds since 1970. The default is the current time.
 /// - Keys and values are converted for the topic's serde: text, JSON or a number. Write other formats as
 ///   `{"hex": "00ff"}`.
 /// - Files can be UTF-8 or UTF-16, with any line ends and blank lines, up to 4 GiB. A bad line is reported with its

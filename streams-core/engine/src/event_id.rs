@@ -16,11 +16,12 @@ use crate::{BoxError, TopicPartition};
 /// topic has a different id, so take the id before changing the key. A deleted and recreated topic reuses its ids.
 ///
 /// A result that is emitted when its window closes, or an unmatched record of a stream join, has no position. Its id has
-/// the store's changelog as the topic, and a hash of its key and its window or time as the generation and offset.
+/// the store's changelog as the topic, and a hash of its key and its window or time as the generation and offset. It keeps
+/// that id in a `suppress`, and in a join with a grace period.
 ///
 /// In arrival order, the results that a record releases are instead parts 1, 2, … of that record. With several inputs, a
-/// different record may close the window in a replay. In every order, rows downstream of a cache or `suppress` take the
-/// id of their last update, which several rows may share. For such results, the key and window are a safer id.
+/// different record may close the window in a replay. In every order, other rows downstream of a cache or `suppress` take
+/// the id of their last update, which several rows may share. For such results, the key and window are a safer id.
 ///
 /// The string form is `<topic>-<partition>@<offset>`, followed by `#<part>` unless the part is 0. A
 /// [generation](Self::generation) other than 0 precedes the offset, with a colon. The serialized form is that string in UTF-8.

@@ -155,7 +155,7 @@ metrics! {
     ENFORCED_PROCESSING_TOTAL: Task "enforced-processing-total" Counter Count Java
         => "Times the task processed records although an input was empty, because `max.task.idle.ms` had elapsed.";
     DROPPED_RECORDS_TOTAL: Task "dropped-records-total" Counter Records Java "reason"
-        => "Records dropped because they had a null key or value, were late, or were skipped by an error handler. The guide's page on errors lists the reasons (Java reports only the sum).";
+        => "Records dropped because they had a null key or value, were late, or were skipped by an error handler. The runbook for dropped records lists the reasons (Java reports only the sum).";
     RECORD_ERRORS_TOTAL: Task "record-errors-total" Counter Records Ours "stage"
         => "Records that failed in `deserialization`, `processing` or `production`, regardless of the handler's decision. Skipped records also count in `dropped-records-total`.";
     RECORDS_LAG: Task "records-lag" Gauge Records Ours "topic"
