@@ -20,7 +20,7 @@ struct Release {
     writers: &'static [(&'static str, &'static str)],
 }
 
-const RELEASES: [Release; 6] = [
+const RELEASES: [Release; 7] = [
     Release {
         commit: "3f79804",
         patch: 999,
@@ -65,6 +65,15 @@ const RELEASES: [Release; 6] = [
         writers: &[
             ("release-drops", "write-fixtures"),
             ("release-billing", "write-edition"),
+        ],
+    },
+    Release {
+        commit: "b2e8039a",
+        patch: 993,
+        examples: &["release", "release-billing", "release-revisions"],
+        writers: &[
+            ("release-revisions", "write-fixtures"),
+            ("release-billing", "write-stamped"),
         ],
     },
 ];

@@ -32,8 +32,16 @@ pub(crate) fn with_cutover(program: ChildApp) -> ChildApp {
     program.env("STREAMS_LOG_TIME_CUTOVER", Time(CUTOVER_MS).to_string())
 }
 
+/// Sets `LogAppendTime` on the inputs, as a new service requires from 0.2.0. The records in them keep their timestamps.
+pub(crate) fn stamp_later_input(service: &Service<'_>) {
+    let (topics, configs) = (service.kafka.topics(), [("message.timestamp.type", "LogAppendTime")]);
+    for name in ["usage", "accounts"] {
+        topics.replace_configs(&service.topic(name), &configs).unwrap();
+    }
+}
+
 /// Returns an event of the customer `c0`.
-fn usage(id: &str, event_ms: i64, written_ms: i64, tokens: i64) -> Input {
+pub(crate) fn usage(id: &str, event_ms: i64, written_ms: i64, tokens: i64) -> Input {
     Input {
         topic: "usage",
         partition: 0,

@@ -18,6 +18,8 @@ pub(crate) struct Fixture {
     pub(crate) name: &'static str,
     pub(crate) program: ChildApp,
     pub(crate) input: Vec<Input>,
+    /// Runs when the input is in its topics, before the program starts.
+    pub(crate) prepare: fn(&Service<'_>),
     /// An additional condition for the kill.
     pub(crate) is_ready: fn(&Service<'_>) -> streams_testkit::Result<bool>,
     /// Runs the restarted program to the end of its output.
@@ -93,6 +95,7 @@ pub(crate) fn kill_in_march(kafka: &Kafka, fixture: &Fixture, state_dir: &Path) 
         rest.send(&topic, after.into_iter().map(Input::record)).unwrap();
     }
 
+    (fixture.prepare)(&service);
     let mut app = service.start(fixture.program.clone(), state_dir);
     service.wait(&mut app, || {
         for (ends, topic) in &readable {

@@ -22,6 +22,7 @@ fn main() -> ExitCode {
                 name: "metering",
                 program: ChildApp::new(std::env::current_exe().unwrap()),
                 input: service::input(fixtures::CUSTOMERS),
+                prepare: |_| {},
                 is_ready: |_| Ok(true),
                 finish: |service, app| service.finish(app),
             };

@@ -24,6 +24,10 @@ mod operators;
 mod restored;
 #[path = "compatibility/resume.rs"]
 mod resume;
+#[path = "compatibility/revisions.rs"]
+mod revisions;
+#[path = "../../examples/release-revisions/program.rs"]
+mod revisions_program;
 #[path = "compatibility/rules.rs"]
 pub(crate) mod rules;
 #[path = "compatibility/rules_date.rs"]

@@ -13,24 +13,8 @@ use streams_dsl::{KafkaStreams, ProcessingGuarantee, ProcessingOrder, StreamsBui
 use streams_http::{PrometheusRecorder, StateServer};
 use streams_tests::project_file;
 
-/// The settings that the changelog says to delete, and those whose new default it explains.
-const CHANGED_SETTINGS: [&str; 8] = [
-    "allow.input.replay",
-    "edition",
-    "state.compact.rows",
-    "windows.follow.own.inputs",
-    "max.time.ahead.ms",
-    "processing.order",
-    "repartition.packing",
-    "stop.on.expired.output",
-];
-
-/// The flags that the changelog says to delete.
-const REMOVED_FLAGS: [&str; 3] = [
-    "streams dlq redrive --bypass-deduplication",
-    "streams dlq redrive --force",
-    "streams dlq redrive --include-drops",
-];
+/// The settings that the changelog's next section says to delete, and those whose new default it explains.
+const CHANGED_SETTINGS: [&str; 0] = [];
 
 /// Returns one of the latest release's lists.
 fn fixture(file: &str) -> String {
@@ -50,9 +34,7 @@ fn assert_all_exist(released: &str, exists: impl Fn(&str) -> bool) {
 #[test]
 fn released_commands_and_flags_exist() {
     let current = interface::commands();
-    assert_kept("commands.txt", |line| {
-        current.contains(line) || REMOVED_FLAGS.contains(&line)
-    });
+    assert_kept("commands.txt", |line| current.contains(line));
     // This flag is hidden, so the lists lack it.
     assert_eq!(
         streams_cli::ask(["--rolling-deploys", "completions", "bash"], None).exit_code,

@@ -25,6 +25,8 @@ use super::unpack_file;
 const CHILD: &str = "compatibility::billing::current_service";
 const COMMAND_CHILD: &str = "compatibility::billing::current_command";
 const ADDRESS_VARIABLE: &str = "BILLING_ADDRESS";
+/// Set for a service that first ran on 0.2.0, and so has no date for the new rules.
+const WITHOUT_DATE_VARIABLE: &str = "BILLING_WITHOUT_DATE";
 
 /// The released routes that need no id, with every parameter of 0.1.2 except `after`.
 const REQUESTS: [&str; 9] = [
@@ -41,13 +43,14 @@ const REQUESTS: [&str; 9] = [
 
 /// A release that has written a fixture of the service.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
-enum Release {
+pub(super) enum Release {
     V0_1_2,
     V0_1_3,
     V0_1_4,
     V0_1_5,
     /// Its facts are plain.
     V0_1_5WithoutEdition,
+    V0_2_0,
 }
 
 impl Release {
@@ -58,7 +61,17 @@ impl Release {
             Release::V0_1_4 => format!("bd0ac24a/{name}"),
             Release::V0_1_5 => format!("4ab159bd/{name}"),
             Release::V0_1_5WithoutEdition => format!("4ab159bd/plain-{name}"),
+            Release::V0_2_0 => format!("b2e8039a/{name}"),
         }
+    }
+
+    /// Returns the current code for a service that first ran on this release, and its HTTP address.
+    fn successor(self) -> (ChildApp, String) {
+        let (program, address) = current_program();
+        if self >= Release::V0_2_0 {
+            return (program.env(WITHOUT_DATE_VARIABLE, "true"), address);
+        }
+        (program, address)
     }
 }
 
@@ -67,7 +80,11 @@ impl Release {
 fn current_service() {
     if is_child_of_test(CHILD) {
         let address: SocketAddr = std::env::var(ADDRESS_VARIABLE).unwrap().parse().unwrap();
-        run_and_count_restored(log_time::app(with_new_rules).listen(address));
+        let app = match std::env::var_os(WITHOUT_DATE_VARIABLE) {
+            Some(_) => log_time::app(|metering| metering.limit("quota")),
+            None => log_time::app(with_new_rules),
+        };
+        run_and_count_restored(app.listen(address));
     }
 }
 
@@ -200,6 +217,18 @@ fn assert_has_formats_of_0_1_4(service: &Service<'_>) {
     assert_has_entries(service, "metering-by-customer-repartition", &of_ledger);
 }
 
+fn assert_has_formats_of_0_2_0(service: &Service<'_>) {
+    let ledger = service.kafka.collect(&service.topic("metering-ledger-changelog"));
+    let keys = Vec::from_iter(ledger.unwrap().into_iter().filter_map(|row| row.key));
+    for table in ["g", "v"] {
+        let start = format!("c0\0{table}");
+        assert!(
+            keys.iter().any(|key| key.starts_with(start.as_bytes())),
+            "table {table}"
+        );
+    }
+}
+
 /// Asserts that the metadata of each of a topic's committed offsets has these entries.
 #[track_caller]
 pub(super) fn assert_has_entries(service: &Service<'_>, topic: &str, names: &[&str]) {
@@ -259,14 +288,17 @@ fn continue_from_fixture(release: Release, start: Start) -> u64 {
     if release == Release::V0_1_4 {
         assert_has_formats_of_0_1_4(&service);
     }
+    if release == Release::V0_2_0 {
+        assert_has_formats_of_0_2_0(&service);
+    }
     let has_drops_topic = kafka
         .topics()
         .list()
         .unwrap()
         .contains(&service.topic("dropped-records"));
-    assert_eq!(has_drops_topic, release == Release::V0_1_5);
+    assert_eq!(has_drops_topic, matches!(release, Release::V0_1_5 | Release::V0_2_0));
 
-    let (program, address) = current_program();
+    let (program, address) = release.successor();
     if start == Start::Savepoint {
         restore_savepoint(log_time::app(with_new_rules), &service, &stored);
     }
@@ -352,6 +384,21 @@ fn continues_0_1_5_in_the_other_ways() {
     assert!(continue_from_fixture(Release::V0_1_5WithoutEdition, Start::Changelogs) > 0);
 }
 
+#[test]
+fn continues_0_2_0_with_the_disk() {
+    assert_eq!(
+        continue_from_fixture(Release::V0_2_0, Start::Disk),
+        0,
+        "restored records"
+    );
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn continues_0_2_0_without_the_disk() {
+    assert!(continue_from_fixture(Release::V0_2_0, Start::Changelogs) > 0);
+}
+
 /// Without the approval, the service would stop at a statement that lacks a lost event.
 #[test]
 fn continues_a_reconciled_restore() {
@@ -375,12 +422,15 @@ fn continues_a_reconciled_restore() {
 }
 
 /// Kills the release while it works through a backlog, and compares the current code's output with an uninterrupted run.
-pub(super) fn upgrade_under_load(program: &Path) {
+pub(super) fn upgrade_under_load(from: Release, program: &Path) {
     let (kafka, input) = (&Kafka::start(broker_options()).unwrap(), log_time::input(60));
     let start = |id, state: &TempDir| {
         let service = Service { kafka, id };
         service.create_topics();
         produce(&service, &input);
+        if from >= Release::V0_2_0 {
+            log_time::stamp_later_input(&service);
+        }
         let release = service.start(log_time::with_cutover(ChildApp::new(program)), state.path());
         (service, release)
     };
@@ -392,7 +442,7 @@ pub(super) fn upgrade_under_load(program: &Path) {
         let (old_state, empty_state) = (TempDir::new().unwrap(), TempDir::new().unwrap());
         let (service, mut release) = start(id, &old_state);
         kill_after_first_statement(&service, &mut release);
-        let (program, _) = current_program();
+        let (program, _) = from.successor();
         let mut app = service.start(program, if keeps_state { &old_state } else { &empty_state }.path());
         assert_extends(&log_time::finish(&service, &mut app), &expected);
     }

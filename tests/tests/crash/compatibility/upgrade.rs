@@ -1,5 +1,5 @@
-//! Each release is killed under load, and the current code takes over its group, topics and state. The latest
-//! release also shares a group with it.
+//! Each release is killed under load, and the current code takes over its group, topics and state. The last
+//! two releases also share a group with it.
 
 use std::path::{Path, PathBuf};
 
@@ -9,8 +9,9 @@ use streams_tests::{classic_groups, local};
 use tempfile::TempDir;
 
 use super::application::{Application, LIMIT, Results, config, in_order, start_broker, topology};
+use super::billing;
 
-/// The default order of every release.
+/// The default order of the releases before 0.2.0.
 const ARRIVAL: &str = "arrival";
 const PARTITIONS: i32 = 3;
 const EVENTS: i64 = 9_000;
@@ -62,7 +63,7 @@ fn from_c7a3ad34_in_event_time_order() {
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn from_c7a3ad34_with_billing() {
-    super::billing::upgrade_under_load(&program("release-billing-c7a3ad34"));
+    billing::upgrade_under_load(billing::Release::V0_1_2, &program("release-billing-c7a3ad34"));
 }
 
 #[test]
@@ -80,7 +81,7 @@ fn from_92ef3085_in_event_time_order() {
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn from_92ef3085_with_billing() {
-    super::billing::upgrade_under_load(&program("release-billing-92ef3085"));
+    billing::upgrade_under_load(billing::Release::V0_1_3, &program("release-billing-92ef3085"));
 }
 
 #[test]
@@ -104,7 +105,7 @@ fn from_bd0ac24a_in_event_time_order() {
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn from_bd0ac24a_with_billing() {
-    super::billing::upgrade_under_load(&program("release-billing-bd0ac24a"));
+    billing::upgrade_under_load(billing::Release::V0_1_4, &program("release-billing-bd0ac24a"));
 }
 
 #[test]
@@ -122,7 +123,10 @@ fn from_4ab159bd_in_event_time_order() {
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn from_4ab159bd_with_billing() {
-    super::billing::upgrade_under_load(&program("release-billing-4ab159bd"));
+    billing::upgrade_under_load(
+        billing::Release::V0_1_5WithoutEdition,
+        &program("release-billing-4ab159bd"),
+    );
 }
 
 #[test]
@@ -131,12 +135,39 @@ fn from_4ab159bd_with_records_that_the_new_rules_reject() {
     super::rules::upgrade(&program("release-billing-4ab159bd"));
 }
 
-/// The oldest member leads the group: first the current code, then the release.
 #[test]
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn release_4ab159bd_shares_a_group_under_either_leader() {
-    let release = Release("4ab159bd", None);
-    let kafka = start_broker();
+    share_a_group(Release("4ab159bd", None));
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_b2e8039a_in_arrival_order() {
+    upgrade(Release("b2e8039a", Some(ARRIVAL)), &["streams"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_b2e8039a_in_event_time_order() {
+    upgrade(Release("b2e8039a", Some("event_time")), &["classic"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_b2e8039a_with_billing() {
+    billing::upgrade_under_load(billing::Release::V0_2_0, &program("release-billing-b2e8039a"));
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn release_b2e8039a_shares_a_group_under_either_leader() {
+    share_a_group(Release("b2e8039a", Some("event_time")));
+}
+
+/// The oldest member leads the group: first the current code, then the release.
+fn share_a_group(release: Release) {
+    let (kafka, Release(_, order)) = (start_broker(), release);
     let expected = uninterrupted(&kafka, release);
     let app = Application {
         kafka: &kafka,
@@ -146,7 +177,7 @@ fn release_4ab159bd_shares_a_group_under_either_leader() {
     let [first_state, old_state, last_state] = [(); 3].map(|()| TempDir::new().unwrap());
     let start_current = |state: &TempDir| {
         let config = config(app.id, kafka.bootstrap(), state.path(), "classic");
-        let streams = KafkaStreams::new(topology(app.id), in_order(config, Some(ARRIVAL))).unwrap();
+        let streams = KafkaStreams::new(topology(app.id), in_order(config, order.or(Some(ARRIVAL)))).unwrap();
         streams.start().unwrap();
         streams
     };
@@ -220,7 +251,7 @@ fn upgrade(release: Release, protocols: &[&str]) {
             let results = app.results(0);
             // In the old release's event-time order, the foreign-key join's responses advance the stream time on arrival,
             // by which the TTL store expires rows, so its results differ even between uninterrupted runs.
-            let is_determined = |key: &String| order.is_none() || !key.starts_with("previous ");
+            let is_determined = |key: &String| order.unwrap_or(ARRIVAL) == ARRIVAL || !key.starts_with("previous ");
             for (key, values) in expected.iter().filter(|(key, _)| is_determined(key)) {
                 assert_eq!(results.get(key), Some(values), "{id}: {key}");
             }
