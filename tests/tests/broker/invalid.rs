@@ -9,10 +9,11 @@ use streams_dsl::{
     LogAndContinue, Processor, ProcessorContext, ProductionDecision, ProductionHandler, SerdeError, Stores,
     StreamsBuilder, TimeWindows,
 };
-use streams_testkit::{NewRecord, Record};
-use streams_tests::local::{Local, Names, stop, wait_error};
+use streams_testkit::{NewRecord, Record, wait_until};
+use streams_tests::local::{LIMIT, Local, Names, stop, wait_error};
 
 use crate::cases::count;
+use crate::membership::proxy::{PRODUCE, Proxy};
 use crate::topics::follow_remedies;
 
 pub(crate) const HOUR_MS: i64 = 3_600_000;
@@ -284,6 +285,13 @@ fn a_first_start_whose_time_is_rejected_names_the_clock() {
     let history = format!("{}-topology-history", app.id);
     let configs = [("retention.ms", "-1"), (BEFORE_MAX, "0")];
     app.kafka().create_topic(&history, 1, &configs).unwrap();
+    // The broker accepts a record that arrives within the millisecond of its timestamp.
+    let proxy = Proxy::start(app.kafka().bootstrap());
+    proxy.before_request(PRODUCE, || {
+        let sent_ms = now_ms();
+        wait_until("the next millisecond", LIMIT, || Ok(now_ms() > sent_ms)).unwrap();
+    });
+    let app = app.with("bootstrap.servers", &proxy.address());
     let app = app.with_protocol("classic");
     let streams = app.instance_at(app.state.path());
     streams.enable_rolling_deploys().unwrap();
@@ -296,4 +304,5 @@ fn a_first_start_whose_time_is_rejected_names_the_clock() {
         "{error}"
     );
     assert!(!error.contains("again"), "{error}");
+    assert!(!proxy.is_armed(), "the record did not pass the proxy");
 }
